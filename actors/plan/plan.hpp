@@ -113,6 +113,8 @@ struct plan {
 
   /// Of the first nodes, whose work firmware does. Each is used by its leaf alone.
   std::vector<std::shared_ptr<stand_in>> agents{};
+  /// The positions in the model of running statistics (batch normalisation), ascending.
+  std::vector<std::size_t> running_statistics{};
 
   [[nodiscard]] optimizers::fragments fragments() const {
     return {options.exchange.fragments, dimension};

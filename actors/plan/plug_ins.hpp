@@ -89,6 +89,9 @@ struct plug_ins {
       embedder{};
   std::shared_ptr<optimizers::matrix_device> device{};  ///< For the learners' large products.
   std::shared_ptr<const optimizers::server_step> server{};
+  /// Whether `learner` or `strategies` stand for clients in another language. These train on their
+  /// own data, and their `adopt` does nothing but store the model.
+  bool external_clients = false;
 };
 
 }  // namespace starling::actors

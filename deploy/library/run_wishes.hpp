@@ -20,6 +20,7 @@ struct run_news {
   enum class kind : unsigned char {
     remark,   ///< What was found or assumed.
     problem,  ///< What goes wrong without ending the run, such as a checkpoint that has no room.
+    warning,  ///< Before the run: something that is probably not meant, such as an unused setting.
   };
   kind what = kind::remark;
   std::string text;
