@@ -9,6 +9,15 @@ endif()
 
 set(STARLING_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, for example address,undefined")
 option(STARLING_WARNINGS_AS_ERRORS "Treat warnings as errors" ON)
+option(STARLING_UNITY "Compile each folder as one unit" OFF)
+option(STARLING_QUICK "Optimise the numerical code only: builds sooner, runs slower" OFF)
+
+# What `starling version` reports, and what packages require.
+if(STARLING_QUICK OR STARLING_SANITIZE OR NOT CMAKE_BUILD_TYPE MATCHES "^(Release|RelWithDebInfo)$")
+  set(STARLING_OPTIMISED 0 CACHE INTERNAL "")
+else()
+  set(STARLING_OPTIMISED 1 CACHE INTERNAL "")
+endif()
 
 find_program(CCACHE_PROGRAM ccache)
 if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
@@ -17,14 +26,14 @@ endif()
 
 add_library(starling_build INTERFACE)
 target_compile_options(starling_build INTERFACE
-  -Wall -Wextra -Wconversion -Wshadow
+  -Wall -Wextra -Wconversion
+  # Files in one unit see each other's names; clang-tidy checks shadowing file by file.
+  $<IF:$<BOOL:${STARLING_UNITY}>,$<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>,-Wshadow>
   # GCC 12 reports std::string concatenation as overlapping copies (its bug 105651).
   $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>
   # To GCC a changed sign is no conversion.
   $<$<CXX_COMPILER_ID:Clang>:-Wno-sign-conversion>
-  $<$<BOOL:${STARLING_WARNINGS_AS_ERRORS}>:-Werror>
-  # Neighbours in one unit see each other's names, of which warnings would speak.
-  $<$<BOOL:${STARLING_UNITY}>:-w>)
+  $<$<BOOL:${STARLING_WARNINGS_AS_ERRORS}>:-Werror>)
 if(STARLING_SANITIZE)
   # CAF's headers bind references to null pointers in unevaluated corners: that one check stays off.
   add_compile_options(-fsanitize=${STARLING_SANITIZE} -fno-sanitize=null -fno-omit-frame-pointer)

@@ -1,17 +1,33 @@
-option(STARLING_UNITY "Compile each folder as one unit, without warnings: for a first build" OFF)
+# starling_quick_options(TARGET): with STARLING_QUICK, libraries with numerical loops are optimised
+# a little and the others hardly. Highway's kernels, where most of the time goes, get -O2.
+function(starling_quick_options target)
+  if(NOT STARLING_QUICK)
+    return()
+  endif()
+  if(target MATCHES "^starling_(aggregation|optimizers)$")
+    target_compile_options(${target} PRIVATE -w -O1 -ftree-vectorize)
+  else()
+    target_compile_options(${target} PRIVATE -w -Og)
+  endif()
+  get_target_property(sources ${target} SOURCES)
+  foreach(source IN LISTS sources)
+    file(STRINGS ${source} kernel REGEX "hwy/foreach_target")
+    if(kernel)
+      set_property(SOURCE ${source} APPEND PROPERTY COMPILE_FLAGS -O2)
+    endif()
+  endforeach()
+endfunction()
 
 # starling_units(TARGET): with STARLING_UNITY a folder and those below are one unit, and a library's
 # small folders another, so that what they include is read once; what its sources name for
 # themselves must differ. Left alone: Highway's kernels, which read their own file several times,
 # and what includes wabt, which is C++17.
 function(starling_units target)
+  starling_quick_options(${target})
   if(NOT STARLING_UNITY)
     return()
   endif()
   set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
-  if(target MATCHES "^starling_(transports|actors|deploy|program)$")
-    target_compile_options(${target} PRIVATE -Og)  # they call, not loop: a round takes as long
-  endif()
   if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)  # tidies its memory up after 400 MB, not after 128
     target_compile_options(${target} PRIVATE --param ggc-min-heapsize=400000)
   endif()
@@ -78,4 +94,22 @@ function(starling_library name)
   starling_units(starling_${name})
   target_link_libraries(starling_${name}
     PUBLIC ${depends} PRIVATE $<BUILD_INTERFACE:starling_build>)
+endfunction()
+
+# starling_first_run_part(TARGET REGEX): moves the sources that match into TARGET_first, an object
+# library that is built like TARGET and whose objects are part of it. `starling run` needs those,
+# and the quick start shows its result before it builds the others.
+function(starling_first_run_part target regex)
+  get_target_property(first ${target} SOURCES)
+  set(rest ${first})
+  list(FILTER first INCLUDE REGEX "${regex}")
+  list(FILTER rest EXCLUDE REGEX "${regex}")
+  add_library(${target}_first OBJECT ${first})
+  foreach(property IN ITEMS COMPILE_DEFINITIONS COMPILE_OPTIONS INCLUDE_DIRECTORIES)
+    set_property(TARGET ${target}_first PROPERTY ${property}
+      "$<TARGET_PROPERTY:${target},${property}>")
+  endforeach()
+  set_target_properties(${target}_first PROPERTIES
+    UNITY_BUILD ${STARLING_UNITY} UNITY_BUILD_MODE GROUP)
+  set_property(TARGET ${target} PROPERTY SOURCES ${rest} $<TARGET_OBJECTS:${target}_first>)
 endfunction()

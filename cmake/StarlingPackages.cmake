@@ -14,6 +14,9 @@ set(CPACK_RESOURCE_FILE_LICENSE ${PROJECT_SOURCE_DIR}/LICENSE)
 set(CPACK_SYSTEM_NAME ${CMAKE_SYSTEM_NAME}-${CMAKE_SYSTEM_PROCESSOR})
 set(CPACK_STRIP_FILES ON)
 set(CPACK_COMPONENTS_ALL program development)
+if(NOT STARLING_OPTIMISED)
+  set(CPACK_INSTALL_SCRIPTS ${CMAKE_CURRENT_LIST_DIR}/StarlingNoPackages.cmake)
+endif()
 set(CPACK_POST_BUILD_SCRIPTS ${CMAKE_CURRENT_LIST_DIR}/StarlingPackageFacts.cmake)
 set(CPACK_STARLING_BUILD ${PROJECT_BINARY_DIR})
 
@@ -35,7 +38,7 @@ endif()
 string(JOIN ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS
   libboost-dev libcaf-dev libhwy-dev liblz4-dev libminiupnpc-dev libnatpmp-dev libopenblas-dev
   libsodium-dev libssl-dev libutf8proc-dev libyaml-cpp-dev libzstd-dev pkg-config prometheus-cpp-dev
-  libsimdjson-dev libsqlite3-dev wabt zlib1g-dev g++ ${picture_packages})
+  libexpat1-dev libsimdjson-dev libsqlite3-dev wabt zlib1g-dev g++ ${picture_packages})
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_CONTROL_EXTRA
   ${CMAKE_CURRENT_LIST_DIR}/debian/postinst ${CMAKE_CURRENT_LIST_DIR}/debian/prerm)
 set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION "The library, its headers and its CMake package.")
@@ -56,4 +59,11 @@ if(TARGET starling_torch)
   set(CPACK_DEBIAN_TORCH_PACKAGE_SHLIBDEPS ON)
   set(CPACK_COMPONENT_TORCH_DESCRIPTION "TorchScript modules as models of the program.")
 endif()
+# Builds everything that goes into the packages.
+add_custom_target(starling_installed)
+foreach(part IN ITEMS starling starling_python starling_torch)
+  if(TARGET ${part})
+    add_dependencies(starling_installed ${part})
+  endif()
+endforeach()
 include(CPack)

@@ -238,13 +238,23 @@ add_library(starling_program STATIC
 target_link_libraries(starling_program
   PUBLIC starling::deploy PRIVATE $<BUILD_INTERFACE:starling_build> $<BUILD_INTERFACE:CLI11::CLI11>)
 target_compile_definitions(starling_program PRIVATE STARLING_VERSION="${PROJECT_VERSION}")
+if(NOT STARLING_OPTIMISED)
+  target_compile_definitions(starling_program PRIVATE STARLING_QUICK_BUILD)
+endif()
 set_target_properties(starling_program PROPERTIES EXPORT_NAME program)
 starling_units(starling_program)
 if(NOT STARLING_PROGRAM)
   return()
 endif()
 
+string(JOIN "|" run_needs
+  assets config devices extension files gateway library live model onnx process report state torch
+  web fleet/text_table serve/replication_driver words)
+starling_first_run_part(starling_deploy "^(${run_needs})[/.]|/(assets|presets)\\.cpp$")
+starling_first_run_part(starling_program "^cli/(flags/|process/|help/program_tree|run_command)")
+
 add_executable(starling cli/main.cpp)
 target_link_libraries(starling PRIVATE starling_build starling_program)
 set_target_properties(starling PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 include(StarlingTexts)
+add_subdirectory(cli/first_run)

@@ -6,14 +6,12 @@ cd "$(dirname "$(readlink -f "$0")")/.."
 source deploy/packages.sh
 
 install_missing "${packages_build[@]}" "${packages_package[@]}"
-[ -f build/release/build.ninja ] || configure release "${options_program[@]}"
-targets=(starling)
+configure_optimised
 if [ "${1:-}" = --python ]; then
   install_missing "${packages_python[@]}"
   configure release -DSTARLING_PYTHON=ON
-  targets+=(starling_python)
 fi
-build release "${targets[@]}"
+build release starling_installed
 rm -rf build/release/packages
 (cd build/release && cpack >&2)
 [ "${1:-}" != --python ] || /usr/bin/python3 deploy/python/make_wheel.py build/release >&2

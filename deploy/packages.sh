@@ -6,7 +6,7 @@
 packages_build=(
   g++ cmake ninja-build ccache pkg-config
   libcaf-dev libarmadillo-dev libopenblas-dev libhwy-dev libsodium-dev libssl-dev zlib1g-dev
-  libutf8proc-dev
+  libutf8proc-dev libexpat1-dev
   librust-blake3-dev  # has the sources in C
   libpng-dev libturbojpeg0-dev  # not with -DSTARLING_PICTURES=OFF
   libmsgpack-cxx-dev liblz4-dev libzstd-dev libboost-dev libminiupnpc-dev libnatpmp-dev
@@ -18,23 +18,16 @@ packages_firmware=(  # the images, and what runs them
   cmake ninja-build python3 dpkg-dev libsodium-dev
   gcc-arm-none-eabi libnewlib-arm-none-eabi libstdc++-arm-none-eabi-dev qemu-system-arm
 )
-# What the tests are built with and run besides. Under systemd, prometheus and mosquitto start.
+# What the default test suite needs besides; tests/groups.sh has the packages of each group.
 packages_test=(
-  doctest-dev doxygen mmdebstrap dpkg-dev file
-  python3 prometheus openssl openssh-client openssh-server iproute2 iptables
-  nftables miniupnpd nodejs
-  libonnx-testdata python3-onnx libtorch-dev python3-torch
-  libclblast1 pocl-opencl-icd  # OpenCL on the processor
-  python3-nbconvert python3-ipykernel python3-matplotlib python3-pil
-  curl chromium systemd clang-14 lld-14 python3-cryptography python3-yaml
-  mosquitto libmosquitto1 python3-paho-mqtt python3-msgpack
-  "${packages_python[@]}" "${packages_firmware[@]}"
+  doctest-dev doxygen python3 prometheus openssl nodejs clang-format-14
+  libonnx-testdata python3-onnx python3-pil
 )
 packages_package=(dpkg-dev file python3)
 packages_clang=(clang-14 clang-tidy-14 clang-format-14)
 packages_lint=(git python3 shellcheck flake8 mypy)  # and ESLint, which npm brings
 
-# What the program needs of the build, and the quickest way through it.
+# The program without tests and examples, which need more packages.
 options_program=(-DSTARLING_TESTS=OFF -DSTARLING_EXAMPLES=OFF -DSTARLING_UNITY=ON)
 
 say() { printf '== %s\n' "$*" >&2; }
@@ -91,4 +84,15 @@ build() {
   # What one clone has compiled, the next finds in ccache.
   export CCACHE_BASEDIR=$PWD CCACHE_NOHASHDIR=1
   cmake --build --preset "$preset" ${1:+--target "$@"} >&2
+}
+
+# configure_quick: a quick build of the program, unless build/release is configured already.
+configure_quick() {
+  [ -f build/release/build.ninja ] || configure release "${options_program[@]}" -DSTARLING_QUICK=ON
+}
+
+# configure_optimised [-DOPTION=VALUE]…: the optimised build; one that has tests keeps them.
+configure_optimised() {
+  [ -f build/release/build.ninja ] || configure release "${options_program[@]}"
+  configure release -DSTARLING_QUICK=OFF -DCMAKE_BUILD_TYPE=Release "$@"
 }

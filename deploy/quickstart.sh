@@ -6,9 +6,15 @@ cd "$(dirname "$(readlink -f "$0")")/.."
 source deploy/packages.sh
 
 install_missing "${packages_build[@]}"
-# The program alone: tests and examples need more packages. A build that has them keeps them.
-[ -f build/release/build.ninja ] || configure release "${options_program[@]}"
-build release starling
+configure_quick
+# The command `run` alone, so that the result comes early; the other commands follow it.
+build release starling_first_run
 report=(--report runs/quickstart)
 [[ " $* " != *" --report"* ]] || report=()
-exec build/release/bin/starling run examples/quickstart.yaml "${report[@]}" "$@"
+build/release/bin/starling_first_run run examples/quickstart.yaml "${report[@]}" "$@"
+
+say 'the run is done; now the other commands of build/release/bin/starling'
+build release starling
+if build/release/bin/starling version | grep -q 'quick build'; then
+  say 'build/release/bin/starling is a quick build; deploy/build.sh builds the optimised one'
+fi

@@ -7,6 +7,7 @@
 
 #include "actors/swarm/prepare.hpp"
 #include "deploy/bench/bench.hpp"
+#include "deploy/cli/flags/build_kind.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/config/key.hpp"
@@ -20,6 +21,10 @@ struct output {
   int* status = nullptr;
 
   void show(const std::function<std::vector<measurement>()>& measure) const {
+    if (is_quick_build) {
+      std::cerr << "starling: warning: this is a quick build, which is slower than the published "
+                   "figures; deploy/build.sh builds the optimised program\n";
+    }
     try {
       for (const auto& m : measure()) std::cout << (json ? to_json(m) : to_text(m)) << std::endl;
     } catch (const invalid_swarm& e) {

@@ -8,6 +8,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "deploy/cli/flags/build_kind.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/config/presets.hpp"
@@ -169,10 +170,11 @@ void add_report(CLI::App& program, int& status) {
 }
 
 void add_version(CLI::App& program, int& status) {
-  auto* command = program.add_subcommand("version", "Print the version and the BLAS kernel in use");
+  auto* command =
+      program.add_subcommand("version", "Print the version, the BLAS kernel and the kind of build");
   command->callback([&status] {
     std::cout << "starling " << STARLING_VERSION << " (BLAS kernel " << optimizers::blas_kernel()
-              << ")\n";
+              << "), " << (is_quick_build ? "quick build" : "optimised") << '\n';
     status = exit_success;
   });
 }

@@ -12,7 +12,7 @@ esac
   cd "$root"
   source deploy/packages.sh
   install_missing "${packages_build[@]}"
-  [ -f build/release/build.ninja ] || configure release "${options_program[@]}"
+  configure_quick
   build release starling
 )
 exec "$root/build/release/bin/starling" run "$root/examples/radio_fleet.yaml" \

@@ -33,6 +33,22 @@ def version(build: pathlib.Path) -> str:
     return found[1]
 
 
+def require_optimised(build: pathlib.Path) -> None:
+    cache = (build / "CMakeCache.txt").read_text(encoding="utf-8")
+    if "STARLING_OPTIMISED:INTERNAL=1" not in cache.splitlines():
+        raise SystemExit(f"{build}: is a quick build, and wheels are always optimised; "
+                         "run deploy/package.sh --python")
+
+
+def record_checksum(wheel: pathlib.Path) -> None:
+    """Adds the wheel to the SHA256SUMS beside it, or replaces its line there."""
+    sums = wheel.with_name("SHA256SUMS")
+    lines = sums.read_text(encoding="utf-8").splitlines() if sums.exists() else []
+    lines = [line for line in lines if not line.endswith(f"  {wheel.name}")]
+    lines.append(f"{hashlib.sha256(wheel.read_bytes()).hexdigest()}  {wheel.name}")
+    sums.write_text("\n".join(lines) + "\n", encoding="utf-8")
+
+
 def contents(build: pathlib.Path) -> dict[str, bytes]:
     package = build / "python" / "starling"
     modules = list(package.glob("_native.*.so"))
@@ -49,6 +65,7 @@ def main() -> None:
     build = pathlib.Path(sys.argv[1]).resolve()
     output = pathlib.Path(sys.argv[2]) if len(sys.argv) > 2 else build / "packages"
     number = version(build)
+    require_optimised(build)
     python = f"cp{sys.version_info.major}{sys.version_info.minor}"
     tag = f"{python}-{python}-{sysconfig.get_platform().replace('-', '_').replace('.', '_')}"
     facts = f"starling-{number}.dist-info"
@@ -74,6 +91,7 @@ def main() -> None:
             entry.external_attr = 0o644 << 16
             entry.compress_type = zipfile.ZIP_DEFLATED
             to.writestr(entry, data)
+    record_checksum(wheel)
     print(wheel)
 
 

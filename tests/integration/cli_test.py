@@ -175,7 +175,8 @@ class Words(Cli):
 
     def test_version(self):
         text = self.call("version").stdout
-        self.assertRegex(text, r"^starling \d+\.\d+\.\d+ \(BLAS kernel \w+\)\n$")
+        self.assertRegex(text, r"^starling \d+\.\d+\.\d+ \(BLAS kernel \w+\), "
+                               r"(optimised|quick build)\n$")
         self.assertTrue(text.startswith(self.call("--version").stdout.strip()))
 
     def test_without_a_kernel_named_the_program_still_starts(self):

@@ -11,8 +11,9 @@ cd packages
 [ ! -d ../python ] || /usr/bin/python3 "$wheel" .. .
 ls -l
 sha256sum --check SHA256SUMS
-packages=(*.deb)
-[ "$(wc -l <SHA256SUMS)" -eq $((${#packages[@]} + 2)) ]  # an archive, a bill of materials
+# Every file has its sum: the packages, the archive, the bill of materials and the wheel.
+diff <(cut -d ' ' -f 3 SHA256SUMS | sort) \
+  <(find . -maxdepth 1 -type f ! -name SHA256SUMS -printf '%f\n' | sort)
 
 dpkg-deb --info starling_*.deb
 dpkg-deb --field starling_*.deb Depends | grep -q 'libopenblas0.*libsodium23'
@@ -36,6 +37,7 @@ sort program development others >both
 tar --list --file starling-*.tar.gz | grep -v '/$' | sed 's,^[^/]*/,,' | sort | diff both -
 cmake --install .. --prefix "$PWD/prefix" >/dev/null
 (cd prefix && find . -type f ! -name '*.gch' | sed 's,^\./,,' | sort) | diff both -
+prefix/bin/starling version | grep -w optimised
 
 python3 - <<'END'
 import glob, json
