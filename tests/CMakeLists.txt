@@ -4,20 +4,12 @@ include(${doctest_DIR}/doctest.cmake)
 set(STARLING_TEST_DATA "${PROJECT_SOURCE_DIR}/../shared/data" CACHE PATH
   "Real data and outside vectors that tests read in place")
 
-# starling_test(NAME SOURCES a.cpp… DEPENDS t… [SERIAL]): one doctest program; each case is a CTest
-# test, beside which no other runs if SERIAL.
-function(starling_test name)
-  cmake_parse_arguments(arg "SERIAL" "" "SOURCES;DEPENDS" ${ARGN})
-  add_executable(${name} ${arg_SOURCES} $<TARGET_OBJECTS:starling_test_main>)
-  target_link_libraries(${name} PRIVATE starling_build doctest::doctest ${arg_DEPENDS})
-  doctest_discover_tests(${name} TEST_PREFIX "${name}: "
-    # Two properties, because the discovery splits a list of variables into property names. A case
-    # that cannot run here says so in a message; CTest then counts it as skipped, by name.
-    PROPERTIES TIMEOUT 600 RUN_SERIAL ${arg_SERIAL}
-      ENVIRONMENT OPENBLAS_NUM_THREADS=1
-      ENVIRONMENT_MODIFICATION OPENBLAS_CORETYPE=set:HASWELL
-      SKIP_REGULAR_EXPRESSION "MESSAGE:.skipped:")
-endfunction()
+include(StarlingTests)
+
+# The libraries under test are fully optimised; the tests themselves compile in half the time so.
+if(CMAKE_BUILD_TYPE STREQUAL Release)
+  add_compile_options(-Og)
+endif()
 
 add_library(starling_test_main OBJECT support/main.cpp support/places.cpp)
 target_link_libraries(starling_test_main PRIVATE doctest::doctest)

@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
-# Installs what is missing, builds, and runs the whole test suite; the closing count is CTest's.
-# Usage: tests/run.sh [--debug] [--asan] [--clang] [--tidy] [--fuzz]   (default: the release build)
+# Installs what is missing, builds, and runs the default test suite; the closing count is CTest's.
+# Usage: tests/run.sh [--full | --group NAME…] [--debug] [--asan] [--clang] [--tidy] [--fuzz]
+#   --full   the default suite and every group
+#   --group  that group instead of the default suite; CONTRIBUTING.md lists them
+#   --debug  without optimisation, file by file
 #   --asan   under the address and undefined-behaviour sanitizers
 #   --clang  built with clang 14
 #   --tidy   clang-format and clang-tidy over every source; runs no test
@@ -9,22 +12,53 @@
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 source deploy/packages.sh
+source tests/groups.sh
 
-presets=()
+presets=() chosen=() full=''
 packages=("${packages_build[@]}" "${packages_test[@]}")
-for option in "$@"; do
-  case $option in
-    --debug | --asan) presets+=("${option#--}") ;;
+options=(-DSTARLING_TESTS=ON -DSTARLING_EXAMPLES=ON -DSTARLING_QUICK=OFF)
+while [ $# -gt 0 ]; do
+  case $1 in
+    --full) full=yes ;;
+    --group)
+      if [ -z "${2:-}" ] || [ -z "${group_minutes[$2]:-}" ]; then
+        say "--group needs one of these names: ${groups[*]}" && exit 2
+      fi
+      chosen+=("$2")
+      shift
+      ;;
+    --debug | --asan) presets+=("${1#--}") ;;
     --clang | --tidy | --fuzz)
-      presets+=("${option#--}")
+      presets+=("${1#--}")
       packages+=("${packages_clang[@]}")
       ;;
     -h | --help) sed -n '2,/^set/{/^#/s/^# \{0,1\}//p}' "$0" && exit 0 ;;
-    *) say "unknown option $option; --help names those there are" && exit 2 ;;
+    *) say "unknown option $1; --help names those there are" && exit 2 ;;
   esac
+  shift
 done
 [ ${#presets[@]} -gt 0 ] || presets=(release)
 [ -z "${STARLING_TEST_DATA:-}" ] || STARLING_TEST_DATA=$(realpath "$STARLING_TEST_DATA")
+
+# any_of NAME…: a regular expression that matches exactly these names.
+any_of() {
+  local IFS='|'
+  echo "^($*)\$"
+}
+if [ -n "$full" ]; then
+  chosen=("${groups[@]}")
+  selection=()
+elif [ ${#chosen[@]} -gt 0 ]; then
+  selection=(--label-regex "$(any_of "${chosen[@]}")")
+else
+  selection=(--label-exclude "$(any_of "${groups[@]}")")
+fi
+for name in "${chosen[@]}"; do
+  read -ra words <<<"${group_packages[$name]}"
+  packages+=("${words[@]}")
+  read -ra words <<<"${group_options[$name]}"
+  options+=("${words[@]}")
+done
 
 # Each target on what it found before and on its seeds; what broke its law stays in build/fuzz.
 fuzz() {
@@ -53,10 +87,8 @@ for preset in "${presets[@]}"; do
   elif [ "$preset" = fuzz ]; then
     fuzz
   else
-    # What quickstart.sh leaves out, and warnings.
-    configure "$preset" -DSTARLING_TESTS=ON -DSTARLING_EXAMPLES=ON -DSTARLING_UNITY=OFF \
-      -DSTARLING_PYTHON=ON -DSTARLING_TORCH=ON
+    configure "$preset" "${options[@]}"
     build "$preset"
-    ctest --test-dir "build/$preset" --output-on-failure --parallel "$(nproc)"
+    ctest --test-dir "build/$preset" --output-on-failure --parallel "$(nproc)" "${selection[@]}"
   fi
 done

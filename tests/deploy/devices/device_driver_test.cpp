@@ -57,7 +57,8 @@ void check_agreement(const std::shared_ptr<matrix_device>& real) {
 
 }  // namespace
 
-TEST_CASE("gradients by OpenCL are within 1e-4 of the processor's") {
+TEST_CASE("gradients by OpenCL are within 1e-4 of the processor's" *
+          doctest::test_suite("devices")) {
   check_agreement(starling::deploy::open_opencl());
 }
 

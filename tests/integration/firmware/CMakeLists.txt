@@ -12,3 +12,6 @@ add_test(NAME ${fleet} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/../firmware_test.py
   $<TARGET_FILE:starling> ${STARLING_TEST_DATA})
 set_tests_properties(${boards} ${fleet}
   PROPERTIES FIXTURES_REQUIRED images TIMEOUT 900 PROCESSORS 2)
+
+get_property(tests DIRECTORY PROPERTY TESTS)
+set_tests_properties(${tests} PROPERTIES LABELS firmware)

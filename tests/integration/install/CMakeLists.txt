@@ -24,3 +24,6 @@ endif()
 set_tests_properties("install: from a package to a first result"
   "install: from a package to a program of one's own" ${python} PROPERTIES
   FIXTURES_REQUIRED packages SKIP_RETURN_CODE 77 TIMEOUT 1800)
+
+get_property(tests DIRECTORY PROPERTY TESTS)
+set_tests_properties(${tests} PROPERTIES LABELS install)

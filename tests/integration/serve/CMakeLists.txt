@@ -12,3 +12,6 @@ foreach(part jobs site services)
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${part}_test.py $<TARGET_FILE:starling>)
   set_tests_properties("serve: ${part}" PROPERTIES FIXTURES_REQUIRED npm TIMEOUT 900 PROCESSORS 2)
 endforeach()
+
+get_property(tests DIRECTORY PROPERTY TESTS)
+set_tests_properties(${tests} PROPERTIES LABELS serve)

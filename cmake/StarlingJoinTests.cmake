@@ -1,0 +1,19 @@
+# Writes `unit`, which includes the test files in `sources`. Each is in a namespace of its own, so
+# that their names may be the same; the headers that they include come first, outside of those.
+cmake_policy(VERSION 3.25)
+cmake_path(GET unit PARENT_PATH folder)
+set(includes "")
+set(bodies "")
+foreach(source IN LISTS sources)
+  file(STRINGS ${source} lines REGEX "^#include " ENCODING UTF-8)
+  list(TRANSFORM lines REPLACE " +//.*" "")
+  list(APPEND includes ${lines})
+  # Relative, so that the compile cache serves every clone.
+  cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${folder} OUTPUT_VARIABLE path)
+  string(MAKE_C_IDENTIFIER "${path}" name)
+  string(REGEX REPLACE "^_+" "" name ${name})
+  string(APPEND bodies "namespace ${name} {\n#include \"${path}\"\n}\n")
+endforeach()
+list(REMOVE_DUPLICATES includes)
+list(JOIN includes "\n" includes)
+file(WRITE ${unit} "${includes}\n${bodies}")

@@ -1,0 +1,49 @@
+# shellcheck shell=bash disable=SC2034,SC2154
+# The groups of tests that the default suite leaves out, in the order in which CI runs them.
+# A test is in a group by its CTest label, a doctest case by its test suite.
+# Sourced after deploy/packages.sh.
+
+groups=()
+declare -A group_minutes group_paths group_packages group_options
+
+# group NAME MINUTES PATHS PACKAGES [CMAKE_OPTIONS]
+# MINUTES is its time on two cores after the default suite, PATHS an extended regular expression
+# for the files whose change makes CI run it.
+group() {
+  groups+=("$1")
+  group_minutes[$1]=$2
+  group_paths[$1]=$3
+  group_packages[$1]=$4
+  group_options[$1]=${5:-}
+}
+
+group python 2 \
+  '^(deploy/(python|library|config)|examples/python|actors/task)/|/python_test' \
+  "${packages_python[*]} python3-torch python3-nbconvert python3-ipykernel python3-matplotlib" \
+  -DSTARLING_PYTHON=ON
+group torch 2 \
+  '^(deploy/torch|optimizers/(models|gradient))/|/torch_test' \
+  'libtorch-dev python3-torch' \
+  -DSTARLING_TORCH=ON
+group devices 1 \
+  '^(tests/)?(deploy/devices|optimizers/kernels)/' \
+  'libclblast1 pocl-opencl-icd'
+group serve 3 \
+  '^deploy/(serve|jobs|worker|sandbox|web|live|schedulers|systemd|monitoring|containers)/|/serve/' \
+  'curl chromium systemd clang-14 lld-14 python3-cryptography python3-yaml'
+group ssh 1 \
+  '^deploy/(fleet|provision|cli/fleet)/|/fleet_test' \
+  'openssh-client openssh-server iproute2'
+group network 4 \
+  '^(transports|actors/host)/|/(nat|network|listening)_test|/emulated_network' \
+  'iproute2 iptables nftables miniupnpd'
+group firmware 4 \
+  'firmware|^(messages|transports/radio|optimizers/embedded|actors/(agent|gateway))/|/gateway/' \
+  "${packages_firmware[*]} mosquitto libmosquitto1 python3-paho-mqtt python3-msgpack"
+group soak 8 \
+  '^(actors|aggregation|optimizers|transports|messages|deploy/(library|state)|tests)/' \
+  ''
+group install 14 \
+  '^(cmake/|CMake|README|deploy/[a-z]+\.sh|docs/guides/installing)|/install/|/fetch' \
+  "mmdebstrap git ${packages_package[*]} ${packages_python[*]}" \
+  -DSTARLING_PYTHON=ON
