@@ -1,30 +1,17 @@
 #!/usr/bin/env bash
 # Linters: clang-format and clang-tidy on the C++ that changed, the others on every file of theirs.
-# Usage: tests/lint.sh [COMMIT]   changed since COMMIT; default: since the branch left origin/main,
-#                                 and where it has not, in the last day of commits
-# STARLING_TIDY_SECONDS bounds clang-tidy (default: 600); what it did not reach is named.
+# Usage: tests/lint.sh [COMMIT]   changed since COMMIT; tests/changes.sh has the default
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 source deploy/packages.sh
+source tests/changes.sh
 
-since=${1:-$(git merge-base HEAD origin/main 2>/dev/null || git rev-parse HEAD)}
-if [ $# -eq 0 ] && [ "$since" = "$(git rev-parse HEAD)" ]; then
-  since=$(git rev-list -1 --before="@$(($(git log -1 --format=%ct) - 86400))" HEAD)
-  : "${since:=$(git rev-list --max-parents=0 HEAD | tail -n 1)}"
-fi
-install_missing "${packages_build[@]}" "${packages_test[@]}" "${packages_clang[@]}" \
-  "${packages_lint[@]}"
+since=${1:-$(base_commit)}
+install_missing "${packages_build[@]}" "${packages_test[@]}" "${packages_python[@]}" \
+  "${packages_clang[@]}" "${packages_lint[@]}"
 command -v npm >/dev/null || install_missing npm
 
-# Newest first; what is not committed before that.
-mapfile -t changed < <(
-  {
-    git diff --name-only HEAD
-    git ls-files --others --exclude-standard
-    git log --name-only --format= "$since..HEAD"
-  } | grep -E '\.[ch]pp$' | grep -v must_not_compile | awk '!seen[$0]++' |
-    while read -r file; do [ ! -f "$file" ] || printf '%s\n' "$file"; done
-)
+mapfile -t changed < <(changed_files "$since" | grep -E '\.[ch]pp$' | grep -v must_not_compile)
 mapfile -t python < <(git ls-files '*.py' tests/benchmarks/compare)
 mapfile -t python_source < <(printf '%s\n' "${python[@]}" | grep -v ^tests/)
 mapfile -t shell < <(git ls-files '*.sh' .ci/run)
@@ -39,8 +26,14 @@ lint() {
   [ $# -eq 0 ] || $command "$@" || failed+=("$name")
 }
 tidy() {
-  cmake --preset tidy -DSTARLING_TESTS=ON -DSTARLING_EXAMPLES=ON >&2  # for the files there are now
-  tests/tidy.py build/tidy "${STARLING_TIDY_SECONDS:-600}" "$@"
+  local torch=OFF
+  if [[ " $* " == *" deploy/torch/"* ]]; then
+    install_missing libtorch-dev
+    torch=ON
+  fi
+  # Configured each time, for the files there are now.
+  cmake --preset tidy -DSTARLING_TESTS=ON -DSTARLING_EXAMPLES=ON -DSTARLING_PYTHON=ON \
+    -DSTARLING_TORCH=$torch >&2 && tests/tidy.py build/tidy "$since"
 }
 export MYPYPATH=deploy/python  # where the package is
 say "C++ that changed since $(git log -1 --format='%h, %s' "$since")"
@@ -50,8 +43,5 @@ lint flake8 'flake8 --max-line-length=100 --extend-ignore=E731' "${python[@]}"
 lint 'mypy, on source alone' 'mypy --check-untyped-defs' "${python_source[@]}"
 lint eslint 'npm exec --yes --package eslint@9 -- eslint --config tests/eslint.config.mjs' \
   "${script[@]}"
-# What it reaches in its time depends on the machine, so what it finds is told and fails nothing
-# here: `tests/run.sh --tidy` is over every source, and strict.
-say "clang-tidy: ${#changed[@]} files"
-tidy "${changed[@]}" || say 'clang-tidy found something: see above'
+lint clang-tidy tidy "${changed[@]}"
 [ ${#failed[@]} -eq 0 ] || { say "found something: ${failed[*]}" && exit 1; }
