@@ -6,6 +6,11 @@ starling_library(actors
     aggregator/aggregator_async.cpp
     aggregator/update_buffer.cpp
     gateway/agent_dialogue.cpp
+    compatibility/rejections.cpp
+    compatibility/rule_limits.cpp
+    compatibility/swarm_facts.cpp
+    compatibility/table.cpp
+    compatibility/warnings.cpp
     gateway/stand_in.cpp
     plan/population_schedule.cpp
     control/run_control.cpp
@@ -34,6 +39,7 @@ starling_library(actors
     jury/claims.cpp
     jury/jury.cpp
     jury/loss_trial.cpp
+    jury/running_statistics.cpp
     plan/rule_schedule.cpp
     jury/suspicion.cpp
     membership/attendance.cpp
@@ -122,6 +128,7 @@ starling_library(actors
     node/member_actor.cpp
     supervisor/supervisor_actor.cpp
     task/host_data_driver.cpp
+    task/root_evaluation_driver.cpp
     swarm/monitor/monitor_actor.cpp
     swarm/swarm_driver.cpp
   DEPENDS starling::messages starling::transports starling::aggregation starling::optimizers

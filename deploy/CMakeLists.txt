@@ -11,6 +11,7 @@ starling_library(deploy
     attack/results_json.cpp
     attack/scores.cpp
     attack/tables.cpp
+    config/combinations.cpp
     config/config_error.cpp
     config/document.cpp
     config/key.cpp

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/jury/loss_trial.hpp"
+#include "actors/jury/running_statistics.hpp"
 #include "actors/reports/run_result.hpp"
 #include "messages/types/random.hpp"
 #include "optimizers/state.hpp"
@@ -112,7 +113,11 @@ jury::verdict jury::decide_with(std::span<const messages::contribution> heard, s
     heard = believed;
   }
   note_stale(heard, out.refused);
-  auto combined = rule_->combine(heard, context);
+  const auto& statistics = plan_->running_statistics;
+  auto combined = !statistics.empty() && compares_directions(*rule_)
+                      ? combine_without_statistics(*rule_, heard, context, statistics,
+                                                   plan_->fragments().begin(round))
+                      : rule_->combine(heard, context);
   if (combined) {
     for (const auto& j : combined->judgements) {
       out.refused.push_back({j.peer, j.why, j.measured, j.limit});

@@ -248,6 +248,17 @@ run_result run_actors(plan description, const run_settings& settings) {
   return result;
 }
 
+/// Asynchronous peers wait for nothing but their own work. If that took no virtual time, each would
+/// run all its rounds at once, before the first update of another arrives.
+void let_work_take_time(plan& run) {
+  auto& o = run.options;
+  const bool peers = run.graph->aggregators() == 0;
+  if (!peers || o.rounds.mode != round_mode::asynchronous || o.faults.work.count() > 0) return;
+  o.faults.work = std::max<std::chrono::microseconds>(std::chrono::milliseconds(10),
+                                                      o.emulate.latency + o.emulate.jitter);
+  o.faults.slow = 0;  // as the warning about it says
+}
+
 /// Threads that no node works on, for the micro-batches of those that there are.
 void share_threads(plan& run, std::size_t threads) {
   const std::size_t micro_batches = std::visit(
@@ -268,6 +279,7 @@ void share_threads(plan& run, std::size_t threads) {
 }  // namespace
 
 run_result run_in_process(plan description, const run_settings& settings) {
+  if (settings.virtual_time) let_work_take_time(description);
   const auto books = description.books;
   const auto personal = description.personal;
   const auto threads = description.options.aggregation.threads;

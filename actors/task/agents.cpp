@@ -43,22 +43,12 @@ optimizers::small_mlp model_for_agents(const prepared& out) {
 
 void check_swarm_for_agents(const plan& run) {
   const auto& o = run.options;
-  agents_need(run.graph->aggregators() > 0, "topology.kind", "a star or a hierarchy");
   agents_need(o.radio.agents.size() <= o.nodes, "swarm.nodes", "a node each");
-  agents_need(o.rounds.deadline.count() > 0, "rounds.deadline",
-              "a deadline: they are waited for half of it");
-  agents_need(o.rounds.mode != round_mode::asynchronous, "rounds.mode",
-              "common rounds; their late updates count anyway");
-  agents_need(o.exchange.fragments == 1 && !o.exchange.overlap, "exchange",
-              "whole models, without overlap");
-  const auto* sgd = std::get_if<strategy::sgd>(&o.strategy);
-  agents_need(sgd != nullptr, "strategy.kind", "sgd");
-  const auto& work = sgd->work;
-  agents_need(work.local_epochs == 0 && work.batch * work.local_steps <= messages::agent_steps_max,
-              "strategy.local_steps",
-              "at most " + std::to_string(messages::agent_steps_max) +
-                  " for batch × local_steps, and no local_epochs");
-  agents_need(sgd->learning_rate <= static_cast<float>(work.batch), "strategy.learning_rate",
+  const auto& sgd = std::get<strategy::sgd>(o.strategy);
+  const auto& work = sgd.work;
+  agents_need(work.batch * work.local_steps <= messages::agent_steps_max, "strategy.local_steps",
+              "at most " + std::to_string(messages::agent_steps_max) + " for batch × local_steps");
+  agents_need(sgd.learning_rate <= static_cast<float>(work.batch), "strategy.learning_rate",
               "at most 1 for learning_rate / batch");
 }
 

@@ -18,24 +18,6 @@ using optimizers::learner_options;
 using optimizers::learning_task;
 using made_learner = std::unique_ptr<optimizers::strategy>;
 
-/// Something that a swarm may ask for.
-struct feature {
-  const char* key;
-  bool on;
-  const char* name = key;  ///< In a sentence.
-
-  /// The key stands before the sentence already.
-  [[nodiscard]] std::string subject() const { return name == key ? "it" : name; }
-  void excludes(std::initializer_list<feature> others) const {
-    for (const feature& other : others) {
-      if (on && other.on) throw invalid_swarm(key, subject() + " does not go with " + other.name);
-    }
-  }
-  void needs(bool there, const char* what) const {
-    if (on && !there) throw invalid_swarm(key, subject() + " needs " + what);
-  }
-};
-
 bool has_variates(const strategy::options& how) {
   return std::holds_alternative<strategy::scaffold>(how) ||
          std::holds_alternative<strategy::feddyn>(how);
@@ -93,58 +75,6 @@ std::shared_ptr<const optimizers::partial_model> keep_at_home(
 }
 
 }  // namespace
-
-void check_federated(const plan& run, const plug_ins& own) {
-  const auto& o = run.options;
-  const auto how = optimizers::local_optimizer(o.strategy);
-  const auto work = how ? optimizers::work_of(*how) : strategy::local_work{};
-  const bool tree = run.graph->aggregators() > 0;
-  const bool learns =
-      !own.strategies && !own.objective && std::holds_alternative<objective::none>(o.objective);
-  const feature variates{"strategy.kind", has_variates(o.strategy), "scaffold or feddyn"};
-  const feature normalised{"strategy.kind", std::holds_alternative<strategy::fednova>(o.strategy),
-                           "fednova"};
-  const feature sharded{"strategy.sharded", how && sharded_optimizer(*how)};
-  const feature adaptive{"strategy.local_steps_max", work.local_steps_max > 0};
-  const feature epochs{"strategy.local_epochs", work.local_epochs > 0};
-  const feature personal{"strategy.personal", !work.personal.empty()};
-  const feature ditto{"strategy.ditto", work.ditto > 0};
-  const feature fragments{"exchange.fragments", o.exchange.fragments > 1};
-  const feature overlap{"exchange.overlap", o.exchange.overlap};
-  const feature compression{"exchange.compression", o.exchange.compression != "none"};
-  const feature by_loss{"aggregation.by_loss.drop", o.aggregation.by_loss.drop > 0};
-  const feature fedbuff{"rounds.fedbuff", o.rounds.fedbuff};
-  const feature asynchronous{"rounds.mode", o.rounds.mode == round_mode::asynchronous,
-                             "asynchronous rounds"};
-  const feature agents{"radio.agents", !o.radio.agents.empty()};
-  agents.excludes({adaptive, personal, ditto});
-  for (const feature& one : {variates, normalised, sharded, adaptive, personal, ditto, agents}) {
-    one.needs(learns && !own.learner, "a model that the library's own strategies learn from data");
-  }
-  for (const feature& one : {fragments, overlap, compression, by_loss}) {
-    one.needs(learns, "a model and data that Starling holds");
-  }
-  sharded.needs(work.local_steps == 1, "strategy.local_steps: 1, as the moments follow each step");
-  sharded.needs(tree || run.graph->kind() == "mesh", "a star, a hierarchy or a mesh");
-  sharded.excludes({epochs, adaptive, personal, ditto, fragments, overlap, asynchronous});
-  adaptive.needs(work.local_steps_max >= work.local_steps, "to be strategy.local_steps or more");
-  adaptive.excludes({variates, normalised, epochs, personal, fragments, overlap});
-  personal.excludes({variates, ditto, {"strategy.trainable", !work.trainable.empty()}});
-  overlap.excludes({variates, asynchronous});
-  const auto& packed = o.hosts.compression;
-  fragments.excludes(
-      {variates,
-       asynchronous,
-       {"coordination.mode: vote", run.votes()},
-       {"a rule that remembers rounds",
-        fragments.on && run.live.rules->at({1})->make()->carries_state()},
-       {"hosts.compression by delta or auto", packed == "auto" || packed.starts_with("delta")}});
-  compression.needs(tree, "a star or a hierarchy; between peers, take hosts.compression");
-  compression.needs(!asynchronous.on || fedbuff.on, "common rounds or rounds.fedbuff");
-  fedbuff.needs(tree && asynchronous.on, "a star with rounds.mode: asynchronous");
-  fedbuff.needs(learns || own.strategies, "a model that is learned");
-  fedbuff.excludes({{"rounds.sample", o.rounds.sample < 1}});
-}
 
 void check_names(const optimizers::model& of, const std::vector<std::string>& parts,
                  const char* key) {

@@ -9,9 +9,6 @@
 
 namespace starling::actors {
 
-/// Refuses methods that do not go together, or not with what the swarm does.
-void check_federated(const plan& run, const plug_ins& own);
-
 /// The library's learner with all that the strategy asks for. Where something else travels than the
 /// model, `out` is told: its initial tensor, its dimension and what is learned together.
 learner_factory library_learner(prepared& out, const strategy::gradient& how,

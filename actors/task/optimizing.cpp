@@ -2,8 +2,6 @@
 
 #include "actors/task/held_out.hpp"
 #include "actors/task/learning.hpp"
-#include "aggregation/catalogue/attacks.hpp"
-#include "aggregation/catalogue/rules.hpp"
 #include "optimizers/gradient/gradient_walker.hpp"
 #include "optimizers/particle.hpp"
 #include "optimizers/problems/catalogue.hpp"
@@ -88,34 +86,6 @@ void add_particles(prepared& out, const plug_ins& own,
   };
 }
 
-/// Points are float64 and have a value: whatever reads into parameters cannot read them.
-void check_points(const plan& run, const plug_ins& own) {
-  const auto& o = run.options;
-  if (!o.aggregation.before.empty()) {
-    throw invalid_swarm("aggregation.before", "a swarm optimizer's points are not mixed: none");
-  }
-  if (o.aggregation.detect != detector::none) {
-    throw invalid_swarm("aggregation.detect", "a swarm optimizer's claims are verified: none");
-  }
-  const auto refuse_rule = [](const rule_in_force& rule, const std::string& key) {
-    if (rule.make()->chooses_by_score()) return;
-    throw invalid_swarm(key, rule.name + " mixes parameters; a swarm optimizer needs best");
-  };
-  refuse_rule(*run.live.rules->at(round_number{1}), "aggregation.rule");
-  for (std::size_t i = 0; i < o.aggregation.changes.size(); ++i) {
-    refuse_rule(*run.live.rules->at(o.aggregation.changes[i].round),
-                "aggregation.changes[" + std::to_string(i) + "].rule");
-  }
-  if (o.adversaries.count == 0) return;
-  const auto how = own.attack ? own.attack : aggregation::make_attack(o.adversaries.how);
-  if (!how->spares_parameters()) {
-    throw invalid_swarm("adversaries.attack",
-                        std::string(how->name()) +
-                            " forges parameters; among swarm optimizers adversaries are "
-                            "false_best or drop");
-  }
-}
-
 }  // namespace
 
 bool optimises(const swarm_options& o, const plug_ins& own) {
@@ -134,40 +104,6 @@ void add_searchers(prepared& out, const plug_ins& own) {
   const auto how = gradient_strategy(out.run.options);
   if (how && !own.population) return add_walkers(out, what, *how);
   add_particles(out, own, what);
-  check_points(out.run, own);
-}
-
-/// A tree that writes down states, or whose particles move, has rounds that all its nodes share.
-void check_tree(const plan& run, const char* key) {
-  const auto& rounds = run.options.rounds;
-  if (rounds.mode == round_mode::asynchronous && !rounds.fedbuff) {
-    throw invalid_swarm(key,
-                        "in an asynchronous tree each node is called for a round of its own: "
-                        "there is none after which all could be written down, or move");
-  }
-  const bool learners_of_a_star = !run.objective && run.graph->aggregators() == 1;
-  if (rounds.sample < 1 && !learners_of_a_star &&
-      (run.resumed || run.options.checkpoint.every > 0)) {
-    throw invalid_swarm("rounds.sample",
-                        "a tree asks only those who are drawn, hence no checkpoint holds the "
-                        "others: 1, or learners in a star");
-  }
-}
-
-/// Where whom a node tells depends on what it has seen, nobody else knows whom to expect.
-void check_adaptive(const plan& run) {
-  if (!run.adaptive()) return;
-  const auto refuse = [](const char* why) { throw invalid_swarm("topology.adaptive", why); };
-  const auto& o = run.options;
-  if (o.rounds.mode != round_mode::asynchronous) {
-    refuse(
-        "nodes decide by themselves whom they tell, so no round can wait for anybody: it needs "
-        "rounds.mode asynchronous");
-  }
-  if (std::get<starling::topology::gossip>(o.topology).pull)
-    refuse("whoever is told does not answer: no pull");
-  if (o.checkpoint.every > 0 || run.resumed)
-    refuse("whom a node tells is not written down: no checkpoint");
 }
 
 /// Only what a strategy can write down can be gone on with, or move.
@@ -182,20 +118,11 @@ void check_state(const plan& run) {
   if (!run.strategies(node_id{0})->exchange(s)) {
     throw invalid_swarm(key, "this strategy cannot write down its state; those of Starling can");
   }
-  if (run.graph->aggregators() > 0) check_tree(run, key);
-  if (!o.population.move.empty() && !run.objective) {
-    throw invalid_swarm("population.move", "particles move; a learner stays with its examples");
-  }
   const auto rule = run.live.rules->at(round_number{1})->make();
   if (!rule->memory()) {
     throw invalid_swarm(key,
                         "the rule carries something from round to round that it cannot write "
                         "down; those of Starling can");
-  }
-  if (!o.population.move.empty() && (o.aggregation.keeps_reputations() || rule->carries_state())) {
-    throw invalid_swarm("population.move",
-                        "what the rule or the reputation remembers does not move: take a rule "
-                        "other than centered clipping and foolsgold, and no reputation");
   }
   if (!run.resumed) return;
   const auto& memories = run.resumed->memories;

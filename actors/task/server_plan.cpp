@@ -85,11 +85,7 @@ step_pointer chosen_step(const swarm_options& o, const plug_ins& own) {
     step = optimizers::make_server_step(o.server.step);
   const auto how = gradient_strategy(o);
   const auto sharded = how ? sharded_optimizer(*how) : std::nullopt;
-  if (!sharded) return step;
-  if (step || o.server.every_level) {
-    throw invalid_swarm("strategy.sharded", "it is the server step: leave the section server out");
-  }
-  return optimizers::make_sharded_step(*sharded);
+  return sharded ? optimizers::make_sharded_step(*sharded) : step;
 }
 
 }  // namespace
@@ -113,9 +109,6 @@ void add_server_step(prepared& out, const plug_ins& own) {
   auto& run = out.run;
   auto step = chosen_step(run.options, own);
   if (!step) return;
-  if (run.best_wins()) {
-    throw invalid_swarm("server.kind", "particles keep the best point, and take no step");
-  }
   auto spared = out.learned ? out.learned->layout() : std::vector<optimizers::parameter_block>();
   std::erase_if(spared, [](const auto& block) { return !block.observed; });
   if (run.has_variate) spared.push_back({"variate", run.dimension / 2, {run.dimension / 2}});

@@ -105,6 +105,12 @@ topology_result make_pairs(std::size_t nodes, std::uint64_t seed) {
 
 topology_result make_gossip(const starling::topology::gossip& options, std::size_t nodes,
                             std::uint64_t seed) {
+  // The default suits any swarm: one or two nodes have fewer others than that.
+  if (nodes > 0 && options.fanout == starling::topology::gossip{}.fanout) {
+    const auto fanout = std::min(options.fanout, nodes - 1);
+    return std::unique_ptr<const topology>(
+        std::make_unique<random_rings>(nodes, fanout, options.pull, seed));
+  }
   const std::string asked = "gossip with fanout " + std::to_string(options.fanout) +
                             " was asked for among " + std::to_string(nodes) +
                             (nodes == 1 ? " node" : " nodes");

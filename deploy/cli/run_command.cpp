@@ -88,6 +88,7 @@ int refuse_flag(const std::string& flag, const std::string& why) {
 
 run_wishes wishes_of(const run_arguments& a) {
   const auto tell = [quiet = a.quiet](const run_news& news) {
+    if (news.what == run_news::kind::warning) return log_line("warning: " + news.text);
     if (news.what == run_news::kind::problem) {
       std::cerr << "starling: " << news.text << '\n';
     } else if (!quiet) {

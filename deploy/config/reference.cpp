@@ -1,5 +1,6 @@
 #include "deploy/config/reference.hpp"
 
+#include "deploy/config/combinations.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/overrides.hpp"
 
@@ -13,6 +14,7 @@ constexpr auto introduction = R"(# The swarm file
 A swarm file is one YAML map of the sections below. Every key may be left out, unless its default
 says *required*; so may every section. An unknown key, a key given twice, a wrong unit and an
 impossible value are refused with file, line, column, key and what is accepted (exit status 2).
+[Combinations](#combinations) lists the settings that do not work together or have no effect.
 
 | written as | examples |
 |---|---|
@@ -146,7 +148,7 @@ std::string reference_markdown() {
     }
     text += below;
   }
-  return text;
+  return text + combinations_markdown();
 }
 
 }  // namespace starling::deploy

@@ -1,5 +1,6 @@
 #include "deploy/library/swarm_builder.hpp"
 
+#include "actors/compatibility/swarm_facts.hpp"
 #include "deploy/extension/extensions.hpp"
 #include "deploy/library/whole_run.hpp"
 
@@ -248,18 +249,13 @@ swarm_builder& swarm_builder::hosts(hosts_options value) & {
 
 swarm swarm_builder::build() const {
   deploy::check_bounds(options_);
-  // A plan with strategies that nobody calls checks everything that does not need data.
+  // `train` and `minimise` may replace the task, so the swarm is checked with the default one.
   auto options = options_;
   for (const auto* section : {"model", "strategy", "data", "objective"}) options.own.erase(section);
-  options.checkpoint = {};  // whether a strategy can write itself down is asked when there is one
-  options.population.move = {};
-  // These need a model.
-  options.exchange = {};
-  options.aggregation.by_loss = {};
-  if (optimizers::local_optimizer(options.strategy)) options.strategy = strategy::sgd{};
-  auto own = deploy::plug_ins_for(options, own_);
-  own.strategies = [](messages::node_id) { return std::unique_ptr<optimizers::strategy>(); };
-  static_cast<void>(actors::prepare(std::move(options), std::move(own)));
+  options.strategy = strategy::sgd{};
+  options.objective = objective::none{};
+  const auto own = deploy::plug_ins_for(options, own_);
+  actors::plan_swarm(std::move(options), own, {.known = actors::run_context::stage::swarm});
   return {options_, own_, links_};
 }
 

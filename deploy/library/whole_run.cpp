@@ -1,16 +1,19 @@
 #include "deploy/library/whole_run.hpp"
 
 #include <algorithm>
+#include <iostream>
 #include <stdexcept>
 #include <utility>
 #include <vector>
 
+#include "actors/compatibility/table.hpp"
 #include "actors/host/settings/host_counters.hpp"
 #include "actors/metrics/checkpoint_metrics_driver.hpp"
 #include "actors/metrics/host_metrics_driver.hpp"
 #include "actors/metrics/swarm_metrics_driver.hpp"
 #include "actors/topology/draw.hpp"
 #include "actors/topology/graph.hpp"
+#include "deploy/config/combinations.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/extension/extensions.hpp"
@@ -71,6 +74,16 @@ std::string configuration(const actors::plug_ins& own, const swarm_options& opti
   return text + to_yaml(options, said);
 }
 
+/// Refers to `options`.
+actors::run_context context_of(const swarm_options& options, const run_wishes& wishes) {
+  actors::run_context context;
+  context.known = actors::run_context::stage::run;
+  context.host = wishes.host ? wishes.host->name : "";
+  context.guest = wishes.host && !wishes.host->invitation.empty();
+  context.keys_set = [&options](std::string_view pattern) { return keys_set(options, pattern); };
+  return context;
+}
+
 [[noreturn]] void refuse(const host_error& wrong) {
   if (wrong.flag.empty() && wrong.key.empty()) throw std::runtime_error(wrong.why);
   throw invalid_swarm(wrong.flag.empty() ? wrong.key : wrong.flag, wrong.why);
@@ -91,6 +104,17 @@ whole_run::~whole_run() {
 
 void whole_run::tell(run_news::kind what, const std::string& text) const {
   if (wishes_.on_news && !text.empty()) wishes_.on_news({what, text});
+  if (!wishes_.on_news && what == run_news::kind::warning) std::cerr << "warning: " + text + '\n';
+}
+
+void whole_run::check_combinations(const actors::plug_ins& own) {
+  auto context = context_of(options_, wishes_);
+  context.site_data = !ready_.data.members.empty();
+  const actors::swarm_facts facts(ready_.run, own, context);
+  actors::check_compatibility(facts);
+  for (const auto& text : actors::compatibility_warnings(facts))
+    tell(run_news::kind::warning, text);
+  own_ = own;
 }
 
 whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wishes)
@@ -114,10 +138,15 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
         return *std::move(read);
       };
     }
+    // A host is rejected before it waits for the others.
+    if (wishes_.host) actors::plan_swarm(options_, own, context_of(options_, wishes_));
     make_ready(own);
+    check_combinations(own);
     for (const auto& remark : ready_.data.remarks) tell(run_news::kind::remark, remark);
     tell(run_news::kind::remark, std::string(actors::remark_of(*ready_.run.graph)));
     join_hosts();
+    // Nodes that evaluate for a root report their own metrics where it lives on another host.
+    if (own.strategies && ready_.run.root_elsewhere()) ready_.run.evaluate = own.evaluate;
     agents_ = attach_agents(ready_.run, [this](const std::string& text, bool problem) {
       tell(problem ? run_news::kind::problem : run_news::kind::remark, text);
     });
@@ -218,10 +247,9 @@ void whole_run::describe(const actors::plug_ins& own) {
 }
 
 const report_input& whole_run::run(actors::run_settings settings) {
-  if (settings.virtual_time &&
-      !std::ranges::all_of(options_.radio.agents, &agent_options::emulated)) {
-    throw invalid_swarm("--virtual-time", "on virtual time all of radio.agents must be emulated");
-  }
+  auto context = context_of(options_, wishes_);
+  context.virtual_time = settings.virtual_time;
+  actors::check_compatibility({ready_.run, own_, context});
   began_ = true;
   settings.host = host_;
   if (checkpoints_.writes()) {
@@ -232,8 +260,6 @@ const report_input& whole_run::run(actors::run_settings settings) {
       counted->tried(why.empty());
       tell(run_news::kind::problem, news_.tried(c.round, why));
     };
-  } else if (options_.checkpoint.every > 0) {
-    tell(run_news::kind::remark, "no checkpoint will be written: checkpoint.path names no file");
   }
   if (metrics_) {
     settings.on_round = [this, told = std::move(settings.on_round),

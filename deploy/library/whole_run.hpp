@@ -54,6 +54,7 @@ class whole_run {
   messages::result<std::filesystem::path, std::string> write_report() const;
 
  private:
+  void check_combinations(const actors::plug_ins& own);
   void listen();
   void resume(actors::plug_ins& own);
   void describe(const actors::plug_ins& own);
@@ -63,6 +64,7 @@ class whole_run {
   void tell(run_news::kind what, const std::string& text) const;
 
   swarm_options options_;
+  actors::plug_ins own_;
   run_wishes wishes_;
   checkpoint_store checkpoints_;
   checkpoint_news news_;

@@ -165,6 +165,7 @@ actors::plug_ins plug_ins_of(const wishes& w, const std::shared_ptr<trouble>& to
     }
   };
   const auto start = tensor_of(w.at("start"));
+  own.external_clients = true;
   if (w.get("shares_model", false)) {
     own.learner = [member, start](const optimizers::learning_task& task,
                                   const optimizers::learner_options& o)
@@ -199,11 +200,14 @@ void set_up(training& t, const wishes& w, const std::shared_ptr<trouble>& told) 
       call(py::reinterpret_borrow<py::object>(callback), [&] { return dict_of(r); });
     });
   }
-  if (const auto callback = w.at("on_news"); !callback.is_none()) {
-    t.on_news([call, callback = callback.ptr()](const run_news& n) {
-      call(py::reinterpret_borrow<py::object>(callback), [&] { return py::str(n.text); });
-    });
-  }
+  t.on_news(
+      [call, news = w.at("on_news").ptr(), warn = w.at("on_warning").ptr()](const run_news& n) {
+        for (PyObject* callback : {news, n.what == run_news::kind::warning ? warn : Py_None}) {
+          if (callback == Py_None) continue;
+          const py::gil_scoped_acquire lock;
+          call(py::reinterpret_borrow<py::object>(callback), [&] { return py::str(n.text); });
+        }
+      });
 }
 
 /// Runs beside the interpreter, which others may use, and listens to Ctrl-C.

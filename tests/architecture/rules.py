@@ -56,6 +56,8 @@ EXCEPTIONS = {
 # Units that are tables or parts, tested where their whole is: unit -> test.
 TESTED_AT = {
     "actors/aggregator/aggregator_async.cpp": "tests/actors/aggregator/aggregator_test.cpp",
+    **{f"actors/compatibility/{unit}.cpp": "tests/actors/compatibility/table_test.cpp"
+       for unit in ("rejections", "rule_limits", "swarm_facts", "warnings")},
     "actors/node/node_catch_up.cpp": "tests/actors/node/node_test.cpp",
     "actors/node/node_hears.cpp": "tests/actors/node/node_test.cpp",
     "actors/node/participant.cpp": "tests/actors/node/node_test.cpp",

@@ -56,6 +56,7 @@ int serve(serve_arguments& a) try {
   job_desk jobs(a.state, {static_cast<std::int64_t>(a.store_mb << 20U),
                           static_cast<std::int64_t>(a.keep_seconds * 1000)});
   a.wishes.on_news = [](const run_news& news) {
+    if (news.what == run_news::kind::warning) return log_line("warning: " + news.text);
     log_line((news.what == run_news::kind::problem ? "starling: " : "") + news.text);
   };
   training_desk training({a.file, *overrides, a.wishes, threads_to_use(0)}, site);

@@ -53,8 +53,9 @@ void add_topology(std::vector<key>& all) {
       kind<topology::edges>{"edges", "the graph of a text file"},
       kind<topology::pairs>{"pairs", "each round the nodes are paired anew"}));
   all.push_back(held_key("topology.fanout", whole<std::size_t>(1, 1'000'000),
-                         "How many others a node tells each round; less than the nodes.", member,
-                         [](auto& t) -> decltype(&t.fanout) { return &t.fanout; }));
+                         "How many others a node tells each round; less than the nodes. Among one "
+                         "or two nodes the default means all others.",
+                         member, [](auto& t) -> decltype(&t.fanout) { return &t.fanout; }));
   all.push_back(held_key("topology.pull", flag(), "Those who are told answer in kind.", member,
                          [](auto& t) -> decltype(&t.pull) { return &t.pull; }));
   all.push_back(held_key("topology.adaptive", flag(),

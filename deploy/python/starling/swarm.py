@@ -4,6 +4,8 @@ from __future__ import annotations
 import dataclasses
 import json
 import os
+import sys
+import warnings
 from typing import Any, Callable, Mapping, Sequence, Union
 
 import numpy as np
@@ -71,6 +73,7 @@ class Swarm:
             `certificate`, `tls_key` and `authority` as `starling node` has them.
 
         Raises ValueError where the description is wrong, with the key and what is accepted.
+        A setting that has no effect gives a UserWarning before the first round.
         """
         wishes = dict(on_round=on_round, on_news=on_news, virtual_time=virtual_time,
                       threads=threads, report=report, metrics=metrics, resume=resume,
@@ -143,7 +146,14 @@ def _run(text: str, file: str | None, client: ClientMaker | None,
 
         shares = "ticket" in wishes or file is not None and _native.names_model(file)
         wishes = dict(wishes, member=member, start=flat(begun), shares_model=shares)
-    figures = _native.run(text, file or "", wishes)
+    caller = sys._getframe(2)  # pylint: disable=protected-access
+    place = caller.f_code.co_filename, caller.f_lineno
+
+    def warn(message: str) -> None:
+        """Called on a thread of the runtime, whose stack does not lead to the caller."""
+        warnings.warn_explicit(message, UserWarning, *place)
+
+    figures = _native.run(text, file or "", dict(wishes, on_warning=warn))
     model = figures.pop("model")
     return Result(loss=figures["loss"], accuracy=figures["accuracy"],
                   parameters=shapes.split(model) if shapes and model.size else [np.array(model)],

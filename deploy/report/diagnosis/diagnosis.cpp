@@ -5,6 +5,7 @@
 #include <iterator>
 #include <variant>
 
+#include "aggregation/catalogue/rules.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/report/figures/figures.hpp"
 
@@ -74,6 +75,35 @@ diagnosis grown(const run_result& result, const swarm_options& options,
           calmer(options)};
 }
 
+/// What would let a rule withstand the adversaries; empty where it is set up for that already.
+std::string against_adversaries(const swarm_options& options) {
+  const auto& rule = options.aggregation.rule;
+  const std::size_t count = options.adversaries.count;
+  const std::string attackers = grouped(count) + " of " + grouped(options.nodes) + " nodes lie";
+  const bool averages = std::holds_alternative<starling::rule::mean>(rule);
+  const bool too_low = aggregation::uses_byzantine(rule) &&
+                       aggregation::byzantine_max(options.aggregation, options.nodes) < count;
+  if (count == 0 || (!averages && !too_low)) return {};
+  const std::size_t needed = 2 * count + 1;
+  if (options.nodes < needed) return attackers + ", and no rule withstands half of them or more";
+  std::string advice =
+      attackers + (averages ? " and aggregation.rule mean believes them: take trimmed_mean with"
+                            : ", more than the rule is set to withstand: set");
+  advice += " aggregation.byzantine " + std::to_string(count);
+  const bool star = std::holds_alternative<topology::star>(options.topology);
+  if (options.rounds.mode == round_mode::asynchronous) {
+    if (!star) return advice + ", and synchronous rounds (rounds.mode)";
+    if (options.rounds.buffer >= needed) return advice;
+    return advice + ", and raise " + with_value("rounds.buffer", options) + " to at least " +
+           std::to_string(needed);
+  }
+  const bool all_meet = (star || std::holds_alternative<topology::mesh>(options.topology)) &&
+                        options.rounds.quorum >= 1 && options.rounds.sample >= 1;
+  if (all_meet) return advice;
+  return advice + ", which needs " + std::to_string(needed) +
+         " updates in each aggregation (topology.kind, rounds.quorum, rounds.sample)";
+}
+
 /// Why a model may have learned nothing, as its figures have it.
 std::vector<std::string> likeliest(const run_result& result, const swarm_options& options,
                                    const guessing& blind, const std::vector<double>& losses) {
@@ -82,10 +112,8 @@ std::vector<std::string> likeliest(const run_result& result, const swarm_options
     return {"all held-out examples have one label: name another column with data.label"};
   }
   const bool believes_all = std::holds_alternative<starling::rule::mean>(options.aggregation.rule);
-  if (believes_all && options.adversaries.count > 0) {
-    advice.push_back(grouped(options.adversaries.count) + " of " + grouped(options.nodes) +
-                     " nodes lie and aggregation.rule mean believes them: take trimmed_mean");
-  }
+  const std::string defence = against_adversaries(options);
+  if (!defence.empty()) advice.push_back(defence);
   std::uint64_t accepted = 0;
   std::uint64_t refused = 0;
   for (const auto& r : result.per_round) {
@@ -93,9 +121,11 @@ std::vector<std::string> likeliest(const run_result& result, const swarm_options
     refused += total(r.refused);
   }
   if (refused > accepted / 2 && !believes_all) {
-    advice.push_back("most proposals were refused or outvoted: lower aggregation.byzantine, or " +
-                     std::string("take another aggregation.rule"));
+    advice.push_back(std::string("most proposals were refused or outvoted: ") +
+                     (defence.empty() ? "lower aggregation.byzantine, or " : "") +
+                     "take another aggregation.rule");
   }
+  if (!defence.empty()) return advice;  // the attack explains the loss, not the learning rate
   const double undecided = std::log(static_cast<double>(blind.classes));
   const double moved = losses.size() < 2 ? 0 : losses.front() - losses.back();
   if (!losses.empty() && losses.back() > 1.2 * undecided) {

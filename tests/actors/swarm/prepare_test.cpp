@@ -226,8 +226,7 @@ TEST_CASE("prepare: adaptive gossip is for asynchronous rounds") {
   o.rounds.mode = round_mode::asynchronous;
   CHECK(refusal_of(o).key.empty());
   o.checkpoint.every = 5;
-  check_refused(refusal_of(o), "topology.adaptive", "not written down");
-  o.checkpoint.every = 0;
+  CHECK(refusal_of(o).key.empty());
   o.topology = topology::gossip{3, true, true};
   check_refused(refusal_of(o), "topology.adaptive", "no pull");
 }
