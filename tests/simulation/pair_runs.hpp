@@ -1,0 +1,202 @@
+#pragma once
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <sstream>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "actors/compatibility/table.hpp"
+#include "actors/swarm/prepare.hpp"
+#include "actors/swarm/swarm_driver.hpp"
+#include "deploy/config/combinations.hpp"
+#include "deploy/config/swarm_file.hpp"
+#include "optimizers/datasets/catalogue/load.hpp"
+#include "tests/simulation/pair_features.hpp"
+#include "tests/support/places.hpp"
+
+// How pairs_test.cpp turns settings into runs.
+
+namespace pairs {
+
+using namespace starling;
+
+/// Values by key.
+using settings = std::map<std::string, std::string>;
+
+inline std::vector<std::string> split(std::string_view text, std::string_view separator) {
+  std::vector<std::string> parts;
+  while (!text.empty()) {
+    parts.emplace_back(text.substr(0, text.find(separator)));
+    text.remove_prefix(std::min(text.size(), parts.back().size() + separator.size()));
+  }
+  return parts;
+}
+
+/// None where two of the lists give one key different values.
+inline std::optional<settings> merged(const std::vector<std::string_view>& lists) {
+  settings all;
+  for (const auto list : lists) {
+    for (const auto& one : split(list, "; ")) {
+      const auto value = one.substr(one.find('=') + 1);
+      if (all.emplace(one.substr(0, one.find('=')), value).first->second != value) return {};
+    }
+  }
+  return all;
+}
+
+inline std::string as_flags(const settings& all) {
+  std::ostringstream text;
+  for (const auto& [key, value] : all) text << " --set '" << key << '=' << value << '\'';
+  return text.str();
+}
+
+/// `base_file` with these settings; none where a key does not belong to the kind that another
+/// chose.
+inline std::optional<swarm_options> options_of(const settings& all) {
+  std::vector<deploy::override_value> overrides;
+  for (const auto& [key, value] : all) {
+    overrides.push_back(deploy::parse_set(std::string(key).append("=").append(value)).value());
+  }
+  auto read = deploy::read_swarm_text(base_file, "pairs", ".", overrides);
+  if (read) return std::move(read->options);
+  REQUIRE_MESSAGE(read.error().message.starts_with("belongs to"), to_string(read.error()));
+  return std::nullopt;
+}
+
+/// Stands in for a `process` or Python client, which would cost a process each: it has data of its
+/// own, a point towards which it moves the model.
+class client final : public optimizers::strategy {
+ public:
+  explicit client(messages::node_id node) : model_(std::vector<float>(8)) {
+    messages::random_source random(node.value);
+    for (std::size_t i = 0; i < model_.size(); ++i) {
+      target_.push_back(static_cast<float>(random.uniform(0.5, 2)));
+    }
+  }
+  optimizers::proposal propose(messages::round_number /*round*/) override {
+    messages::tensor next = model_;
+    const auto values = next.mutate();
+    for (std::size_t i = 0; i < values.size(); ++i) values[i] += 0.3F * (target_[i] - values[i]);
+    return {std::move(next), model_, {10}, evaluate().loss};
+  }
+  void adopt(const messages::combination& heard, messages::round_number /*round*/) override {
+    model_ = heard.parameters;
+  }
+  [[nodiscard]] optimizers::evaluation evaluate() const override {
+    double loss = 0;
+    for (std::size_t i = 0; i < target_.size(); ++i) {
+      const double error = model_.values()[i] - target_[i];
+      loss += error * error;
+    }
+    return {loss, 1 / (1 + loss)};
+  }
+  [[nodiscard]] messages::tensor parameters() const override { return model_; }
+  bool exchange(optimizers::state& s) override {
+    s.exchange(model_.mutate());
+    return true;
+  }
+
+ private:
+  messages::tensor model_;
+  std::vector<float> target_;
+};
+
+inline actors::plug_ins plug_ins_of(const swarm_options& o) {
+  actors::plug_ins own;
+  if (std::holds_alternative<strategy::process>(o.strategy)) {
+    own.strategies = [](messages::node_id node) { return std::make_unique<client>(node); };
+  } else if (deploy::keys_set(o, "data.kind").empty()) {
+    // Drawing the digits would take longer than the run.
+    const auto& digits = std::get<dataset::digits>(o.data);
+    static std::map<std::tuple<std::size_t, std::size_t, double>, optimizers::data_split> drawn;
+    auto& data = drawn[{digits.samples, digits.side, digits.test_fraction}];
+    if (!data.train) data = optimizers::load(o.data, 7).value();
+    own.data = data;
+  }
+  return own;
+}
+
+inline constexpr std::uint64_t checkpoint_every = 3;
+
+/// What came of some settings.
+struct outcome {
+  enum class kind : unsigned char { foreign_key, rejected, ran };
+  kind what = kind::foreign_key;
+  std::string rejection{};
+  std::set<std::string> without_effect{};  ///< The keys that the table warns of.
+  swarm_options options{};
+  run_result result{};
+  std::vector<actors::checkpoint> checkpoints{};
+};
+
+inline run_result run_plan(actors::plan run, std::vector<actors::checkpoint>& checkpoints) {
+  actors::run_settings how;
+  how.virtual_time = true;
+  how.on_checkpoint = [&](const actors::checkpoint& one) { checkpoints.push_back(one); };
+  return actors::run_in_process(std::move(run), how);
+}
+
+inline outcome run_settings(const settings& all, bool with_checkpoints) {
+  outcome out;
+  auto options = options_of(all);
+  if (!options) return out;
+  out.options = *std::move(options);
+  if (with_checkpoints) out.options.checkpoint.every = checkpoint_every;
+  const auto own = plug_ins_of(out.options);
+  actors::run_context context;
+  context.keys_set = [&](std::string_view keys) { return deploy::keys_set(out.options, keys); };
+  try {
+    auto run = actors::prepare(out.options, own).run;
+    for (const auto& one :
+         actors::find_conflicts(actors::ineffective_combinations(), {run, own, context})) {
+      out.without_effect.insert(one.key);
+      for (auto& key : split(one.setting, ", ")) out.without_effect.insert(std::move(key));
+    }
+    out.result = run_plan(std::move(run), out.checkpoints);
+    out.what = outcome::kind::ran;
+  } catch (const invalid_swarm& e) {
+    out.what = outcome::kind::rejected;
+    out.rejection = e.what();
+  }
+  return out;
+}
+
+/// The run that goes on from a checkpoint which the first had written when it was killed.
+inline run_result resumed(const outcome& first, const actors::checkpoint& last) {
+  auto own = plug_ins_of(first.options);
+  own.resumed = std::make_shared<const actors::checkpoint>(last);
+  std::vector<actors::checkpoint> later;
+  return run_plan(actors::prepare(first.options, own).run, later);
+}
+
+/// The bits of the final models.
+inline std::string final_models(const run_result& r) {
+  messages::content_hash hash;
+  hash.add(r.model.bytes());
+  for (const auto& one : r.personal) hash.add(one.model.bytes());
+  return hash.hex();
+}
+
+/// Equal for two runs only if they do not differ in this respect.
+inline std::string fingerprint(const run_result& r, effect respect) {
+  std::ostringstream text;
+  text << final_models(r) << std::hexfloat;
+  for (const auto& round : r.per_round) text << ' ' << round.loss;
+  if (respect == effect::model) return text.str();
+  text << r.trace_hash << r.bytes_sent << ' ' << r.samples << ' ' << r.claims_checked << ' '
+       << r.best_round << ' ' << r.accuracy << ' ' << r.backdoor_success << r.detail;
+  for (const auto& round : r.per_round) text << ' ' << total(round.refused);
+  for (const auto& [peer, reputation] : r.reputation) text << ' ' << reputation;
+  return text.str();
+}
+
+}  // namespace pairs
