@@ -91,8 +91,8 @@ configure_quick() {
   [ -f build/release/build.ninja ] || configure release "${options_program[@]}" -DSTARLING_QUICK=ON
 }
 
-# configure_optimised [-DOPTION=VALUE]…: the optimised build; one that has tests keeps them.
+# configure_optimised: the optimised build; one that has tests keeps them.
 configure_optimised() {
   [ -f build/release/build.ninja ] || configure release "${options_program[@]}"
-  configure release -DSTARLING_QUICK=OFF -DCMAKE_BUILD_TYPE=Release "$@"
+  configure release -DSTARLING_QUICK=OFF -DCMAKE_BUILD_TYPE=Release
 }

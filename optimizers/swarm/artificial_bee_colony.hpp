@@ -32,7 +32,7 @@ namespace starling::optimizers {
 /// Paper: Karaboga, "An idea based on honey bee swarm for numerical optimization", TR06, 2005.
 class artificial_bee_colony final : public point_population {
  public:
-  artificial_bee_colony(const population_task& task, const strategy::bee_colony& options);
+  artificial_bee_colony(const population_task& task, const starling::strategy::bee_colony& options);
 
   void advance() override;
   void exchange(state& s) override;

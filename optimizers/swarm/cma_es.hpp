@@ -44,7 +44,7 @@ class cma_es final : public point_population {
   static constexpr std::size_t growth_max = 512;
 
   /// One particle counts as two: there must be something to choose from.
-  cma_es(const population_task& task, const strategy::cma_es& options);
+  cma_es(const population_task& task, const starling::strategy::cma_es& options);
 
   void advance() override;
   void exchange(state& s) override;

@@ -30,7 +30,7 @@ namespace starling::optimizers {
 class differential_evolution final : public point_population {
  public:
   differential_evolution(const population_task& task,
-                         const strategy::differential_evolution& options);
+                         const starling::strategy::differential_evolution& options);
 
   void advance() override;
   void exchange(state& s) override;
@@ -44,7 +44,7 @@ class differential_evolution final : public point_population {
   void move(std::size_t i, const double* leader);
   void select();
 
-  strategy::differential_evolution options_;
+  starling::strategy::differential_evolution options_;
   std::vector<double> trials_;        ///< Shape: n × d.
   std::vector<double> trial_values_;  ///< Shape: n.
   std::vector<double> strangers_;     ///< Shape: 3 × d; donors that were drawn.

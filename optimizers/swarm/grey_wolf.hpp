@@ -25,7 +25,7 @@ namespace starling::optimizers {
 /// Paper: Mirjalili, Mirjalili, Lewis, "Grey wolf optimizer", 2014.
 class grey_wolf final : public point_population {
  public:
-  grey_wolf(const population_task& task, const strategy::grey_wolf& options);
+  grey_wolf(const population_task& task, const starling::strategy::grey_wolf& options);
 
   void advance() override;
   void exchange(state& s) override;

@@ -106,6 +106,12 @@ inline row multi_krum(const rows& x, std::size_t f, std::size_t m) {
   return mean(chosen, row(m, 1.0));
 }
 
+inline double distance(const row& a, const row& b) {
+  double sum = 0;
+  for (std::size_t k = 0; k < a.size(); ++k) sum += (a[k] - b[k]) * (a[k] - b[k]);
+  return std::sqrt(sum);
+}
+
 }  // namespace oracle
 
 namespace cases {

@@ -38,11 +38,6 @@ inline double product(const row& a, const row& b) {
   return sum;
 }
 
-inline double distance(const row& a, const row& b) {
-  const row apart = plus(a, -1, b);
-  return std::sqrt(product(apart, apart));
-}
-
 }  // namespace oracle
 
 namespace cases {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "optimizers/population.hpp"
+#include "tests/optimizers/swarm/test_functions.hpp"
 
 // Objectives, and what every population is asked in the tests of the evolutionary ones.
 
@@ -34,26 +35,6 @@ class any_objective final : public objective {
 inline std::shared_ptr<const objective> over(function f, std::size_t d, double low, double high) {
   return std::make_shared<any_objective>(std::move(f),
                                          search_space{values(d, low), values(d, high)});
-}
-
-inline double sphere(std::span<const double> p) {
-  double sum = 0;
-  for (const double x : p) sum += x * x;
-  return sum;
-}
-
-inline double rosenbrock(std::span<const double> p) {
-  double sum = 0;
-  for (std::size_t i = 0; i + 1 < p.size(); ++i) {
-    sum += 100 * std::pow(p[i + 1] - p[i] * p[i], 2) + std::pow(1 - p[i], 2);
-  }
-  return sum;
-}
-
-inline double rastrigin(std::span<const double> p) {
-  double sum = 0;
-  for (const double x : p) sum += x * x + 10 - 10 * std::cos(2 * std::numbers::pi * x);
-  return sum;
 }
 
 /// Half axes from 1 to 1000.

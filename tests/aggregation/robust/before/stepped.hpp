@@ -55,12 +55,6 @@ inline void check_equal(const oracle::rows& a, const oracle::rows& b) {
 
 namespace oracle {
 
-inline double distance(const row& a, const row& b) {
-  double sum = 0;
-  for (std::size_t k = 0; k < a.size(); ++k) sum += (a[k] - b[k]) * (a[k] - b[k]);
-  return std::sqrt(sum);
-}
-
 inline rows nnm(const rows& x, std::size_t f) {
   rows out;
   for (const row& from : x) {

@@ -10,12 +10,6 @@
 
 namespace oracle {
 
-inline double distance(const row& a, const row& b) {
-  double sum = 0;
-  for (std::size_t k = 0; k < a.size(); ++k) sum += std::pow(a[k] - b[k], 2);
-  return std::sqrt(sum);
-}
-
 /// Whether no direction away from x[k] lowers the sum: the unit vectors to the others, weighed, sum
 /// up to no more than the weight of x[k] and its copies.
 inline bool is_geometric_median(const rows& x, const row& due, std::size_t k) {
