@@ -91,6 +91,8 @@ starling_library(optimizers
     layers/text/layer_norm.cpp
     layers/text/linear.cpp
     layers/text/low_rank.cpp
+    machine/control_group.cpp
+    machine/memory.cpp
     models/catalogue.cpp
     models/loss.cpp
     models/mlp.cpp

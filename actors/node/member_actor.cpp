@@ -4,6 +4,7 @@
 #include <type_traits>
 
 #include "messages/codec/encoded_size.hpp"
+#include "optimizers/machine/memory.hpp"
 
 namespace starling::actors {
 
@@ -29,7 +30,7 @@ member_actor<Core>::member_actor(caf::actor_config& config, Core core, messages:
     try {
       std::rethrow_exception(problem);
     } catch (const std::exception& e) {
-      return caf::make_error(caf::sec::runtime_error, std::string(e.what()));
+      return caf::make_error(caf::sec::runtime_error, optimizers::failure_text(e));
     } catch (...) {
       return caf::make_error(caf::sec::runtime_error, std::string("an exception of unknown type"));
     }

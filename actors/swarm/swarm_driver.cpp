@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
-#include <thread>
 
 #include <sys/resource.h>
 #include <caf/actor_system.hpp>
@@ -23,6 +22,7 @@
 #include "actors/swarm/monitor/monitor_actor.hpp"
 #include "actors/task/member_figures.hpp"
 #include "transports/emulation/emulated_link.hpp"
+#include "optimizers/machine/cores_driver.hpp"
 
 namespace starling::actors {
 
@@ -55,7 +55,7 @@ class configuration : public caf::actor_system_config {
     // Work sharing, not stealing: CAF's stealing walks the victim's whole queue, which takes for
     // ever with 100,000 actors in it, and an idle worker sleeps up to 10 ms before it looks again.
     set("scheduler.policy", caf::atom("sharing"));
-    const std::size_t cores = std::max(1U, std::thread::hardware_concurrency());
+    const std::size_t cores = optimizers::usable_cores();
     // Asynchronous nodes wait for nobody: each must let others have a turn, or it does all its
     // rounds before the next has begun.
     if (options.rounds.mode == round_mode::asynchronous)
@@ -267,7 +267,7 @@ void share_threads(plan& run, std::size_t threads) {
         return 1;
       },
       run.options.strategy);
-  if (threads == 0) threads = std::max(1U, std::thread::hardware_concurrency());
+  if (threads == 0) threads = optimizers::usable_cores();
   const std::size_t each = threads / std::max<std::size_t>(1, run.nodes_here());
   if (micro_batches == 1 || each < 2) return;
   const auto workers = std::make_shared<thread_workers>(std::min(each, micro_batches));

@@ -7,7 +7,6 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 #include <stdexcept>
-#include <thread>
 #include <variant>
 
 #include <malloc.h>
@@ -22,6 +21,7 @@
 #include "optimizers/gradient/stepping_model.hpp"
 #include "optimizers/kernels/blas.hpp"
 #include "optimizers/models/catalogue.hpp"
+#include "optimizers/machine/cores_driver.hpp"
 
 namespace starling::deploy {
 
@@ -268,7 +268,7 @@ std::vector<std::string> bench_model_names() {
 std::vector<measurement> bench_models(const models_case& c) {
   optimizers::use_one_blas_thread();
   const std::size_t threads =
-      c.threads > 0 ? c.threads : std::max(1U, std::thread::hardware_concurrency());
+      c.threads > 0 ? c.threads : optimizers::usable_cores();
   std::unique_ptr<peer> other;
   if (!c.beside.empty()) other = std::make_unique<peer>(c.beside);
   std::vector<measurement> all;

@@ -5,7 +5,6 @@
 #include <atomic>
 #include <chrono>
 #include <stdexcept>
-#include <thread>
 
 #include "actors/swarm/prepare.hpp"
 #include "actors/swarm/swarm_driver.hpp"
@@ -13,6 +12,7 @@
 #include "deploy/config/swarm_file.hpp"
 #include "optimizers/problems/catalogue.hpp"
 #include "optimizers/swarm/catalogue.hpp"
+#include "optimizers/machine/cores_driver.hpp"
 
 namespace starling::deploy {
 
@@ -181,7 +181,7 @@ std::vector<measurement> bench_optimize(const optimize_case& c) {
                    "computed: all of it",
                    1};
   const auto cores = static_cast<double>(
-      c.threads > 0 ? c.threads : std::max(1U, std::thread::hardware_concurrency()));
+      c.threads > 0 ? c.threads : optimizers::usable_cores());
   for (std::size_t i = 0; i < c.seeds; ++i) {
     o.seed = i + 1;
     const auto run = run_once(o, c, own);

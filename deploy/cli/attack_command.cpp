@@ -7,7 +7,6 @@
 #include <memory>
 #include <optional>
 #include <stdexcept>
-#include <thread>
 
 #include <unistd.h>
 
@@ -27,6 +26,7 @@
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "optimizers/kernels/blas.hpp"
+#include "optimizers/machine/cores_driver.hpp"
 
 namespace starling::deploy {
 
@@ -38,7 +38,7 @@ struct attack_arguments {
   std::string file;
   override_flags overrides;
   std::string out;  ///< Empty: beside the file.
-  std::size_t jobs = std::max(1U, std::thread::hardware_concurrency());
+  std::size_t jobs = optimizers::usable_cores();
   bool resume = false;
   bool restart = false;
   bool json = false;

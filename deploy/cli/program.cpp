@@ -15,6 +15,7 @@
 #include "deploy/extension/extensions.hpp"
 #include "deploy/sandbox/cell_driver.hpp"
 #include "optimizers/kernels/blas.hpp"
+#include "optimizers/machine/memory.hpp"
 
 namespace starling {
 
@@ -96,7 +97,7 @@ int program(int count, char** words, const extensions& own) {
     own.install();
     return run_program(count, words, own);
   } catch (const std::exception& e) {
-    std::cerr << "starling: " << e.what() << '\n';
+    std::cerr << "starling: " << optimizers::failure_text(e) << '\n';
     return deploy::exit_failed;
   }
 }

@@ -5,14 +5,27 @@
 #include <utility>
 #include <vector>
 
+#include "optimizers/machine/memory.hpp"
+
 namespace starling::optimizers {
 namespace {
 
 /// Deflate never packs more than 1032 bytes into one (zlib's technical notes).
 constexpr std::uint64_t deflate_ratio_max = 1032;
 constexpr unsigned buffer_bytes = 1U << 18U;
+/// A larger compressed file is unpacked twice: first for its size, then into memory of that size.
+constexpr std::uint64_t unpacked_once_max = std::uint64_t{64} << 20U;
 
 }  // namespace
+
+std::optional<data_error> memory_error(const std::string& file, std::uint64_t bytes) {
+  const auto shortage = check_memory(bytes);
+  if (!shortage) return std::nullopt;
+  return data_error{.file = file,
+                    .expected = shortage->needed_text() + " for it",
+                    .found = shortage->available_text(),
+                    .unit = data_error::place::line};
+}
 
 messages::result<input_file, data_error> input_file::open(const std::filesystem::path& path) {
   input_file out;
@@ -58,27 +71,43 @@ messages::result<std::monostate, data_error> input_file::read(std::span<unsigned
                                  got.damaged ? "damaged or cut gzip data" : "the end")};
 }
 
+messages::result<std::uint64_t, data_error> input_file::bytes_left(std::uint64_t bytes_max,
+                                                                   std::string& kept) {
+  if (!packed_) return size_max_ - offset_;
+  std::string buffer(buffer_bytes, '\0');
+  std::uint64_t left = 0;
+  for (piece got{buffer_bytes, false}; got.bytes == buffer_bytes && left <= bytes_max;) {
+    got = read_some({reinterpret_cast<unsigned char*>(buffer.data()), buffer.size()});
+    left += got.bytes;
+    if (got.damaged) {
+      return messages::failure{
+          error(offset_ + left, "the rest of the file", "damaged or cut gzip data")};
+    }
+    if (left <= unpacked_once_max) kept.append(buffer, 0, got.bytes);
+  }
+  return left;
+}
+
 messages::result<std::string, data_error> input_file::rest(std::uint64_t bytes_max) {
   std::string out;
-  // A compressed file says nothing of its size: what is asked for grows with what came.
-  std::uint64_t ask = std::min(packed_ ? buffer_bytes : size_max_ - offset_, bytes_max) + 1;
-  for (;;) {
-    const std::size_t before = out.size();
-    out.resize(before + ask);
-    const piece got = read_some(
-        {reinterpret_cast<unsigned char*>(out.data()) + before, static_cast<std::size_t>(ask)});
-    offset_ += got.bytes;
-    out.resize(before + got.bytes);
-    if (got.damaged) {
-      return messages::failure{error(offset_, "the rest of the file", "damaged or cut gzip data")};
-    }
-    if (out.size() > bytes_max) {
-      return messages::failure{
-          error(offset_, "at most " + std::to_string(bytes_max) + " bytes", "more")};
-    }
-    if (got.bytes < ask) return out;
-    ask = std::min<std::uint64_t>(out.size(), bytes_max + 1 - out.size());
+  const auto left = bytes_left(bytes_max, out);
+  if (!left) return messages::failure{left.error()};
+  if (*left > bytes_max) {
+    return messages::failure{
+        error(offset_ + bytes_max + 1, "at most " + std::to_string(bytes_max) + " bytes", "more")};
   }
+  if (out.size() == *left) {
+    offset_ += *left;
+    return out;
+  }
+  std::string().swap(out);
+  if (auto wrong = memory_error(name_, *left)) return messages::failure{*std::move(wrong)};
+  if (packed_) gzseek(file_.get(), static_cast<z_off_t>(offset_), SEEK_SET);
+  out.resize(*left);
+  const auto done =
+      read({reinterpret_cast<unsigned char*>(out.data()), out.size()}, "the rest of the file");
+  if (!done) return messages::failure{done.error()};
+  return out;
 }
 
 messages::result<std::monostate, data_error> input_file::expect_end() {

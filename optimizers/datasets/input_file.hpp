@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <variant>
@@ -13,6 +14,9 @@
 #include "optimizers/datasets/dataset.hpp"
 
 namespace starling::optimizers {
+
+/// None where `bytes` more fit in memory; else an error that names `file` and both amounts.
+std::optional<data_error> memory_error(const std::string& file, std::uint64_t bytes);
 
 /// A binary file read once from front to back; gzip is undone on the way.
 class input_file {
@@ -23,7 +27,8 @@ class input_file {
   /// Fills `out` or fails: the file ends, or its compression is damaged. `what` names the bytes.
   messages::result<std::monostate, data_error> read(std::span<unsigned char> out,
                                                     const std::string& what);
-  /// All that is left, or fails: it is more than `bytes_max`, or its compression is damaged.
+  /// All that is left, or fails: it is more than `bytes_max` or than fits in memory, or its
+  /// compression is damaged.
   messages::result<std::string, data_error> rest(std::uint64_t bytes_max);
   /// Fails where anything is left, or where the gzip check sum is wrong.
   messages::result<std::monostate, data_error> expect_end();
@@ -47,6 +52,10 @@ class input_file {
   };
   /// As many bytes as there are.
   piece read_some(std::span<unsigned char> out);
+  /// How many bytes are left to read, or some number above `bytes_max`. A compressed file is
+  /// unpacked to find out; `kept` receives as much of it as is small.
+  messages::result<std::uint64_t, data_error> bytes_left(std::uint64_t bytes_max,
+                                                         std::string& kept);
 
   std::string name_;
   std::unique_ptr<gzFile_s, closer> file_;

@@ -40,6 +40,7 @@ QUIET_FOLDERS = {"messages", "transports", "aggregation", "optimizers", "actors"
 FILES_OR_OUTPUT = re.compile(r"#include <(iostream|fstream|cstdio|print)>|\bgetenv\(")
 FILE_READERS = {
     "optimizers/datasets/": "data sets are files",
+    "optimizers/machine/": "Linux tells a process its limits in files",
     "actors/topology/": "an edge list is a file",
 }
 # What one file may do that its kind may not: (path, what) -> why.

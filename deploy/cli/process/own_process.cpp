@@ -7,10 +7,11 @@
 #include <filesystem>
 #include <string_view>
 #include <system_error>
-#include <thread>
 
 #include <fcntl.h>
 #include <unistd.h>
+
+#include "optimizers/machine/cores_driver.hpp"
 
 namespace starling::deploy {
 
@@ -45,7 +46,7 @@ void start_again(char** arguments) {
 }
 
 std::size_t threads_to_use(std::size_t asked) {
-  const std::size_t wanted = asked > 0 ? asked : std::max(1U, std::thread::hardware_concurrency());
+  const std::size_t wanted = asked > 0 ? asked : optimizers::usable_cores();
   return std::min(wanted, blas_callers_max());
 }
 

@@ -5,7 +5,6 @@
 #include <optional>
 #include <string>
 #include <system_error>
-#include <thread>
 #include <vector>
 
 #include <CLI/Config.hpp>
@@ -22,6 +21,7 @@
 #include "deploy/report/run_directory.hpp"
 #include "deploy/sweep/sweep_page.hpp"
 #include "deploy/sweep/sweep_runs_driver.hpp"
+#include "optimizers/machine/cores_driver.hpp"
 
 namespace starling::deploy {
 
@@ -86,7 +86,7 @@ std::vector<std::string> words_for_all(const sweep_arguments& a, std::size_t job
   for (const auto& one : a.overrides.sets) words.insert(words.end(), {"--set", one});
   if (a.overrides.seed) words.insert(words.end(), {"--set", "swarm.seed=" + *a.overrides.seed});
   if (a.virtual_time) words.emplace_back("--virtual-time");
-  const auto cores = std::max<std::size_t>(1, std::thread::hardware_concurrency());
+  const auto cores = optimizers::usable_cores();
   words.insert(words.end(), {"--threads", std::to_string(std::max<std::size_t>(1, cores / jobs))});
   return words;
 }
@@ -126,7 +126,7 @@ int sweep_over(const sweep_arguments& a) {
   if (const auto why = claimed.claim(folder); !why.empty()) return refuse("--report: " + why);
   heed_end_signals();
   work_has_begun();
-  const auto cores = std::max<std::size_t>(1, std::thread::hardware_concurrency());
+  const auto cores = optimizers::usable_cores();
   sweep_settings settings;
   settings.jobs = std::min(a.jobs.value_or(cores), s->runs.size());
   std::error_code error;
