@@ -4,6 +4,7 @@ starling_library(actors
     agent/agent.cpp
     aggregator/aggregator.cpp
     aggregator/aggregator_async.cpp
+    aggregator/aggregator_rewind.cpp
     aggregator/update_buffer.cpp
     gateway/agent_dialogue.cpp
     compatibility/rejections.cpp
@@ -31,6 +32,7 @@ starling_library(actors
     host/guests/invitation.cpp
     host/guests/seat.cpp
     host/settings/host_counters.cpp
+    host/settings/queue_sizes.cpp
     host/wire/notice_board.cpp
     host/muster.cpp
     host/refuse_hosts.cpp

@@ -67,6 +67,13 @@ void aggregator::hear(const messages::letter& what, time_point now, effects& out
     if (asynchronous()) return hear_async(what.from, *update, now, out);
     return hear_update(what.from, *update, now, out);
   }
+  if (const auto* beat = std::get_if<messages::heartbeat>(&what.what)) {
+    return rewind_child(what.from, beat->round, out);
+  }
+  if (const auto* request = std::get_if<messages::request_update>(&what.what)) {
+    if (parent_ == what.from && request->round == number_) forget_round();
+    return;
+  }
   const auto* order = std::get_if<messages::start_round>(&what.what);
   const auto* snapshot = std::get_if<messages::model_snapshot>(&what.what);
   if ((order != nullptr || snapshot != nullptr) && parent_ != what.from) {
@@ -92,6 +99,8 @@ void aggregator::hear_order(const messages::start_round& order, time_point now, 
     begin(order.round, now, out);
   } else if (!collecting_ && combined_.round == order.round) {
     send(*parent_, combined_, out);  // the first answer was lost
+  } else if (order.round < number_ && plan_->home) {
+    send(*parent_, messages::heartbeat{number_}, out);  // as a leaf does
   }
 }
 

@@ -53,6 +53,9 @@ class aggregator {
   /// Asynchronous: combines, steps with that weight, and reports the round. False: the model stays.
   bool step_by(std::span<const messages::contribution> heard, double weight, effects& out);
   void hear_order(const messages::start_round& order, messages::time_point now, effects& out);
+  void rewind_child(messages::node_id child, messages::round_number reached, effects& out) const;
+  /// The parent has restarted from an earlier round: its next call counts, whatever its number.
+  void forget_round();
   void progress(messages::time_point now, effects& out);
   void note_presence(messages::time_point now);
   void close(effects& out);

@@ -6,6 +6,7 @@
 #include "actors/host/connector_driver.hpp"
 #include "actors/host/guests/seat.hpp"
 #include "actors/host/settings/host_counters.hpp"
+#include "actors/host/settings/queue_sizes.hpp"
 #include "actors/host/wire/address.hpp"
 #include "messages/codec/encode.hpp"
 
@@ -20,20 +21,6 @@ constexpr std::size_t credit_step = 2 * messages::parcel_max;
 
 messages::wall_time wall_clock() {
   return std::chrono::time_point_cast<std::chrono::microseconds>(std::chrono::system_clock::now());
-}
-
-frame_limits limits_of(const hosts_options& options) {
-  frame_limits limits;
-  limits.queue_max = options.queue_max;
-  return limits;
-}
-
-std::size_t kept_max(const plan& shared, std::size_t host) {
-  const bool wide = shared.precision != messages::precision::float32;
-  const auto here = shared.home->nodes_of(shared.home->here());
-  const auto members = std::max(here, shared.home->nodes_of(host)) + shared.graph->aggregators();
-  return tensors_kept_max(shared.dimension * (wide ? sizeof(double) : sizeof(float)), members,
-                          shared.options.hosts.queue_max);
 }
 
 /// `listener`: the earlier of two hosts, to whom the other connects.
@@ -74,7 +61,6 @@ courier_actor::courier_actor(caf::actor_config& config, std::size_t host,
       on_outgoing_(settings.on_outgoing),
       notices_(settings.notices),
       bans_(settings.bans),
-      limits_(limits_of(wires_->shared->options.hosts)),
       self_(settings.self),
       terms_({wires_->shared->options.hosts.list[host].peer,
               roles_of(wires_->shared->options.hosts.list[host]), settings.attest,
@@ -83,8 +69,9 @@ courier_actor::courier_actor(caf::actor_config& config, std::size_t host,
       assembly_(limits_),
       within_machine_(meet_within_machine(wires_->shared->options.hosts,
                                           std::min(host, wires_->shared->home->here()))),
-      cutter_(kept_max(*wires_->shared, host), packing_to(wires_->shared->options.hosts, host)),
-      gatherer_(kept_max(*wires_->shared, host)) {
+      cutter_(0, packing_to(wires_->shared->options.hosts, host)),
+      gatherer_(0) {
+  fit_to_model();
   line_.emplace(self_, terms_);
   set_down_handler([this](const caf::down_msg& what) {
     if (pending_ && what.source == pending_->address()) {
@@ -233,6 +220,7 @@ void courier_actor::lose() {
 void courier_actor::post(messages::letter what) {
   if (!remote_) return count(wires_->shared->between_hosts->frames_dropped);
   show(what);
+  fit_to_model();
   const auto spared = cutter_.spared();
   const auto saved = cutter_.bytes_saved();
   for (auto& part : cutter_.cut(std::move(what))) put_out(std::move(part));
@@ -271,8 +259,22 @@ void courier_actor::put_out(messages::dispatch what) {
   if (auto* own = counted()) count(own->bytes_sent, next.bytes.size());
   count(counters.frames_sent);
   const auto dropped = queue_.push(std::move(next));
-  if (dropped > 0) cutter_.forget_bases();
+  if (dropped == 0) return;
+  cutter_.forget_bases();
   count(counters.frames_dropped, dropped);
+  report_once(told_dropped_, "messages to it are dropped: its queue is full (hosts.queue_max)");
+}
+
+void courier_actor::fit_to_model() {
+  const auto sizes = queue_sizes_to(*wires_->shared, host_);
+  queue_.resize(sizes.queue);
+  cutter_.resize(sizes.cache);
+  gatherer_.resize(sizes.cache);
+}
+
+void courier_actor::report_once(bool& told, std::string_view news) const {
+  if (std::exchange(told, true) || !on_news_) return;
+  on_news_(wires_->shared->options.hosts.list[host_].name, news);
 }
 
 void courier_actor::pump() {
@@ -288,6 +290,7 @@ void courier_actor::take(messages::parcel& piece) {
     return from && from->address() == gone_ ? void() : count(counters.strangers);
   }
   if (keep_out()) return;
+  fit_to_model();
   taken_ += piece.bytes.size();
   if (auto* own = counted()) count(own->bytes_received, piece.bytes.size());
   if (taken_ >= credit_step) send(remote_, messages::credit{{std::exchange(taken_, 0)}});
@@ -343,6 +346,9 @@ void courier_actor::take(bulk_receiver::outcome put_together) {
   if (const auto why = put_together.refused) {
     count(counters.bulk_refused[static_cast<std::size_t>(*why)]);
     if (*why == bulk_refusal::base_missing) tell(messages::chunk_request{});
+    if (*why == bulk_refusal::outline_too_large) {
+      report_once(told_too_large_, "its update is rejected: larger than hosts.queue_max allows");
+    }
   }
   for (auto& letter : put_together.letters) {
     if (on_evidence_) witness_.complete(letter);

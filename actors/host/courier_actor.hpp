@@ -58,6 +58,9 @@ class courier_actor : public courier_handle::base {
   void tell(messages::dispatch what);
   void put_out(messages::dispatch what);
   void pump();
+  void fit_to_model();
+  /// Tells the user `news` about the other host, unless `told`, which it sets.
+  void report_once(bool& told, std::string_view news) const;
   void take(messages::parcel& piece);
   void open(frame came);
   void take(bulk_receiver::outcome put_together);
@@ -95,6 +98,8 @@ class courier_actor : public courier_handle::base {
   caf::actor_addr gone_;           // who was there before
   caf::strong_actor_ptr pending_;  // a channel on which nobody has answered the greeting yet
   bool connecting_ = false;
+  bool told_dropped_ = false;
+  bool told_too_large_ = false;
 };
 
 }  // namespace starling::actors

@@ -70,6 +70,12 @@ attendance::notices attendance::heard(std::size_t host, const host_status& what,
   auto& p = peers_[host];
   p.heard = true;
   p.done = what.phase == host_phase::finished || what.phase == host_phase::leaving;
+  const bool above = host < options_.above.size() && options_.above[host];
+  if (above && running_ && round_.value > 0 && what.phase == host_phase::ready) {
+    out.push_back({options_.hosts[host], "has restarted after round " +
+                                             std::to_string(round_.value) +
+                                             "; if it is behind, its rounds are repeated here"});
+  }
   if (what.phase == host_phase::leaving) {
     p.left = true;
     if (running_ && !p.gone) lose(host, "has left", out);

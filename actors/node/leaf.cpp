@@ -24,6 +24,7 @@ void leaf::hear(const messages::letter& what, time_point now, effects& out) {
   const auto* order = std::get_if<messages::start_round>(&what.what);
   const auto* snapshot = std::get_if<messages::model_snapshot>(&what.what);
   if (const auto* request = std::get_if<messages::request_update>(&what.what)) {
+    if (what.from == parent_ && request->round == number_) forget_round();
     hand_over_again(what.from, request->round, out);
   } else if (const auto* particle = std::get_if<messages::hand_over>(&what.what)) {
     if (take(what.from, *particle, out)) go_on(now, out);
@@ -52,6 +53,15 @@ void leaf::rest(round_number r) {
   mine_.parameters = {};
 }
 
+/// The parent has restarted from an earlier round: its next call counts, whatever its number.
+void leaf::forget_round() {
+  number_ = adopted_ = {};
+  mine_ = {};
+  telling_ = telling::told;
+  timers_.stop(timer::work);
+  timers_.stop(timer::listen);
+}
+
 void leaf::wake(time_point now, effects& out) {
   if (firmware() != nullptr && firmware()->step(now - plan_->start) && telling_ == telling::awaited)
     begin_work(now, out);
@@ -66,7 +76,11 @@ std::optional<time_point> leaf::next_deadline() const {
 }
 
 void leaf::hear_start(const messages::start_round& s, time_point now, effects& out) {
-  if (s.round < number_) return;           // overtaken by a later one
+  if (s.round < number_) {
+    // Overtaken by a later call, unless the parent's host has restarted: only the parent knows.
+    if (plan_->home) send(parent_, messages::heartbeat{number_}, out);
+    return;
+  }
   if (asynchronous() && unsent()) return;  // called again for being slow
   const auto roster = plan_->roster();
   if (roster.away(id_, s.round)) return;

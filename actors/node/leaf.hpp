@@ -25,6 +25,7 @@ class leaf final : public participant {
   void tell(effects& out) override;
   void write_down(effects& out);
   void rest(messages::round_number r);
+  void forget_round();
 
   /// Null unless firmware does its work.
   [[nodiscard]] stand_in* firmware() const {

@@ -3,6 +3,7 @@
 #include <exception>
 #include <type_traits>
 
+#include "actors/host/settings/host_counters.hpp"
 #include "messages/codec/encoded_size.hpp"
 #include "optimizers/machine/memory.hpp"
 
@@ -18,6 +19,15 @@ void trace(const plan& shared, messages::time_point now, messages::node_id membe
   shared.trace->add(member.value);
   shared.trace->add(what);
   shared.trace->add(detail);
+}
+
+/// The queues between hosts follow the model's size, which only the members may know.
+void note_message_size(const plan& shared, std::uint64_t bytes) {
+  if (shared.dimension != 0 || !shared.between_hosts) return;
+  auto& largest = shared.between_hosts->largest_message;
+  for (auto seen = largest.load(); seen < bytes;) {
+    if (largest.compare_exchange_weak(seen, bytes)) return;
+  }
 }
 
 }  // namespace
@@ -79,7 +89,11 @@ void member_actor<Core>::step(Step&& run) {
 
 template <class Core>
 void member_actor<Core>::carry_out(effects& todo) {
-  for (const auto& letter : todo.letters) sent_bytes_ += messages::encoded_size(letter.what);
+  for (const auto& letter : todo.letters) {
+    const std::uint64_t bytes = messages::encoded_size(letter.what);
+    sent_bytes_ += bytes;
+    note_message_size(*wires_->shared, bytes);
+  }
   // First: whoever acts on a letter may close the round that a report is about.
   for (auto& report : todo.reports) {
     trace(*wires_->shared, clock().now(), id_, 100 + static_cast<std::uint64_t>(report.what),

@@ -39,7 +39,11 @@ void node::overdue(time_point now, effects& out) {
   asked_ = true;
   alive_.clear();
   round_.extend(now, !hopeful);
-  const bool last = round_.deadlines_missed() >= plan_->deadlines_missed_max();
+  // The time that hosts need to notice that one is gone is granted once, not for each miss.
+  const auto passed_max = round::deadlines_per_miss * plan_->options.rounds.deadlines_missed_max +
+                          plan_->deadlines_missed_max();
+  const bool last = round_.deadlines_missed() >= plan_->deadlines_missed_max() ||
+                    round_.deadlines_passed() >= passed_max;
   if (!hopeful) {
     const auto r = latest_with(number_.value + (last ? 1 : 2), [](auto) { return 1; });
     if (r && !voting_) {

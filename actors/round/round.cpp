@@ -169,9 +169,8 @@ void round::asked(time_point now) {
 }
 
 void round::extend(time_point now, bool missed) {
-  constexpr std::size_t patience = 10;  // deadlines that the living may take for one that is missed
   ++deadlines_passed_;
-  if (missed || deadlines_passed_ % patience == 0) ++deadlines_missed_;
+  if (missed || deadlines_passed_ % deadlines_per_miss == 0) ++deadlines_missed_;
   asked(now);
   overdue_at_ = after(now, policy_->deadline);
 }

@@ -71,6 +71,10 @@ class round {
   /// counts as missed only every tenth time.
   void extend(messages::time_point now, bool missed = true);
   [[nodiscard]] std::size_t deadlines_missed() const { return deadlines_missed_; }
+  /// Missed or not.
+  [[nodiscard]] std::size_t deadlines_passed() const { return deadlines_passed_; }
+  /// So many deadlines spent waiting for peers that are alive count as one that is missed.
+  static constexpr std::size_t deadlines_per_miss = 10;
 
   [[nodiscard]] messages::round_number number() const { return number_; }
   [[nodiscard]] std::size_t arrived() const { return arrived_.size(); }

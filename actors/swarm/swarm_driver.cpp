@@ -21,8 +21,8 @@
 #include "actors/supervisor/supervisor_actor.hpp"
 #include "actors/swarm/monitor/monitor_actor.hpp"
 #include "actors/task/member_figures.hpp"
-#include "transports/emulation/emulated_link.hpp"
 #include "optimizers/machine/cores_driver.hpp"
+#include "transports/emulation/emulated_link.hpp"
 
 namespace starling::actors {
 

@@ -20,8 +20,8 @@
 #include "deploy/process/child_driver.hpp"
 #include "optimizers/gradient/stepping_model.hpp"
 #include "optimizers/kernels/blas.hpp"
-#include "optimizers/models/catalogue.hpp"
 #include "optimizers/machine/cores_driver.hpp"
+#include "optimizers/models/catalogue.hpp"
 
 namespace starling::deploy {
 
@@ -267,8 +267,7 @@ std::vector<std::string> bench_model_names() {
 
 std::vector<measurement> bench_models(const models_case& c) {
   optimizers::use_one_blas_thread();
-  const std::size_t threads =
-      c.threads > 0 ? c.threads : optimizers::usable_cores();
+  const std::size_t threads = c.threads > 0 ? c.threads : optimizers::usable_cores();
   std::unique_ptr<peer> other;
   if (!c.beside.empty()) other = std::make_unique<peer>(c.beside);
   std::vector<measurement> all;

@@ -10,9 +10,9 @@
 #include "actors/swarm/swarm_driver.hpp"
 #include "deploy/bench/bench.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "optimizers/machine/cores_driver.hpp"
 #include "optimizers/problems/catalogue.hpp"
 #include "optimizers/swarm/catalogue.hpp"
-#include "optimizers/machine/cores_driver.hpp"
 
 namespace starling::deploy {
 
@@ -180,8 +180,7 @@ std::vector<measurement> bench_optimize(const optimize_case& c) {
                    {},
                    "computed: all of it",
                    1};
-  const auto cores = static_cast<double>(
-      c.threads > 0 ? c.threads : optimizers::usable_cores());
+  const auto cores = static_cast<double>(c.threads > 0 ? c.threads : optimizers::usable_cores());
   for (std::size_t i = 0; i < c.seeds; ++i) {
     o.seed = i + 1;
     const auto run = run_once(o, c, own);

@@ -7,8 +7,8 @@
 #include "actors/swarm/prepare.hpp"
 #include "actors/swarm/swarm_driver.hpp"
 #include "deploy/bench/bench.hpp"
-#include "optimizers/models/catalogue.hpp"
 #include "optimizers/machine/cores_driver.hpp"
+#include "optimizers/models/catalogue.hpp"
 
 namespace starling::deploy {
 
@@ -85,8 +85,7 @@ double bare_seconds(const actors::prepared& p, const train_case& c, std::size_t 
 }  // namespace
 
 std::vector<measurement> bench_train(const train_case& c) {
-  const std::size_t threads =
-      c.threads > 0 ? c.threads : optimizers::usable_cores();
+  const std::size_t threads = c.threads > 0 ? c.threads : optimizers::usable_cores();
   const auto data = random_data(c.nodes * 2048, 1);
   actors::plug_ins own;
   own.data = optimizers::data_split{data, random_data(1, 2)};

@@ -59,6 +59,7 @@ TESTED_AT = {
     "actors/aggregator/aggregator_async.cpp": "tests/actors/aggregator/aggregator_test.cpp",
     **{f"actors/compatibility/{unit}.cpp": "tests/actors/compatibility/table_test.cpp"
        for unit in ("rejections", "rule_limits", "swarm_facts", "warnings")},
+    "actors/aggregator/aggregator_rewind.cpp": "tests/actors/aggregator/root_restart_test.cpp",
     "actors/node/node_catch_up.cpp": "tests/actors/node/node_test.cpp",
     "actors/node/node_hears.cpp": "tests/actors/node/node_test.cpp",
     "actors/node/participant.cpp": "tests/actors/node/node_test.cpp",

@@ -43,6 +43,12 @@ class bulk_receiver {
   explicit bulk_receiver(std::size_t bytes_max)
       : bytes_max_(bytes_max), store_(bytes_max), unpacker_(bytes_max) {}
 
+  /// Changes the limit, from the next chunk or outline on.
+  void resize(std::size_t bytes_max) {
+    bytes_max_ = bytes_max;
+    store_.resize(bytes_max);
+    unpacker_.resize(bytes_max);
+  }
   outcome take(messages::chunk piece);
   outcome take(messages::outline what);
   /// Asks again for what outlines wait for: after a connection was lost.

@@ -24,6 +24,8 @@ class bulk_sender {
   explicit bulk_sender(std::size_t bytes_max, packing how = {})
       : bytes_max_(bytes_max), packer_(how) {}
 
+  /// Changes the limit, from the next tensor on.
+  void resize(std::size_t bytes_max) { bytes_max_ = bytes_max; }
   /// What carries a letter, in order: itself where its tensor is small, else the chunks that the
   /// other host has not had and an outline.
   std::vector<messages::dispatch> cut(messages::letter what);

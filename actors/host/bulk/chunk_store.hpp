@@ -14,6 +14,8 @@ class chunk_store {
  public:
   explicit chunk_store(std::size_t bytes_max) : bytes_max_(bytes_max) {}
 
+  /// Changes the limit, from the next `put` on.
+  void resize(std::size_t bytes_max) { bytes_max_ = bytes_max; }
   /// `name` must be that of the bytes.
   void put(const messages::chunk_name& name, messages::shared_bytes bytes);
   /// Null: it is not here. Valid until the next `put`.

@@ -17,6 +17,9 @@ class unpacker {
  public:
   explicit unpacker(std::size_t bytes_max) : bytes_max_(bytes_max) {}
 
+  /// Changes the limit, from the next tensor on.
+  void resize(std::size_t bytes_max) { bytes_max_ = bytes_max; }
+
   /// Shape:  a tensor of `elements`.
   /// Errors: those of `messages::decompress`, of which wrong_base says that one before was missed;
   ///         malformed where it is of another size or precision.

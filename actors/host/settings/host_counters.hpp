@@ -65,6 +65,8 @@ struct host_counters {
     counter bytes_received{0};
   };
   std::deque<one_host> each{};  ///< By number; empty, or filled before the hosts begin.
+  /// Bytes of the largest message of a member here; kept where the plan has no dimension.
+  counter largest_message{0};
 };
 
 /// One of the totals, as metrics and results name it.

@@ -40,6 +40,8 @@ class frame_queue {
   void give_credit(messages::byte_count bytes);
   /// The connection is over: returns how many frames are lost, one that was cut off included.
   std::size_t clear();
+  /// Changes `queue_max`, from the next `push` on.
+  void resize(std::size_t queue_max) { limits_.queue_max = queue_max; }
   [[nodiscard]] std::size_t waiting() const { return waiting_; }  ///< Bytes.
   [[nodiscard]] bool empty() const { return frames_.empty(); }
 

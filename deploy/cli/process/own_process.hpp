@@ -13,8 +13,8 @@ void open_standard_streams();
 /// Returns only where that fails.
 void start_again(char** arguments);
 
-/// How many threads are to work where `asked` are asked for; 0: one per usable core. At most as many as
-/// may call OpenBLAS at once: with more of them it fails.
+/// How many threads are to work where `asked` are asked for; 0: one per usable core. At most as
+/// many as may call OpenBLAS at once: with more of them it fails.
 std::size_t threads_to_use(std::size_t asked);
 
 }  // namespace starling::deploy

@@ -1,3 +1,4 @@
+#include <chrono>
 #include <memory>
 #include <vector>
 
@@ -104,4 +105,20 @@ TEST_CASE("what an observer proposes is refused by its name, and it combines the
   observer.hear(2, 1);
   CHECK(observer.closed_with() == 2);
   CHECK_FALSE(observer.out.reports.front().evaluated);  // other hosts judge
+}
+
+TEST_CASE("peers that answer but never send an update end the round after a bounded wait") {
+  const auto plan = mesh_of_three(2);
+  plan->options.rounds.deadline = std::chrono::seconds(1);
+  first_node first(plan);
+  for (int steps = 0; steps < 1000 && first.out.reports.empty(); ++steps) {
+    for (const node_id peer : {node_id{1}, node_id{2}}) {
+      first.core.hear({peer, {0}, messages::request_update{{1}}}, first.now, first.out);
+    }
+    first.wake_at_deadline();
+  }
+  REQUIRE(!first.out.reports.empty());
+  CHECK(first.out.reports.front().what == member_report::kind::quorum_lost);
+  // 10 × 3 for peers that are alive, and 16 in which a silent host would have been noticed.
+  CHECK(first.now == time_point{} + std::chrono::seconds(46));
 }

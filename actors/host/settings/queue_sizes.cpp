@@ -1,0 +1,36 @@
+#include "actors/host/settings/queue_sizes.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "actors/host/settings/host_counters.hpp"
+#include "actors/host/settings/host_settings.hpp"
+
+namespace starling::actors {
+
+queue_sizes queue_sizes_for(std::size_t model_bytes, std::size_t senders, std::size_t queue_max) {
+  constexpr std::size_t rounds_queued = 3;
+  constexpr std::size_t models_cached_max = 8;
+  senders = std::max<std::size_t>(1, senders);
+  const auto cache_max =
+      std::max(queue_max, model_bytes * std::min(senders + 1, models_cached_max));
+  return {std::max(queue_max, model_bytes * senders * rounds_queued),
+          tensors_kept_max(model_bytes, senders, cache_max)};
+}
+
+queue_sizes queue_sizes_to(const plan& shared, std::size_t host) {
+  const auto nodes = std::max(shared.nodes_here(), shared.home->nodes_of(host));
+  const auto sampled = std::ceil(shared.options.rounds.sample * static_cast<double>(nodes));
+  const auto senders = static_cast<std::size_t>(sampled) + shared.graph->aggregators();
+  const auto queue_max = shared.options.hosts.queue_max;
+  if (shared.dimension != 0) {
+    const bool wide = shared.precision != messages::precision::float32;
+    const auto model_bytes = shared.dimension * (wide ? sizeof(double) : sizeof(float));
+    return queue_sizes_for(model_bytes, senders, queue_max);
+  }
+  auto sizes = queue_sizes_for(shared.between_hosts->largest_message, senders, queue_max);
+  sizes.cache = std::max(sizes.cache, queue_max);  // so far it may have been only a heartbeat
+  return sizes;
+}
+
+}  // namespace starling::actors
