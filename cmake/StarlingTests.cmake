@@ -44,11 +44,12 @@ function(starling_test name)
     ENVIRONMENT OPENBLAS_NUM_THREADS=1
     ENVIRONMENT_MODIFICATION OPENBLAS_CORETYPE=set:HASWELL
     SKIP_REGULAR_EXPRESSION "MESSAGE:.skipped:")
+  # The first word of TEST_SPEC is a pattern for the names of the cases; the others are options.
   doctest_discover_tests(${name} TEST_PREFIX "${name}: "
-    TEST_SPEC --test-suite-exclude=soak,devices PROPERTIES ${properties})
+    TEST_SPEC * --test-suite-exclude=soak,devices PROPERTIES ${properties})
   foreach(group IN ITEMS soak devices)
     doctest_discover_tests(${name} TEST_PREFIX "${name}: "
-      TEST_SPEC --test-suite=${group} PROPERTIES ${properties} LABELS ${group})
+      TEST_SPEC * --test-suite=${group} PROPERTIES ${properties} LABELS ${group})
   endforeach()
 endfunction()
 

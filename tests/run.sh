@@ -89,6 +89,7 @@ for preset in "${presets[@]}"; do
   else
     configure "$preset" "${options[@]}"
     build "$preset"
-    ctest --test-dir "build/$preset" --output-on-failure --parallel "$(nproc)" "${selection[@]}"
+    ctest --test-dir "build/$preset" --output-on-failure --parallel "$(nproc)" \
+      --no-tests=error "${selection[@]}"
   fi
 done
