@@ -83,6 +83,7 @@ starling_library(actors
     task/member_figures.cpp
     task/optimizing.cpp
     task/personal_models.cpp
+    task/rare_classes.cpp
     task/server_plan.cpp
     topology/draw.cpp
     topology/edge_list.cpp

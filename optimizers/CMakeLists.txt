@@ -69,6 +69,9 @@ starling_library(optimizers
     gradient/shuffled_batches.cpp
     gradient/stepping_model.cpp
     gradient/update_rule.cpp
+    imbalance/class_weights.cpp
+    imbalance/decision_threshold.cpp
+    imbalance/ranking.cpp
     kernels/blas.cpp
     kernels/curves.cpp
     kernels/halves.cpp

@@ -65,6 +65,10 @@ struct csv {
   char decimal = 0;    ///< '.' or ','.
   first_row header = first_row::found_out;
   std::string encoding{};  ///< "utf-8", "windows-1252", or another that iconv knows.
+  std::string sheet{};     ///< Of a workbook: a name, or a number from 1; empty: the first.
+  /// Set for a run that resumes from a checkpoint written before sites' spellings were unified:
+  /// its model has an input or a class for each spelling.
+  bool verbatim = false;
 };
 /// Two .npy files: inputs (n × features) and labels (n).
 struct npy {
@@ -106,9 +110,10 @@ struct sentences {
   std::string label{};  ///< Name of the classes' column; empty: the one with the fewest values.
   std::size_t length = 256;  ///< Bytes of each text that count.
   double test_fraction = 0.2;
-  char separator = 0;  ///< This and the next two: as in `csv`.
+  char separator = 0;  ///< This and the rest: as in `csv`.
   csv::first_row header = csv::first_row::names;
   std::string encoding{};
+  std::string sheet{};
 };
 using options = std::variant<digits, idx, csv, npy, npz, pictures, text, sentences>;
 

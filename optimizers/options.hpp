@@ -94,6 +94,17 @@ struct rate_schedule {
 };
 /// Where the matrix products of learning are computed.
 enum class device : unsigned char { cpu, opencl, cuda };
+/// How many times each example of a class counts in the training loss.
+struct class_weighting {
+  struct weight {
+    std::string name;  ///< Of the class; its number where classes have no names.
+    float value = 1;
+  };
+  bool balanced = false;        ///< examples / (classes × examples of the class), over all nodes.
+  std::vector<weight> given{};  ///< Used unless `balanced`; classes that are not named have 1.
+
+  [[nodiscard]] bool any() const { return balanced || !given.empty(); }
+};
 /// What every gradient learner shares.
 struct local_work {
   std::size_t batch = 32;
@@ -115,6 +126,7 @@ struct local_work {
   std::vector<std::string> personal{};
   /// Above 0: each member also learns a model of its own, pulled to the joint one with this λ.
   float ditto = 0;
+  class_weighting class_weights{};
 };
 struct sgd {
   float learning_rate = 0.1F;

@@ -126,6 +126,8 @@ struct checkpoint_options {
 struct evaluation_options {
   std::uint64_t every = 1;  ///< Rounds between evaluations; 0: only the last round.
   std::size_t samples = 0;  ///< Of the test set; 0: all of it.
+  float threshold = 0;      ///< Probability from which `positive` is predicted; 0: the likeliest.
+  std::string positive{};   ///< A class's name; empty: the one called 1, true or yes.
 };
 
 /// One-for-one: only the crashed node is restarted.
@@ -224,6 +226,8 @@ struct swarm_options {
   server_options server{};
   exchange_options exchange{};
   radio_options radio{};
+  /// Set for a run that resumes from a checkpoint written when a site's file name seeded its split.
+  bool split_by_file_name = false;
 };
 
 }  // namespace starling

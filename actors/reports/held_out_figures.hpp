@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,10 @@ struct held_out_figures {
     std::string name;            ///< Its number, where nobody has named it.
     std::uint64_t examples = 0;  ///< That belong to it …
     std::uint64_t right = 0;     ///< … and were taken for it.
+    /// Areas under the ROC and the precision-recall curve of this class against all others. NaN
+    /// where all examples or none belong to it, or the model gives no probabilities.
+    double auc = std::numeric_limits<double>::quiet_NaN();
+    double average_precision = std::numeric_limits<double>::quiet_NaN();
   };
   std::uint64_t examples = 0;
   std::vector<label> labels;  ///< Shape: classes; empty where the target is a number.
@@ -43,6 +48,18 @@ struct held_out_figures {
     double loss = 0;
   };
   std::vector<member> members;
+
+  /// What predicting the positive class from this probability on would give.
+  struct operating_point {
+    double threshold = 0;
+    double precision = 0;
+    double recall = 0;
+  };
+  /// The positive class: that of the decision threshold, else the rarest. Indexes `labels`.
+  std::size_t positive = 0;
+  double threshold = 0;                  ///< The decision threshold in use; 0: none.
+  std::vector<operating_point> curve{};  ///< By rising recall; empty where its `auc` is NaN.
+  operating_point best_f1{};             ///< Meaningful only with a `curve`.
 };
 
 /// Of a node that has a model of its own: both models, on what is held out for it.

@@ -5,8 +5,10 @@
 #include <cmath>
 #include <numeric>
 #include <span>
+#include <utility>
 #include <vector>
 
+#include "optimizers/imbalance/ranking.hpp"
 #include "optimizers/models/predictor.hpp"
 
 namespace starling::actors {
@@ -28,6 +30,49 @@ void count_classes(const optimizers::dataset& test, std::span<const float> truth
     ++out.labels[row].examples;
     out.labels[row].right += row == column ? 1 : 0;
     if (whole && column < classes) ++out.confusion[row * classes + column];
+  }
+}
+
+/// The rarest class that has examples; of two that are equally rare, the later.
+std::size_t rarest_held_out(const held_out_figures& f) {
+  std::size_t rarest = 0;
+  for (std::size_t c = 0; c < f.labels.size(); ++c) {
+    const auto examples = f.labels[c].examples;
+    const auto fewest = f.labels[rarest].examples;
+    if (examples > 0 && (fewest == 0 || examples <= fewest)) rarest = c;
+  }
+  return rarest;
+}
+
+/// Keeps the point with the best F1 score, and the first that reaches each tenth of recall.
+void keep_operating_points(const optimizers::ranking& ranked, held_out_figures& out) {
+  const auto f1 = [](const auto& p) {
+    return 2 * p.precision * p.recall / (p.precision + p.recall);
+  };
+  const auto& best = *std::ranges::max_element(ranked.curve, {}, f1);
+  out.best_f1 = {best.threshold, best.precision, best.recall};
+  double tenths = 0;
+  for (const auto& point : ranked.curve) {
+    const double reached = std::floor(point.recall * 10 + 1e-9);
+    if (reached > tenths) out.curve.push_back({point.threshold, point.precision, point.recall});
+    tenths = reached;
+  }
+}
+
+/// `probabilities`: examples × outputs.
+void rank_classes(std::span<const float> truth, std::span<const float> probabilities,
+                  held_out_figures& out) {
+  const std::size_t outputs = probabilities.size() / truth.size();
+  for (std::size_t c = 0; c < std::min(outputs, out.labels.size()); ++c) {
+    std::vector<optimizers::scored_example> scored(truth.size());
+    for (std::size_t i = 0; i < truth.size(); ++i) {
+      scored[i] = {probabilities[i * outputs + c], truth[i] == static_cast<float>(c)};
+    }
+    const auto ranked = optimizers::rank_examples(std::move(scored));
+    if (!ranked) continue;
+    out.labels[c].auc = ranked->auc;
+    out.labels[c].average_precision = ranked->average_precision;
+    if (c == out.positive) keep_operating_points(*ranked, out);
   }
 }
 
@@ -72,18 +117,25 @@ held_out_figures::member judge_member(const std::string& name, std::span<const f
 std::shared_ptr<const held_out_figures> look_into(
     const optimizers::model& learned, const optimizers::dataset* test, std::size_t examples_max,
     const messages::tensor& parameters, const optimizers::target_scaling& scaled,
-    std::span<const optimizers::member_examples> members) {
+    std::span<const optimizers::member_examples> members,
+    const std::optional<optimizers::decision_threshold>& threshold) {
   if (test == nullptr || test->size() == 0 || !parameters.all_finite()) return nullptr;
   const auto* sayer = dynamic_cast<const optimizers::predictor*>(&learned);
   if (sayer == nullptr) return nullptr;
   const std::size_t n = examples_max == 0 ? test->size() : std::min(examples_max, test->size());
   const auto truth = std::span(test->targets).first(n);
-  const auto said = sayer->predict(parameters.values(),
-                                   {std::span(test->inputs).first(n * test->features), truth});
+  const optimizers::batch examples{std::span(test->inputs).first(n * test->features), truth};
+  const auto said = sayer->predict(parameters.values(), examples);
+  if (said.empty()) return nullptr;
   auto out = std::make_shared<held_out_figures>();
   out->examples = n;
   if (test->classes > 0) {
     count_classes(*test, truth, said, *out);
+    out->positive = threshold ? threshold->positive : rarest_held_out(*out);
+    out->threshold = threshold ? double{threshold->probability} : 0;
+    if (test->classes <= held_out_figures::confusion_classes_max) {
+      rank_classes(truth, sayer->probabilities(parameters.values(), examples), *out);
+    }
   } else {
     measure_errors(truth, said, double{scaled.factor}, *out);
   }

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <span>
 
 #include "actors/reports/held_out_figures.hpp"
@@ -16,9 +17,11 @@ namespace starling::actors {
 ///
 /// `scaled`: how the set's real targets were scaled; errors are told in the unit they had before.
 /// `members`: whose the examples are, where each member has its own.
+/// `threshold`: the one that `learned` applies; its class gets the precision-recall curve.
 std::shared_ptr<const held_out_figures> look_into(
     const optimizers::model& learned, const optimizers::dataset* test, std::size_t examples_max,
     const messages::tensor& parameters, const optimizers::target_scaling& scaled = {},
-    std::span<const optimizers::member_examples> members = {});
+    std::span<const optimizers::member_examples> members = {},
+    const std::optional<optimizers::decision_threshold>& threshold = {});
 
 }  // namespace starling::actors

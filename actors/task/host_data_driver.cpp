@@ -13,6 +13,7 @@
 #include "optimizers/datasets/schema/own_examples.hpp"
 #include "optimizers/datasets/schema/own_table.hpp"
 #include "optimizers/datasets/schema/schema_bytes.hpp"
+#include "optimizers/datasets/split.hpp"
 
 namespace starling::actors {
 
@@ -42,9 +43,10 @@ struct own_data {
 
 result<own_data, optimizers::data_error> read_table(const host_options& here, dataset::csv options,
                                                     const std::filesystem::path& own,
-                                                    std::uint64_t seed) {
+                                                    const swarm_options& o) {
   options.path = own.empty() ? data_of(here, options.path) : own;
   options.columns.insert(options.columns.end(), here.columns.begin(), here.columns.end());
+  const auto seed = optimizers::split_seed(o.seed, options.path, o.split_by_file_name);
   auto table = optimizers::read_own_table(here.name, options, seed);
   if (!table) return failure{table.error()};
   auto told = table->told;
@@ -57,11 +59,11 @@ result<own_data, optimizers::data_error> read_table(const host_options& here, da
 }
 
 result<own_data, optimizers::data_error> read_examples(const host_options& here,
-                                                       const dataset::options& options,
                                                        const std::filesystem::path& own,
-                                                       std::uint64_t seed) {
-  const auto path = own.empty() ? data_of(here, *optimizers::path_of(options)) : own;
-  auto read = optimizers::read_own_examples(here.name, optimizers::at_path(options, path), seed);
+                                                       const swarm_options& o) {
+  const auto path = own.empty() ? data_of(here, *optimizers::path_of(o.data)) : own;
+  const auto seed = optimizers::split_seed(o.seed, path, o.split_by_file_name);
+  auto read = optimizers::read_own_examples(here.name, optimizers::at_path(o.data, path), seed);
   if (!read) return failure{read.error()};
   auto told = read->told;
   const auto held = std::make_shared<optimizers::own_examples>(*std::move(read));
@@ -105,8 +107,8 @@ result<host_data, no_host_data> agree_on_data(std::shared_ptr<const plan> shared
   const auto& hosts = o.hosts.list;
   const auto& here = hosts[shared->home->here()];
   const auto* table = std::get_if<dataset::csv>(&o.data);
-  auto mine_alone = table == nullptr ? read_examples(here, o.data, own, o.seed)
-                                     : read_table(here, *table, own, o.seed);
+  auto mine_alone =
+      table == nullptr ? read_examples(here, own, o) : read_table(here, *table, own, o);
   if (!mine_alone) return failure{no_host_data{to_string(mine_alone.error())}};
 
   // A guest goes by what the members have agreed on.

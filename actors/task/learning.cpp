@@ -6,11 +6,13 @@
 #include "actors/task/agents.hpp"
 #include "actors/task/federated.hpp"
 #include "actors/task/held_out.hpp"
+#include "actors/task/rare_classes.hpp"
 #include "aggregation/catalogue/attacks.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
 #include "optimizers/datasets/partition.hpp"
 #include "optimizers/datasets/schema/member_tables.hpp"
 #include "optimizers/datasets/schema/own_examples.hpp"
+#include "optimizers/datasets/split.hpp"
 #include "optimizers/gradient/backdoor.hpp"
 #include "optimizers/models/catalogue.hpp"
 #include "optimizers/models/partial_model.hpp"
@@ -72,13 +74,13 @@ std::vector<optimizers::member_table> tables_of_hosts(const swarm_options& o) {
 
 /// The pictures or arrays of all members, read as if none saw another's.
 messages::result<optimizers::data_split, optimizers::data_error> load_examples_of(
-    const std::vector<optimizers::member_table>& members, const dataset::options& options,
-    std::uint64_t seed) {
+    const std::vector<optimizers::member_table>& members, const swarm_options& o) {
   std::vector<optimizers::own_examples> all;
   std::vector<optimizers::member_schema> told;
   for (const auto& member : members) {
+    const auto seed = optimizers::split_seed(o.seed, member.path, o.split_by_file_name);
     auto read =
-        optimizers::read_own_examples(member.name, optimizers::at_path(options, member.path), seed);
+        optimizers::read_own_examples(member.name, optimizers::at_path(o.data, member.path), seed);
     if (!read) return messages::failure{read.error()};
     told.push_back(read->told);
     all.push_back(*std::move(read));
@@ -95,9 +97,10 @@ optimizers::data_split load_data(const swarm_options& o, const plug_ins& own) {
   const auto* table = std::get_if<starling::dataset::csv>(&o.data);
   auto tables = tables_of_hosts(o);
   if (tables.empty() && table != nullptr) tables = optimizers::member_tables(table->path, o.nodes);
-  auto loaded = tables.empty()     ? optimizers::load(o.data, o.seed)
-                : table == nullptr ? load_examples_of(tables, o.data, o.seed)
-                                   : optimizers::load_member_tables(tables, *table, o.seed);
+  auto loaded = tables.empty() ? optimizers::load(o.data, o.seed)
+                : table == nullptr
+                    ? load_examples_of(tables, o)
+                    : optimizers::load_member_tables(tables, *table, o.seed, o.split_by_file_name);
   if (!loaded) throw invalid_swarm("data", optimizers::to_string(loaded.error()));
   return *std::move(loaded);
 }
@@ -115,14 +118,14 @@ std::shared_ptr<const optimizers::model> model_for(const swarm_options& o, const
     }
     auto made = optimizers::make_model(wanted, train, own.embedder);
     if (!made) throw invalid_swarm("model", made.error());
-    return *std::move(made);
+    return for_rare_classes(*std::move(made), o, data);
   }
   if (learned->features() != train.features) {
     throw invalid_swarm("model", "it expects " + std::to_string(learned->features()) +
                                      " numbers per example, but data set '" + train.name +
                                      "' has " + std::to_string(train.features));
   }
-  return learned;
+  return for_rare_classes(std::move(learned), o, data);
 }
 
 /// Each member's own examples, which stand together, dealt out to its nodes.
@@ -217,9 +220,9 @@ void add_learners(prepared& out, const plug_ins& own) {
   add_validation(out);
   run.evaluate = optimizers::test_evaluator(out.learned, data.test, o.evaluation.samples);
   run.examine = [learned = out.learned, test = data.test, scaled = data.target,
-                 members = data.members,
+                 members = data.members, threshold = data.threshold,
                  most = o.evaluation.samples](const messages::tensor& model) {
-    return look_into(*learned, test.get(), most, model, scaled, members);
+    return look_into(*learned, test.get(), most, model, scaled, members, threshold);
   };
   const auto first_liar = o.nodes - o.adversaries.count;
   const auto taint = poisoner(out, own, data);

@@ -173,14 +173,17 @@ void whole_run::resume(actors::plug_ins& own) {
   if (!read) {
     // A run that began with another reading of its data goes on with that, or its numbers would
     // change.
-    const auto at_first = with_data_as_at_first(options_);
-    auto store = checkpoint_store::of(at_first);
-    auto as_begun = store ? store->read(*wishes_.resume) : read;
-    if (!as_begun) throw invalid_swarm("--resume", read.error());
-    options_ = at_first;
-    checkpoints_ = *std::move(store);
-    read = std::move(as_begun);
-    tell(run_news::kind::remark, "goes on as it began: data as they are stored, not scaled");
+    for (auto& earlier : earlier_readings(options_)) {
+      auto store = checkpoint_store::of(earlier.options);
+      auto as_begun = store ? store->read(*wishes_.resume) : read;
+      if (!as_begun) continue;
+      options_ = std::move(earlier.options);
+      checkpoints_ = *std::move(store);
+      read = std::move(as_begun);
+      tell(run_news::kind::remark, earlier.remark);
+      break;
+    }
+    if (!read) throw invalid_swarm("--resume", read.error());
   }
   own.resumed = std::make_shared<const actors::checkpoint>(*std::move(read));
 }

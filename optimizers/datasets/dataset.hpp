@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -56,6 +57,13 @@ struct member_examples {
   std::size_t nodes = 1;  ///< Among which its examples are divided.
 };
 
+/// The positive class is predicted where its probability is at least `probability`; otherwise the
+/// likeliest of the other classes is.
+struct decision_threshold {
+  std::size_t positive = 0;
+  float probability = 0;  ///< 0: there is no threshold, and the likeliest class is predicted.
+};
+
 /// What is learned from and what is held out.
 struct data_split {
   std::shared_ptr<const dataset> train;
@@ -66,6 +74,11 @@ struct data_split {
   std::vector<member_examples> members{};
   /// What the loader found out by itself, a line each: "read leaves.csv: ';', header, 60 rows".
   std::vector<std::string> remarks{};
+  /// Shape: classes; the training examples that all `members` have reported, including those in
+  /// other processes. Empty where they have not, or where there are no `members`.
+  std::vector<std::uint64_t> class_counts{};
+  /// Set when the model is made, where a threshold or a positive class is named.
+  std::optional<decision_threshold> threshold{};
 };
 
 /// A square in the last rows and columns of an image, by which a backdoor knows it.

@@ -55,6 +55,10 @@ messages::result<split_order, data_error> draw_split(std::size_t count, double t
   return out;
 }
 
+std::uint64_t split_seed(std::uint64_t seed, const std::filesystem::path& data, bool by_file_name) {
+  return by_file_name ? messages::substream(seed, data.filename().string()) : seed;
+}
+
 messages::result<data_split, data_error> split(const dataset& whole, double test_fraction,
                                                std::uint64_t seed) {
   auto order = draw_split(whole.size(), test_fraction, seed);

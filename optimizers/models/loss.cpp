@@ -38,7 +38,8 @@ double cross_entropy(std::span<float> outputs, std::size_t label) {
   return std::log(static_cast<double>(sum)) - static_cast<double>(wanted);
 }
 
-loss_sums cross_entropies(std::span<float> outputs, std::span<const float> targets) {
+loss_sums cross_entropies(std::span<float> outputs, std::span<const float> targets,
+                          std::span<const float> class_weights) {
   const std::size_t classes = outputs.size() / targets.size();
   loss_sums sums;
   for (std::size_t i = 0; i < targets.size(); ++i) {
@@ -50,7 +51,13 @@ loss_sums cross_entropies(std::span<float> outputs, std::span<const float> targe
     const auto label = static_cast<std::size_t>(targets[i]);
     const auto guess = std::max_element(row.begin(), row.end()) - row.begin();
     sums.correct += static_cast<std::size_t>(guess) == label ? 1 : 0;
-    sums.loss += cross_entropy(row, label);
+    const double loss = cross_entropy(row, label);
+    if (label >= class_weights.size()) {
+      sums.loss += loss;
+      continue;
+    }
+    sums.loss += loss * static_cast<double>(class_weights[label]);
+    for (float& delta : row) delta *= class_weights[label];
   }
   return sums;
 }
@@ -59,8 +66,14 @@ loss_sums cross_entropies(std::span<float> outputs, std::span<const float> targe
 
 loss_sums turn_into_deltas(loss_kind kind, std::span<float> outputs,
                            std::span<const float> targets) {
+  return turn_into_deltas(kind, outputs, targets, {});
+}
+
+loss_sums turn_into_deltas(loss_kind kind, std::span<float> outputs, std::span<const float> targets,
+                           std::span<const float> class_weights) {
   if (targets.empty()) return {};
-  return kind == loss_kind::squared ? squared(outputs, targets) : cross_entropies(outputs, targets);
+  if (kind == loss_kind::squared) return squared(outputs, targets);
+  return cross_entropies(outputs, targets, class_weights);
 }
 
 void turn_into_probabilities(std::span<float> outputs) {

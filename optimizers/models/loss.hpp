@@ -23,6 +23,11 @@ struct loss_sums {
 loss_sums turn_into_deltas(loss_kind kind, std::span<float> outputs,
                            std::span<const float> targets);
 
+/// The same with each example's loss and derivative multiplied by the weight of its class.
+/// `class_weights`: by class; classes beyond its end have 1. Squared loss ignores them.
+loss_sums turn_into_deltas(loss_kind kind, std::span<float> outputs, std::span<const float> targets,
+                           std::span<const float> class_weights);
+
 /// The outputs for one example become how likely each class is: their softmax.
 void turn_into_probabilities(std::span<float> outputs);
 

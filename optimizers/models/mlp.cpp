@@ -118,7 +118,7 @@ double mlp::backward(const float* parameters, const batch& examples, Update upda
   scratch& s = of_this_thread();
   forward(parameters, examples, s);
   const std::span<float> last = outputs(layers_.back(), n, s);
-  const loss_sums sums = turn_into_deltas(loss_, last, examples.targets);
+  const loss_sums sums = turn_into_deltas(loss_, last, examples.targets, examples.class_weights);
   const float* deltas = last.data();
   for (std::size_t i = layers_.size(); i-- > 0;) {
     const layer& l = layers_[i];

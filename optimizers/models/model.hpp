@@ -17,6 +17,9 @@ namespace starling::optimizers {
 struct batch {
   std::span<const float> inputs;   ///< Shape: size × features, one example after the other.
   std::span<const float> targets;  ///< Shape: size; see `dataset::targets`.
+  /// Shape: classes; multiplies each example's loss in a gradient. Empty: all have 1. Only `mlp`
+  /// and `network` receive it; `with_class_weights` serves every other model.
+  std::span<const float> class_weights{};
   [[nodiscard]] std::size_t size() const { return targets.size(); }
 };
 

@@ -85,7 +85,8 @@ double network::gradient(std::span<const float> parameters, const batch& example
   thread_local std::vector<float> targets;
   if (reads_text()) targets_of(examples, targets);
   const loss_sums sums = turn_into_deltas(
-      loss_, said, reads_text() ? std::span<const float>(targets) : examples.targets);
+      loss_, said, reads_text() ? std::span<const float>(targets) : examples.targets,
+      examples.class_weights);
   for (float& delta : said) delta /= static_cast<float>(answers);
   if (layers_.storage().halves == kernels::half_format::fp16) {
     backward_scaled(s, said, gradient);

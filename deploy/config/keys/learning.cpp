@@ -176,6 +176,11 @@ void add_work(std::vector<key>& all) {
       "Parts of parameters' names, as `model.safetensors` has them: these alone are learned and "
       "travel, as in `[lora_]`; empty: all.",
       member, [](auto& s) -> decltype(&s.work.trainable) { return &s.work.trainable; }));
+  all.push_back(held_key(
+      "strategy.class_weights", class_weighting(),
+      "How many times an example counts in the training loss: `[fraud: 20]`, where other classes "
+      "have 1, or `balanced`, by which all classes count alike.",
+      member, [](auto& s) -> decltype(&s.work.class_weights) { return &s.work.class_weights; }));
   using strategy::device;
   all.push_back(held_key(
       "strategy.device",
@@ -293,6 +298,9 @@ void add_table(std::vector<key>& all) {
                          "How letters are stored, as iconv names it (`utf-8`, `windows-1252`); "
                          "empty: found out.",
                          member, [](auto& d) -> decltype(&d.encoding) { return &d.encoding; }));
+  all.push_back(held_key("data.sheet", text(256, true),
+                         "The sheet of an .xlsx file, by name or number; empty: the first.", member,
+                         [](auto& d) -> decltype(&d.sheet) { return &d.sheet; }));
 }
 
 void add_data(std::vector<key>& all) {
@@ -301,7 +309,7 @@ void add_data(std::vector<key>& all) {
       "data.kind", "What it is learned from.", [](swarm_options& o) { return &o.data; },
       kind<dataset::digits>{"digits", "28 × 28 images of the ten digits, drawn from the seed"},
       kind<dataset::idx>{"idx", "four files as MNIST has them, raw or gzipped"},
-      kind<dataset::csv>{"csv", "a table, as spreadsheets and programs write it"},
+      kind<dataset::csv>{"csv", "a table: delimited text, JSON Lines or .xlsx"},
       kind<dataset::npy>{"npy", "two NumPy arrays"},
       kind<dataset::npz>{"npz", "an archive of NumPy arrays"},
       kind<dataset::pictures>{"pictures", "PNG and JPEG files, in a folder for each class"},

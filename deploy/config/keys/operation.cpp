@@ -111,6 +111,14 @@ std::vector<key> operation_keys() {
   all.push_back(make_key("evaluation.samples", whole<std::size_t>(0, count_max),
                          "How much of the test set to evaluate on; 0: all of it.",
                          [](auto& o) { return &o.evaluation.samples; }));
+  all.push_back(make_key("evaluation.threshold", real<float>({0, 1, false, true}),
+                         "The positive class is predicted from this probability on, in the run's "
+                         "accuracy and by the saved model; 0: the likeliest class is.",
+                         [](auto& o) { return &o.evaluation.threshold; }));
+  all.push_back(make_key("evaluation.positive", text(256, true),
+                         "The class that the threshold and the precision-recall curve are for; "
+                         "empty: the threshold is for `1`, `true` or `yes`.",
+                         [](auto& o) { return &o.evaluation.positive; }));
   all.push_back(make_key("supervision.restarts_max", whole<std::size_t>(0, count_max),
                          "Restarts of crashed nodes within the window before the run gives up.",
                          [](auto& o) { return &o.supervision.restarts_max; }));

@@ -1,6 +1,7 @@
 #include "deploy/config/keys/table_column.hpp"
 
 #include "deploy/config/keys/bounds.hpp"
+#include "optimizers/imbalance/class_weights.hpp"
 
 namespace starling::deploy {
 
@@ -76,6 +77,44 @@ value<dataset::given_scale> given_scale() {
     return quoted(x.name) + ": [" + mean.write(x.mean) + ", " + deviation.write(x.deviation) + ']';
   };
   return {"scale", accepted, read, write};
+}
+
+value<strategy::class_weighting> class_weighting() {
+  const auto weight = real<float>({0, optimizers::class_weight_max, true});
+  const std::string accepted =
+      "none, balanced, or a list of CLASS: WEIGHT (each " + weight.accepted + ")";
+  const auto read = [=](const node& from, const std::filesystem::path& folder,
+                        strategy::class_weighting& into) -> outcome {
+    const auto unknown = [&accepted](const node& what) {
+      return complain(what, describe(what) + " gives no class weights", accepted);
+    };
+    const bool is_word = from.what == node::kind::scalar;
+    const bool is_list = from.what == node::kind::sequence;
+    const bool is_known = is_word ? from.text == "none" || from.text == "balanced"
+                                  : is_list || from.what == node::kind::map;
+    if (!is_known) return unknown(from);
+    strategy::class_weighting all{.balanced = is_word && from.text == "balanced"};
+    for (const node& child : from.children) {
+      if (is_list && !is_pair(child)) return unknown(child);
+      const node& entry = is_list ? child.children[0] : child;
+      auto& one = all.given.emplace_back();
+      one.name = entry.key;
+      if (auto wrong = weight.read(entry, folder, one.value)) return wrong;
+    }
+    into = std::move(all);
+    return std::nullopt;
+  };
+  const auto write = [=](const strategy::class_weighting& x) -> std::string {
+    if (x.balanced) return "balanced";
+    if (x.given.empty()) return "none";
+    std::string text = "[";
+    for (const auto& one : x.given) {
+      text.append(text.size() > 1 ? ", " : "").append(quoted(one.name)).append(": ");
+      text += weight.write(one.value);
+    }
+    return text + ']';
+  };
+  return {"word or list", accepted, read, write, true};
 }
 
 }  // namespace starling::deploy

@@ -223,6 +223,17 @@ class fitter {
     }
   }
 
+  [[nodiscard]] std::vector<std::size_t> empty_rows() const {
+    std::vector<std::size_t> rows;
+    for (std::size_t row = 0; row < table_.rows; ++row) {
+      const auto empty = [&](const source& from) {
+        return std::isnan(table_.at(row, from.column));
+      };
+      if (std::ranges::all_of(how_.sources, empty)) rows.push_back(row);
+    }
+    return rows;
+  }
+
   /// What the schema has no place for: "'colour' has words that were not learned from, in 2 rows:
   /// 'teal'".
   [[nodiscard]] std::vector<std::string> strangers() const {
@@ -300,6 +311,7 @@ result<fitted_table, data_error> fit_table(std::string bytes, const table_schema
   apply(schema.target, out.examples);
   if (plan.label) out.label = table->columns[*plan.label].name;
   out.remarks = fit.strangers();
+  out.empty_rows = fit.empty_rows();
   return out;
 }
 

@@ -7,6 +7,7 @@
 
 #include "optimizers/datasets/schema/agree.hpp"
 #include "optimizers/datasets/schema/own_table.hpp"
+#include "optimizers/datasets/split.hpp"
 
 namespace starling::optimizers {
 
@@ -43,14 +44,14 @@ fs::path table_of_host(const fs::path& path, const std::string& host) {
 
 result<data_split, data_error> load_member_tables(const std::vector<member_table>& tables,
                                                   const starling::dataset::csv& options,
-                                                  std::uint64_t seed) {
+                                                  std::uint64_t seed, bool split_by_file_name) {
   std::vector<own_table> all;
   std::vector<member_schema> told;
   for (const auto& table : tables) {
     auto own = options;
     own.path = table.path;
     own.columns.insert(own.columns.end(), table.columns.begin(), table.columns.end());
-    auto read = read_own_table(table.name, own, seed);
+    auto read = read_own_table(table.name, own, split_seed(seed, own.path, split_by_file_name));
     if (!read) return failure{read.error()};
     told.push_back(read->told);
     all.push_back(*std::move(read));

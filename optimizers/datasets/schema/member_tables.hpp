@@ -37,6 +37,7 @@ std::filesystem::path table_of_host(const std::filesystem::path& path, const std
 /// Errors: as of `load_csv`; members whose tables do not fit together.
 messages::result<data_split, data_error> load_member_tables(const std::vector<member_table>& tables,
                                                             const starling::dataset::csv& options,
-                                                            std::uint64_t seed);
+                                                            std::uint64_t seed,
+                                                            bool split_by_file_name = false);
 
 }  // namespace starling::optimizers

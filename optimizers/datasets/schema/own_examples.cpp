@@ -5,7 +5,6 @@
 #include <utility>
 #include <variant>
 
-#include "messages/types/random.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
 #include "optimizers/datasets/scaling.hpp"
 
@@ -50,8 +49,7 @@ std::size_t append(const dataset& from, const std::vector<std::string>& classes,
 messages::result<own_examples, data_error> read_own_examples(
     std::string name, const starling::dataset::options& options, std::uint64_t seed) {
   const auto* path = path_of(options);
-  // By the folder's name, so that whoever learns from it alone holds out the same examples.
-  auto read = load(options, messages::substream(seed, path->filename().string()));
+  auto read = load(options, seed);
   if (!read) return messages::failure{read.error()};
   if (!scaled_like_others(*read)) {
     return messages::failure{

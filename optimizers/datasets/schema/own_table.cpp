@@ -5,7 +5,6 @@
 #include <memory>
 #include <utility>
 
-#include "messages/types/random.hpp"
 #include "optimizers/datasets/input_file.hpp"
 #include "optimizers/datasets/split.hpp"
 #include "optimizers/datasets/table/csv.hpp"
@@ -40,8 +39,7 @@ result<own_table, data_error> read_own_table(std::string name,
                                              std::uint64_t seed) {
   own_table out;
   out.options = options;
-  // By the table's name, so that whoever learns from it alone holds out the same rows.
-  out.seed = messages::substream(seed, options.path.filename().string());
+  out.seed = seed;
   auto file = input_file::open(options.path);
   if (!file) return failure{file.error()};
   auto bytes = file->rest(table_bytes_max);

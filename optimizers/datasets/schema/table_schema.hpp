@@ -30,6 +30,7 @@ struct fitted_table {
   std::string label{};  ///< The name of the column with the truth; empty: there is none.
   /// Words that no input stands for, and classes that are not known: a line for each column.
   std::vector<std::string> remarks{};
+  std::vector<std::size_t> empty_rows{};  ///< Examples in which every input column is missing.
 };
 
 /// Reads the bytes of a table, unpacked, as `schema` says: an example for each row, in order, also

@@ -172,6 +172,28 @@ bool is_missing(std::string_view text) {
   return std::ranges::find(words, low) != words.end();
 }
 
+std::optional<bool> read_boolean(std::string_view text) {
+  const auto is = [text](std::string_view word) {
+    return std::ranges::equal(text, word, {}, [](char c) {
+      return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    });
+  };
+  if (is("1") || is("1.0") || is("true") || is("yes")) return true;
+  if (is("0") || is("0.0") || is("false") || is("no")) return false;
+  return std::nullopt;
+}
+
+std::string rounded_text(double x, int digits) {
+  std::array<char, 32> buffer{};
+  char* const begin = buffer.data();
+  char* const end = begin + buffer.size();
+  double rounded = x;
+  std::from_chars(begin, std::to_chars(begin, end, x, std::chars_format::general, digits).ptr,
+                  rounded);
+  constexpr int plain_digits = 9;
+  return {begin, std::to_chars(begin, end, rounded, std::chars_format::general, plain_digits).ptr};
+}
+
 decimal_sign decimal_in(std::string_view text) {
   if (text.find_first_of(".,") == std::string_view::npos) return decimal_sign::none;
   const auto number = take_unit(text).number;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <string_view>
 
 // Numbers as people, programs and spreadsheets write them into a table.
@@ -27,6 +28,12 @@ std::optional<float> read_number(const measured& text, char decimal);
 /// point of SAS, the \N of databases, or #N/A and the other errors of a spreadsheet; letters in
 /// either case.
 bool is_missing(std::string_view text);
+
+/// 1, true or yes; 0, false or no. Letters in either case, and 1.0 is 1.
+std::optional<bool> read_boolean(std::string_view text);
+
+/// For messages: 18.016 with 2 significant digits is "18", and 1000 is "1000".
+std::string rounded_text(double x, int digits);
 
 /// What a number shows of the sign before fractions.
 enum class decimal_sign : unsigned char {

@@ -43,3 +43,12 @@ TEST_CASE("first data: digits and MNIST's files are read as ever") {
     CHECK(first_swarm_identity(with_data_as_at_first(now)) == first_swarm_identity(now));
   }
 }
+
+TEST_CASE("first data: a checkpoint whose split followed file names is known by its identity") {
+  const auto now = with(dataset::csv{.path = "/data/site-{node}.csv"});
+  const auto earlier = deploy::earlier_readings(now).front();
+  CHECK(earlier.options.split_by_file_name);
+  CHECK(std::get<dataset::csv>(earlier.options.data).verbatim);
+  CHECK(earlier.remark.find("names of the sites' files") != std::string::npos);
+  CHECK(swarm_identity(earlier.options) != swarm_identity(now));
+}
