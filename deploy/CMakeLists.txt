@@ -77,9 +77,11 @@ starling_library(deploy
     provision/tar_archive.cpp
     report/audit_lines.cpp
     report/diagnosis/diagnosis.cpp
+    report/diagnosis/imbalance.cpp
     report/figures/figures.cpp
     report/held_out/held_out_figure.cpp
     report/held_out/held_out_json.cpp
+    report/held_out/precision_recall.cpp
     report/html_report.cpp
     report/members/counted_figure.cpp
     report/members/counted_json.cpp

@@ -1,6 +1,8 @@
 # OpenBLAS itself, not Debian's libblas.so.3 alternative: the alternative may be the slow reference.
 pkg_check_modules(OPENBLAS REQUIRED IMPORTED_TARGET GLOBAL openblas)
 pkg_check_modules(UTF8PROC REQUIRED IMPORTED_TARGET GLOBAL libutf8proc)
+pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET GLOBAL expat)
+find_package(nlohmann_json CONFIG REQUIRED)
 
 if(STARLING_PICTURES)
   set(unpacks_pictures datasets/picture/unpack_picture.cpp)
@@ -22,6 +24,11 @@ starling_library(optimizers
     datasets/array/zip_archive.cpp
     datasets/dataset.cpp
     datasets/digits.cpp
+    datasets/formats/converted_table.cpp
+    datasets/formats/json_lines.cpp
+    datasets/formats/workbook.cpp
+    datasets/formats/xlsx.cpp
+    datasets/formats/xml_part.cpp
     datasets/glyphs.cpp
     datasets/input_file.cpp
     datasets/catalogue/load.cpp
@@ -34,12 +41,16 @@ starling_library(optimizers
     datasets/scaling.cpp
     datasets/split.cpp
     datasets/schema/agree.cpp
+    datasets/schema/common_spelling.cpp
     datasets/schema/fit_table.cpp
     datasets/schema/known_word.cpp
+    datasets/schema/member_schema.cpp
     datasets/schema/member_tables.cpp
     datasets/schema/own_examples.cpp
     datasets/schema/own_table.cpp
     datasets/schema/schema_bytes.cpp
+    datasets/schema/unify.cpp
+    datasets/schema/unit_check.cpp
     datasets/table/column_choice.cpp
     datasets/table/column_roles.cpp
     datasets/table/csv.cpp
@@ -145,8 +156,9 @@ starling_library(optimizers
     stack/residual.cpp
     stack/tied_embedding.cpp
   DEPENDS starling::messages ZLIB::ZLIB PkgConfig::OPENBLAS PkgConfig::UTF8PROC
-    ${picture_libraries})
-target_link_libraries(starling_optimizers PRIVATE hwy::hwy $<BUILD_INTERFACE:starling_msgpack>)
+    PkgConfig::EXPAT ${picture_libraries})
+target_link_libraries(starling_optimizers PRIVATE hwy::hwy $<BUILD_INTERFACE:starling_msgpack>
+  $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 # The headers alone: its library is a wrapper around the libblas.so.3 alternative.
 target_include_directories(starling_optimizers SYSTEM PRIVATE ${ARMADILLO_INCLUDE_DIRS})
 

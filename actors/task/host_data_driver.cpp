@@ -1,5 +1,6 @@
 #include "actors/task/host_data_driver.hpp"
 
+#include <algorithm>
 #include <functional>
 #include <utility>
 #include <variant>
@@ -8,11 +9,13 @@
 #include "actors/host/exchange_driver.hpp"
 #include "actors/host/guests/seat.hpp"
 #include "actors/task/learning.hpp"
+#include "actors/task/rare_classes.hpp"
 #include "aggregation/catalogue/attacks.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
 #include "optimizers/datasets/schema/own_examples.hpp"
 #include "optimizers/datasets/schema/own_table.hpp"
 #include "optimizers/datasets/schema/schema_bytes.hpp"
+#include "optimizers/datasets/schema/unit_check.hpp"
 #include "optimizers/datasets/split.hpp"
 
 namespace starling::actors {
@@ -63,7 +66,8 @@ result<own_data, optimizers::data_error> read_examples(const host_options& here,
                                                        const swarm_options& o) {
   const auto path = own.empty() ? data_of(here, *optimizers::path_of(o.data)) : own;
   const auto seed = optimizers::split_seed(o.seed, path, o.split_by_file_name);
-  auto read = optimizers::read_own_examples(here.name, optimizers::at_path(o.data, path), seed);
+  auto read = optimizers::read_own_examples(here.name, optimizers::at_path(o.data, path), seed,
+                                            o.split_by_file_name);
   if (!read) return failure{read.error()};
   auto told = read->told;
   const auto held = std::make_shared<optimizers::own_examples>(*std::move(read));
@@ -77,6 +81,18 @@ result<own_data, optimizers::data_error> read_examples(const host_options& here,
 
 bool learns(const host_options& host) {
   return host.nodes > 0 && host.role != host_role::observer;
+}
+
+/// Whether the agreement has compared these very numbers with the others'. It has not for a guest,
+/// or for a host that returns with other rows.
+bool is_among_notices(const optimizers::member_schema& own,
+                      const std::vector<optimizers::member_schema>& members) {
+  const auto means = [](const optimizers::table_schema& schema) {
+    return schema.summary ? schema.summary->means : schema.scaling.offset;
+  };
+  return std::ranges::any_of(members, [&](const auto& one) {
+    return one.name == own.name && means(one.schema) == means(own.schema);
+  });
 }
 
 }  // namespace
@@ -111,6 +127,9 @@ result<host_data, no_host_data> agree_on_data(std::shared_ptr<const plan> shared
       table == nullptr ? read_examples(here, own, o) : read_table(here, *table, own, o);
   if (!mine_alone) return failure{no_host_data{to_string(mine_alone.error())}};
 
+  if (auto& summary = mine_alone->told.schema.summary; summary && !balances_classes(o)) {
+    summary->class_counts.clear();
+  }
   // A guest goes by what the members have agreed on.
   auto told = learns(here) && !here.is_seat() ? optimizers::to_msgpack(mine_alone->told.schema)
                                               : std::vector<std::uint8_t>();
@@ -121,6 +140,11 @@ result<host_data, no_host_data> agree_on_data(std::shared_ptr<const plan> shared
   const auto scale = table == nullptr ? dataset::scaling::none : table->scale;
   auto joint = optimizers::agree(*members, scale);
   if (!joint) return failure{no_host_data{joint.error()}};
+  if (!is_among_notices(mine_alone->told, *members)) {
+    for (auto& remark : optimizers::compare_units(mine_alone->told, *members)) {
+      joint->remarks.push_back(std::move(remark));
+    }
+  }
 
   auto examples = mine_alone->fit(*std::move(joint));
   if (!examples) return failure{no_host_data{to_string(examples.error())}};

@@ -79,8 +79,8 @@ messages::result<optimizers::data_split, optimizers::data_error> load_examples_o
   std::vector<optimizers::member_schema> told;
   for (const auto& member : members) {
     const auto seed = optimizers::split_seed(o.seed, member.path, o.split_by_file_name);
-    auto read =
-        optimizers::read_own_examples(member.name, optimizers::at_path(o.data, member.path), seed);
+    auto read = optimizers::read_own_examples(member.name, optimizers::at_path(o.data, member.path),
+                                              seed, o.split_by_file_name);
     if (!read) return messages::failure{read.error()};
     told.push_back(read->told);
     all.push_back(*std::move(read));

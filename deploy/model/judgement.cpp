@@ -11,6 +11,7 @@
 #include "deploy/fleet/text_table.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/held_out/held_out_json.hpp"
+#include "deploy/report/held_out/precision_recall.hpp"
 
 namespace starling::deploy {
 
@@ -81,6 +82,25 @@ std::string mistakes(const held_out_figures& f) {
   return "\nMost frequent mistakes:\n" + text_table(out);
 }
 
+/// AUC of each class, and what other thresholds would give for the positive one.
+std::string ranking_tables(const held_out_figures& f) {
+  if (std::isnan(mean_auc(f))) return "";
+  text_rows classes{{"class", "AUC", "average precision"}};
+  for (const auto& label : f.labels) {
+    if (std::isnan(label.auc)) continue;
+    classes.push_back({label.name, fixed(label.auc, 3), fixed(label.average_precision, 3)});
+  }
+  std::string out = "\nEach class against the rest:\n" + text_table(classes);
+  if (!has_positive_class(f)) return out;
+  text_rows points{{"threshold", "recall", "precision"}};
+  for (const auto& p : f.curve) {
+    points.push_back({describe(measure::real, p.threshold), fixed(100 * p.recall, 1) + " %",
+                      fixed(100 * p.precision, 1) + " %"});
+  }
+  return out + "\nThresholds for '" + printable(f.labels[f.positive].name) + "' (F1 is best at " +
+         describe(measure::real, f.best_f1.threshold) + "):\n" + text_table(points);
+}
+
 std::string errors(const held_out_figures& f) {
   text_rows out{{"of the rows", "off by at most"}};
   for (const auto& q : f.errors) {
@@ -117,10 +137,15 @@ std::string to_text(const judgement& of) {
   if (of.left_out > 0) out += " (" + grouped(of.left_out) + " more without a known label)";
   if (f.labels.empty()) return out + ": " + errors(f);
   const auto right = right_in(f);
-  out += ": accuracy " + share(right, f.examples) + ", " + grouped(right) + " right\n\n" +
-         text_table(class_rows(f));
+  out += ": accuracy " + share(right, f.examples) + ", " + grouped(right) + " right";
+  if (f.threshold > 0) {
+    out += "; '" + printable(f.labels[f.positive].name) + "' is predicted from probability " +
+           describe(measure::real, f.threshold);
+  }
+  out += "\n\n" + text_table(class_rows(f));
   if (f.confusion.empty()) return out;
-  return out + (f.labels.size() <= matrix_classes_max ? matrix(f) : mistakes(f));
+  return out + (f.labels.size() <= matrix_classes_max ? matrix(f) : mistakes(f)) +
+         ranking_tables(f);
 }
 
 std::string to_json(const judgement& of) {

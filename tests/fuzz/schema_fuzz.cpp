@@ -17,7 +17,14 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   const auto again = schema_from_msgpack(to_msgpack(*told));
   require(again && again->inputs == told->inputs && again->classes == told->classes);
-  const member_schema members[] = {{"ant", *told}, {"bee", *told}, {"cat", *told}};
+  const table_schema honest{.inputs = {"age", "smoker=yes", "smoker=no"},
+                            .label = "state",
+                            .classes = {"0", "1"},
+                            .summary = site_summary{50, {40, 0, 0, 0}, {12, 0, 0, 0}}};
+  const member_schema alike[] = {{"ant", *told}, {"bee", *told}, {"cat", *told}};
+  const auto same = agree(alike, starling::dataset::scaling::standard);
+  require(same || !same.error().empty());
+  const member_schema members[] = {{"ant", *told}, {"bee", honest}, {"cat", *told}};
   const auto joint = agree(members, starling::dataset::scaling::standard);
   require(joint || !joint.error().empty());
   return 0;

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <iterator>
 #include <variant>
 
 #include "aggregation/catalogue/rules.hpp"
 #include "deploy/config/key.hpp"
+#include "deploy/report/diagnosis/imbalance.hpp"
 #include "deploy/report/figures/figures.hpp"
 
 namespace starling::deploy {
@@ -108,6 +110,10 @@ std::string against_adversaries(const swarm_options& options) {
 std::vector<std::string> likeliest(const run_result& result, const swarm_options& options,
                                    const guessing& blind, const std::vector<double>& losses) {
   std::vector<std::string> advice;
+  if (blind.commonest == 1 && blind.trains_on_several) {
+    return {"the other classes have so few examples that none is held out: raise " +
+            with_value("data.test_fraction", options)};
+  }
   if (blind.commonest == 1) {
     return {"all held-out examples have one label: name another column with data.label"};
   }
@@ -159,8 +165,13 @@ guessing guessing_of(const optimizers::data_split& data, const swarm_options& op
   }
   const std::size_t all = data.test->size();
   const std::size_t asked = options.evaluation.samples;
+  const auto elsewhere = [](const auto& site) { return site.train + site.test == 0; };
+  const bool several =
+      data.train && std::ranges::adjacent_find(data.train->targets, std::not_equal_to()) !=
+                        data.train->targets.end();
   return {data.test->classes, asked == 0 ? all : std::min(asked, all),
-          static_cast<double>(std::ranges::max(counts)) / static_cast<double>(all)};
+          static_cast<double>(std::ranges::max(counts)) / static_cast<double>(all),
+          std::ranges::any_of(data.members, elsewhere), several};
 }
 
 diagnosis diagnose(const run_result& result, const swarm_options& options, const guessing& blind) {
@@ -169,6 +180,11 @@ diagnosis diagnose(const run_result& result, const swarm_options& options, const
   const auto losses = losses_of(result);
   if (auto wrong = grown(result, options, losses); wrong.found()) return wrong;
   if (!result.succeeded() || blind.classes < 2 || std::isnan(result.accuracy)) return {};
+  if (const auto& figures = result.held_out) {
+    if (auto missed = diagnose_imbalance(*figures, options); missed.found()) return missed;
+    if (learned_despite_imbalance(*figures)) return {};
+  }
+  if (blind.commonest == 1 && blind.is_one_site) return {};
   const double equal = 1 / static_cast<double>(blind.classes);
   const double chance = std::isnan(blind.commonest) ? equal : std::max(equal, blind.commonest);
   // Two standard errors of what guessing gives.

@@ -30,6 +30,8 @@ struct guessing {
   std::uint64_t examples = 0;  ///< That the accuracy was measured on; 0: unknown.
   /// The share of the commonest class; NaN: unknown, all are taken for equally common.
   double commonest = std::numeric_limits<double>::quiet_NaN();
+  bool is_one_site = false;  ///< Other hosts hold out other examples, perhaps of other classes.
+  bool trains_on_several = false;  ///< The training examples have more than one class.
 };
 
 guessing guessing_of(const optimizers::data_split& data, const swarm_options& options);

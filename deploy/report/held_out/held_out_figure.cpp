@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "deploy/report/figures/figures.hpp"
+#include "deploy/report/held_out/precision_recall.hpp"
 #include "deploy/report/page/axis.hpp"
 #include "deploy/report/page/markup.hpp"
 #include "deploy/report/page/plots.hpp"
@@ -281,7 +282,7 @@ std::string of_all(const held_out_figures* figures) {
 
 std::string held_out_figure(const held_out_figures* figures) {
   if (figures == nullptr) return "";
-  return of_all(figures) + by_member(*figures);
+  return of_all(figures) + precision_recall_figure(*figures) + by_member(*figures);
 }
 
 std::string personal_figure(const std::vector<personal_result>& all) {

@@ -6,6 +6,7 @@
 
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/figures/json_values.hpp"
+#include "deploy/report/held_out/precision_recall.hpp"
 
 namespace starling::deploy {
 
@@ -30,7 +31,26 @@ std::string line_of(const held_out_figures& f, std::size_t label) {
     const auto row = std::span(f.confusion).subspan(label * classes, classes);
     out["taken_for"] = std::vector<std::uint64_t>(row.begin(), row.end());
   }
+  if (!std::isnan(l.auc)) {
+    out["auc"] = l.auc;
+    out["average_precision"] = l.average_precision;
+  }
   return out.dump();
+}
+
+/// A comma, the mean AUC and the positive class's curve; empty where there are none.
+std::string ranking_of(const held_out_figures& f) {
+  const double auc = mean_auc(f);
+  if (std::isnan(auc) && f.threshold == 0) return "";
+  const auto point = [](const held_out_figures::operating_point& p) {
+    return ordered{{"threshold", p.threshold}, {"precision", p.precision}, {"recall", p.recall}};
+  };
+  ordered positive = {{"name", printable(f.labels[f.positive].name)}, {"index", f.positive}};
+  if (f.threshold > 0) positive["threshold"] = f.threshold;
+  if (!f.curve.empty()) positive["best_f1"] = point(f.best_f1);
+  for (const auto& one : f.curve) positive["curve"].push_back(point(one));
+  return ",\n    \"auc\": " + json_number<ordered>(auc).dump() +
+         ",\n    \"positive\": " + positive.dump();
 }
 
 bool read_count(const json& object, const char* key, std::uint64_t& out) {
@@ -51,6 +71,10 @@ bool read_label(const json& line, std::size_t classes, held_out_figures& out) {
   label.name = json_member(line, "name").get<std::string>();
   if (!read_count(line, "examples", label.examples)) return false;
   if (!read_count(line, "right", label.right)) return false;
+  if (read_number(line, "auc", label.auc) &&
+      !read_number(line, "average_precision", label.average_precision)) {
+    return false;
+  }
   out.labels.push_back(std::move(label));
   if (classes > held_out_figures::confusion_classes_max) return true;
   const json& taken = json_member(line, "taken_for");
@@ -96,6 +120,32 @@ bool read_members(const json& object, held_out_figures& out) {
   return true;
 }
 
+bool read_operating_point(const json& object, held_out_figures::operating_point& out) {
+  const auto fraction = [&object](const char* key, double& x) {
+    return read_number(object, key, x) && x >= 0 && x <= 1;
+  };
+  return object.is_object() && fraction("threshold", out.threshold) &&
+         fraction("precision", out.precision) && fraction("recall", out.recall);
+}
+
+bool read_positive(const json& object, held_out_figures& out) {
+  constexpr std::size_t points_max = 100;
+  const json& positive = json_member(object, "positive");
+  if (positive.is_null()) return true;
+  std::uint64_t index = 0;
+  if (!positive.is_object() || !read_count(positive, "index", index)) return false;
+  if (index >= out.labels.size()) return false;
+  out.positive = index;
+  static_cast<void>(read_number(positive, "threshold", out.threshold));  // there may be none
+  const json& curve = json_member(positive, "curve");
+  if (curve.is_null()) return true;
+  if (!curve.is_array() || curve.size() > points_max) return false;
+  for (const json& one : curve) {
+    if (!read_operating_point(one, out.curve.emplace_back())) return false;
+  }
+  return read_operating_point(json_member(positive, "best_f1"), out.best_f1);
+}
+
 bool read_errors(const json& object, held_out_figures& out) {
   const json& errors = json_member(object, "errors");
   if (!read_number(object, "rmse", out.rmse)) return false;
@@ -129,7 +179,7 @@ std::string held_out_member(const held_out_figures* figures) {
   for (std::size_t i = 0; i < figures->labels.size(); ++i) {
     out += (i == 0 ? "\n    " : ",\n    ") + line_of(*figures, i);
   }
-  return out + "\n  ]" + members_of(*figures) + "}";
+  return out + "\n  ]" + ranking_of(*figures) + members_of(*figures) + "}";
 }
 
 std::optional<std::string> read_held_out(const json& object,
@@ -151,6 +201,9 @@ std::optional<std::string> read_held_out(const json& object,
       return "\"held_out.classes[" + std::to_string(i) +
              "]\" must be an object of a name and counts";
     }
+  }
+  if (!read_positive(member, *read)) {
+    return "\"held_out.positive\" must be an object with the index of a class and its curve";
   }
   if (!read_members(member, *read)) {
     return "\"held_out.members\" must be an array of objects with a name and figures";

@@ -1,23 +1,22 @@
 #include "optimizers/datasets/schema/agree.hpp"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <cmath>
 #include <limits>
 #include <map>
 #include <numeric>
 #include <set>
-#include <string_view>
 
 #include "optimizers/datasets/scaling.hpp"
+#include "optimizers/datasets/schema/unify.hpp"
+#include "optimizers/datasets/schema/unit_check.hpp"
 
 namespace starling::optimizers {
 namespace {
 
 using starling::dataset::scaling;
 
-constexpr std::string_view mark = " missing";
 constexpr float none = std::numeric_limits<float>::quiet_NaN();
 
 /// What members have of one column.
@@ -28,14 +27,7 @@ struct column_facts {
   bool marked = false;                    ///< Somebody misses some.
   std::vector<double> means, deviations;  ///< Of those for whom it holds numbers.
   std::vector<double> stand_ins;          ///< For missing numbers.
-  std::vector<std::size_t> of;            ///< Whose these are.
 };
-
-/// "sex=f" -> "sex"; "age missing" -> "age".
-std::string column_of(const std::string& input) {
-  const bool marks = input.ends_with(mark);
-  return input.substr(0, marks ? input.size() - mark.size() : input.find('='));
-}
 
 double median(std::vector<double> values) {
   if (values.empty()) return none;
@@ -54,19 +46,6 @@ double joint_width(const column_facts& c, double centre, scaling how) {
     widths.push_back(std::hypot(c.deviations[i], off));
   }
   return median(std::move(widths));
-}
-
-/// 10, 100, 0.1 …, where a member's numbers are so many times as large as the others'; else 1.
-double unit_between(double own, double others) {
-  const double ratio = own / others;
-  if (!(ratio > 0) || !std::isfinite(ratio)) return 1;
-  const double power = std::round(std::log10(ratio));
-  return std::abs(std::log10(ratio) - power) < 0.15 ? std::pow(10, power) : 1;
-}
-
-std::string printed(double x) {
-  std::array<char, 32> buffer{};
-  return {buffer.data(), std::to_chars(buffer.data(), buffer.data() + buffer.size(), x).ptr};
 }
 
 class agreement {
@@ -112,6 +91,7 @@ class agreement {
       classes.insert(m.schema.classes.begin(), m.schema.classes.end());
     }
     schema.classes = in_order(classes);
+    out.class_counts = summed_counts(schema.classes);
     std::string left_out;
     for (const auto& name : order_) {
       const auto& c = columns_.at(name);
@@ -140,20 +120,19 @@ class agreement {
  private:
   void note(std::size_t member, std::size_t i) {
     const auto& schema = members_[member].schema;
-    const auto& input = schema.inputs[i];
-    const auto name = column_of(input);
+    const auto input = parse_input_name(schema.inputs[i]);
+    const auto& name = input.column;
     const auto [at, is_new] = columns_.try_emplace(name);
     if (is_new) order_.push_back(name);
     auto& c = at->second;
     c.members.insert(member);
-    if (input.ends_with(mark)) {
+    if (input.what == input_name::kind::missing) {
       c.marked = true;
-    } else if (input.size() > name.size()) {
+    } else if (input.what == input_name::kind::word) {
       c.with_words.insert(member);
-      c.words.insert(input.substr(name.size() + 1));
+      c.words.insert(input.word);
     } else {
       const auto& s = schema.scaling;
-      c.of.push_back(member);
       c.means.push_back(i < s.offset.size() ? s.offset[i] : 0);
       c.deviations.push_back(i < s.factor.size() ? 1 / double{s.factor[i]} : 1);
       if (i < s.missing.size() && !std::isnan(s.missing[i])) c.stand_ins.push_back(s.missing[i]);
@@ -172,28 +151,25 @@ class agreement {
       const double centre = median(c.means);
       const double width = joint_width(c, centre, how_);
       input(name, centre, factor_for(width), median(c.stand_ins));
-      tell_units(name, c, out.remarks);
     }
     for (const auto& word : c.words) input(name + "=" + word, 0, 1, none);
-    if (c.marked) input(name + std::string(mark), 0, 1, none);
+    if (c.marked) input(to_string(input_name{name, input_name::kind::missing}), 0, 1, none);
   }
 
-  /// Millimetres beside metres: no common scale repairs that.
-  void tell_units(const std::string& name, const column_facts& c,
-                  std::vector<std::string>& remarks) const {
-    if (c.means.size() < 2) return;
-    for (std::size_t i = 0; i < c.means.size(); ++i) {
-      std::vector<double> means;
-      std::vector<double> deviations;
-      for (std::size_t other = 0; other < c.means.size(); ++other) {
-        if (other != i) means.push_back(c.means[other]);
-        if (other != i) deviations.push_back(c.deviations[other]);
+  [[nodiscard]] std::vector<std::uint64_t> summed_counts(
+      const std::vector<std::string>& classes) const {
+    std::map<std::string, std::uint64_t> sums;
+    for (const auto& m : members_) {
+      const auto& own = m.schema;
+      if (!own.summary || own.summary->class_counts.size() != own.classes.size()) return {};
+      for (std::size_t c = 0; c < own.classes.size(); ++c) {
+        sums[own.classes[c]] += own.summary->class_counts[c];
       }
-      const double unit = unit_between(c.means[i], median(means));
-      if (unit <= 1 || unit != unit_between(c.deviations[i], median(deviations))) continue;
-      remarks.push_back("'" + name + "' is " + printed(unit) + " times as large in " +
-                        members_[c.of[i]].name + " as elsewhere: is it another unit?");
     }
+    std::vector<std::uint64_t> counts;
+    counts.reserve(classes.size());
+    for (const auto& name : classes) counts.push_back(sums[name]);
+    return counts;
   }
 
   [[nodiscard]] target_scaling joint_target() const {
@@ -231,40 +207,16 @@ class agreement {
 
 }  // namespace
 
-member_schema schema_to_tell(const data_split& own, std::string name) {
-  const auto& data = *own.train;
-  member_schema out{std::move(name), {}};
-  auto& schema = out.schema;
-  schema.label = data.target_name;
-  schema.target = own.target;
-  std::vector<std::size_t> rows(data.features);
-  std::vector<std::size_t> of_class(data.classes);
-  for (std::size_t i = 0; i < data.size(); ++i) {
-    const auto input = data.input(i);
-    for (std::size_t k = 0; k < data.features; ++k) rows[k] += input[k] > 0.5F ? 1 : 0;
-    if (data.classes > 0) ++of_class[static_cast<std::size_t>(data.targets[i])];
-  }
-  const auto& s = own.scaling;
-  for (std::size_t k = 0; k < data.features; ++k) {
-    const auto& input = data.feature_names[k];
-    const bool word = !input.ends_with(mark) && input.find('=') != std::string::npos;
-    if (word && rows[k] < told_rows_min) continue;
-    schema.inputs.push_back(input);
-    schema.scaling.offset.push_back(s.offset.empty() ? 0 : s.offset[k]);
-    schema.scaling.factor.push_back(s.factor.empty() ? 1 : s.factor[k]);
-    schema.scaling.missing.push_back(s.missing.empty() ? none : s.missing[k]);
-  }
-  for (std::size_t c = 0; c < data.classes; ++c) {
-    if (of_class[c] >= told_rows_min) schema.classes.push_back(data.class_names[c]);
-  }
-  return out;
-}
-
 messages::result<joint_schema, std::string> agree(std::span<const member_schema> members,
                                                   scaling how) {
-  const agreement all(members, how);
+  std::vector<member_schema> unified(members.begin(), members.end());
+  auto remarks = unify_schemas(unified);
+  const agreement all(unified, how);
   if (auto why = all.differences(); !why.empty()) return messages::failure{std::move(why)};
-  return all.result();
+  auto out = all.result();
+  for (auto& remark : compare_units(unified)) remarks.push_back(std::move(remark));
+  out.remarks.insert(out.remarks.begin(), remarks.begin(), remarks.end());
+  return out;
 }
 
 }  // namespace starling::optimizers

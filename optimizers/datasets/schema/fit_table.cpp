@@ -6,13 +6,13 @@
 #include <string_view>
 #include <utility>
 
+#include "optimizers/datasets/input_file.hpp"
 #include "optimizers/datasets/scaling.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
 #include "optimizers/datasets/schema/table_schema.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/table/dialect.hpp"
 #include "optimizers/datasets/table/table_values.hpp"
-#include "optimizers/datasets/table/text_encoding.hpp"
 
 namespace starling::optimizers {
 namespace {
@@ -107,6 +107,14 @@ result<plan_of_reading, table_fault> plan_for(const std::vector<std::string>& na
   for (const auto& one : out.sources) {  // of words, all may have been missing
     if (!out.choice.columns[one.column].read) read(one.column, use::text);
   }
+  const auto& scaling = schema.scaling;
+  for (std::size_t i = 0; i < out.sources.size(); ++i) {  // a column of 0 and 1 is never scaled
+    const bool scaled =
+        i < scaling.offset.size() && (scaling.offset[i] != 0 || scaling.factor[i] != 1);
+    auto& column = out.choice.columns[out.sources[i].column];
+    if (out.sources[i].what == source::kind::number)
+      column.booleans = !scaled && column.type == use::number;
+  }
   if (out.label && out.choice.columns[*out.label].read) {
     return failure{table_fault{0, "a label that the model does not learn from",
                                "'" + names[*out.label] + "', one of its inputs"}};
@@ -138,10 +146,11 @@ struct found_columns {
   plan_of_reading plan;
 };
 
-result<found_columns, table_fault> find_columns(std::string_view text, const table_schema& schema,
-                                                starling::dataset::csv options) {
+result<found_columns, table_fault> find_columns(const table_text& table,
+                                                const table_schema& schema) {
+  auto options = table.options;
   const auto look = [&]() -> result<found_columns, table_fault> {
-    auto how = find_dialect(text, options);
+    auto how = dialect_of(table, options);
     if (!how) return failure{how.error()};
     how->empty_rows = true;
     auto plan = plan_for(how->names, schema);
@@ -292,13 +301,22 @@ result<fitted_table, data_error> fit_table(std::string bytes, const table_schema
                               .found = fault.found,
                               .unit = data_error::place::line}};
   };
-  const auto decoded = decode_text(std::move(bytes), options.encoding);
+  const auto decoded = open_table(std::move(bytes), options);
   if (!decoded) return refuse(decoded.error());
-  const auto found = find_columns(decoded->text, schema, options);
+  const auto found = find_columns(*decoded, schema);
   if (!found) return refuse(found.error());
   const auto& [how, plan] = *found;
   const auto table = read_values(decoded->text, how, plan.choice);
   if (!table) return refuse(table.error());
+  const std::uint64_t numbers = std::uint64_t{table->rows} * plan.sources.size();
+  if (numbers > elements_max) {
+    return refuse(
+        {0, "at most " + std::to_string(elements_max) + " numbers, those for words among them",
+         std::to_string(numbers)});
+  }
+  if (auto wrong = memory_error(options.path.string(), (numbers + table->rows) * sizeof(float))) {
+    return failure{*std::move(wrong)};
+  }
   const fitter fit(*table, plan, schema);
   fitted_table out;
   out.examples.name = options.path.stem().string();

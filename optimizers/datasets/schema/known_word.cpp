@@ -1,9 +1,12 @@
 #include "optimizers/datasets/schema/known_word.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 
+#include "optimizers/datasets/table/spellings.hpp"
 #include "optimizers/datasets/table/text_encoding.hpp"
+#include "optimizers/datasets/table/typed_number.hpp"
 
 namespace starling::optimizers {
 namespace {
@@ -23,6 +26,13 @@ std::optional<double> as_number(const std::string& text) {
 
 }  // namespace
 
+std::string comparable_word(const std::string& word) {
+  const auto value = as_number(word);
+  if (!value) return without_point(word);
+  std::array<char, 32> buffer{};
+  return {buffer.data(), std::to_chars(buffer.data(), buffer.data() + buffer.size(), *value).ptr};
+}
+
 std::optional<std::size_t> find_word(const std::vector<std::string>& known,
                                      const std::string& wanted) {
   const auto search = [&](auto same) -> std::optional<std::size_t> {
@@ -34,6 +44,9 @@ std::optional<std::size_t> find_word(const std::vector<std::string>& known,
   const auto plain = without_point(wanted);
   const auto alike = search([&](const auto& word) { return without_point(word) == plain; });
   if (alike) return alike;
+  if (const auto truth = read_boolean(wanted); truth && are_booleans(known)) {
+    return search([&](const auto& word) { return read_boolean(word) == truth; });
+  }
   const auto value = as_number(wanted);
   return value ? search([&](const auto& word) { return as_number(word) == value; }) : std::nullopt;
 }

@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <utility>
 #include <variant>
 
 #include "optimizers/datasets/catalogue/load.hpp"
 #include "optimizers/datasets/scaling.hpp"
+#include "optimizers/datasets/schema/known_word.hpp"
+#include "optimizers/datasets/table/column_roles.hpp"
 
 namespace starling::optimizers {
 namespace {
@@ -25,17 +28,19 @@ bool scaled_like_others(const data_split& read) {
 
 /// Appends the examples whose class is known; returns how many are left out.
 std::size_t append(const dataset& from, const std::vector<std::string>& classes, dataset& to) {
+  std::vector<std::optional<std::size_t>> places(from.classes);
+  for (std::size_t c = 0; c < from.classes; ++c)
+    places[c] = find_word(classes, class_name(from, c));
   std::size_t left_out = 0;
   for (std::size_t i = 0; i < from.size(); ++i) {
     float target = from.targets[i];
     if (from.classes > 0) {
-      const auto at =
-          std::ranges::find(classes, class_name(from, static_cast<std::size_t>(target)));
-      if (at == classes.end()) {
+      const auto at = places[static_cast<std::size_t>(target)];
+      if (!at) {
         ++left_out;
         continue;
       }
-      target = static_cast<float>(at - classes.begin());
+      target = static_cast<float>(*at);
     }
     const auto inputs = from.input(i);
     to.inputs.insert(to.inputs.end(), inputs.begin(), inputs.end());
@@ -47,7 +52,8 @@ std::size_t append(const dataset& from, const std::vector<std::string>& classes,
 }  // namespace
 
 messages::result<own_examples, data_error> read_own_examples(
-    std::string name, const starling::dataset::options& options, std::uint64_t seed) {
+    std::string name, const starling::dataset::options& options, std::uint64_t seed,
+    bool verbatim) {
   const auto* path = path_of(options);
   auto read = load(options, seed);
   if (!read) return messages::failure{read.error()};
@@ -70,12 +76,15 @@ messages::result<own_examples, data_error> read_own_examples(
   const auto size = std::to_string(train.features);
   out.told.schema.label = "examples of " + size + " numbers";
   out.told.schema.inputs = {size + " numbers"};
+  site_summary summary;
   for (std::size_t c = 0; c < train.classes; ++c) {
     const auto count = std::ranges::count(train.targets, static_cast<float>(c));
     if (bytes || static_cast<std::size_t>(count) >= told_rows_min) {
       out.told.schema.classes.push_back(class_name(train, c));
+      summary.class_counts.push_back(static_cast<std::uint64_t>(count));
     }
   }
+  if (!verbatim) out.told.schema.summary = std::move(summary);
   return out;
 }
 
@@ -107,6 +116,8 @@ data_split join_own_examples(std::vector<own_examples> all, const joint_schema& 
     half->class_names = joint.schema.classes;
   }
   out.scaling = all.front().examples.scaling;
+  out.class_counts = joint.class_counts;
+  out.remarks.insert(out.remarks.end(), joint.remarks.begin(), joint.remarks.end());
   out.train = std::move(train);
   out.test = std::move(test);
   return out;

@@ -18,10 +18,12 @@ struct own_examples {
 };
 
 /// Reads what is at `options.path` as if there were no others. `name`: of the member.
+/// `verbatim`: as of `dataset::csv`.
 ///
 /// Errors: as of `load`; the scale follows from the numbers themselves, which others do not see.
 messages::result<own_examples, data_error> read_own_examples(
-    std::string name, const starling::dataset::options& options, std::uint64_t seed);
+    std::string name, const starling::dataset::options& options, std::uint64_t seed,
+    bool verbatim = false);
 
 /// The examples of these members, one after the other, with the classes that all have agreed on:
 /// those of others are left out. `members` of the result says whose they are.

@@ -1,11 +1,14 @@
 #include "optimizers/datasets/schema/own_table.hpp"
 
+#include <algorithm>
 #include <cmath>
 #include <filesystem>
 #include <memory>
 #include <utility>
 
 #include "optimizers/datasets/input_file.hpp"
+#include "optimizers/datasets/schema/schema_bytes.hpp"
+#include "optimizers/datasets/schema/unit_check.hpp"
 #include "optimizers/datasets/split.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 
@@ -15,13 +18,26 @@ namespace {
 using messages::failure;
 using messages::result;
 
-/// Those that can be learned from; the others are counted.
-std::vector<std::uint32_t> labelled(const dataset& examples) {
+/// Those that can be learned from.
+std::vector<std::uint32_t> labelled(const fitted_table& table, bool ends_in_total) {
+  const auto& examples = table.examples;
+  std::size_t end = examples.size();
+  if (ends_in_total) {
+    while (end > 1 && std::ranges::binary_search(table.empty_rows, end - 1)) --end;
+    --end;
+  }
   std::vector<std::uint32_t> rows;
-  for (std::size_t i = 0; i < examples.size(); ++i) {
+  for (std::size_t i = 0; i < end; ++i) {
     if (!std::isnan(examples.targets[i])) rows.push_back(static_cast<std::uint32_t>(i));
   }
   return rows;
+}
+
+data_error without_known_rows(const own_table& table, const fitted_table& fitted) {
+  return {.file = table.options.path.string(),
+          .expected = "rows with a label that the sites have agreed on",
+          .found = fitted.remarks.empty() ? "none" : "none: " + fitted.remarks.back(),
+          .unit = data_error::place::line};
 }
 
 void append(const dataset& from, const std::vector<std::uint32_t>& rows, dataset& to) {
@@ -44,19 +60,40 @@ result<own_table, data_error> read_own_table(std::string name,
   if (!file) return failure{file.error()};
   auto bytes = file->rest(table_bytes_max);
   if (!bytes) return failure{bytes.error()};
-  auto own = read_csv(*bytes, options, out.seed);
+  // The bytes are kept for a second reading, after the sites have agreed.
+  if (auto wrong = memory_error(options.path.string(), bytes->size())) return failure{*wrong};
+  auto own = read_site_table(*bytes, options, out.seed);
   if (!own) return failure{own.error()};
   out.bytes = *std::move(bytes);
-  out.told = schema_to_tell(*own, std::move(name));
+  out.told = schema_to_tell(own->examples, std::move(name));
+  out.remarks = std::move(own->examples.remarks);
+  out.ends_in_total = own->ends_in_total && !options.verbatim;
+  auto summary = out.told.schema.summary.value_or(site_summary{});
   // Where all scales are given, no member tells a number of its own.
-  if (options.scale == starling::dataset::scaling::given) out.told.schema.scaling.missing.clear();
-  out.remarks = std::move(own->remarks);
+  if (options.scale == starling::dataset::scaling::given) {
+    for (auto& remark : compare_units_with_given(out.told, options.given)) {
+      out.remarks.push_back(std::move(remark));
+    }
+    out.told.schema.scaling.missing.clear();
+    summary = {.class_counts = std::move(summary.class_counts)};
+  }
+  summary.constants = std::move(own->constants);
+  std::erase_if(summary.constants, [](const auto& one) { return !can_be_told(one); });
+  summary.label_is_guessed = own->label_is_guessed;
+  out.told.schema.summary = std::move(summary);
+  if (options.verbatim) out.told.schema.summary.reset();
   return out;
 }
 
 result<data_split, data_error> fit_own_tables(std::vector<own_table> tables, joint_schema joint) {
   data_split out;
   auto& schema = joint.schema;
+  if (schema.classes.size() < 2 && !tables.front().options.regression) {
+    return failure{
+        data_error{.expected = "at least two different labels in column '" + schema.label +
+                               "' of all sites together, each in three training rows of a site",
+                   .found = schema.classes.empty() ? "none" : "one"}};
+  }
   auto train = std::make_shared<dataset>();
   auto test = std::make_shared<dataset>();
   for (const auto& table : tables) {
@@ -65,7 +102,12 @@ result<data_split, data_error> fit_own_tables(std::vector<own_table> tables, joi
   for (auto& table : tables) {
     const auto own = fit_table(std::move(table.bytes), schema, table.options);
     if (!own) return failure{own.error()};
-    const auto rows = labelled(own->examples);
+    const auto rows = labelled(*own, table.ends_in_total);
+    if (rows.empty()) return failure{without_known_rows(table, *own)};
+    const auto numbers = train->inputs.size() + test->inputs.size() + own->examples.inputs.size();
+    if (auto wrong = memory_error(table.options.path.string(), 2 * numbers * sizeof(float))) {
+      return failure{*wrong};
+    }
     auto order = draw_split(rows.size(), table.options.test_fraction, table.seed);
     if (!order) return failure{order.error()};
     for (auto* half : {&order->train, &order->test}) {
@@ -89,6 +131,7 @@ result<data_split, data_error> fit_own_tables(std::vector<own_table> tables, joi
   out.test = std::move(test);
   out.scaling = std::move(schema.scaling);
   out.target = schema.target;
+  out.class_counts = std::move(joint.class_counts);
   out.remarks.insert(out.remarks.end(), joint.remarks.begin(), joint.remarks.end());
   return out;
 }

@@ -18,6 +18,7 @@ struct own_table {
   std::uint64_t seed = 0;  ///< Says which rows are held out.
   member_schema told;
   std::vector<std::string> remarks;
+  bool ends_in_total = false;  ///< The last row adds up the others and is no example.
 };
 
 /// Reads the table at `options.path` as if there were no other. `name`: of the member, for people.

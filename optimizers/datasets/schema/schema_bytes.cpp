@@ -48,7 +48,28 @@ bool is_finite_or_none(float x) {
   return std::isfinite(x) || std::isnan(x);
 }
 
+bool is_deviation(float x) {
+  return std::isfinite(x) && x >= 0;
+}
+
+answer look_at_summary(const site_summary& s, const table_schema& of) {
+  const std::size_t n = of.inputs.size() + 1;
+  for (const auto& wrong : {look_at_numbers("mean", s.means, n, is_finite),
+                            look_at_numbers("deviation", s.deviations, n, is_deviation),
+                            look_at_names("constants", s.constants, inputs_told_max)}) {
+    if (!wrong.empty()) return wrong;
+  }
+  if (s.means.size() != s.deviations.size()) return "deviation: not one for each mean";
+  if (!s.class_counts.empty() && s.class_counts.size() != of.classes.size()) {
+    return "class_counts: not one for each class";
+  }
+  const auto too_many = [](std::uint64_t rows) { return rows > elements_max; };
+  const bool beyond = too_many(s.rows) || std::ranges::any_of(s.class_counts, too_many);
+  return beyond ? "rows: more than a table can have" : "";
+}
+
 answer look_at(const table_schema& s) {
+  if (auto wrong = s.summary ? look_at_summary(*s.summary, s) : ""; !wrong.empty()) return wrong;
   const std::size_t n = s.inputs.size();
   for (const auto& wrong :
        {look_at_names("inputs", s.inputs, inputs_told_max),
@@ -64,10 +85,14 @@ answer look_at(const table_schema& s) {
 
 }  // namespace
 
+bool can_be_told(const std::string& name) {
+  return look_at_names("name", {name}, 1).empty();
+}
+
 std::vector<std::uint8_t> to_msgpack(const table_schema& told) {
   msgpack::sbuffer bytes;
   msgpack::packer to(bytes);
-  to.pack_map(7);
+  to.pack_map(told.summary ? 13 : 7);
   const auto add = [&to](const char* key, const auto& what) {
     to.pack(key);
     to.pack(what);
@@ -79,6 +104,14 @@ std::vector<std::uint8_t> to_msgpack(const table_schema& told) {
   add("offset", told.scaling.offset);
   add("factor", told.scaling.factor);
   add("missing", told.scaling.missing);
+  if (const auto& summary = told.summary) {
+    add("rows", summary->rows);
+    add("mean", summary->means);
+    add("deviation", summary->deviations);
+    add("class_counts", summary->class_counts);
+    add("constants", summary->constants);
+    add("label_guessed", summary->label_is_guessed);
+  }
   return {bytes.data(), bytes.data() + bytes.size()};
 }
 
@@ -89,7 +122,7 @@ messages::result<table_schema, std::string> schema_from_msgpack(
   table_schema out;
   try {
     // Lists, maps, text, bytes, extensions, depth: nothing is set aside that has not come.
-    const msgpack::unpack_limit limit(inputs_told_max, keys_max, told.size(), told.size(), 0,
+    const msgpack::unpack_limit limit(inputs_told_max + 1, keys_max, told.size(), told.size(), 0,
                                       depth_max);
     const auto whole = msgpack::unpack(reinterpret_cast<const char*>(told.data()), told.size(),
                                        nullptr, nullptr, limit);
@@ -104,6 +137,15 @@ messages::result<table_schema, std::string> schema_from_msgpack(
     read("factor", out.scaling.factor);
     read("missing", out.scaling.missing);
     out.target = {target[0], target[1]};
+    if (map.contains("rows")) {
+      auto& summary = out.summary.emplace();
+      read("rows", summary.rows);
+      read("mean", summary.means);
+      read("deviation", summary.deviations);
+      read("class_counts", summary.class_counts);
+      read("constants", summary.constants);
+      read("label_guessed", summary.label_is_guessed);
+    }
   } catch (const std::exception& e) {  // of msgpack-c, or a key that is missing
     return failure{"no schema in msgpack: " + std::string(e.what())};
   }

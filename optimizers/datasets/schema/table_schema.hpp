@@ -1,6 +1,8 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -10,6 +12,18 @@
 #include "optimizers/options.hpp"
 
 namespace starling::optimizers {
+
+/// What a site reports beside its schema, so that the sites' tables can be compared.
+struct site_summary {
+  std::uint64_t rows = 0;  ///< That the means are of; 0 where none are reported.
+  /// Shape: inputs + 1, or empty. In the file's units, after a column's factor; the last is of a
+  /// real target. Both are 0 for what is no number.
+  std::vector<float> means{};
+  std::vector<float> deviations{};
+  std::vector<std::uint64_t> class_counts{};  ///< Shape: classes, or empty.
+  std::vector<std::string> constants{};       ///< As of `site_table`.
+  bool label_is_guessed = false;
+};
 
 /// How a table became examples, so that another becomes alike: all that a model has to know of the
 /// data that it learned from. It holds no row.
@@ -22,6 +36,8 @@ struct table_schema {
   std::vector<std::string> classes{};  ///< By number, their names; empty: a real target.
   input_scaling scaling{};
   target_scaling target{};
+  /// Only between sites. Without it (an older host, an older checkpoint) no spelling is unified.
+  std::optional<site_summary> summary{};
 };
 
 /// A table read with another's schema.

@@ -18,6 +18,7 @@ struct column_choice {
     bool chosen = false;  ///< It was named, or has a type: it stays whatever it holds.
     std::optional<starling::dataset::column::use> type{};  ///< `number` or `text`.
     float factor = 1;                                      ///< For its numbers.
+    bool booleans = false;  ///< Of numbers: where all are 0 or 1, `true` and `no` count as such.
   };
   std::vector<column> columns;       ///< Shape: that of the table.
   std::optional<std::size_t> label;  ///< Where it was named, by the user or as a label.

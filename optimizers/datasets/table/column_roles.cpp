@@ -77,12 +77,13 @@ bool repeats(const table_values& table, std::size_t at, std::size_t label) {
   return true;
 }
 
-std::optional<table_fault> refuse_label(const table_values& table, std::size_t at) {
+std::optional<table_fault> refuse_label(const table_values& table, std::size_t at,
+                                        table_scope scope) {
   constexpr std::size_t classes_without_doubt = 10;
   const auto& column = table.columns[at];
   const std::size_t classes = different(table, at);
   const std::string where = "column '" + column.name + "'";
-  if (classes < 2) {
+  if (classes < (scope == table_scope::site ? 1U : 2U)) {
     return table_fault{0, "at least two different labels in " + where,
                        classes == 0 ? "none" : "one"};
   }
@@ -103,11 +104,11 @@ std::optional<table_fault> refuse_label(const table_values& table, std::size_t a
 
 /// The last column, but for remarks, which most rows lack. Where it is the same everywhere, the
 /// last one of words that repeat; where it has too many values, the only one.
-std::size_t usual_label(const table_values& table, bool regression) {
+std::size_t usual_label(const table_values& table, bool regression, table_scope scope) {
   const std::size_t rows_min = regression ? 1 : std::max<std::size_t>(table.rows / 4, 1);
   std::size_t last = table.columns.size() - 1;
   while (last > 0 && table.columns[last].filled < rows_min) --last;
-  if (regression || !refuse_label(table, last)) return last;
+  if (regression || !refuse_label(table, last, scope)) return last;
   std::vector<std::size_t> words;
   for (std::size_t i = 0; i < table.columns.size(); ++i) {
     if (table.columns[i].words && useless(table, i).empty()) words.push_back(i);
@@ -142,15 +143,16 @@ class left_out {
 }  // namespace
 
 result<column_roles, table_fault> assign_roles(const table_values& table,
-                                               const column_choice& choice, bool regression) {
+                                               const column_choice& choice, bool regression,
+                                               table_scope scope) {
   column_roles out;
-  out.label = usual_label(table, regression);
+  out.label = usual_label(table, regression, scope);
   for (std::size_t i = 0; i < table.columns.size(); ++i) {
     if (table.columns[i].position == choice.label) out.label = i;
   }
   const auto& label = table.columns[out.label];
   if (!regression) {
-    if (auto wrong = refuse_label(table, out.label)) return failure{*std::move(wrong)};
+    if (auto wrong = refuse_label(table, out.label, scope)) return failure{*std::move(wrong)};
   } else if (label.words || label.filled == 0) {
     return failure{table_fault{0,
                                "numbers in column '" + label.name + "', the target of regression",
@@ -173,6 +175,9 @@ result<column_roles, table_fault> assign_roles(const table_values& table,
       const auto slip = column.mixed ? ", where '" + column.first_word + "' is no number" : "";
       others.add("'" + column.name + "'" + slip, why);
       if (!column.words && column.filled > 0) counters.push_back(i);
+      if (column.book.words().size() == 1 && column.filled >= told_rows_min) {
+        out.constants.push_back(column.name + "=" + column.book.words().front());
+      }
     }
   }
   if (out.inputs.empty()) {

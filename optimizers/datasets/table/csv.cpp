@@ -12,7 +12,6 @@
 #include "optimizers/datasets/table/spellings.hpp"
 #include "optimizers/datasets/table/table_examples.hpp"
 #include "optimizers/datasets/table/table_values.hpp"
-#include "optimizers/datasets/table/text_encoding.hpp"
 
 namespace starling::optimizers {
 namespace {
@@ -25,6 +24,7 @@ struct found_table {
   table_values values;
   column_choice choice;
   std::string way;  ///< "',', header".
+  std::vector<std::string> remarks;
 };
 
 std::string name_of(char separator) {
@@ -34,9 +34,9 @@ std::string name_of(char separator) {
 
 result<found_table, table_fault> read_text(std::string bytes,
                                            const starling::dataset::csv& options) {
-  const auto decoded = decode_text(std::move(bytes), options.encoding);
+  auto decoded = open_table(std::move(bytes), options);
   if (!decoded) return failure{decoded.error()};
-  const auto how = find_dialect(decoded->text, options);
+  const auto how = dialect_of(*decoded, decoded->options);
   if (!how) return failure{how.error()};
   if (how->names.size() < 2) {
     return failure{table_fault{how->rows.line,
@@ -49,12 +49,13 @@ result<found_table, table_fault> read_text(std::string bytes,
   auto values = read_values(decoded->text, *how, *choice);
   if (!values) return failure{values.error()};
   if (values->rows == 0) return failure{table_fault{0, "at least one row", "none"}};
-  std::string way = name_of(how->separator);
+  std::string way = decoded->format.empty() ? name_of(how->separator) : decoded->format;
   if (how->decimal == ',') way += ", decimal comma";
   if (decoded->encoding != "utf-8") way += ", " + decoded->encoding;
-  way += how->header ? ", header" : ", no header";
+  if (decoded->names.empty()) way += how->header ? ", header" : ", no header";
   if (how->header_rows > 1) way += " of " + std::to_string(how->header_rows) + " rows";
-  return found_table{*std::move(values), *std::move(choice), std::move(way)};
+  return found_table{*std::move(values), *std::move(choice), std::move(way),
+                     std::move(decoded->remarks)};
 }
 
 data_error error_in(const starling::dataset::csv& options, const table_fault& fault) {
@@ -69,31 +70,49 @@ data_error error_in(const starling::dataset::csv& options, const table_fault& fa
 std::string summary(const found_table& table, const column_roles& roles,
                     const starling::dataset::csv& options, const dataset& train) {
   const std::string label = "'" + table.values.columns[roles.label].name + "'";
+  const auto classes =
+      train.classes == 1 ? "one class" : std::to_string(train.classes) + " classes";
   return "read " + options.path.filename().string() + ": " + table.way + ", " +
          std::to_string(table.values.rows) + " rows; learns the " +
-         (options.regression ? "numbers" : std::to_string(train.classes) + " classes") + " in " +
-         label + " from " + std::to_string(train.features) +
-         (train.features == 1 ? " input" : " inputs");
+         (options.regression ? "numbers" : classes) + " in " + label + " from " +
+         std::to_string(train.features) + (train.features == 1 ? " input" : " inputs");
+}
+
+result<site_table, data_error> read_table_part(std::string bytes,
+                                               const starling::dataset::csv& options,
+                                               std::uint64_t seed, table_scope scope) {
+  const auto refuse = [&options](const table_fault& fault) {
+    return failure{error_in(options, fault)};
+  };
+  auto table = read_text(std::move(bytes), options);
+  if (!table) return refuse(table.error());
+  auto merged = merge_spellings(table->values, !options.verbatim);
+  auto roles = assign_roles(table->values, table->choice, options.regression, scope);
+  if (!roles) return refuse(roles.error());
+  auto out = make_examples(table->values, *roles, options, seed);
+  if (!out) return failure{out.error()};
+  std::ranges::move(table->remarks, std::back_inserter(roles->remarks));
+  std::ranges::move(merged, std::back_inserter(roles->remarks));
+  roles->remarks.insert(roles->remarks.begin(), summary(*table, *roles, options, *out->train));
+  out->remarks.insert(out->remarks.begin(), roles->remarks.begin(), roles->remarks.end());
+  return site_table{*std::move(out), std::move(roles->constants), !table->choice.label,
+                    has_total_row(table->values, *roles, options)};
 }
 
 }  // namespace
 
 result<data_split, data_error> read_csv(std::string bytes, const starling::dataset::csv& options,
                                         std::uint64_t seed) {
-  const auto refuse = [&options](const table_fault& fault) {
-    return failure{error_in(options, fault)};
-  };
-  auto table = read_text(std::move(bytes), options);
-  if (!table) return refuse(table.error());
-  auto merged = merge_spellings(table->values);
-  auto roles = assign_roles(table->values, table->choice, options.regression);
-  if (!roles) return refuse(roles.error());
-  auto out = make_examples(table->values, *roles, options, seed);
-  if (!out) return out;
-  std::ranges::move(merged, std::back_inserter(roles->remarks));
-  roles->remarks.insert(roles->remarks.begin(), summary(*table, *roles, options, *out->train));
-  out->remarks.insert(out->remarks.begin(), roles->remarks.begin(), roles->remarks.end());
-  return out;
+  auto read = read_table_part(std::move(bytes), options, seed, table_scope::whole);
+  if (!read) return failure{read.error()};
+  return std::move(read->examples);
+}
+
+result<site_table, data_error> read_site_table(std::string bytes,
+                                               const starling::dataset::csv& options,
+                                               std::uint64_t seed) {
+  const auto scope = options.verbatim ? table_scope::whole : table_scope::site;
+  return read_table_part(std::move(bytes), options, seed, scope);
 }
 
 result<data_split, data_error> load_csv(const starling::dataset::csv& options, std::uint64_t seed) {

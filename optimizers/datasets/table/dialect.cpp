@@ -7,6 +7,8 @@
 #include <span>
 #include <utility>
 
+#include "optimizers/datasets/formats/json_lines.hpp"
+#include "optimizers/datasets/formats/xlsx.hpp"
 #include "optimizers/datasets/table/separator.hpp"
 #include "optimizers/datasets/table/text_encoding.hpp"
 #include "optimizers/datasets/table/typed_number.hpp"
@@ -170,7 +172,62 @@ std::vector<std::string> names_in(const record& first, bool header, bool one_mor
   return names;
 }
 
+result<table_text, table_fault> text_of_converted(result<converted_table, data_error> converted,
+                                                  std::string encoding,
+                                                  starling::dataset::csv options) {
+  if (!converted) {
+    const auto& wrong = converted.error();
+    const auto line = wrong.unit == data_error::place::line ? wrong.offset : 0;
+    return failure{table_fault{line, wrong.expected, wrong.found}};
+  }
+  if (options.separator != '\0') {
+    converted->remarks.push_back("data.separator has no effect on " + converted->format);
+  }
+  options.separator = ',';
+  const bool has_points = converted->has_fractions || !converted->names.empty();
+  if (options.decimal == '\0' && has_points) options.decimal = '.';
+  return table_text{std::move(converted->text),  std::move(encoding),
+                    std::move(options),          std::move(converted->format),
+                    std::move(converted->names), std::move(converted->remarks)};
+}
+
 }  // namespace
+
+result<table_text, table_fault> open_table(std::string bytes,
+                                           const starling::dataset::csv& options) {
+  const conversion_options limits{table_bytes_max, table_columns_max,
+                                  options.decimal == ',' ? ',' : '.'};
+  if (is_workbook(bytes)) {
+    auto out =
+        text_of_converted(convert_xlsx(std::move(bytes), options.sheet, limits), "utf-8", options);
+    if (out && !options.encoding.empty()) {
+      out->remarks.emplace_back("data.encoding has no effect on an .xlsx file");
+    }
+    return out;
+  }
+  auto decoded = decode_text(std::move(bytes), options.encoding);
+  if (!decoded) return failure{decoded.error()};
+  auto out =
+      looks_like_json(decoded->text)
+          ? text_of_converted(convert_json_lines(decoded->text, limits), decoded->encoding, options)
+          : table_text{std::move(decoded->text), decoded->encoding, options};
+  if (!out) return out;
+  if (!options.sheet.empty()) out->remarks.emplace_back("data.sheet has no effect: no .xlsx file");
+  if (!out->names.empty() && options.header == starling::dataset::csv::first_row::data) {
+    out->remarks.emplace_back(
+        "data.header has no effect on JSON Lines, whose keys name the columns");
+  }
+  return out;
+}
+
+result<table_dialect, table_fault> dialect_of(const table_text& table,
+                                              const starling::dataset::csv& options) {
+  if (table.names.empty()) return find_dialect(table.text, options);
+  table_dialect out;
+  out.decimal = table.options.decimal;
+  for (const auto& name : table.names) out.names.push_back(one_spelling(name));
+  return out;
+}
 
 result<table_dialect, table_fault> find_dialect(std::string_view text,
                                                 const starling::dataset::csv& options) {

@@ -28,4 +28,24 @@ struct table_dialect {
 messages::result<table_dialect, table_fault> find_dialect(std::string_view text,
                                                           const starling::dataset::csv& options);
 
+/// A table of any format as delimited text in UTF-8.
+struct table_text {
+  std::string text;
+  std::string encoding;
+  starling::dataset::csv options;    ///< The user's, with what the format settles.
+  std::string format{};              ///< Empty where the file is delimited text itself.
+  std::vector<std::string> names{};  ///< Of the columns, where the format keeps them apart.
+  std::vector<std::string> remarks{};
+};
+
+/// Recognises delimited text, JSON Lines and .xlsx by the bytes, never by the name of the file.
+///
+/// Errors: as of `decode_text`, `convert_json_lines` and `convert_xlsx`.
+messages::result<table_text, table_fault> open_table(std::string bytes,
+                                                     const starling::dataset::csv& options);
+
+/// `find_dialect` for any format. `options`: those of `table`, or changed ones.
+messages::result<table_dialect, table_fault> dialect_of(const table_text& table,
+                                                        const starling::dataset::csv& options);
+
 }  // namespace starling::optimizers

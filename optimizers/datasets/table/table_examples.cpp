@@ -7,11 +7,14 @@
 #include <limits>
 #include <memory>
 #include <numeric>
+#include <optional>
 #include <span>
 #include <utility>
 
+#include "optimizers/datasets/input_file.hpp"
 #include "optimizers/datasets/scaling.hpp"
 #include "optimizers/datasets/split.hpp"
+#include "optimizers/datasets/table/text_encoding.hpp"
 
 namespace starling::optimizers {
 namespace {
@@ -234,16 +237,25 @@ std::string rare_classes(const dataset& train, const dataset& test) {
   return "classes with one row each: " + names + (count > named_max ? ", …" : "");
 }
 
+/// Where the name stands: as it is written, else in either letter case.
+std::optional<std::size_t> find_given_name(const std::vector<std::string>& names,
+                                           const std::string& name) {
+  auto at = std::ranges::find(names, name);
+  if (at == names.end()) at = std::ranges::find(names, in_small_letters(name), in_small_letters);
+  if (at == names.end()) return std::nullopt;
+  return static_cast<std::size_t>(at - names.begin());
+}
+
 /// Scales as somebody has written down, whatever the examples show.
 void take_given(const std::vector<starling::dataset::given_scale>& given, const dataset& like,
                 data_split& out) {
   out.scaling = alike(like.features, 0, 1);
   for (const auto& one : given) {
     const float factor = factor_for(one.deviation);
-    const auto at = std::ranges::find(like.feature_names, one.name) - like.feature_names.begin();
-    if (at < std::ssize(like.feature_names)) {
-      out.scaling.offset[static_cast<std::size_t>(at)] = one.mean;
-      out.scaling.factor[static_cast<std::size_t>(at)] = factor;
+    const bool is_target = one.name == like.target_name;
+    if (const auto at = find_given_name(like.feature_names, one.name); at && !is_target) {
+      out.scaling.offset[*at] = one.mean;
+      out.scaling.factor[*at] = factor;
     } else if (like.classes == 0) {
       out.target = {one.mean, factor};
     }
@@ -272,16 +284,34 @@ void scale(const starling::dataset::csv& options, const std::vector<input_column
   }
 }
 
+std::optional<data_error> check_example_size(const starling::dataset::csv& options,
+                                             std::uint64_t examples, std::uint64_t features) {
+  const std::uint64_t numbers = examples * features;
+  if (numbers <= elements_max) {
+    return memory_error(options.path.string(), (numbers + examples) * sizeof(float));
+  }
+  return data_error{.file = options.path.string(),
+                    .expected = "at most " + std::to_string(elements_max) +
+                                " numbers, those for words among them",
+                    .found = std::to_string(numbers),
+                    .unit = data_error::place::line};
+}
+
 }  // namespace
+
+bool has_total_row(const table_values& table, const column_roles& roles,
+                   const starling::dataset::csv& options) {
+  const bool as_stored =
+      std::ranges::any_of(options.columns, [](const auto& c) { return c.name == "*"; });
+  return !as_stored && ends_in_total(table, roles);
+}
 
 result<data_split, data_error> make_examples(const table_values& table, const column_roles& roles,
                                              const starling::dataset::csv& options,
                                              std::uint64_t seed) {
   std::vector<std::uint32_t> labelled;
   labelled.reserve(table.rows);
-  const bool as_stored =
-      std::ranges::any_of(options.columns, [](const auto& c) { return c.name == "*"; });
-  const bool total = !as_stored && ends_in_total(table, roles);
+  const bool total = has_total_row(table, roles, options);
   const std::size_t rows = table.rows - (total ? 1 : 0);
   for (std::size_t row = 0; row < rows; ++row) {
     if (!std::isnan(table.at(row, roles.label)))
@@ -303,13 +333,8 @@ result<data_split, data_error> make_examples(const table_values& table, const co
     places = classify(table, roles, labelled, like.class_names);
     like.classes = like.class_names.size();
   }
-  const std::uint64_t numbers = std::uint64_t{labelled.size()} * like.features;
-  if (numbers > elements_max) {
-    return failure{data_error{.file = options.path.string(),
-                              .expected = "at most " + std::to_string(elements_max) +
-                                          " numbers, those for words among them",
-                              .found = std::to_string(numbers),
-                              .unit = data_error::place::line}};
+  if (auto wrong = check_example_size(options, labelled.size(), like.features)) {
+    return failure{*std::move(wrong)};
   }
   const auto train = pick(table, roles, all, order->train, like);
   const auto test = pick(table, roles, all, order->test, like);
@@ -321,9 +346,8 @@ result<data_split, data_error> make_examples(const table_values& table, const co
     out.remarks.push_back(std::move(rare));
   }
   for (const auto& one : options.given) {
-    const auto& names = like.feature_names;
-    const bool there =
-        one.name == like.target_name || std::ranges::find(names, one.name) != names.end();
+    const bool there = find_given_name({like.target_name}, one.name) ||
+                       find_given_name(like.feature_names, one.name);
     if (there || options.scale != starling::dataset::scaling::given) continue;
     return failure{data_error{.file = options.path.string(),
                               .expected = "data.given: columns of numbers that are learned from",

@@ -10,8 +10,11 @@
 
 namespace starling::optimizers {
 
-/// Makes examples of the rows that have a label. A last row that adds up the others is none,
-/// unless data.columns speaks of all columns.
+/// Whether the last row adds up the others; never where data.columns speaks of all columns.
+bool has_total_row(const table_values& table, const column_roles& roles,
+                   const starling::dataset::csv& options);
+
+/// Makes examples of the rows that have a label, but for a row of totals.
 ///
 /// A column of numbers is one input; where training rows lack some, these get the median of the
 /// others, and a second input says 1. A column of words is one input for each word of the training

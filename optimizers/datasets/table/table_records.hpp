@@ -13,6 +13,8 @@
 
 namespace starling::optimizers {
 
+/// Bytes of a table's text, unpacked.
+inline constexpr std::uint64_t table_bytes_max = std::uint64_t{1} << 32U;
 inline constexpr std::size_t table_columns_max = 100'000;
 /// Bytes of one record, quotes and line ends included.
 inline constexpr std::size_t table_record_bytes_max = std::size_t{1} << 22U;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "optimizers/datasets/dataset.hpp"
+#include "optimizers/datasets/input_file.hpp"
 #include "optimizers/datasets/table/text_encoding.hpp"
 #include "optimizers/datasets/table/typed_number.hpp"
 
@@ -18,12 +19,14 @@ using messages::result;
 using use = starling::dataset::column::use;
 
 constexpr std::size_t rows_to_judge_by = 1'000;
+constexpr std::size_t cells_to_judge_by = 1'000'000;
 constexpr float missing = std::numeric_limits<float>::quiet_NaN();
 
 /// What is known of a column while it is read.
 struct reading {
   std::optional<use> type{};  ///< What it holds, where that is settled.
   float factor = 1;           ///< For its numbers.
+  bool booleans = false;      ///< Truth values count as numbers.
   std::size_t numbers = 0;
   std::size_t others = 0;  ///< Filled fields that are no numbers.
   table_fault first_other{};
@@ -31,6 +34,8 @@ struct reading {
   std::string unit{};             ///< Of its numbers: all have the same.
   bool marked = false;            ///< A word stood for a missing number.
   bool began_as_numbers = false;  ///< And turned out to hold words: it must be read again.
+  bool beyond_booleans = false;   ///< A number was neither 0 nor 1.
+  std::optional<table_fault> first_boolean{};
 };
 
 class value_reader {
@@ -45,7 +50,7 @@ class value_reader {
       column.position = i;
       column.name = column.named ? how.names[i] : std::to_string(i + 1);
       column.chosen = said.chosen;
-      state_.push_back({.type = said.type, .factor = said.factor});
+      state_.push_back({.type = said.type, .factor = said.factor, .booleans = said.booleans});
     }
   }
 
@@ -64,6 +69,8 @@ class value_reader {
     }
     for (std::size_t i = 0; i < state_.size(); ++i) {
       if (auto wrong = stray_word(i)) return failure{*std::move(wrong)};
+      const auto& boolean = state_[i].first_boolean;
+      if (boolean && state_[i].beyond_booleans) return failure{*boolean};
       auto& column = out_.columns[i];
       column.mixed = column.words && !column.chosen && state_[i].numbers > state_[i].others;
       if (!column.words && state_[i].factor != 1) multiply(i);
@@ -94,7 +101,8 @@ class value_reader {
                                  : read_cell(i, one_spelling(field), records.line()));
       }
       if (wrong_) return wrong_;
-      if (++out_.rows == rows_to_judge_by) make_room(records.end().offset);
+      if (++out_.rows < rows_to_judge_by && out_.cells.size() < cells_to_judge_by) continue;
+      if (auto wrong = make_room(records.end().offset)) return wrong;
     }
   }
 
@@ -117,22 +125,37 @@ class value_reader {
                        "more"};
   }
 
-  /// Takes the memory for all cells at once, by the length of the first rows.
-  void make_room(std::size_t at) {
+  /// Before the next row would not fit, takes the memory for all cells at once, by the length of
+  /// the rows so far.
+  std::optional<table_fault> make_room(std::size_t at) {
+    const std::size_t needed = out_.cells.size() + state_.size();
+    if (needed <= out_.cells.capacity() || at >= text_.size()) return std::nullopt;
     const auto begin = static_cast<double>(how_.rows.offset);
     const double share = (static_cast<double>(text_.size()) - begin) /
                          std::max(static_cast<double>(at) - begin, 1.0);
     const double wanted = static_cast<double>(out_.cells.size()) * share * 1.02;
     constexpr auto most = static_cast<double>(elements_max);
-    out_.cells.reserve(static_cast<std::size_t>(std::min(wanted, most)));
+    const std::size_t cells = std::max(needed, static_cast<std::size_t>(std::min(wanted, most)));
+    if (const auto wrong = memory_error({}, cells * sizeof(float))) {
+      return table_fault{0, wrong->expected, wrong->found};
+    }
+    out_.cells.reserve(cells);
+    return std::nullopt;
   }
 
   /// What a column of numbers has no place for is told in `wrong_`.
   float read_cell(std::size_t i, std::string_view field, std::uint64_t line) {
     auto& column = out_.columns[i];
     auto& state = state_[i];
-    const auto number = read_measured(column.words || state.type == use::text, state, field);
+    auto number = read_measured(column.words || state.type == use::text, state, field);
+    if (const auto truth = !number && state.booleans ? read_boolean(field) : std::nullopt) {
+      number = *truth ? 1.0F : 0.0F;
+      if (!state.first_boolean) {
+        state.first_boolean = {line, "a number in column " + shown(column.name), shown(field)};
+      }
+    }
     if (number) {
+      state.beyond_booleans = state.beyond_booleans || (*number != 0 && *number != 1);
       ++state.numbers;
       column.counts = column.counts && *number == std::floor(*number) &&
                       (state.numbers == 1 || *number == state.last + 1);
@@ -178,7 +201,8 @@ class value_reader {
                 .name = column.name,
                 .named = column.named,
                 .chosen = column.chosen};
-      state_[i] = {.type = state_[i].type, .factor = state_[i].factor};
+      state_[i] = {
+          .type = state_[i].type, .factor = state_[i].factor, .booleans = state_[i].booleans};
     }
   }
 

@@ -137,8 +137,8 @@ bool may_be_western(std::string_view text) {
 std::string_view foreign_format(std::string_view bytes) {
   using namespace std::string_view_literals;
   constexpr std::array<std::pair<std::string_view, std::string_view>, 10> formats{
-      {{"PK\x03\x04"sv, "a spreadsheet (.xlsx, .ods) or another ZIP archive"},
-       {"\xD0\xCF\x11\xE0"sv, "a spreadsheet of old (.xls)"},
+      {{"PK\x03\x04"sv, "a ZIP archive (.ods, .xlsb, or an .xlsx that is cut)"},
+       {"\xD0\xCF\x11\xE0"sv, "a spreadsheet of old (.xls), or one with a password"},
        {"PAR1\x15"sv, "a Parquet file"},
        {"ARROW1\0"sv, "an Arrow or Feather file"},
        {"SQLite format 3\0"sv, "an SQLite database"},
@@ -186,7 +186,7 @@ std::size_t find_foreign_byte(std::string_view text) {
 outcome decode_text(std::string bytes, const std::string& encoding) {
   if (const auto format = foreign_format(bytes); !format.empty()) {
     return failure{
-        table_fault{0, "a table as text: save it as CSV, gzipped or not", std::string(format)}};
+        table_fault{0, "a table: save it as CSV, JSON Lines or .xlsx", std::string(format)}};
   }
   constexpr std::array<std::pair<std::string_view, const char*>, 3> marks = {
       {{"\xEF\xBB\xBF", "utf-8"}, {"\xFF\xFE", "utf-16le"}, {"\xFE\xFF", "utf-16be"}}};

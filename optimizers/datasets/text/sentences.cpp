@@ -29,11 +29,15 @@ struct text_column {
 
 result<std::vector<text_column>, table_fault> columns_of(std::string bytes,
                                                          const starling::dataset::sentences& o) {
-  const auto decoded = decode_text(std::move(bytes), o.encoding);
+  const auto decoded = open_table(std::move(bytes), {.separator = o.separator,
+                                                     .decimal = '.',
+                                                     .header = o.header,
+                                                     .encoding = o.encoding,
+                                                     .sheet = o.sheet});
   if (!decoded) return failure{decoded.error()};
-  starling::dataset::csv written{.separator = o.separator, .decimal = '.', .header = o.header};
-  auto how = find_dialect(decoded->text, written);
-  if (o.separator == 0 && how &&
+  auto written = decoded->options;
+  auto how = dialect_of(*decoded, written);
+  if (written.separator == 0 && how &&
       (how->separator == ' ' || how->names.size() == 1)) {  // blanks and commas are the text's own
     written.separator = '\t';
     how = find_dialect(decoded->text, written);
@@ -120,6 +124,10 @@ result<dataset, data_error> read_sentences(std::string bytes,
   const auto& longest = *std::ranges::max_element(*columns, {}, &text_column::bytes);
   if (longest.bytes == 0) return failure{fault_in(options, {0, "a column of texts", "empty ones"})};
   const auto& texts = longest.cells;
+  if (auto wrong =
+          memory_error(options.path.string(), texts.size() * options.length * sizeof(float))) {
+    return failure{*std::move(wrong)};
+  }
   dataset out;
   out.name = options.path.filename().string();
   out.features = options.length;

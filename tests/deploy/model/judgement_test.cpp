@@ -29,7 +29,14 @@ TEST_CASE("accuracy, each class and what it was taken for are counted where the 
         "Taken for:\n"
         "true class  young  big\n"
         "young       2      1\n"
-        "big         1      0\n");
+        "big         1      0\n\n"
+        "Each class against the rest:\n"
+        "class  AUC    average precision\n"
+        "young  0.000  0.639\n"
+        "big    0.000  0.250\n\n"
+        "Thresholds for 'big' (F1 is best at 0.006693):\n"
+        "threshold  recall   precision\n"
+        "0.006693   100.0 %  25.0 %\n");
   const auto json = nlohmann::json::parse(to_json(said));
   CHECK(json["target"] == "kind");
   CHECK(json["examples"] == 4);

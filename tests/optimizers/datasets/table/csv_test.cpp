@@ -190,3 +190,10 @@ TEST_CASE("csv: a valid file cut anywhere and random text give a value or an err
     CHECK(sound(noise));
   }
 }
+
+TEST_CASE("in one table True, yes and 1 are one class, unless it is read verbatim") {
+  const std::string text = "x,ill\n1.5,True\n2.5,1\n0.5,True\n3.5,False\n4.5,no\n6.5,False\n";
+  CHECK(starling::optimizers::read_csv(text, {}, 1).value().train->class_names ==
+        std::vector<std::string>{"False", "True"});
+  CHECK(starling::optimizers::read_csv(text, {.verbatim = true}, 1).value().train->classes == 4);
+}

@@ -43,7 +43,7 @@ TEST_CASE("text encoding: what is no text is named, and what to do") {
   const auto book = decode_text("PK\x03\x04 and more", "");
   REQUIRE_FALSE(book);
   CHECK(book.error().expected == "a table as text: save it as CSV, gzipped or not");
-  CHECK(book.error().found == "a spreadsheet (.xlsx, .ods) or another ZIP archive");
+  CHECK(book.error().found == "a ZIP archive (.ods, .xlsb, or an .xlsx that is cut)");
 }
 
 TEST_CASE("text encoding: a name decides") {

@@ -1,0 +1,172 @@
+#include "optimizers/datasets/schema/unit_check.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <cstddef>
+#include <map>
+#include <numeric>
+
+#include "optimizers/datasets/table/text_encoding.hpp"
+#include "optimizers/datasets/table/typed_number.hpp"
+
+namespace starling::optimizers {
+namespace {
+
+/// Standard errors that a difference must exceed; high, since many columns are compared.
+constexpr double standard_errors_min = 4;
+/// Assumed where a site does not report its rows.
+constexpr double rows_assumed = 100;
+
+struct site_column {
+  std::string site;
+  std::string name;
+  column_moments moments;
+};
+/// By the name of the column in small letters.
+using columns_of_sites = std::map<std::string, std::vector<site_column>>;
+
+/// Without a summary, the scaling stands in for the moments.
+void collect_columns(const member_schema& site, columns_of_sites& into) {
+  const auto& schema = site.schema;
+  const auto& scaling = schema.scaling;
+  const auto add = [&](const std::string& name, std::size_t i, float offset, float factor) {
+    column_moments moments{offset, 1 / double{factor}, rows_assumed};
+    if (const auto& summary = schema.summary) {
+      if (i >= summary->means.size()) return;
+      moments = {summary->means[i], summary->deviations[i], static_cast<double>(summary->rows)};
+    }
+    into[in_small_letters(name)].push_back({site.name, name, moments});
+  };
+  for (std::size_t i = 0; i < schema.inputs.size(); ++i) {
+    if (parse_input_name(schema.inputs[i]).what != input_name::kind::number) continue;
+    add(schema.inputs[i], i, i < scaling.offset.size() ? scaling.offset[i] : 0,
+        i < scaling.factor.size() ? scaling.factor[i] : 1);
+  }
+  if (schema.classes.empty()) {
+    add(schema.label, schema.inputs.size(), schema.target.offset, schema.target.factor);
+  }
+}
+
+/// "100" for 97: sampling hides that a factor is a power of ten.
+std::string scale_factor_text(double factor) {
+  const double power = std::pow(10.0, std::round(std::log10(factor)));
+  return rounded_text(std::abs(factor / power - 1) < 0.1 ? power : factor, 2);
+}
+
+/// A line where `own`, which may be one of `all`, differs from more than half of the others.
+std::optional<std::string> unit_remark(const site_column& own, std::span<const site_column> all,
+                                       const std::string& elsewhere) {
+  constexpr std::size_t compared_max = 32;
+  std::size_t compared = 0;
+  std::size_t shifted = 0;
+  std::vector<double> factors;
+  for (std::size_t i = 0; i < all.size(); i += 1 + all.size() / compared_max) {
+    const auto& other = all[i];
+    if (&other == &own || other.moments.deviation == 0) continue;
+    ++compared;
+    const auto difference = compare_scales(own.moments, other.moments);
+    if (!difference) continue;
+    factors.push_back(difference->factor);
+    shifted += difference->shifted ? 1 : 0;
+  }
+  if (2 * factors.size() <= compared) return std::nullopt;
+  if (2 * shifted > factors.size()) {
+    return "'" + own.name + "' lies around " + rounded_text(own.moments.mean, 3) + " in " +
+           own.site + ", far from its values " + elsewhere + ": is it another unit?";
+  }
+  std::ranges::sort(factors);
+  const double factor =
+      std::midpoint(factors[(factors.size() - 1) / 2], factors[factors.size() / 2]);
+  return "'" + own.name + "' is " + scale_factor_text(factor) + " times as large in " + own.site +
+         " as " + elsewhere + ": is it another unit?";
+}
+
+std::vector<std::string> unit_remarks_of(const member_schema& own, const columns_of_sites& others,
+                                         const std::string& elsewhere) {
+  columns_of_sites mine;
+  collect_columns(own, mine);
+  std::vector<std::string> remarks;
+  for (const auto& [key, columns] : mine) {
+    const auto theirs = others.find(key);
+    if (theirs == others.end()) continue;
+    if (auto line = unit_remark(columns.front(), theirs->second, elsewhere)) {
+      remarks.push_back(*std::move(line));
+    }
+  }
+  return remarks;
+}
+
+}  // namespace
+
+std::optional<scale_difference> compare_scales(const column_moments& own,
+                                               const column_moments& other) {
+  constexpr double factor_min = 1.2;
+  constexpr double spread_factor_min = 1.5;
+  constexpr double deviations_apart_min = 6;
+  const auto says_nothing = [](const column_moments& m) {
+    return !(m.deviation > 0) || m.rows < 2;
+  };
+  const auto is_binary = [](const column_moments& m) {
+    return m.deviation > 0.01 && are_zeros_and_ones(m.mean, m.deviation);
+  };
+  if (says_nothing(own) || says_nothing(other) || (is_binary(own) && is_binary(other))) return {};
+  const double spread = std::log(own.deviation / other.deviation);
+  const double spread_error = std::sqrt(0.5 / own.rows + 0.5 / other.rows);
+  // The squared standard error of the logarithm of the mean.
+  const auto variance = [](const column_moments& m) {
+    return std::pow(m.deviation / m.mean, 2) / m.rows;
+  };
+  if (own.mean * other.mean > 0) {
+    const double level = std::log(own.mean / other.mean);
+    const double level_error = std::sqrt(variance(own) + variance(other));
+    const bool differs =
+        std::abs(level) >= std::max(std::log(factor_min), standard_errors_min * level_error);
+    if (differs && spread / level >= 0.5) return scale_difference{own.mean / other.mean};
+  }
+  const auto is_centred = [](const column_moments& m) { return std::abs(m.mean) < m.deviation; };
+  // Columns whose spread exceeds their mean often have heavy tails, and so a less certain spread.
+  const double spread_min = std::log(spread_factor_min) + standard_errors_min * spread_error;
+  if (is_centred(own) && is_centred(other) && std::abs(spread) >= spread_min) {
+    return scale_difference{own.deviation / other.deviation};
+  }
+  const double apart = std::abs(own.mean - other.mean) / std::max(own.deviation, other.deviation);
+  if (apart >= deviations_apart_min) return scale_difference{.shifted = true};
+  return std::nullopt;
+}
+
+std::vector<std::string> compare_units(std::span<const member_schema> sites) {
+  columns_of_sites columns;
+  for (const auto& site : sites) collect_columns(site, columns);
+  std::vector<std::string> remarks;
+  for (const auto& [key, all] : columns) {
+    // Of two sites neither is the odd one: one line names both.
+    const bool pair = all.size() == 2;
+    const bool first_is_wider = pair && all[0].moments.deviation >= all[1].moments.deviation;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      if (pair && i != (first_is_wider ? 0U : 1U)) continue;
+      if (auto line = unit_remark(all[i], all, pair ? "in " + all[1 - i].site : "elsewhere")) {
+        remarks.push_back(*std::move(line));
+      }
+    }
+  }
+  return remarks;
+}
+
+std::vector<std::string> compare_units(const member_schema& own,
+                                       std::span<const member_schema> others) {
+  columns_of_sites columns;
+  for (const auto& site : others) collect_columns(site, columns);
+  return unit_remarks_of(own, columns, "elsewhere");
+}
+
+std::vector<std::string> compare_units_with_given(
+    const member_schema& own, const std::vector<starling::dataset::given_scale>& given) {
+  columns_of_sites columns;
+  for (const auto& one : given) {
+    columns[in_small_letters(one.name)].push_back(
+        {{}, one.name, {one.mean, one.deviation, rows_assumed}});
+  }
+  return unit_remarks_of(own, columns, "in data.given");
+}
+
+}  // namespace starling::optimizers

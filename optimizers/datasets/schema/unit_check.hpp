@@ -1,0 +1,45 @@
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "optimizers/datasets/schema/member_schema.hpp"
+#include "optimizers/options.hpp"
+
+// Finds a site whose column is in another unit, from means and standard deviations alone.
+
+namespace starling::optimizers {
+
+struct column_moments {
+  double mean = 0;
+  double deviation = 0;
+  double rows = 0;
+};
+
+struct scale_difference {
+  double factor = 1;     ///< How many times as large the numbers are.
+  bool shifted = false;  ///< No factor explains it: the zero is another, as of °C and K.
+};
+
+/// Another population moves the mean and hardly the spread; another unit multiplies both. So this
+/// reports means that differ by a factor of 1.2 or more, beyond sampling error, where the spread
+/// follows; spreads that differ by 1.5 or more around zero; and ranges that are far from
+/// overlapping. Nothing for constants and for columns of 0 and 1.
+std::optional<scale_difference> compare_scales(const column_moments& own,
+                                               const column_moments& other);
+
+/// A line for each site and column, the real target among them, whose scale differs from that of
+/// most other sites.
+std::vector<std::string> compare_units(std::span<const member_schema> sites);
+
+/// The same for one site that is none of `others`, such as a guest.
+std::vector<std::string> compare_units(const member_schema& own,
+                                       std::span<const member_schema> others);
+
+/// The same against the scales that the swarm file gives.
+std::vector<std::string> compare_units_with_given(
+    const member_schema& own, const std::vector<starling::dataset::given_scale>& given);
+
+}  // namespace starling::optimizers
