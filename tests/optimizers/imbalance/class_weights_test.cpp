@@ -14,6 +14,8 @@ std::shared_ptr<const model> model_of_two_classes(const starling::model::options
   dataset like;
   like.features = 2;
   like.classes = 2;
+  like.inputs = {0, 0};
+  like.targets = {0};
   return make_model(kind, like).value();
 }
 
