@@ -21,7 +21,6 @@ starling_library(optimizers
     datasets/array/npz.cpp
     datasets/array/number_type.cpp
     datasets/array/stored_array.cpp
-    datasets/array/zip_archive.cpp
     datasets/dataset.cpp
     datasets/digits.cpp
     datasets/formats/converted_table.cpp
@@ -41,9 +40,9 @@ starling_library(optimizers
     datasets/scaling.cpp
     datasets/split.cpp
     datasets/schema/agree.cpp
-    datasets/schema/common_spelling.cpp
     datasets/schema/fit_table.cpp
     datasets/schema/known_word.cpp
+    datasets/schema/majority_spelling.cpp
     datasets/schema/member_schema.cpp
     datasets/schema/member_tables.cpp
     datasets/schema/own_examples.cpp
@@ -66,6 +65,7 @@ starling_library(optimizers
     datasets/text/byte_pairs.cpp
     datasets/text/sentences.cpp
     datasets/text/text_file.cpp
+    datasets/zip/zip_archive.cpp
     federated/adaptive_interval.cpp
     federated/corrected_learner.cpp
     federated/personal_learner.cpp

@@ -6,8 +6,8 @@
 
 #include "messages/types/result.hpp"
 #include "optimizers/datasets/array/stored_array.hpp"
-#include "optimizers/datasets/array/zip_archive.hpp"
 #include "optimizers/datasets/dataset.hpp"
+#include "optimizers/datasets/zip/zip_archive.hpp"
 #include "optimizers/options.hpp"
 
 namespace starling::optimizers {

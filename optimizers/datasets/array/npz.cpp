@@ -9,8 +9,8 @@
 
 #include "optimizers/datasets/array/halves.hpp"
 #include "optimizers/datasets/array/npy.hpp"
-#include "optimizers/datasets/array/zip_archive.hpp"
 #include "optimizers/datasets/table/text_encoding.hpp"
+#include "optimizers/datasets/zip/zip_archive.hpp"
 
 namespace starling::optimizers {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/array/zip_archive.hpp"
+#include "optimizers/datasets/zip/zip_archive.hpp"
 
 namespace starling::optimizers {
 

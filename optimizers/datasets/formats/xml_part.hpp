@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "optimizers/datasets/array/zip_archive.hpp"
+#include "optimizers/datasets/zip/zip_archive.hpp"
 
 namespace starling::optimizers {
 

@@ -9,7 +9,7 @@
 #include <set>
 #include <utility>
 
-#include "optimizers/datasets/schema/common_spelling.hpp"
+#include "optimizers/datasets/schema/majority_spelling.hpp"
 #include "optimizers/datasets/table/spellings.hpp"
 #include "optimizers/datasets/table/typed_number.hpp"
 
@@ -115,7 +115,7 @@ class schema_unifier {
       for (auto& one : sites_[s].inputs) names[s].push_back(&one.name.column);
       for (auto& one : sites_[s].constants) names[s].push_back(&one.column);
     }
-    note_changes("columns", adopt_common_spelling(names, spelled::column));
+    note_changes("columns", adopt_majority_spelling(names, spelled::column));
   }
 
   /// The label that one table of all rows would have, where some site's guess has one class.
@@ -127,7 +127,7 @@ class schema_unifier {
       if (!site.doubts_label()) return site.schema.label;
       classes.push_back({&copies.emplace_back(site.schema.classes.front())});
     }
-    adopt_common_spelling(classes, spelled::word);
+    adopt_majority_spelling(classes, spelled::word);
     if (std::ranges::count(copies, copies.front()) != std::ssize(copies)) return std::nullopt;
     const auto& inputs = sites_.front().inputs;
     for (auto one = inputs.rbegin(); one != inputs.rend(); ++one) {
@@ -210,7 +210,7 @@ class schema_unifier {
     for (std::size_t s = 0; s < sites_.size(); ++s) {
       for (auto& name : sites_[s].schema.classes) classes[s].push_back(&name);
     }
-    note_changes("classes", adopt_common_spelling(classes, spelled::word));
+    note_changes("classes", adopt_majority_spelling(classes, spelled::word));
     note_isolated("class", classes);
   }
 
@@ -225,7 +225,7 @@ class schema_unifier {
     for (auto& [column, by_site] : columns) {
       spellings_by_site words(sites_.size());
       for (auto& [s, own] : by_site) words[s] = std::move(own);
-      note_changes("words of '" + column + "'", adopt_common_spelling(words, spelled::word));
+      note_changes("words of '" + column + "'", adopt_majority_spelling(words, spelled::word));
       note_isolated("word of '" + column + "'", words);
     }
   }

@@ -20,7 +20,7 @@ enum class spelled : unsigned char {
 ///
 /// Returns each spelling that was replaced, with its replacement. The order of the sites does not
 /// matter.
-std::map<std::string, std::string> adopt_common_spelling(const spellings_by_site& names,
-                                                         spelled what);
+std::map<std::string, std::string> adopt_majority_spelling(const spellings_by_site& names,
+                                                           spelled what);
 
 }  // namespace starling::optimizers

@@ -1,4 +1,4 @@
-#include "optimizers/datasets/schema/common_spelling.hpp"
+#include "optimizers/datasets/schema/majority_spelling.hpp"
 
 #include <cstddef>
 #include <set>
@@ -42,8 +42,8 @@ bool mixes_truth_values(const spellings_by_site& names) {
 
 }  // namespace
 
-std::map<std::string, std::string> adopt_common_spelling(const spellings_by_site& names,
-                                                         spelled what) {
+std::map<std::string, std::string> adopt_majority_spelling(const spellings_by_site& names,
+                                                           spelled what) {
   const bool as_digits = what == spelled::word && mixes_truth_values(names);
   const auto key_of = [&](const std::string& name) -> std::string {
     if (what == spelled::column) return in_small_letters(name);

@@ -1,4 +1,4 @@
-#include "optimizers/datasets/array/zip_archive.hpp"
+#include "optimizers/datasets/zip/zip_archive.hpp"
 
 #include <doctest/doctest.h>
 
