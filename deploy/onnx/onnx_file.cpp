@@ -63,10 +63,20 @@ void add_raw(std::string_view bytes, std::uint64_t of, onnx_tensor& to) {
   }
 }
 
-onnx_tensor tensor_of(std::string_view bytes, std::string* name) {
+/// The inner message with that number; empty where there is none.
+std::string_view inside(std::string_view bytes, std::uint32_t number) {
+  protobuf_reader all(bytes);
+  while (const auto f = all.next()) {
+    if (f->number == number && f->holds_bytes) return f->bytes;
+  }
+  return {};
+}
+
+onnx_tensor tensor_of(std::string_view bytes, std::string* name, const onnx_data_reader& external) {
   onnx_tensor out;
   std::uint64_t of = 0;
   std::string_view raw;
+  std::map<std::string, std::string> reference;
   protobuf_reader all(bytes);
   while (const auto f = all.next()) {
     if (f->number == 1) add_wholes(*f, out.shape);
@@ -79,7 +89,7 @@ onnx_tensor tensor_of(std::string_view bytes, std::string* name) {
       out.numbers.push_back(std::bit_cast<float>(static_cast<std::uint32_t>(f->value)));
     }
     if (f->number == 10 && f->holds_bytes) add_stored<double>(f->bytes, out.numbers);
-    if (f->number == 13) throw std::runtime_error("its numbers are in another file");
+    if (f->number == 13) reference.emplace(inside(f->bytes, 1), inside(f->bytes, 2));
   }
   constexpr std::uint64_t known[] = {real32, byte, signed_byte, whole32, whole64, truth, real64};
   if (std::ranges::find(known, of) == std::end(known)) {
@@ -87,7 +97,13 @@ onnx_tensor tensor_of(std::string_view bytes, std::string* name) {
                              " (accepted: float, double, int8, int32, int64, uint8, bool)");
   }
   out.whole = of != real32 && of != real64;
-  add_raw(raw, of, out);
+  if (reference.empty()) {
+    add_raw(raw, of, out);
+  } else if (external) {
+    add_raw(external(reference), of, out);
+  } else {
+    throw std::runtime_error("its numbers are in another file");
+  }
   std::uint64_t count = 1;
   for (const auto size : out.shape) {
     if (size < 0 || static_cast<std::uint64_t>(size) > tensor_numbers_max)
@@ -99,7 +115,8 @@ onnx_tensor tensor_of(std::string_view bytes, std::string* name) {
   return out;
 }
 
-std::pair<std::string, onnx_attribute> attribute_of(std::string_view bytes) {
+std::pair<std::string, onnx_attribute> attribute_of(std::string_view bytes,
+                                                    const onnx_data_reader& external) {
   std::pair<std::string, onnx_attribute> out;
   protobuf_reader all(bytes);
   while (const auto f = all.next()) {
@@ -108,21 +125,22 @@ std::pair<std::string, onnx_attribute> attribute_of(std::string_view bytes) {
       out.second.real = std::bit_cast<float>(static_cast<std::uint32_t>(f->value));
     if (f->number == 3) out.second.whole = whole(*f);
     if (f->number == 4) out.second.text = f->bytes;
-    if (f->number == 5) out.second.tensor = tensor_of(f->bytes, nullptr);
+    if (f->number == 5) out.second.tensor = tensor_of(f->bytes, nullptr, external);
     if (f->number == 6) throw std::runtime_error("it has loops or branches");
     if (f->number == 8) add_wholes(*f, out.second.wholes);
+    if (f->number == 9) out.second.texts.emplace_back(f->bytes);
   }
   return out;
 }
 
-onnx_node node_of(std::string_view bytes) {
+onnx_node node_of(std::string_view bytes, const onnx_data_reader& external) {
   onnx_node out;
   protobuf_reader all(bytes);
   while (const auto f = all.next()) {
     if (f->number == 1) out.inputs.emplace_back(f->bytes);
     if (f->number == 2) out.outputs.emplace_back(f->bytes);
     if (f->number == 4) out.operation = f->bytes;
-    if (f->number == 5) out.attributes.insert(attribute_of(f->bytes));
+    if (f->number == 5) out.attributes.insert(attribute_of(f->bytes, external));
     if (f->number == 7 && !f->bytes.empty() && f->bytes != "ai.onnx") {
       throw std::runtime_error("it has operators of '" + std::string(f->bytes) + "'");
     }
@@ -139,15 +157,6 @@ std::int64_t extent_of(std::string_view bytes) {
   return 0;
 }
 
-/// The inner message with that number; empty where there is none.
-std::string_view inside(std::string_view bytes, std::uint32_t number) {
-  protobuf_reader all(bytes);
-  while (const auto f = all.next()) {
-    if (f->number == number && f->holds_bytes) return f->bytes;
-  }
-  return {};
-}
-
 onnx_file::input port_of(std::string_view bytes) {
   onnx_file::input out{std::string(inside(bytes, 1)), {}, false};
   const auto kind = inside(inside(bytes, 2), 1);
@@ -162,15 +171,15 @@ onnx_file::input port_of(std::string_view bytes) {
   return out;
 }
 
-void read_graph(std::string_view bytes, onnx_file& to) {
+void read_graph(std::string_view bytes, const onnx_data_reader& external, onnx_file& to) {
   protobuf_reader all(bytes);
   while (const auto f = all.next()) {
-    if (f->number == 1) to.nodes.push_back(node_of(f->bytes));
+    if (f->number == 1) to.nodes.push_back(node_of(f->bytes, external));
     if (f->number == 11) to.inputs.push_back(port_of(f->bytes));
     if (f->number == 12) to.outputs.emplace_back(inside(f->bytes, 1));
     if (f->number != 5) continue;
     std::string name;
-    auto tensor = tensor_of(f->bytes, &name);
+    auto tensor = tensor_of(f->bytes, &name, external);
     to.constants.emplace(std::move(name), std::move(tensor));
   }
   std::erase_if(to.inputs, [&](const auto& one) { return to.constants.contains(one.name); });
@@ -178,11 +187,11 @@ void read_graph(std::string_view bytes, onnx_file& to) {
 
 }  // namespace
 
-onnx_file read_onnx(std::string_view bytes) {
+onnx_file read_onnx(std::string_view bytes, const onnx_data_reader& external) {
   onnx_file out;
   protobuf_reader all(bytes);
   while (const auto f = all.next()) {
-    if (f->number == 7) read_graph(f->bytes, out);
+    if (f->number == 7) read_graph(f->bytes, external, out);
     if (f->number == 14) {
       out.notes.emplace(std::string(inside(f->bytes, 1)), std::string(inside(f->bytes, 2)));
     }
@@ -197,7 +206,7 @@ onnx_file read_onnx(std::string_view bytes) {
 }
 
 onnx_tensor read_onnx_tensor(std::string_view bytes) {
-  return tensor_of(bytes, nullptr);
+  return tensor_of(bytes, nullptr, {});
 }
 
 }  // namespace starling::deploy

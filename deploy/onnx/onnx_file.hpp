@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -26,6 +27,7 @@ struct onnx_attribute {
   std::vector<std::int64_t> wholes{};
   std::string text{};
   onnx_tensor tensor{};
+  std::vector<std::string> texts{};
 };
 
 struct onnx_node {
@@ -50,9 +52,15 @@ struct onnx_file {
   std::int64_t version = 0;  ///< Of the operators.
 };
 
+/// Returns the bytes of a tensor that is stored outside the model's file, given the entries of its
+/// `external_data`: location, offset, length. Throws: std::runtime_error.
+using onnx_data_reader = std::function<std::string(const std::map<std::string, std::string>&)>;
+
+/// Without `external`, all tensors have to be in `bytes`.
+///
 /// Throws: std::runtime_error with what is wrong or not understood, such as a type of numbers, or
 /// tensors of more than 2^30.
-onnx_file read_onnx(std::string_view bytes);
+onnx_file read_onnx(std::string_view bytes, const onnx_data_reader& external = {});
 /// One tensor, as the standard's own tests have them in files.
 onnx_tensor read_onnx_tensor(std::string_view bytes);
 

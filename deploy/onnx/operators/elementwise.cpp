@@ -1,6 +1,8 @@
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <limits>
+#include <numbers>
 #include <stdexcept>
 
 #include "deploy/onnx/operators/operation.hpp"
@@ -58,6 +60,24 @@ struct raise {
     return static_cast<std::int64_t>(std::pow(static_cast<double>(a), static_cast<double>(b)));
   }
 };
+/// The remainder with the sign of the dividend, as in C.
+struct truncated_remainder {
+  float operator()(float a, float b) const { return std::fmod(a, b); }
+  std::int64_t operator()(std::int64_t a, std::int64_t b) const {
+    if (b == 0) throw std::runtime_error("Mod: an integer is divided by 0");
+    return b == -1 ? 0 : a % b;  // the smallest integer % -1 overflows
+  }
+};
+/// The remainder with the sign of the divisor, as in Python.
+struct floored_remainder {
+  auto operator()(auto a, auto b) const {
+    const auto rest = truncated_remainder()(a, b);
+    return rest != 0 && (rest < 0) != (b < 0) ? rest + b : rest;
+  }
+};
+struct parametric_relu {
+  auto operator()(auto x, auto slope) const { return x < 0 ? slope * x : x; }
+};
 struct larger {
   auto operator()(auto a, auto b) const { return std::max(a, b); }
 };
@@ -94,6 +114,78 @@ float error_function(float x) {
 }
 float magnitude(float x) {
   return std::abs(x);
+}
+
+float hard_swish(float x) {
+  return x * std::clamp(x / 6 + 0.5F, 0.0F, 1.0F);
+}
+float softplus(float x) {
+  return std::max(x, 0.0F) + std::log1p(std::exp(-std::abs(x)));
+}
+float mish(float x) {
+  return x * std::tanh(softplus(x));
+}
+float exact_gelu(float x) {
+  return 0.5F * x * (1 + std::erf(x / std::numbers::sqrt2_v<float>));
+}
+float tanh_gelu(float x) {
+  const float scale = std::sqrt(2 / std::numbers::pi_v<float>);
+  return 0.5F * x * (1 + std::tanh(scale * (x + 0.044715F * x * x * x)));
+}
+float floor_of(float x) {
+  return std::floor(x);
+}
+float ceiling_of(float x) {
+  return std::ceil(x);
+}
+float sine(float x) {
+  return std::sin(x);
+}
+float cosine(float x) {
+  return std::cos(x);
+}
+
+onnx_tensor gelu_operation(const onnx_call& c) {
+  return c.text("approximate", "none") == "tanh" ? unary<tanh_gelu>(c) : unary<exact_gelu>(c);
+}
+
+onnx_tensor modulo(const onnx_call& c) {
+  return c.whole("fmod", 0) != 0 ? fold<truncated_remainder>(c) : fold<floored_remainder>(c);
+}
+
+onnx_tensor hard_sigmoid(const onnx_call& c) {
+  onnx_tensor out = c.reals(0);
+  const float alpha = c.real("alpha", 0.2F);
+  const float beta = c.real("beta", 0.5F);
+  for (float& x : out.numbers) x = std::clamp(alpha * x + beta, 0.0F, 1.0F);
+  return out;
+}
+
+onnx_tensor scaled_elu(onnx_tensor x, float alpha, float gamma) {
+  for (float& one : x.numbers) one = gamma * (one < 0 ? alpha * std::expm1(one) : one);
+  return x;
+}
+onnx_tensor elu(const onnx_call& c) {
+  return scaled_elu(c.reals(0), c.real("alpha", 1), 1);
+}
+onnx_tensor selu(const onnx_call& c) {
+  return scaled_elu(c.reals(0), c.real("alpha", 1.6732632F), c.real("gamma", 1.050701F));
+}
+
+/// 1 where the comparison holds, 0 elsewhere.
+template <class Holds>
+onnx_tensor comparison(const onnx_call& c) {
+  const auto shape = common_shape(c.at(0).shape, c.at(1).shape);
+  const onnx_tensor a = expanded(c.at(0), shape);
+  const onnx_tensor b = expanded(c.at(1), shape);
+  if (a.whole != b.whole) throw std::runtime_error(c.node.operation + " mixes types");
+  onnx_tensor out{shape, {}, std::vector<std::int64_t>(a.size()), true};
+  for (std::size_t i = 0; i < a.size(); ++i) {
+    const bool holds =
+        a.whole ? Holds()(a.wholes[i], b.wholes[i]) : Holds()(a.numbers[i], b.numbers[i]);
+    out.wholes[i] = holds ? 1 : 0;
+  }
+  return out;
 }
 
 onnx_tensor same(const onnx_call& c) {
@@ -164,6 +256,22 @@ onnx_table elementwise_operations() {
           {"IsNaN", is_nan},
           {"Clip", clip},
           {"LeakyRelu", leaky_relu},
+          {"PRelu", fold<parametric_relu>},
+          {"Mod", modulo},
+          {"Gelu", gelu_operation},
+          {"HardSwish", unary<hard_swish>},
+          {"HardSigmoid", hard_sigmoid},
+          {"Softplus", unary<softplus>},
+          {"Mish", unary<mish>},
+          {"Elu", elu},
+          {"Selu", selu},
+          {"Floor", unary<floor_of>},
+          {"Ceil", unary<ceiling_of>},
+          {"Sin", unary<sine>},
+          {"Cos", unary<cosine>},
+          {"Equal", comparison<std::equal_to<>>},
+          {"Less", comparison<std::less<>>},
+          {"Greater", comparison<std::greater<>>},
           {"Where", where}};
 }
 

@@ -1,5 +1,6 @@
 #include "deploy/onnx/operators/onnx_runner.hpp"
 
+#include <algorithm>
 #include <set>
 #include <stdexcept>
 #include <utility>
@@ -9,7 +10,10 @@ namespace starling::deploy {
 onnx_runner::onnx_runner(onnx_file file) : file_(std::move(file)) {
   std::set<std::string> unknown;
   for (const auto& node : file_.nodes) {
-    if (find_operation(node.operation) == nullptr) unknown.insert(node.operation);
+    if (find_operation(node.operation) == nullptr &&
+        find_multi_operation(node.operation) == nullptr) {
+      unknown.insert(node.operation);
+    }
     if (node.outputs.empty()) throw std::runtime_error("an operator has no output");
   }
   if (unknown.empty()) return;
@@ -30,11 +34,21 @@ std::vector<onnx_tensor> onnx_runner::run(std::map<std::string, onnx_tensor> inp
   for (const auto& node : file_.nodes) {
     std::vector<const onnx_tensor*> given;
     for (const auto& name : node.inputs) given.push_back(find(name));
-    auto made = find_operation(node.operation)({node, given, file_.version});
-    inputs.insert_or_assign(node.outputs.front(), std::move(made));
+    const onnx_call call{node, given, file_.version};
+    if (const auto single = find_operation(node.operation)) {
+      inputs.insert_or_assign(node.outputs.front(), single(call));
+      continue;
+    }
+    auto made = find_multi_operation(node.operation)(call);
+    for (std::size_t i = 0; i < std::min(made.size(), node.outputs.size()); ++i) {
+      inputs.insert_or_assign(node.outputs[i], std::move(made[i]));
+    }
   }
   std::vector<onnx_tensor> out;
-  for (const auto& name : file_.outputs) out.push_back(*find(name));
+  for (const auto& name : file_.outputs) {
+    if (name.empty()) throw std::runtime_error("an output has no name");
+    out.push_back(*find(name));
+  }
   return out;
 }
 

@@ -32,6 +32,11 @@ float onnx_call::real(const char* name, float usual) const {
   return found == node.attributes.end() ? usual : found->second.real;
 }
 
+std::string onnx_call::text(const char* name, const char* usual) const {
+  const auto found = node.attributes.find(name);
+  return found == node.attributes.end() ? usual : found->second.text;
+}
+
 onnx_shape onnx_call::wholes(const char* name, const onnx_shape& usual) const {
   const auto found = node.attributes.find(name);
   return found == node.attributes.end() ? usual : found->second.wholes;
@@ -74,6 +79,12 @@ std::vector<std::size_t> strides_of(const onnx_shape& shape) {
     out[i] = next;
   }
   return out;
+}
+
+onnx_multi_operation find_multi_operation(const std::string& name) {
+  static const onnx_multi_table all = sequence_operations();
+  const auto found = all.find(name);
+  return found == all.end() ? nullptr : found->second;
 }
 
 onnx_operation find_operation(const std::string& name) {

@@ -26,6 +26,7 @@ struct onnx_call {
   [[nodiscard]] const onnx_tensor& reals(std::size_t i) const;
   [[nodiscard]] std::int64_t whole(const char* name, std::int64_t usual) const;
   [[nodiscard]] float real(const char* name, float usual) const;
+  [[nodiscard]] std::string text(const char* name, const char* usual) const;
   [[nodiscard]] onnx_shape wholes(const char* name, const onnx_shape& usual = {}) const;
   /// An attribute, or since a later version an input.
   [[nodiscard]] onnx_shape wholes_or_input(const char* name, std::size_t input) const;
@@ -39,7 +40,7 @@ onnx_tensor real_tensor(onnx_shape shape);
 /// Strides of a row-major tensor.
 std::vector<std::size_t> strides_of(const onnx_shape& shape);
 
-/// All have one output; what a node says beyond it is not computed.
+/// Computes the first output of a node; others are not computed.
 using onnx_operation = onnx_tensor (*)(const onnx_call&);
 using onnx_table = std::map<std::string, onnx_operation>;
 onnx_table elementwise_operations();
@@ -47,6 +48,12 @@ onnx_table product_operations();
 onnx_table shape_operations();
 onnx_table picture_operations();
 onnx_table normalisation_operations();
+
+/// The same for the operators with several outputs, in their order.
+using onnx_multi_operation = std::vector<onnx_tensor> (*)(const onnx_call&);
+using onnx_multi_table = std::map<std::string, onnx_multi_operation>;
+onnx_multi_table sequence_operations();
+onnx_multi_operation find_multi_operation(const std::string& name);
 
 /// By name; null: it is not known.
 onnx_operation find_operation(const std::string& name);

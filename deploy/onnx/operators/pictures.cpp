@@ -36,7 +36,7 @@ struct frame {
   frame(const onnx_call& c, const onnx_shape& window) {
     const auto& shape = c.reals(0).shape;
     if (shape.size() != 4 || window.size() != 2) {
-      throw std::runtime_error(c.node.operation + ": only pictures in two dimensions are known");
+      throw std::runtime_error(c.node.operation + ": only one and two dimensions are supported");
     }
     const auto steps = c.wholes("strides", {1, 1}), apart = c.wholes("dilations", {1, 1});
     auto pads = c.wholes("pads", {0, 0, 0, 0});
@@ -84,7 +84,7 @@ onnx_tensor convolve(const onnx_call& c) {
   const onnx_tensor& x = c.reals(0);
   const onnx_tensor& w = c.reals(1);
   if (w.shape.size() != 4)
-    throw std::runtime_error("Conv: only pictures in two dimensions are known");
+    throw std::runtime_error("Conv: only one and two dimensions are supported");
   const frame f(c, {w.shape[2], w.shape[3]});
   const auto groups = c.whole("group", 1), filters = w.shape[0], seen = w.shape[1];
   if (groups < 1 || filters % groups != 0 || seen * groups != f.channels) {
@@ -181,12 +181,38 @@ onnx_tensor pool_all(const onnx_call& c) {
   return out;
 }
 
+/// Runs an operator for two dimensions on signals of one, as on images of height 1.
+template <onnx_operation Operation>
+onnx_tensor in_one_or_two_dimensions(const onnx_call& c) {
+  if (c.reals(0).shape.size() != 3) return Operation(c);
+  onnx_node node = c.node;
+  for (auto& [name, attribute] : node.attributes) {
+    auto& sizes = attribute.wholes;
+    if (name == "pads" && sizes.size() == 2) {
+      sizes = {0, sizes[0], 0, sizes[1]};
+    } else if (name == "kernel_shape" || name == "strides" || name == "dilations") {
+      sizes.insert(sizes.begin(), 1);
+    }
+  }
+  std::vector<onnx_tensor> raised(c.inputs.size());
+  std::vector<const onnx_tensor*> inputs(c.inputs.begin(), c.inputs.end());
+  for (std::size_t i = 0; i < inputs.size(); ++i) {
+    if (!c.has(i) || c.at(i).shape.size() != 3) continue;
+    raised[i] = c.at(i);
+    raised[i].shape.insert(raised[i].shape.begin() + 2, 1);
+    inputs[i] = &raised[i];
+  }
+  onnx_tensor out = Operation({node, inputs, c.version});
+  out.shape.erase(out.shape.begin() + 2);
+  return out;
+}
+
 }  // namespace
 
 onnx_table picture_operations() {
-  return {{"Conv", convolve},
-          {"MaxPool", pool<largest>},
-          {"AveragePool", pool<average>},
+  return {{"Conv", in_one_or_two_dimensions<convolve>},
+          {"MaxPool", in_one_or_two_dimensions<pool<largest>>},
+          {"AveragePool", in_one_or_two_dimensions<pool<average>>},
           {"GlobalMaxPool", pool_all<largest>},
           {"GlobalAveragePool", pool_all<average>}};
 }

@@ -58,6 +58,12 @@ onnx_tensor reshape(const onnx_call& c) {
   return in_shape(from, shape);
 }
 
+onnx_tensor constant_of_shape(const onnx_call& c) {
+  const auto given = c.node.attributes.find("value");
+  onnx_tensor value = given == c.node.attributes.end() ? real_tensor({}) : given->second.tensor;
+  return expanded(in_shape(std::move(value), {}), c.at(0).wholes);
+}
+
 onnx_tensor flatten(const onnx_call& c) {
   const onnx_tensor& from = c.at(0);
   const auto rank = static_cast<std::int64_t>(from.shape.size());
@@ -293,10 +299,19 @@ onnx_tensor transposed(const onnx_tensor& from, const onnx_shape& order) {
 }
 
 onnx_table shape_operations() {
-  return {{"Reshape", reshape},   {"Flatten", flatten}, {"Transpose", transpose},
-          {"Squeeze", squeeze},   {"Gather", gather},   {"Unsqueeze", unsqueeze},
-          {"Concat", concat},     {"Slice", slice},     {"Cast", cast},
-          {"Constant", constant}, {"Expand", expand},   {"Shape", shape_itself}};
+  return {{"Reshape", reshape},
+          {"Flatten", flatten},
+          {"Transpose", transpose},
+          {"Squeeze", squeeze},
+          {"Gather", gather},
+          {"Unsqueeze", unsqueeze},
+          {"Concat", concat},
+          {"Slice", slice},
+          {"Cast", cast},
+          {"Constant", constant},
+          {"Expand", expand},
+          {"Shape", shape_itself},
+          {"ConstantOfShape", constant_of_shape}};
 }
 
 }  // namespace starling::deploy

@@ -7,3 +7,23 @@ TEST_CASE("operators on single numbers do what the standard's tests say") {
        "Reciprocal", "Identity", "IsNaN", "Clip", "LeakyRelu", "Where"},
       40);
 }
+
+TEST_CASE("activations, remainders and comparisons do what the standard's tests say") {
+  starling::deploy::check_standard({"HardSwish", "HardSigmoid", "Softplus", "Elu", "Selu", "PRelu",
+                                    "Floor", "Ceil", "Sin", "Cos", "Equal", "Less", "Greater"},
+                                   25);
+  starling::deploy::check_standard({"Mod"}, 7);
+  starling::deploy::check_standard({"ConstantOfShape"}, 2);
+}
+
+TEST_CASE("Gelu is x times the normal distribution function, or its tanh approximation") {
+  using namespace starling::deploy;
+  const onnx_tensor x{{2}, {1, -2}};
+  const std::vector inputs{&x};
+  onnx_node node{"Gelu"};
+  const auto exact = find_operation("Gelu")({node, inputs, 20}).numbers;
+  CHECK(exact[0] == doctest::Approx(0.8413447));
+  CHECK(exact[1] == doctest::Approx(-0.0455003));
+  node.attributes["approximate"].text = "tanh";
+  CHECK(find_operation("Gelu")({node, inputs, 20}).numbers[0] == doctest::Approx(0.841192));
+}

@@ -52,9 +52,12 @@ inline void check_standard(const std::set<std::string>& operations, std::size_t 
         const auto name = "input_" + std::to_string(i) + ".pb";
         inputs.emplace(file.inputs[i].name, read_onnx_tensor(bytes_of(data / name)));
       }
-      if (file.outputs.size() > 1) continue;
+      if (file.outputs.size() > 1 && !find_multi_operation(file.nodes[0].operation)) continue;
       const auto said = asks.run(std::move(inputs));
-      CHECK(alike(said.front(), read_onnx_tensor(bytes_of(data / "output_0.pb"))));
+      for (std::size_t i = 0; i < said.size(); ++i) {
+        const auto name = "output_" + std::to_string(i) + ".pb";
+        CHECK(alike(said[i], read_onnx_tensor(bytes_of(data / name))));
+      }
       ++understood;
     } catch (const std::runtime_error&) {
     }
