@@ -22,6 +22,7 @@
 #include "deploy/attack/tables.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/process/terminal_text.hpp"
 #include "deploy/files/output_directory_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
@@ -66,7 +67,8 @@ class cell_progress {
                        " × " + grid_.partitions[cell.partition].name + "  seed " +
                        std::to_string(grid_.seeds[cell.seed]) + "  " + figure(result) + "  " +
                        time_left() + " left";
-    std::cerr << (terminal_ ? '\r' + line + "\x1b[K" : line + '\n') << std::flush;
+    const auto text = printable(line);
+    unfiltered_stderr() << (terminal_ ? '\r' + text + "\x1b[K" : text + '\n') << std::flush;
   }
 
   ~cell_progress() {

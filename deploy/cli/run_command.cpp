@@ -17,6 +17,7 @@
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/cli/process/end_signals.hpp"
 #include "deploy/cli/process/own_process.hpp"
+#include "deploy/cli/process/terminal_text.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/files/output_place_driver.hpp"
 #include "deploy/library/whole_run.hpp"
@@ -130,7 +131,7 @@ struct onlookers {
 
 const report_input& train(const run_arguments& a, const swarm_options& options, whole_run& all,
                           onlookers& others) {
-  progress shown(std::cerr, terminal_options(a.progress_seconds));
+  progress shown(unfiltered_stderr(), terminal_options(a.progress_seconds));
   actors::run_settings settings;
   settings.virtual_time = a.virtual_time;
   settings.threads = threads_to_use(a.threads);

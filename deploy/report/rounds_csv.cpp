@@ -5,6 +5,8 @@
 #include <cmath>
 #include <set>
 
+#include "deploy/report/figures/csv_field.hpp"
+
 namespace starling::deploy {
 
 namespace {
@@ -23,14 +25,6 @@ std::set<std::string> metrics_in(const run_result& result) {
     for (const auto& [name, value] : r.metrics) names.insert(name);
   }
   return names;
-}
-
-/// As a spreadsheet reads it back.
-std::string in_quotes(const std::string& name) {
-  if (name.find_first_of(",\"\r\n") == std::string::npos) return name;
-  std::string out = "\"";
-  for (const char c : name) out += c == '"' ? "\"\"" : std::string(1, c);
-  return out + '"';
 }
 
 void append_line(std::string& out, const round_report& r, const std::set<std::string>& metrics) {
@@ -65,7 +59,7 @@ std::string rounds_csv(const run_result& result) {
   }
   out += ",failed,live_nodes,seconds,bytes,loss_median,diversity,evaluations,late,repeated";
   const auto metrics = metrics_in(result);
-  for (const auto& name : metrics) out += ',' + in_quotes(name);
+  for (const auto& name : metrics) out += ',' + csv_field(name);
   out += '\n';
   for (const round_report& r : result.per_round) append_line(out, r, metrics);
   return out;

@@ -8,6 +8,7 @@
 #include <numeric>
 
 #include "deploy/fleet/text_table.hpp"
+#include "deploy/report/figures/csv_field.hpp"
 #include "deploy/report/figures/figures.hpp"
 
 namespace starling::deploy {
@@ -17,14 +18,6 @@ namespace {
 double rank(const sweep_run& run) {
   const double loss = run.found ? run.found->result.loss : std::nan("");
   return std::isnan(loss) ? std::numeric_limits<double>::infinity() : loss;
-}
-
-/// In quotes where it would end its field.
-std::string cell(const std::string& text) {
-  if (text.find_first_of(",\"\r\n") == std::string::npos) return text;
-  std::string out = "\"";
-  for (const char c : text) out += c == '"' ? std::string("\"\"") : std::string(1, c);
-  return out + '"';
 }
 
 /// Shortest text that reads back as the same number.
@@ -75,12 +68,12 @@ std::string sweep_table(const sweep& s) {
 
 std::string sweep_csv(const sweep& s) {
   std::string text = "folder";
-  for (const auto& one : s.over) text += ',' + cell(one.key);
+  for (const auto& one : s.over) text += ',' + csv_field(one.key);
   text += ",loss,accuracy,accuracy_min,rounds,best_round,stopped_by,seconds\n";
   for (const auto i : best_first(s)) {
     const auto& run = s.runs[i];
-    text += cell(run.folder);
-    for (const auto& value : run.values) text += ',' + cell(value);
+    text += csv_field(run.folder);
+    for (const auto& value : run.values) text += ',' + csv_field(value);
     if (!run.found) {
       text += ",,,,,,,\n";
       continue;

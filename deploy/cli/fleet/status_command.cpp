@@ -13,6 +13,7 @@
 
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/process/terminal_text.hpp"
 #include "deploy/fleet/fleet_file.hpp"
 #include "deploy/fleet/status/scrape_driver.hpp"
 
@@ -47,7 +48,7 @@ int show_status(const status_arguments& a) {
   const bool terminal = isatty(STDOUT_FILENO) == 1 && !a.json;
   while (a.every_seconds > 0 && std::cout) {
     ::poll(nullptr, 0, static_cast<int>(a.every_seconds * 1'000));
-    if (terminal) std::cout << "\x1b[H\x1b[2J";
+    if (terminal) unfiltered_stdout() << "\x1b[H\x1b[2J";
     status = status_once(a, f);
   }
   return status;

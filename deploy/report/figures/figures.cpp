@@ -126,6 +126,16 @@ std::string grouped(std::uint64_t value) {
   return out;
 }
 
+std::string printable_lines(std::string_view text, std::string_view kept) {
+  std::string out;
+  for (std::size_t end = 0; (end = text.find_first_of(kept)) != std::string_view::npos;) {
+    out += printable(text.substr(0, end));
+    out += text[end];
+    text.remove_prefix(end + 1);
+  }
+  return out + printable(text);
+}
+
 std::string printable(std::string_view text) {
   std::string out;
   while (!text.empty()) {
