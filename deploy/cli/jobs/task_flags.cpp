@@ -1,29 +1,21 @@
 #include "deploy/cli/jobs/task_flags.hpp"
 
-#include <charconv>
+#include <iostream>
+#include <utility>
 
-#include "deploy/report/figures/figures.hpp"
+#include "deploy/jobs/integer_list.hpp"
 
 namespace starling::deploy {
 
 namespace {
 
 std::vector<std::int32_t> whole_numbers_in(const std::string& file) {
-  constexpr const char* between = " \t\r\n,;[]";
-  const auto text = bytes_of_file(file);
-  std::vector<std::int32_t> items;
-  for (std::size_t at = text.starts_with("\xef\xbb\xbf") ? 3 : 0;
-       (at = text.find_first_not_of(between, at)) != std::string::npos;) {
-    const auto word = std::string_view(text).substr(at, text.find_first_of(between, at) - at);
-    const auto [end, error] = std::from_chars(word.begin(), word.end(), items.emplace_back());
-    if (error != std::errc() || end != word.end()) {
-      throw CLI::ValidationError(
-          file + ':' + std::to_string(1 + std::count(text.data(), word.data(), '\n')),
-          "'" + printable(word.substr(0, 40)) + "' is no whole number of 32 bits");
-    }
-    at += word.size();
+  auto read = read_integer_list(bytes_of_file(file));
+  if (!read) {
+    throw CLI::ValidationError(file + ':' + std::to_string(read.error().line), read.error().why);
   }
-  return items;
+  if (!read->remark.empty()) std::cerr << file << ": " << read->remark << '\n';
+  return std::move(read->items);
 }
 
 }  // namespace
