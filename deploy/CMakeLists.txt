@@ -44,6 +44,7 @@ starling_library(deploy
     fleet/status/node_status.cpp
     fleet/text_table.cpp
     jobs/job_json.cpp
+    jobs/integer_list.cpp
     jobs/queue/content_store.cpp
     jobs/queue/job_queue.cpp
     jobs/queue/queue_views.cpp
@@ -52,22 +53,30 @@ starling_library(deploy
     live/live_page.cpp
     live/swarm_view.cpp
     model/generation.cpp
+    model/inputs/held_out_rows.cpp
+    model/inputs/input_range.cpp
+    model/inputs/site_table.cpp
+    model/inputs/unit_factors.cpp
     model/judgement.cpp
     model/model_examples.cpp
     model/model_notes.cpp
     model/onnx_embedder.cpp
     model/onnx_export.cpp
     model/onnx_import.cpp
+    model/own_model.cpp
     model/predictions.cpp
     model/summary.cpp
     model/trained_model.cpp
+    onnx/external_data.cpp
     onnx/layer_nodes.cpp
     onnx/onnx_file.cpp
     onnx/onnx_graph.cpp
+    onnx/onnx_hash.cpp
     onnx/operators/onnx_runner.cpp
     onnx/operators/elementwise.cpp
     onnx/operators/normalisation.cpp
     onnx/operators/operation.cpp
+    onnx/operators/sequences.cpp
     onnx/operators/pictures.cpp
     onnx/operators/products.cpp
     onnx/operators/shapes.cpp
@@ -88,6 +97,7 @@ starling_library(deploy
     report/members/kept_out.cpp
     report/npy.cpp
     report/figures/objective_json.cpp
+    report/figures/csv_field.cpp
     report/page/audit_table.cpp
     report/page/axis.cpp
     report/page/markup.cpp
@@ -101,6 +111,7 @@ starling_library(deploy
     report/page/search/convergence.cpp
     report/page/search/path_drawing.cpp
     report/page/search/tour_drawing.cpp
+    report/model_hashes.cpp
     report/tiles.cpp
     report/page/topology_drawing.cpp
     report/progress.cpp
@@ -139,6 +150,7 @@ starling_library(deploy
     library/own_host_driver.cpp
     extension/extension.cpp
     extension/extensions.cpp
+    extension/installed_model.cpp
     live/live_site_driver.cpp
     process/bounded_child_driver.cpp
     process/child_driver.cpp
@@ -159,6 +171,7 @@ starling_library(deploy
     files/descriptor_driver.cpp
     library/described_swarm.cpp
     library/guest_seat_driver.cpp
+    library/model_record.cpp
     library/saved_model.cpp
     library/swarm_builder.cpp
     library/training.cpp
@@ -234,7 +247,9 @@ add_library(starling_program STATIC
   cli/other_commands.cpp
   cli/process/end_signals.cpp
   cli/flags/log_lines.cpp
+  cli/flags/model_loading.cpp
   cli/process/own_process.cpp
+  cli/process/terminal_text.cpp
   cli/program.cpp
   cli/run_command.cpp
   cli/sweep/sweep_command.cpp)

@@ -12,6 +12,7 @@
 #include "deploy/bench/bench.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/extension/extensions.hpp"
 #include "deploy/model/summary.hpp"
@@ -48,7 +49,10 @@ std::string step_of(const actors::prepared& ready, const strategy::gradient& how
     rule->step(learned.plain() ? *ready.learned : learned, parameters, first, examples);
   };
   step();
-  const auto memory = static_cast<double>(resident_bytes() - before);
+  // A small step fits into pages that the process has already, and the process may even shrink.
+  const auto grown = std::max(resident_bytes(), before) - before;
+  const std::uint64_t parameter_bytes = parameters.size() * sizeof(float);
+  const auto memory = static_cast<double>(std::max(grown, parameter_bytes));
   std::vector<double> seconds;
   constexpr std::size_t steps_max = 25;
   const auto begun = std::chrono::steady_clock::now();
@@ -59,7 +63,8 @@ std::string step_of(const actors::prepared& ready, const strategy::gradient& how
   } while (seconds.size() < steps_max && seconds_since(begun) < 2);
   return "a step on " + grouped(batch) + " examples takes " +
          describe(measure::seconds, median(seconds)) + " on one core and " +
-         describe(measure::bytes, memory) + ", the parameters included\n";
+         (grown < parameter_bytes ? "at least " : "") + describe(measure::bytes, memory) +
+         ", the parameters included\n";
 }
 
 /// Throws: invalid_swarm.
@@ -87,9 +92,15 @@ int describe_swarm(const describe_arguments& a) {
 }
 
 int describe_model(const describe_arguments& a) {
-  const auto model = read_trained_model(a.file);
+  const auto model = load_model(a.file);
   if (!model) return refuse(model.error());
   std::cout << summary_of(*model->network);
+  const auto& units = model->units;
+  if (units.differ_by_site()) {
+    std::cout << "\nunit factors by site: " << printable(describe_sites(units)) << '\n';
+  } else if (!units.by_default().empty()) {
+    std::cout << "\nunit factors: " << printable(describe_factors(units.by_default())) << '\n';
+  }
   return exit_success;
 }
 

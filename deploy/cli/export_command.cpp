@@ -4,6 +4,7 @@
 
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/files/output_place_driver.hpp"
 #include "deploy/model/onnx_export.hpp"
 #include "deploy/report/run_directory.hpp"
@@ -15,14 +16,20 @@ namespace {
 struct export_arguments {
   std::string model;
   std::string output;
+  std::string site;
 };
 
 int write_onnx(const export_arguments& a) {
   if (const auto why = unwritable_file(a.output); !why.empty()) return refuse("-o: " + why);
-  const auto model = read_trained_model(a.model);
+  const auto model = load_model(a.model);
   if (!model) return refuse(model.error());
-  const auto file = to_onnx(*model);
+  const auto file = to_onnx(*model, a.site);
   if (!file) return refuse(a.model + ": " + file.error());
+  if (a.site.empty() && model->units.differ_by_site()) {
+    std::cerr << "no site is named: the graph applies "
+              << describe_factors(model->units.by_default()) << "; --site NAME chooses ("
+              << describe_sites(model->units) << ")\n";
+  }
   const auto written = write_whole(a.output, *file);
   if (written) return exit_success;
   std::cerr << "starling: " << written.error() << '\n';
@@ -43,6 +50,8 @@ void add_export(CLI::App& program, int& status) {
   command->add_option("-o,--output", a->output, "The file to write")
       ->required()
       ->type_name("OUT.onnx");
+  command->add_option("--site", a->site, "The host whose unit factors the graph applies")
+      ->type_name("NAME");
   command->footer(
       "Its input 'inputs' takes examples as they were before learning, its output says\n"
       "'probabilities', or a 'value'. Operators of version 17.");

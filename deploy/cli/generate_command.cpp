@@ -1,10 +1,10 @@
-#include <algorithm>
 #include <iostream>
 #include <memory>
 #include <string>
 
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/model/generation.hpp"
 #include "deploy/report/figures/figures.hpp"
 
@@ -18,23 +18,12 @@ struct generate_arguments {
   generation how;
 };
 
-/// Line by line: a model must not steer the terminal.
-std::string shown(const std::string& text) {
-  std::string out;
-  for (std::size_t at = 0; at <= text.size();) {
-    const auto end = std::min(text.find('\n', at), text.size());
-    out += printable(std::string_view(text).substr(at, end - at)) + '\n';
-    at = end + 1;
-  }
-  return out;
-}
-
 int write_on(const generate_arguments& a) {
-  const auto model = read_trained_model(a.model);
+  const auto model = load_model(a.model);
   if (!model) return refuse(model.error());
   const auto said = generate(*model, a.prompt, a.how);
   if (!said) return refuse(a.model + ": " + said.error());
-  std::cout << shown(a.prompt + *said) << std::flush;
+  std::cout << printable_lines(a.prompt + *said) << '\n' << std::flush;
   return std::cout ? exit_success : exit_failed;
 }
 

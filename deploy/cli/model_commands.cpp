@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <filesystem>
 #include <iostream>
 #include <memory>
 #include <optional>
@@ -12,6 +13,7 @@
 
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/config/value.hpp"
 #include "deploy/model/judgement.hpp"
@@ -30,12 +32,13 @@ struct model_arguments {
   std::vector<std::string> sets;
   std::optional<std::string> output;
   bool json = false;
+  bool held_out = false;
 };
 
 /// The keys of the swarm file that say how a table is written.
 const std::vector<std::string>& writing_keys() {
   static const std::vector<std::string> keys{"data.separator", "data.decimal", "data.header",
-                                             "data.encoding"};
+                                             "data.encoding", "data.columns"};
   return keys;
 }
 
@@ -66,7 +69,7 @@ messages::result<std::pair<trained_model, model_examples>, int> read_both(model_
   auto written = writing_of(a.sets);
   if (!written) return refused(written.error());
   a.from.written = *std::move(written);
-  auto model = read_trained_model(a.model);
+  auto model = load_model(a.model);
   if (!model) return refused(model.error());
   auto rows = read_examples(*model, a.from);
   if (!rows) return refused(rows.error());
@@ -78,6 +81,19 @@ void tell_remarks(const trained_model& model, const model_examples& rows) {
   for (const auto* remarks : {&model.remarks, &rows.remarks}) {
     for (const auto& remark : *remarks) std::cerr << printable(remark) << '\n';
   }
+  print_warnings(rows.warnings);
+}
+
+/// Why `--held-out` selects no rows of this file; empty where it does.
+std::string why_none_held_out(const trained_model& model, const model_examples& rows) {
+  if (rows.held_out)
+    return rows.held_out->rows.empty() ? "the run evaluated none of these rows" : "";
+  std::error_code error;
+  if (model.folder.empty() || !std::filesystem::exists(model.folder / held_out_file_name, error)) {
+    return "it needs the held_out.json that a run on data files writes beside model.safetensors";
+  }
+  return "these are not the examples that the run read here: rows or unit factors differ, or they "
+         "belong to another host, whose own report has their record";
 }
 
 /// To the file that was named, or to stdout; the exit status.
@@ -110,13 +126,23 @@ int show_judgement(model_arguments& a) {
     return refuse(a.from.file + ": has no column " + (wanted.empty() ? "" : "'" + wanted + "' ") +
                   "with the truth; --label names the column, or the .npy file for an array");
   }
-  const auto said = judge(model, rows.examples);
+  if (const auto why = a.held_out ? why_none_held_out(model, rows) : ""; !why.empty()) {
+    print_warnings(rows.warnings);
+    return refuse(a.from.file + ": --held-out: " + why);
+  }
+  const auto held_out = rows.held_out ? rows.held_out->rows : std::vector<std::size_t>();
+  const auto said =
+      a.held_out ? judge(model, only_rows(rows.examples, held_out)) : judge(model, rows.examples);
   if (!said.figures) {
     return refuse(a.from.file + ": no row has a label in '" + rows.label +
                   "' that the model knows" +
                   (model.schema.classes.empty() ? "" : " (" + listed(model.schema.classes) + ")"));
   }
   tell_remarks(model, rows);
+  if (!a.held_out && !held_out.empty() && held_out.size() < said.figures->examples) {
+    std::cerr << "the run read these rows too; --held-out evaluates only the "
+              << grouped(held_out.size()) << " that its own figures were measured on\n";
+  }
   return deliver(a, a.json ? to_json(said) : to_text(said));
 }
 
@@ -137,10 +163,13 @@ std::shared_ptr<model_arguments> add_arguments(CLI::App& command) {
   for (const auto& key : writing_keys()) offers.push_back(key + '=');
   command
       .add_option("--set", a->sets,
-                  "How the table is written, where that is ambiguous: --set data.decimal=comma")
+                  "How the table is written, where that is ambiguous: --set data.decimal=comma; "
+                  "or its units: --set 'data.columns=[sugar: 0.0555]'")
       ->type_name("KEY=VALUE")
       ->allow_extra_args(false)
       ->check(offered(offers));
+  command.add_option("--site", a->from.site, "The host whose unit factors apply to these examples")
+      ->type_name("NAME");
   command.add_option("-o,--output", a->output, "Write to this file instead of stdout")
       ->type_name("OUT");
   return a;
@@ -167,6 +196,9 @@ void add_evaluate(CLI::App& program, int& status) {
                    "The column with the truth, where it has another name than in training; for an "
                    "array the .npy or IDX file that has it")
       ->type_name("NAME");
+  command->add_flag("--held-out", a->held_out,
+                    "Of a file that the run read, only the rows that it held out: gives the figure "
+                    "that the run reported");
   command->add_flag("--json", a->json, "The same figures as JSON");
   command->footer("Rows without a label, or with one that the model does not know, are left out.");
   command->callback([a, &status] { status = show_judgement(*a); });

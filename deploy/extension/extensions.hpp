@@ -11,6 +11,7 @@
 
 #include "deploy/extension/extension.hpp"
 #include "deploy/extension/setting.hpp"
+#include "deploy/onnx/onnx_form.hpp"
 #include "deploy/sandbox/task_run.hpp"
 #include "messages/compression/own_codec.hpp"
 

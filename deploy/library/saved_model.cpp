@@ -4,8 +4,8 @@
 #include <stdexcept>
 #include <utility>
 
+#include "deploy/extension/installed_model.hpp"
 #include "deploy/model/model_examples.hpp"
-#include "optimizers/datasets/scaling.hpp"
 
 namespace starling {
 
@@ -20,24 +20,39 @@ Value value_of(messages::result<Value, std::string> read) {
 }  // namespace
 
 saved_model::saved_model(const std::filesystem::path& path)
-    : model_(value_of(deploy::read_trained_model(path))) {}
+    : model_(value_of(deploy::read_trained_model(path, deploy::installed_model))) {}
 
-deploy::predictions saved_model::predict(std::vector<float> examples) const {
+saved_model::saved_model(const std::filesystem::path& path,
+                         const std::shared_ptr<const optimizers::model>& own)
+    : model_(value_of(deploy::read_trained_model(
+          path, [&own](const std::string&, const optimizers::dataset&) { return own; }))) {}
+
+deploy::predictions saved_model::predict(std::vector<float> examples,
+                                         const std::string& site) const {
   if (examples.size() % inputs() != 0) {
     throw std::invalid_argument(std::to_string(examples.size()) + " numbers are not examples of " +
                                 std::to_string(inputs()) + " inputs each");
   }
+  const auto factors = deploy::choose_factors(model_.units, model_.schema, site);
+  if (!factors) throw std::invalid_argument(factors.error());
   optimizers::dataset all;
   all.features = inputs();
   all.targets.assign(examples.size() / inputs(), std::numeric_limits<float>::quiet_NaN());
   all.inputs = std::move(examples);
-  apply(model_.schema.scaling, all);
-  return deploy::predict(model_, all);
+  const auto by_input = value_of(deploy::factors_by_input(*factors, model_.schema));
+  deploy::preprocess_inputs(model_.schema, by_input, all);
+  auto predicted = deploy::predict(model_, all);
+  predicted.warnings = deploy::input_warnings(model_, all, "the argument 'site'");
+  return predicted;
 }
 
-deploy::predictions saved_model::predict_file(const std::filesystem::path& file) const {
-  const auto read = value_of(deploy::read_examples(model_, {.file = file.string()}));
-  return deploy::predict(model_, read.examples);
+deploy::predictions saved_model::predict_file(const std::filesystem::path& file,
+                                              const std::string& site) const {
+  auto read = value_of(deploy::read_examples(model_, {.file = file.string(), .site = site}));
+  auto predicted = deploy::predict(model_, read.examples);
+  predicted.warnings = std::move(read.warnings);
+  predicted.remarks = std::move(read.remarks);
+  return predicted;
 }
 
 }  // namespace starling

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <filesystem>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -9,23 +10,33 @@
 
 namespace starling {
 
-/// A model of kind linear, softmax or mlp that a run has left, to be asked about new examples.
-/// Thread-safe.
+/// A model that a run has left, to be asked about new examples. Thread-safe.
 class saved_model {
  public:
-  /// `path`: the folder of a report, or its model.safetensors. Throws: std::runtime_error with what
-  /// is wrong with the file.
+  /// `path`: the folder of a report, its model.safetensors, or an .onnx file. A kind of the
+  /// program's own has to be installed. Throws: std::runtime_error with what is wrong with the
+  /// file, such as a hash that does not match.
   explicit saved_model(const std::filesystem::path& path);
+  /// The same for a run that was given `own` as its model.
+  saved_model(const std::filesystem::path& path,
+              const std::shared_ptr<const optimizers::model>& own);
   /// `model`: one that has been read already.
   saved_model(std::in_place_t, deploy::trained_model model) : model_(std::move(model)) {}
 
-  /// Shape: examples × `inputs()`, one example after the other, as they were before learning scaled
-  /// them. Throws: std::invalid_argument where the last example is cut.
-  [[nodiscard]] deploy::predictions predict(std::vector<float> examples) const;
+  /// Shape: examples × `inputs()`, one example after the other, as they were before unit factors
+  /// and scaling; NaN is a missing number. `site`: the host whose unit factors apply; empty: the
+  /// one that wrote the model, or else only those of `data.columns`. Look at the result's
+  /// `warnings`. Throws: std::invalid_argument where the last example is cut, or the site is
+  /// unknown.
+  [[nodiscard]] deploy::predictions predict(std::vector<float> examples,
+                                            const std::string& site = {}) const;
   /// The rows of a table with the columns that were learned from, in any order, or of an .npy file.
   /// Throws: std::runtime_error with the place and what was expected there.
-  [[nodiscard]] deploy::predictions predict_file(const std::filesystem::path& file) const;
+  [[nodiscard]] deploy::predictions predict_file(const std::filesystem::path& file,
+                                                 const std::string& site = {}) const;
 
+  /// Reasons to doubt the file: it has no hash, or was converted to another dtype.
+  [[nodiscard]] const std::vector<std::string>& warnings() const { return model_.warnings; }
   [[nodiscard]] std::size_t inputs() const { return model_.network->features(); }
   [[nodiscard]] const deploy::trained_model& details() const { return model_; }
 

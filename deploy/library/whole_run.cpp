@@ -18,13 +18,12 @@
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/extension/extensions.hpp"
 #include "deploy/gateway/agent_lines_driver.hpp"
+#include "deploy/library/model_record.hpp"
 #include "deploy/library/own_host_driver.hpp"
-#include "deploy/model/model_notes.hpp"
 #include "deploy/model/onnx_embedder.hpp"
 #include "deploy/model/trained_model.hpp"
 #include "deploy/report/diagnosis/diagnosis.hpp"
 #include "deploy/report/run_directory.hpp"
-#include "deploy/report/safetensors.hpp"
 #include "deploy/state/first_data.hpp"
 #include "deploy/state/reputation_file.hpp"
 #include "messages/types/content_hash.hpp"
@@ -142,6 +141,11 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
     if (wishes_.host) actors::plan_swarm(options_, own, context_of(options_, wishes_));
     make_ready(own);
     check_combinations(own);
+    if (wishes_.start_from) {
+      for (const auto& warning : warnings_on_start(*wishes_.start_from, ready_.data)) {
+        tell(run_news::kind::warning, warning);
+      }
+    }
     for (const auto& remark : ready_.data.remarks) tell(run_news::kind::remark, remark);
     tell(run_news::kind::remark, std::string(actors::remark_of(*ready_.run.graph)));
     join_hosts();
@@ -232,10 +236,7 @@ void whole_run::describe(const actors::plug_ins& own) {
   if (!wishes_.report && !wishes_.on_model) return;
   input_.configuration = configuration(own, options_);
   if (ready_.learned) input_.layout = (part_ ? part_->whole() : *ready_.learned).layout();
-  input_.inputs = notes_on_data(ready_.data);
-  if (ready_.learned && ready_.data.train && !own.learned && !own.make_learned) {
-    input_.inputs.merge(notes_on_model(options_.model, *ready_.data.train));
-  }
+  record_model(options_, own, ready_, wishes_.host ? wishes_.host->name : "", input_);
   if (const auto* net = std::get_if<model::network>(&options_.model);
       net != nullptr && !net->embedder.empty()) {
     auto bytes = read_whole(net->embedder);

@@ -14,6 +14,8 @@
 #include <system_error>
 #include <utility>
 
+#include "deploy/model/inputs/site_table.hpp"
+#include "deploy/report/run_directory.hpp"
 #include "optimizers/datasets/array/idx.hpp"
 #include "optimizers/datasets/array/npy.hpp"
 #include "optimizers/datasets/array/npz.hpp"
@@ -91,7 +93,8 @@ result<optimizers::stored_array, data_error> read_array_file(const std::string& 
 }
 
 result<model_examples, data_error> read_table(const trained_model& model,
-                                              const examples_source& from) {
+                                              const examples_source& from, column_factors factors,
+                                              const std::vector<held_out_split>& splits) {
   auto how = from.written;
   how.path = from.file == "-" ? "standard input" : from.file;
   const auto refuse = [&](const std::string& expected, const std::string& found) {
@@ -109,7 +112,18 @@ result<model_examples, data_error> read_table(const trained_model& model,
   }
   auto schema = model.schema;
   if (!from.label.empty()) schema.label = from.label;
-  auto read = optimizers::fit_table(*std::move(bytes), schema, how);
+  const bool units_named = !from.site.empty() || !from.written.columns.empty();
+  auto units = model.units;
+  // The truth has its unit under any name.
+  const auto rename_label = [&](column_factors& of) {
+    if (const auto factor = of.extract(model.schema.label)) of[schema.label] = factor.mapped();
+  };
+  rename_label(factors);
+  rename_label(units.common);
+  for (auto& site : units.sites) rename_label(site.second);
+  auto read = units_named ? fit_table_with_factors(*std::move(bytes), schema, how, factors)
+                          : fit_table_of_any_site(*std::move(bytes),
+                                                  {schema, units, model.range, splits}, how);
   if (!read) return failure{read.error()};
   return model_examples{
       std::move(read->examples), std::move(read->label), {}, std::move(read->remarks)};
@@ -140,7 +154,8 @@ void number_by_name(const std::vector<std::string>& classes, const std::vector<s
 }
 
 /// Named, numbered and scaled as those that the model learned.
-model_examples as_learned(const trained_model& model, model_examples out) {
+model_examples as_learned(const trained_model& model, model_examples out,
+                          const std::vector<float>& factors = {}) {
   const auto& schema = model.schema;
   if (out.label.empty()) {
     std::ranges::fill(out.examples.targets, std::numeric_limits<float>::quiet_NaN());
@@ -150,13 +165,18 @@ model_examples as_learned(const trained_model& model, model_examples out) {
   out.examples.classes = schema.classes.size();
   out.examples.class_names = schema.classes;
   out.examples.feature_names = schema.inputs;
-  apply(schema.scaling, out.examples);
+  preprocess_inputs(schema, factors, out.examples);
   apply(schema.target, out.examples);
   return out;
 }
 
 result<model_examples, data_error> read_arrays(const trained_model& model,
-                                               const examples_source& from, file_kind kind) {
+                                               const examples_source& from, file_kind kind,
+                                               const column_factors& factors) {
+  const auto by_input = factors_by_input(factors, model.schema);
+  if (!by_input)
+    return failure{data_error{
+        .file = from.file, .expected = "a table", .found = "an array; " + by_input.error()}};
   optimizers::npz_examples read;
   if (kind == file_kind::npz) {
     auto both = optimizers::read_npz(from.file);
@@ -191,7 +211,14 @@ result<model_examples, data_error> read_arrays(const trained_model& model,
                                        model.schema.classes.empty());
   if (!whole) return failure{whole.error()};
   out.examples = *std::move(whole);
-  return as_learned(model, std::move(out));
+  if (const auto of_truth = factors.find(model.schema.label);
+      of_truth != factors.end() && model.schema.classes.empty()) {
+    for (float& y : out.examples.targets) y *= of_truth->second;
+  }
+  if (model.units.differ_by_site() && from.site.empty() && from.written.columns.empty()) {
+    out.remarks.push_back("no site is named: read with " + describe_factors(factors));
+  }
+  return as_learned(model, std::move(out), *by_input);
 }
 
 result<model_examples, data_error> read_texts(const trained_model& model,
@@ -252,16 +279,61 @@ result<model_examples, data_error> read_picture_files(const trained_model& model
   return as_learned(model, std::move(out));
 }
 
+/// Empty where the model has no such record beside it.
+result<std::vector<held_out_split>, std::string> read_splits(const trained_model& model) {
+  const auto file = model.folder / held_out_file_name;
+  std::error_code error;
+  if (model.folder.empty() || !fs::exists(file, error)) return std::vector<held_out_split>();
+  const auto text = read_whole(file);
+  if (!text) return failure{text.error()};
+  auto splits = held_out_splits_from_json(*text);
+  if (!splits) return failure{file.string() + " is ignored: " + splits.error()};
+  return splits;
+}
+
 }  // namespace
+
+optimizers::dataset only_rows(const optimizers::dataset& all,
+                              const std::vector<std::size_t>& rows) {
+  optimizers::dataset some;
+  some.features = all.features;
+  some.classes = all.classes;
+  some.class_names = all.class_names;
+  for (const auto row : rows) {
+    const auto input = all.input(row);
+    some.inputs.insert(some.inputs.end(), input.begin(), input.end());
+    some.targets.push_back(all.targets[row]);
+  }
+  return some;
+}
+
+std::vector<std::string> input_warnings(const trained_model& model,
+                                        const optimizers::dataset& examples,
+                                        const std::string& how_to_name_site) {
+  auto warnings = range_warnings(model.range, model.schema, examples);
+  if (!warnings.empty() && model.units.differ_by_site()) {
+    warnings.push_back("the sites have different units (" + describe_sites(model.units) + "); " +
+                       how_to_name_site + " chooses");
+  }
+  return warnings;
+}
 
 result<model_examples, std::string> read_examples(const trained_model& model,
                                                   const examples_source& from) {
+  const auto factors = choose_factors(model.units, model.schema, from.site, from.written.columns);
+  if (!factors) return failure{factors.error()};
+  auto record = read_splits(model);
+  const auto splits = record ? *record : std::vector<held_out_split>();
   const auto kind = from.file == "-" ? file_kind::table : kind_of(from.file);
-  const auto read_rows = model.reads_sentences ? read_texts : read_table;
-  auto read = kind == file_kind::table      ? read_rows(model, from)
-              : kind == file_kind::pictures ? read_picture_files(model, from)
-                                            : read_arrays(model, from, kind);
+  auto read = kind == file_kind::pictures ? read_picture_files(model, from)
+              : kind != file_kind::table  ? read_arrays(model, from, kind, *factors)
+              : model.reads_sentences     ? read_texts(model, from)
+                                          : read_table(model, from, *factors, splits);
   if (!read) return failure{to_string(read.error())};
+  read->held_out = find_held_out_rows(splits, read->examples);
+  if (!record) read->warnings.push_back(record.error());
+  std::ranges::move(input_warnings(model, read->examples, "--site NAME"),
+                    std::back_inserter(read->warnings));
   return *std::move(read);
 }
 

@@ -43,6 +43,21 @@ class notes_reader {
     }
   }
 
+  /// One bound for each input, or one for all.
+  void bounds(const char* key, std::size_t inputs, std::vector<float>& out) {
+    numbers(key, value(key).size() == 1 ? 1 : inputs, true, out);
+  }
+
+  void factors(const char* key, column_factors& out) { read_factors(key, value(key), out); }
+
+  void factors_by_site(const char* key, std::map<std::string, column_factors>& out) {
+    constexpr std::size_t sites_max = 65'536;
+    const json sites = value(key);
+    if (sites.is_null()) return;
+    if (!sites.is_object() || sites.size() > sites_max) return complain(key, "factors by site");
+    for (const auto& [site, factors] : sites.items()) read_factors(key, factors, out[site]);
+  }
+
   void sizes(const char* key, std::vector<std::size_t>& out) {
     const json list = value(key);
     if (list.is_null()) return;
@@ -92,6 +107,17 @@ class notes_reader {
   [[nodiscard]] const std::string& wrong() const { return wrong_; }
 
  private:
+  void read_factors(const char* key, const json& factors, column_factors& out) {
+    constexpr const char* expected = "positive factors by column";
+    if (factors.is_null()) return;
+    if (!factors.is_object()) return complain(key, expected);
+    for (const auto& [column, factor] : factors.items()) {
+      const double x = factor.is_number() ? factor.get<double>() : 0;
+      if (x <= 0 || x > std::numeric_limits<float>::max()) return complain(key, expected);
+      out[column] = static_cast<float>(x);
+    }
+  }
+
   json value(const char* key) {
     const auto found = notes_.find(key);
     if (found == notes_.end()) return nullptr;
@@ -104,7 +130,57 @@ class notes_reader {
   std::string wrong_;
 };
 
+void read_input_notes(const model_metadata& metadata, std::size_t inputs, notes_reader& read,
+                      model_notes& out) {
+  read.factors("unit_factors", out.units.common);
+  read.factors_by_site("site_factors", out.units.sites);
+  if (const auto site = metadata.find("site"); site != metadata.end()) {
+    out.units.own_site = site->second;
+  }
+  read.bounds("input_min", inputs, out.range.low);
+  read.bounds("input_max", inputs, out.range.high);
+  if (out.range.low.size() != out.range.high.size()) {
+    read.complain("input_max", "as long as 'input_min'");
+  }
+  if (out.range.low.empty() && read.wrong().empty()) {
+    out.range = assumed_input_range(out.schema.scaling);
+  }
+}
+
+void read_threshold(const model_metadata& metadata, notes_reader& read, model_notes& out) {
+  if (!metadata.contains("decision_threshold")) return;
+  decision_threshold threshold;
+  read.number("decision_threshold", threshold.probability);
+  if (!(threshold.probability >= 0 && threshold.probability <= 1)) {
+    read.complain("decision_threshold", "a probability");
+  }
+  if (const auto name = metadata.find("positive_class"); name != metadata.end()) {
+    auto classes = out.schema.classes;
+    if (classes.empty()) classes = {"0", "1"};
+    const auto found = std::ranges::find(classes, name->second);
+    threshold.positive = static_cast<std::size_t>(found - classes.begin());
+    if (classes.size() != 2 || found == classes.end()) {
+      read.complain("positive_class", "one of two classes");
+    }
+  }
+  out.threshold = threshold;
+}
+
 }  // namespace
+
+model_metadata notes_on_inputs(const unit_factors& units, const input_range& range) {
+  model_metadata notes;
+  const auto note = [&notes](const char* key, const auto& values) {
+    if (!values.empty())
+      notes[key] = json(values).dump(-1, ' ', true, json::error_handler_t::replace);
+  };
+  note("unit_factors", units.common);
+  note("site_factors", units.sites);
+  if (units.by_default() != units.common) notes["site"] = units.own_site;
+  note("input_min", range.low);
+  note("input_max", range.high);
+  return notes;
+}
 
 model_metadata notes_on_model(const starling::model::options& model,
                               const optimizers::dataset& learned) {
@@ -155,6 +231,8 @@ messages::result<model_notes, std::string> read_model_notes(const model_metadata
   if (!std::isfinite(schema.target.factor) || schema.target.factor == 0) {
     read.complain("target_factor", "a number other than 0");
   }
+  read_input_notes(metadata, inputs, read, out);
+  read_threshold(metadata, read, out);
   schema.unnamed = schema.inputs.empty() ? inputs : 0;
   if (!read.wrong().empty()) return messages::failure{read.wrong()};
   return out;

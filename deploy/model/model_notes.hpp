@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "deploy/model/trained_model.hpp"
 #include "messages/types/result.hpp"
 #include "optimizers/datasets/schema/table_schema.hpp"
 #include "optimizers/datasets/text/byte_pairs.hpp"
@@ -22,6 +23,10 @@ using model_metadata = std::map<std::string, std::string>;
 model_metadata notes_on_model(const starling::model::options& model,
                               const optimizers::dataset& learned);
 
+/// The preprocessing that `notes_on_data` does not know: `unit_factors`, `site_factors`, `site`,
+/// `input_min` and `input_max`. What does not apply is left out.
+model_metadata notes_on_inputs(const unit_factors& units, const input_range& range);
+
 /// The same, read back, with what `notes_on_data` has written.
 struct model_notes {
   std::optional<starling::model::activation> activation;  ///< Nothing: the file does not say it.
@@ -30,6 +35,9 @@ struct model_notes {
   std::vector<std::size_t> shape;                         ///< Empty: nobody has said.
   std::vector<optimizers::token_pair> token_pairs;        ///< Empty: tokens are bytes.
   optimizers::table_schema schema;
+  unit_factors units{};
+  input_range range{};
+  std::optional<decision_threshold> threshold{};
 };
 
 /// Errors: one sentence where a value is not what it should be, or has another length than the

@@ -4,9 +4,12 @@
 #include <cmath>
 #include <limits>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <stdexcept>
 #include <utility>
 
+#include "deploy/model/model_notes.hpp"
+#include "deploy/onnx/onnx_hash.hpp"
 #include "deploy/onnx/operators/onnx_runner.hpp"
 
 namespace starling::deploy {
@@ -14,6 +17,20 @@ namespace starling::deploy {
 namespace {
 
 using optimizers::batch;
+
+/// The operator that computes the first output, behind those that only move numbers.
+std::string last_operation(const onnx_file& file) {
+  static const std::set<std::string> moving{"Identity", "Reshape", "Flatten",   "Squeeze",
+                                            "Cast",     "Dropout", "Unsqueeze", "Transpose",
+                                            "Gather",   "Slice"};
+  std::string wanted = file.outputs.front();
+  for (auto node = file.nodes.rbegin(); node != file.nodes.rend(); ++node) {
+    if (node->outputs.front() != wanted) continue;
+    if (!moving.contains(node->operation) || node->inputs.empty()) return node->operation;
+    wanted = node->inputs.front();
+  }
+  return "";
+}
 
 class imported_network final : public optimizers::model, public optimizers::predictor {
  public:
@@ -33,6 +50,9 @@ class imported_network final : public optimizers::model, public optimizers::pred
     const std::vector<float> none(features_);
     outputs_ = ask({none, std::span<const float>(&first_target_, 1)}).size();
     if (outputs_ == 0) throw std::runtime_error("it says nothing");
+    const auto last = last_operation(asks_.file());
+    gives_probabilities_ = last == "Sigmoid" || last == "HardSigmoid" || last == "Softmax" ||
+                           (outputs_ > 1 && always_sums_to_one());
   }
 
   [[nodiscard]] bool wants_planes() const {
@@ -82,13 +102,11 @@ class imported_network final : public optimizers::model, public optimizers::pred
                                                  const batch& examples) const override {
     if (outputs_ == 1) return {};
     auto said = ask(examples);
+    if (gives_probabilities_) return said;
     for (std::size_t i = 0; i < said.size(); i += outputs_) {
       const auto one = std::span(said).subspan(i, outputs_);
-      double sum = 0;
-      for (const float p : one) sum += p < 0 ? 2 : static_cast<double>(p);
-      if (std::abs(sum - 1) < 1e-3) continue;
       const float most = std::ranges::max(one);
-      sum = 0;
+      double sum = 0;
       for (float& p : one) sum += static_cast<double>(p = std::exp(p - most));
       for (float& p : one) p /= static_cast<float>(sum);
     }
@@ -96,6 +114,21 @@ class imported_network final : public optimizers::model, public optimizers::pred
   }
 
  private:
+  /// Tried on a few examples, so that the scores of one row that happen to sum to 1 still get their
+  /// softmax. The inputs are 0 or 1, which are valid tokens too.
+  [[nodiscard]] bool always_sums_to_one() const {
+    for (std::size_t period = 1; period <= 3; ++period) {
+      std::vector<float> inputs(features_);
+      for (std::size_t i = 0; period > 1 && i < features_; i += period - 1) inputs[i] = 1;
+      double sum = 0;
+      for (const float p : ask({inputs, std::span<const float>(&first_target_, 1)})) {
+        sum += p < 0 ? 2 : static_cast<double>(p);
+      }
+      if (!(std::abs(sum - 1) < 1e-3)) return false;
+    }
+    return true;
+  }
+
   /// The first output, flat. Where the file takes a fixed number of examples, zeros fill them up.
   [[nodiscard]] std::vector<float> ask(const batch& examples) const {
     const std::size_t most = at_once_ == 0 ? examples.size() : at_once_;
@@ -127,6 +160,7 @@ class imported_network final : public optimizers::model, public optimizers::pred
   std::size_t features_ = 0;
   std::size_t outputs_ = 0;
   float first_target_ = 0;
+  bool gives_probabilities_ = false;
 };
 
 /// A list of names in the metadata, as `starling export` writes it; empty where there is none.
@@ -140,11 +174,41 @@ std::vector<std::string> names_in(const onnx_file& file, const char* key) {
   return out;
 }
 
+/// Takes the preprocessing that `starling export` has recorded. Tables are converted with the
+/// factors of their own site, so the scaling undoes those that the graph applies.
+void take_exported_notes(const model_metadata& metadata, trained_model& out) {
+  const auto graph_factors = metadata.find("graph_factors");
+  if (graph_factors == metadata.end()) return;
+  const std::size_t features = out.network->features();
+  auto notes = read_model_notes(metadata, features);
+  if (!notes) throw std::runtime_error(notes.error());
+  out.schema.label = std::move(notes->schema.label);
+  out.schema.scaling.missing = std::move(notes->schema.scaling.missing);
+  out.units = std::move(notes->units);
+  out.range = std::move(notes->range);
+  out.threshold = notes->threshold;
+  const auto factors = nlohmann::json::parse(graph_factors->second, nullptr, false);
+  if (factors.is_array() && factors.empty()) return;
+  const auto positive = [](const nlohmann::json& x) { return x.is_number() && x > 0; };
+  if (factors.size() != features || !std::all_of(factors.begin(), factors.end(), positive)) {
+    throw std::runtime_error("its metadata 'graph_factors' must be a factor for each input");
+  }
+  out.schema.scaling.offset.resize(features);
+  for (const auto& factor : factors) out.schema.scaling.factor.push_back(1 / factor.get<float>());
+}
+
 }  // namespace
 
-messages::result<trained_model, std::string> from_onnx(std::string_view bytes) {
+messages::result<trained_model, std::string> from_onnx(std::string_view bytes,
+                                                       const onnx_data_reader& external) {
   try {
-    auto file = read_onnx(bytes);
+    auto file = read_onnx(bytes, external);
+    if (contradicts_its_hash(file)) {
+      return messages::failure{std::string(
+          "the file is damaged or was edited: it does not match its starling_hash. Export it "
+          "again; if the edit is intended, remove starling_hash from its metadata")};
+    }
+    const auto metadata = file.notes;
     trained_model out;
     auto inputs = names_in(file, "inputs");
     out.schema.classes = names_in(file, "classes");
@@ -161,6 +225,7 @@ messages::result<trained_model, std::string> from_onnx(std::string_view bytes) {
     out.wants_planes = planes || net->wants_planes();
     out.network = net;
     out.answers = net;
+    take_exported_notes(metadata, out);
     return out;
   } catch (const std::runtime_error& why) {
     return messages::failure{std::string("this model of ONNX is not understood: ") + why.what()};

@@ -6,6 +6,9 @@
 #include <nlohmann/json.hpp>
 #include <span>
 
+#include "deploy/report/figures/csv_field.hpp"
+#include "deploy/report/figures/figures.hpp"
+
 namespace starling::deploy {
 
 namespace {
@@ -24,17 +27,10 @@ void append_number(std::string& out, float x) {
   out.append(buffer.data(), std::to_chars(buffer.data(), buffer.data() + buffer.size(), x).ptr);
 }
 
-/// In quotes where it must (RFC 4180).
-std::string csv_field(const std::string& text) {
-  const bool blank = text.empty() || text.front() == ' ' || text.back() == ' ';
-  if (!blank && text.find_first_of(",\"\r\n") == std::string::npos) return text;
-  std::string out = "\"";
-  for (const char c : text) out += c == '"' ? std::string("\"\"") : std::string(1, c);
-  return out + '"';
-}
-
+/// JSON itself escapes only the control characters of ASCII.
 std::string json_text(const std::string& text) {
-  return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  const bool escape_all = printable(text) != text;
+  return nlohmann::json(text).dump(-1, ' ', escape_all, nlohmann::json::error_handler_t::replace);
 }
 
 /// The words for each class, made once; of a number none.
@@ -46,7 +42,7 @@ std::vector<std::string> quoted_classes(const predictions& said, Quote quote) {
 }
 
 std::span<const float> probabilities_of(const predictions& said, std::size_t example) {
-  const std::size_t classes = said.classes.size();
+  const std::size_t classes = said.probabilities.empty() ? 0 : said.classes.size();
   return std::span(said.probabilities).subspan(example * classes, classes);
 }
 
@@ -71,12 +67,21 @@ predictions predict(const trained_model& model, const optimizers::dataset& examp
   while (out.classes.size() < outputs) {  // nothing was learned for these
     out.classes.push_back("output " + std::to_string(out.classes.size() + 1));
   }
+  if (model.threshold && outputs == 2) {
+    const auto [positive, probability] = *model.threshold;
+    for (std::size_t i = 0; i < out.answers.size(); ++i) {
+      const bool is_positive = out.probabilities[2 * i + positive] >= probability;
+      out.answers[i] = static_cast<float>(is_positive ? positive : 1 - positive);
+    }
+  }
   return out;
 }
 
 std::string to_csv(const predictions& said) {
   std::string out = said.files.empty() ? "predicted" : "file,predicted";
-  for (const auto& name : said.classes) out += ',' + csv_field("p_" + name);
+  if (said.answers.empty() || !said.probabilities.empty()) {
+    for (const auto& name : said.classes) out += ',' + csv_field("p_" + name);
+  }
   out += '\n';
   const auto names = quoted_classes(said, csv_field);
   for (std::size_t i = 0; i < said.answers.size(); ++i) {
@@ -120,7 +125,11 @@ std::string to_json(const predictions& said) {
     }
     out += '}';
   }
-  return out + "\n]}\n";
+  out += "\n]";
+  for (std::size_t i = 0; i < said.warnings.size(); ++i) {
+    out += (i == 0 ? ", \"warnings\": [" : ", ") + json_text(said.warnings[i]);
+  }
+  return out + (said.warnings.empty() ? "}\n" : "]}\n");
 }
 
 }  // namespace starling::deploy

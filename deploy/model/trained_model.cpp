@@ -3,12 +3,16 @@
 #include <algorithm>
 #include <charconv>
 #include <cstddef>
+#include <nlohmann/json.hpp>
+#include <stdexcept>
 #include <system_error>
 #include <utility>
 
 #include "deploy/model/model_notes.hpp"
 #include "deploy/model/onnx_embedder.hpp"
 #include "deploy/model/onnx_import.hpp"
+#include "deploy/model/own_model.hpp"
+#include "deploy/onnx/external_data.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/report/safetensors.hpp"
 #include "optimizers/gradient/gradient_learner.hpp"
@@ -26,7 +30,8 @@ using starling::model::activation;
 
 constexpr const char* other_shape =
     "this is no model of kind linear, softmax or mlp: its tensors are not layers.0.weight (outputs "
-    "× inputs), layers.0.bias (outputs) and so on";
+    "× inputs), layers.0.bias (outputs) and so on. A TorchScript module or a model that a program "
+    "passed to the library needs that module or program";
 
 constexpr const char* other_stack =
     "its tensors are not those of the layers that its metadata names in 'stack'";
@@ -89,7 +94,12 @@ result<safetensors_model, std::string> read_model_file(const std::filesystem::pa
   const auto bytes = read_whole(file_name);
   if (!bytes) return failure{bytes.error()};
   auto file = from_safetensors(*bytes);
-  if (!file) return failure{name + ": is no safetensors file: " + file.error()};
+  if (!file) {
+    return failure{name + (has_safetensors_header(*bytes) ? ": " : ": is no safetensors file: ") +
+                   file.error()};
+  }
+  const std::string prefix = name + ": ";
+  for (auto& warning : file->warnings) warning.insert(0, prefix);
   return file;
 }
 
@@ -114,13 +124,88 @@ void set_network(std::shared_ptr<const Network> made, trained_model& out) {
   out.network = std::move(made);
 }
 
-}  // namespace
-
-result<trained_model, std::string> to_trained_model(const safetensors_model& file,
-                                                    const std::filesystem::path& folder) {
-  if (!file.parameters.all_finite()) {
-    return failure{std::string("the model holds numbers that are not finite: its run diverged")};
+/// Names the classes that have none. Returns whether the model has classes at all.
+result<bool, std::string> name_outputs(model_notes& notes, std::size_t outputs) {
+  auto& names = notes.schema.classes;
+  const bool classes = notes.classes.value_or(outputs > 1 || !names.empty());
+  if (classes ? names.size() > outputs : outputs != 1 || !names.empty()) {
+    return failure{"the model has " + std::to_string(outputs) + " outputs, which do not fit " +
+                   (classes ? std::to_string(names.size()) + " classes" : "one real target")};
   }
+  if (classes && names.empty()) {
+    for (std::size_t i = 0; i < outputs; ++i) names.push_back(std::to_string(i));
+  }
+  return classes;
+}
+
+void take_notes(const safetensors_model& file, model_notes notes, trained_model& out) {
+  out.schema = std::move(notes.schema);
+  out.words = optimizers::byte_pairs(std::move(notes.token_pairs));
+  out.units = std::move(notes.units);
+  out.range = std::move(notes.range);
+  out.threshold = notes.threshold;
+  out.warnings.insert(out.warnings.begin(), file.warnings.begin(), file.warnings.end());
+}
+
+/// A model without a network where the file is not one of a program's own.
+result<trained_model, std::string> to_own_model(const safetensors_model& file,
+                                                const model_factory& make) {
+  constexpr std::size_t features_max = std::size_t{1} << 26U;
+  const auto stored = file.metadata.find("own_model");
+  const bool named = stored != file.metadata.end();
+  const auto section = named ? nlohmann::json::parse(stored->second, nullptr, false) : "";
+  const auto features = number_said(file, "features");
+  const auto outputs = number_said(file, "outputs");
+  if (!make || !section.is_string() || features == 0 || features > features_max || outputs == 0 ||
+      outputs > optimizers::classes_max) {
+    if (!named) return trained_model();
+    return failure{
+        std::string("this model is of a kind that a program has added; use the program "
+                    "that trained it")};
+  }
+  auto notes = read_model_notes(file.metadata, features);
+  if (!notes) return failure{notes.error()};
+  const auto classes = name_outputs(*notes, outputs);
+  if (!classes) return failure{classes.error()};
+  const optimizers::dataset like{.name = "saved model",
+                                 .features = features,
+                                 .classes = *classes ? outputs : 0,
+                                 .inputs = std::vector<float>(features),
+                                 .targets = {0},
+                                 .class_names = notes->schema.classes,
+                                 .feature_names = notes->schema.inputs,
+                                 .target_name = notes->schema.label,
+                                 .shape = notes->shape};
+  trained_model out;
+  try {
+    out.network = make(section.get<std::string>(), like);
+  } catch (const std::exception& why) {
+    return failure{std::string(why.what())};
+  }
+  if (!out.network) return out;
+  out.parameters = in_order(file, *out.network);
+  if (out.parameters.empty() || out.network->features() != features) {
+    return failure{std::string("its tensors are not those of the program's model")};
+  }
+  if (differs_from_trained(*out.network, file.metadata)) {
+    out.warnings.emplace_back(
+        "the program's model computes another loss than in training: its code has changed, or it "
+        "depends on the training examples");
+  }
+  if (!std::dynamic_pointer_cast<const optimizers::predictor>(out.network)) {
+    if (!*classes) {
+      return failure{
+          std::string("to predict a number, the model must be an optimizers::predictor")};
+    }
+    out.network = predicting_by_loss(out.network, outputs);
+  }
+  out.answers = std::dynamic_pointer_cast<const optimizers::predictor>(out.network);
+  take_notes(file, *std::move(notes), out);
+  return out;
+}
+
+result<trained_model, std::string> to_library_model(const safetensors_model& file,
+                                                    const std::filesystem::path& folder) {
   const bool stack = file.metadata.contains("stack");
   if (stack && (file.layout.empty() || file.layout.back().shape.empty())) {
     return failure{std::string(other_stack)};
@@ -131,16 +216,10 @@ result<trained_model, std::string> to_trained_model(const safetensors_model& fil
   auto notes = read_model_notes(file.metadata, inputs);
   if (!notes) return failure{notes.error()};
   const std::size_t outputs = stack ? outputs_of_network(file) : layers.back();
-  auto& names = notes->schema.classes;
-  const bool classes = notes->classes.value_or(outputs > 1 || !names.empty());
-  if (classes ? names.size() > outputs : outputs != 1 || !names.empty()) {
-    return failure{"the model has " + std::to_string(outputs) + " outputs, which do not fit " +
-                   (classes ? std::to_string(names.size()) + " classes" : "one real target")};
-  }
-  if (classes && names.empty()) {
-    for (std::size_t i = 0; i < outputs; ++i) names.push_back(std::to_string(i));
-  }
-  const auto loss = classes ? optimizers::loss_kind::cross_entropy : optimizers::loss_kind::squared;
+  const auto classes = name_outputs(*notes, outputs);
+  if (!classes) return failure{classes.error()};
+  const auto loss =
+      *classes ? optimizers::loss_kind::cross_entropy : optimizers::loss_kind::squared;
   trained_model out;
   if (stack) {
     auto built =
@@ -162,24 +241,39 @@ result<trained_model, std::string> to_trained_model(const safetensors_model& fil
   }
   out.parameters = in_order(file, *out.network);
   if (out.parameters.empty()) return failure{std::string(other_stack)};
-  out.schema = std::move(notes->schema);
-  out.words = optimizers::byte_pairs(std::move(notes->token_pairs));
+  take_notes(file, *std::move(notes), out);
   return out;
 }
 
-result<trained_model, std::string> read_trained_model(const std::filesystem::path& path) {
+}  // namespace
+
+result<trained_model, std::string> to_trained_model(const safetensors_model& file,
+                                                    const std::filesystem::path& folder,
+                                                    const model_factory& own) {
+  if (!file.parameters.all_finite()) {
+    return failure{std::string("the model holds numbers that are not finite: its run diverged")};
+  }
+  auto model = to_own_model(file, own);
+  if (model && !model->network) return to_library_model(file, folder);
+  return model;
+}
+
+result<trained_model, std::string> read_trained_model(const std::filesystem::path& path,
+                                                      const model_factory& own) {
   if (path.extension() == ".onnx") {
     const auto bytes = read_whole(path);
     if (!bytes) return failure{bytes.error()};
-    auto imported = from_onnx(*bytes);
+    auto imported = from_onnx(*bytes, external_data_of(path));
     if (!imported) return failure{path.string() + ": " + imported.error()};
     return imported;
   }
   std::string name;
   const auto file = read_model_file(path, name);
   if (!file) return failure{file.error()};
-  auto model = to_trained_model(*file, std::filesystem::path(name).parent_path());
+  const auto folder = std::filesystem::path(name).parent_path();
+  auto model = to_trained_model(*file, folder, own);
   if (!model) return failure{name + ": " + model.error()};
+  model->folder = folder.empty() ? "." : folder;
   return model;
 }
 
@@ -203,6 +297,33 @@ result<messages::tensor, std::string> read_parameters(const std::filesystem::pat
                    std::to_string(of.dimension()) + " parameters in blocks of its own"};
   }
   return found;
+}
+
+std::vector<std::string> warnings_on_start(const std::filesystem::path& path,
+                                           const optimizers::data_split& data) {
+  std::string name;
+  auto file = read_model_file(path, name);
+  if (!file) return {};
+  auto warnings = std::move(file->warnings);
+  if (!data.train) return warnings;
+  const auto notes = read_model_notes(file->metadata, data.train->features);
+  if (!notes) return warnings;  // the parameters fit, and training needs nothing else
+  const auto differ = [](const auto& before, const auto& now) {
+    return !before.empty() && !now.empty() && before != now;
+  };
+  const bool other_inputs = differ(notes->schema.inputs, data.train->feature_names);
+  if (other_inputs || differ(notes->schema.classes, data.train->class_names)) {
+    warnings.push_back(name + ": it was trained on other " + (other_inputs ? "inputs" : "classes") +
+                       " than these data have, or in another order");
+  }
+  if (other_inputs) return warnings;
+  auto schema = notes->schema;
+  schema.scaling = data.scaling;
+  name += ": ";
+  for (const auto& warning : range_warnings(notes->range, schema, *data.train)) {
+    warnings.push_back(name + warning);
+  }
+  return warnings;
 }
 
 }  // namespace starling::deploy

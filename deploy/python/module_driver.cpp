@@ -25,6 +25,7 @@
 #include "deploy/python/arrays.hpp"
 #include "deploy/python/python_member_driver.hpp"
 #include "deploy/python/python_objective_driver.hpp"
+#include "deploy/report/figures/figures.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
 
 namespace starling::python {
@@ -334,13 +335,20 @@ py::tuple load_data(const std::string& text) {
                         data->test ? py::object(part_of(*data->test)) : py::none());
 }
 
+py::list printable_list(const std::vector<std::string>& texts) {
+  py::list out;
+  for (const auto& text : texts) out.append(deploy::printable(text));
+  return out;
+}
+
 /// A model that a run has left.
-py::dict predict(const saved_model& model, const floats& examples) {
-  const auto said = model.predict({examples.data(), examples.data() + examples.size()});
+py::dict predict(const saved_model& model, const floats& examples, const std::string& site) {
+  const auto said = model.predict({examples.data(), examples.data() + examples.size()}, site);
   py::dict out;
   py::list classes;
   for (const auto& name : said.classes) classes.append(name);
   out["classes"] = classes;
+  out["warnings"] = printable_list(said.warnings);
   out["answers"] = view_of(messages::tensor(std::span(said.answers)));
   out["probabilities"] = view_of(messages::tensor(std::span(said.probabilities)));
   return out;
@@ -355,7 +363,9 @@ PYBIND11_MODULE(_native, m) {
   m.def("load_data", &load_data);
   py::class_<saved_model>(m, "SavedModel")
       .def(py::init([](const std::string& path) { return std::make_unique<saved_model>(path); }))
-      .def("predict", &predict)
+      .def("predict", &predict, py::arg("examples"), py::arg("site") = "")
+      .def_property_readonly(
+          "warnings", [](const saved_model& model) { return printable_list(model.warnings()); })
       .def_property_readonly("inputs", &saved_model::inputs)
       .def_property_readonly("parameters", [](const saved_model& model) {
         return view_of(model.details().parameters);

@@ -7,9 +7,11 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "deploy/report/figures/figures.hpp"
-#include "messages/types/content_hash.hpp"
+#include "deploy/report/model_hashes.hpp"
+#include "optimizers/datasets/array/number_type.hpp"
 
 namespace starling::deploy {
 
@@ -23,7 +25,6 @@ using refused = messages::failure<std::string>;
 
 constexpr std::size_t header_bytes_max = 100'000'000;
 constexpr std::size_t length_bytes = 8;
-constexpr const char* hash_key = "content_hash";
 constexpr auto replace_foreign = json::error_handler_t::replace;
 
 /// The product of the shape; none where it exceeds `limit`.
@@ -84,8 +85,29 @@ std::optional<std::vector<std::size_t>> to_sizes(const json& list) {
   return sizes;
 }
 
-messages::result<parameter_block, std::string> to_block(const std::string& name, const json& entry,
-                                                        std::size_t data_bytes) {
+/// A tensor as the header describes it.
+struct stored_tensor {
+  std::string name;
+  std::string dtype;
+  std::vector<std::size_t> shape;
+  std::size_t begin = 0;  ///< Byte offsets behind the header.
+  std::size_t end = 0;
+
+  [[nodiscard]] bool is_real() const { return dtype.find('F') != std::string::npos; }
+};
+
+/// 0 for a dtype that is not supported.
+std::size_t dtype_bytes(const json& dtype) {
+  static const std::map<std::string, std::size_t> sizes{
+      {"F64", 8}, {"F32", 4}, {"F16", 2}, {"BF16", 2}, {"I64", 8}, {"I32", 4}, {"I16", 2},
+      {"I8", 1},  {"U64", 8}, {"U32", 4}, {"U16", 2},  {"U8", 1},  {"BOOL", 1}};
+  const auto found = dtype.is_string() ? sizes.find(dtype.get<std::string>()) : sizes.end();
+  return found == sizes.end() ? 0 : found->second;
+}
+
+messages::result<stored_tensor, std::string> to_stored_tensor(const std::string& name,
+                                                              const json& entry,
+                                                              std::size_t data_bytes) {
   const auto refuse = [&](const std::string& why) {
     return refused{"tensor \"" + printable(name) + "\": " + why};
   };
@@ -93,7 +115,8 @@ messages::result<parameter_block, std::string> to_block(const std::string& name,
       !entry.contains("data_offsets")) {
     return refuse("dtype, shape and data_offsets must be present");
   }
-  if (entry["dtype"] != "F32") return refuse("dtype must be F32");
+  const std::size_t width = dtype_bytes(entry["dtype"]);
+  if (width == 0) return refuse("its dtype is not supported (accepted: F32, F16, BF16, F64)");
   const auto shape = to_sizes(entry["shape"]);
   const auto offsets = to_sizes(entry["data_offsets"]);
   if (!shape) return refuse("shape must be an array of sizes");
@@ -101,11 +124,55 @@ messages::result<parameter_block, std::string> to_block(const std::string& name,
   const std::size_t begin = offsets->front();
   const std::size_t end = offsets->back();
   if (begin > end || end > data_bytes) return refuse("data_offsets lie outside the file");
-  const auto size = elements(*shape, data_bytes / sizeof(float));
-  if (begin % sizeof(float) != 0 || !size || *size * sizeof(float) != end - begin) {
-    return refuse("shape and data_offsets disagree");
+  const auto size = elements(*shape, data_bytes / width);
+  if (!size || *size * width != end - begin) return refuse("shape and data_offsets disagree");
+  return stored_tensor{name, entry["dtype"].get<std::string>(), *shape, begin, end};
+}
+
+/// Writes the numbers of a real tensor to `out`, as float32.
+void read_tensor(const stored_tensor& from, std::string_view data, std::span<float> out) {
+  if (out.empty()) return;
+  const auto* const bytes = reinterpret_cast<const unsigned char*>(data.data()) + from.begin;
+  if (from.dtype == "F32") {
+    std::memcpy(out.data(), bytes, out.size_bytes());
+  } else if (from.dtype == "BF16") {  // the upper half of a float32
+    for (std::size_t i = 0; i < out.size(); ++i) {
+      const std::uint32_t half = std::uint32_t{bytes[2 * i + 1]} << 8U | bytes[2 * i];
+      out[i] = std::bit_cast<float>(half << 16U);
+    }
+  } else {
+    std::vector<float> numbers;
+    optimizers::append_numbers({bytes, from.end - from.begin}, {.bytes = dtype_bytes(from.dtype)},
+                               numbers);
+    std::ranges::copy(numbers, out.begin());
   }
-  return parameter_block{name, begin / sizeof(float), *shape};
+}
+
+/// Fills the layout and the parameters. Returns the dtype that was not F32, if there was one.
+std::string read_tensors(const std::vector<stored_tensor>& sorted, std::string_view data,
+                         safetensors_model& out) {
+  std::size_t count = 0;
+  std::vector<const stored_tensor*> reals;
+  std::vector<const stored_tensor*> integers;
+  for (const stored_tensor& one : sorted) {
+    (one.is_real() ? reals : integers).push_back(&one);
+    if (!one.is_real()) continue;
+    out.layout.push_back({one.name, count, one.shape});
+    count += out.layout.back().size();
+  }
+  if (!integers.empty()) {
+    out.warnings.push_back(
+        "integer tensors are not parameters and are ignored: '" + printable(integers[0]->name) +
+        (integers.size() == 1 ? "'" : "' and " + std::to_string(integers.size() - 1) + " more"));
+  }
+  out.parameters = messages::tensor::uninitialised(count);
+  const auto numbers = out.parameters.mutate();
+  std::string converted_from;
+  for (std::size_t i = 0; i < reals.size(); ++i) {
+    read_tensor(*reals[i], data, numbers.subspan(out.layout[i].offset, out.layout[i].size()));
+    if (reals[i]->dtype != "F32") converted_from = reals[i]->dtype;
+  }
+  return converted_from;
 }
 
 std::optional<std::map<std::string, std::string>> to_metadata(const json& entry) {
@@ -118,26 +185,29 @@ std::optional<std::map<std::string, std::string>> to_metadata(const json& entry)
   return metadata;
 }
 
-bool without_gap_or_overlap(const std::vector<parameter_block>& sorted, std::size_t dimension) {
+bool without_gap_or_overlap(const std::vector<stored_tensor>& sorted, std::size_t data_bytes) {
   std::size_t next = 0;
-  for (const parameter_block& block : sorted) {
-    if (block.offset != next) return false;
-    next += elements(block.shape, dimension).value_or(0);
+  for (const stored_tensor& one : sorted) {
+    if (one.begin != next) return false;
+    next = one.end;
   }
-  return next == dimension;
+  return next == data_bytes;
 }
 
-/// Of names, types, shapes and numbers: a line `"NAME" F32 [3,2]` for each tensor, in the order of
-/// the file, and then its data.
-std::string content_hash_of(const std::vector<parameter_block>& sorted,
-                            std::span<const std::byte> data) {
-  messages::content_hash hash;
-  for (const parameter_block& block : sorted) {
-    const auto line = json(block.name).dump() + " F32 " + json(block.shape).dump() + '\n';
-    hash.add(std::as_bytes(std::span(line)));
-  }
-  hash.add(data);
-  return hash.hex();
+/// The header, and the bytes behind it.
+messages::result<std::pair<json, std::string_view>, std::string> split_header(
+    std::string_view bytes) {
+  const auto refuse = [](const char* why) { return refused{why}; };
+  std::uint64_t length = 0;
+  if (bytes.size() < length_bytes) return refuse("the file ends within the header length");
+  std::memcpy(&length, bytes.data(), length_bytes);
+  if (length > header_bytes_max) return refuse("the header exceeds 100 MB");
+  if (length > bytes.size() - length_bytes) return refuse("the file ends within the header");
+  bool repeated = false;
+  auto header = parse_header(bytes.substr(length_bytes, length), repeated);
+  if (!header) return refuse("the header is not a JSON object");
+  if (repeated) return refuse("the header names a tensor twice");
+  return std::pair(*std::move(header), bytes.substr(length_bytes + length));
 }
 
 }  // namespace
@@ -148,10 +218,10 @@ std::string to_safetensors(std::span<const float> parameters,
   std::vector<parameter_block> blocks = layout;
   sort_blocks(blocks);
   if (!tiles(blocks, parameters.size())) blocks = {{"parameters", 0, {parameters.size()}}};
-  json notes = json::object();
+  std::map<std::string, std::string> notes;
   for (const auto& [key, value] : metadata) notes[printable(key)] = printable(value);
-  notes[hash_key] = content_hash_of(blocks, std::as_bytes(parameters));
-  std::string text = "{\"__metadata__\":" + notes.dump();
+  add_hashes(notes, blocks, parameters);
+  std::string text = "{\"__metadata__\":" + json(notes).dump();
   for (const parameter_block& block : blocks) {
     const std::size_t begin = block.offset * sizeof(float);
     const std::size_t size = *elements(block.shape, parameters.size()) * sizeof(float);
@@ -192,39 +262,34 @@ std::map<std::string, std::string> notes_on_data(const optimizers::data_split& d
   return notes;
 }
 
-messages::result<safetensors_model, std::string> from_safetensors(std::string_view bytes) {
-  const auto refuse = [](const char* why) { return refused{why}; };
-  std::uint64_t length = 0;
-  if (bytes.size() < length_bytes) return refuse("the file ends within the header length");
-  std::memcpy(&length, bytes.data(), length_bytes);
-  if (length > header_bytes_max) return refuse("the header exceeds 100 MB");
-  if (length > bytes.size() - length_bytes) return refuse("the file ends within the header");
-  bool repeated = false;
-  const auto header = parse_header(bytes.substr(length_bytes, length), repeated);
-  if (!header) return refuse("the header is not a JSON object");
-  if (repeated) return refuse("the header names a tensor twice");
+bool has_safetensors_header(std::string_view bytes) {
+  return static_cast<bool>(split_header(bytes));
+}
 
-  const std::string_view data = bytes.substr(length_bytes + length);
+messages::result<safetensors_model, std::string> from_safetensors(std::string_view bytes) {
+  const auto parts = split_header(bytes);
+  if (!parts) return failure{parts.error()};
+  const auto& [header, data] = *parts;
   safetensors_model out;
-  for (const auto& [name, entry] : header->items()) {
+  std::vector<stored_tensor> tensors;
+  for (const auto& [name, entry] : header.items()) {
     if (name == "__metadata__") {
       auto metadata = to_metadata(entry);
-      if (!metadata) return refuse("__metadata__ must map strings to strings");
+      if (!metadata) return refused{"__metadata__ must map strings to strings"};
       out.metadata = std::move(*metadata);
       continue;
     }
-    auto block = to_block(name, entry, data.size());
-    if (!block) return failure{block.error()};
-    out.layout.push_back(std::move(*block));
+    auto tensor = to_stored_tensor(name, entry, data.size());
+    if (!tensor) return failure{tensor.error()};
+    tensors.push_back(std::move(*tensor));
   }
-  sort_blocks(out.layout);
-  if (data.size() % sizeof(float) != 0 ||
-      !without_gap_or_overlap(out.layout, data.size() / sizeof(float))) {
-    return refuse("the tensors do not tile the file: a gap or an overlap");
+  std::ranges::stable_sort(tensors, {},
+                           [](const stored_tensor& one) { return std::pair(one.begin, one.end); });
+  if (!without_gap_or_overlap(tensors, data.size())) {
+    return refused{"the tensors do not tile the file: a gap or an overlap"};
   }
-  out.parameters = messages::tensor::uninitialised(data.size() / sizeof(float));
-  if (!data.empty()) std::memcpy(out.parameters.mutate().data(), data.data(), data.size());
-  out.metadata.erase(hash_key);  // of whoever wrote it; other programs keep it beside new numbers
+  const auto converted_from = read_tensors(tensors, data, out);
+  if (auto why = check_hashes(out, converted_from)) return failure{*std::move(why)};
   return out;
 }
 

@@ -20,11 +20,12 @@ struct safetensors_model {
   std::map<std::string, std::string> metadata;
   std::vector<parameter_block> layout;  ///< Tiles `parameters`, ascending by offset.
   messages::tensor parameters;
+  std::vector<std::string> warnings{};  ///< What could not be checked, and what was ignored.
 };
 
 /// The bytes of a file with one F32 tensor per block of `layout`. A layout that does not tile the
 /// parameters exactly, by distinct names, is set aside for a single tensor named "parameters". The
-/// metadata get a `content_hash`, BLAKE2b-256 of all names, types, shapes and numbers.
+/// metadata get the hashes of model_hashes.hpp.
 std::string to_safetensors(std::span<const float> parameters,
                            const std::vector<parameter_block>& layout,
                            const std::map<std::string, std::string>& metadata);
@@ -36,8 +37,12 @@ std::string to_safetensors(std::span<const float> parameters,
 /// answers. What does not apply is left out.
 std::map<std::string, std::string> notes_on_data(const optimizers::data_split& data);
 
-/// Any bytes give a model or one sentence that says why not: F32 only, header ≤ 100 MB, offsets
-/// that tile the rest of the file. A `content_hash` is not among its metadata.
+/// Whether the bytes begin as a safetensors file does, whatever else is wrong with them.
+bool has_safetensors_header(std::string_view bytes);
+
+/// Any bytes give a model or one sentence that says why not: header ≤ 100 MB, offsets that tile the
+/// rest of the file, hashes that match. F16, BF16 and F64 become float32; integer tensors are
+/// ignored. The hashes are not among the metadata of the result.
 messages::result<safetensors_model, std::string> from_safetensors(std::string_view bytes);
 
 }  // namespace starling::deploy

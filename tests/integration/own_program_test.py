@@ -50,6 +50,21 @@ class OwnProgram(unittest.TestCase):
         models = {fleet.result(name)["model_hash"] for name in fleet.names}
         self.assertEqual(models, {self.run_swarm()["model_hash"]})
 
+    def test_its_model_predicts_and_is_exported(self):
+        rows = "".join(f"{i % 3 * 4 + i % 5 / 5},{i % 7 / 7},{'abc'[i % 3]}\n" for i in range(120))
+        (self.folder / "t.csv").write_text("x,y,kind\n" + rows, encoding="utf-8")
+        run = self.run_swarm("--set", "data.kind=csv", "--set", f"data.path={self.folder}/t.csv",
+                             "--virtual-time", "--report", "out")
+        again = self.call("evaluate", "out", "t.csv", "--held-out", "--json")
+        self.assertEqual(again.stderr, "")
+        self.assertGreater(run["accuracy"], 0.6)
+        self.assertAlmostEqual(json.loads(again.stdout)["accuracy"], run["accuracy"], places=6)
+        self.call("export", "out", "-o", "typical.onnx")
+        own, exported = (self.call("predict", model, "t.csv").stdout.splitlines()
+                         for model in ("out", "typical.onnx"))
+        self.assertEqual(own, [line.split(",")[0] for line in exported])
+        self.assertNotIn(" 0 B", self.call("describe", self.swarm).stdout)
+
     def test_keys_are_checked(self):
         said = self.call("run", self.swarm, "--set", "model.pull=11", status=2).stderr
         self.assertIn("model.pull: 11 is out of range (accepted: 0 … 10)", said)

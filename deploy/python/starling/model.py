@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import os
+import warnings
 from typing import Any
 
 import numpy as np
@@ -14,25 +15,40 @@ class Model:
     """The model in a run's folder, or in a model.safetensors."""
 
     def __init__(self, path: str | os.PathLike[str]) -> None:
-        """Raises RuntimeError with what is wrong with the file."""
+        """Raises RuntimeError with what is wrong with the file, such as a hash that does not match.
+
+        A file that cannot be checked gives a UserWarning.
+        """
         self._model = _native.SavedModel(os.fspath(path))
+        for message in self._model.warnings:
+            warnings.warn(message, stacklevel=2)
 
     @property
     def parameters(self) -> Array:
         """All of them, flat."""
         return self._model.parameters
 
-    def predict(self, examples: Any) -> list[str] | Array:
-        """Of each row, as it was before scaling, the class by its name, or the number."""
-        said = self._model.predict(np.asarray(examples, dtype=np.float32))
+    def predict(self, examples: Any, site: str = "") -> list[str] | Array:
+        """Of each row, as it was before unit factors and scaling, the class by name, or the number.
+
+        `site` names the host whose units the rows are in. Inputs far outside the training range
+        give a UserWarning.
+        """
+        said = self._predict(examples, site)
         if not said["classes"]:
             return np.asarray(said["answers"])
         return [said["classes"][int(one)] for one in said["answers"]]
 
-    def probabilities(self, examples: Any) -> Array:
+    def probabilities(self, examples: Any, site: str = "") -> Array:
         """How likely each row is of each class: n × classes."""
-        said = self._model.predict(np.asarray(examples, dtype=np.float32))
+        said = self._predict(examples, site)
         return np.asarray(said["probabilities"]).reshape(len(said["answers"]), -1)
+
+    def _predict(self, examples: Any, site: str) -> dict[str, Any]:
+        said = self._model.predict(np.asarray(examples, dtype=np.float32), site)
+        for message in said["warnings"]:
+            warnings.warn(message, stacklevel=3)
+        return said
 
 
 def load(path: str | os.PathLike[str]) -> Model:

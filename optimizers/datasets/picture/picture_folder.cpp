@@ -169,7 +169,8 @@ class picture_reader {
   }
 
   [[nodiscard]] data_error none_of(const picture_class& one) const {
-    return {.expected = "a PNG or JPEG file of class " + one.name, .found = last_};
+    return {.expected = "a PNG or JPEG file" + (one.name.empty() ? "" : " of class " + one.name),
+            .found = last_};
   }
 
   [[nodiscard]] data_error too_many() const {

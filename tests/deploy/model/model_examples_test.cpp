@@ -73,3 +73,13 @@ TEST_CASE("a file that does not fit is refused with its name") {
   CHECK_FALSE(read_examples(*model, {.file = empty.string()}));
   CHECK_FALSE(read_examples(*model, {.file = "/nowhere"}));
 }
+
+TEST_CASE("a picture that cannot be read is named without a class") {
+  const support::scratch_folder folder;
+  auto file = sample_regression();
+  file.metadata.erase("inputs");
+  const auto picture = folder.write("a.png", "\x89PNG\r\n\x1a\nbroken");
+  const auto read = read_examples(*to_trained_model(file), {.file = picture.string()});
+  REQUIRE_FALSE(read);
+  CHECK(read.error().find("of class") == std::string::npos);
+}

@@ -51,3 +51,18 @@ TEST_CASE("a file that takes one example at a time is asked about many") {
   const std::vector<float> none(3);
   CHECK(model->answers->predict({}, {three, none}) == std::vector<float>{0, 1, 0});
 }
+
+TEST_CASE("a sigmoid's outputs are probabilities already, and scores never are") {
+  const std::vector<float> row{0.25F, 0.75F};
+  const std::vector<float> none(1);
+  const auto probabilities = [&](const char* last) {
+    deploy::onnx_graph to;
+    const auto y = to.add(last, {"x"});
+    const auto model = deploy::from_onnx(to.file({"x", {-1, 2}}, y, {"y", {-1, 2}}, {}));
+    REQUIRE(model);
+    return model->answers->probabilities({}, {row, none});
+  };
+  CHECK(probabilities("Sigmoid")[0] == doctest::Approx(0.562177));
+  CHECK(probabilities("Sigmoid")[1] == doctest::Approx(0.679179));
+  CHECK(probabilities("Relu")[0] == doctest::Approx(0.377541));  // though the scores sum to 1
+}

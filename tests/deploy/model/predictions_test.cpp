@@ -53,3 +53,21 @@ TEST_CASE("no examples, no lines") {
   CHECK(to_csv(said) == "predicted,p_young,p_big\n");
   CHECK(nlohmann::json::parse(to_json(said))["rows"].empty());
 }
+
+TEST_CASE("classes and file names stay text in a spreadsheet and on a terminal") {
+  const predictions said{
+      "", {"=1+1", "\x1b[2J\xc2\x9b"}, {0, 1}, {1, 0, 0, 1}, {"@a.png", "b.png"}};
+  CHECK(to_csv(said) == "file,predicted,p_=1+1,p_?[2J?\n'@a.png,'=1+1,1,0\nb.png,?[2J?,0,1\n");
+  CHECK(to_json(said).find_first_of("\x1b\x9b") == std::string::npos);
+  CHECK(nlohmann::json::parse(to_json(said))["classes"] == said.classes);
+}
+
+TEST_CASE("a threshold in the model's file decides the class") {
+  auto file = sample_file();
+  file.metadata["positive_class"] = "big";
+  file.metadata["decision_threshold"] = "0.2";
+  const auto model = to_trained_model(file);
+  REQUIRE(model);
+  // The probabilities of big are 0.27 and 0.12.
+  CHECK(predict(*model, examples(2, {1, 0, 2, 0})).answers == std::vector<float>{1, 0});
+}

@@ -136,8 +136,8 @@ TEST_CASE("a file that breaks the format is refused by what is wrong with it") {
         "tensor \"a\": shape must be an array of sizes");
   CHECK(error_of(file(tensor(R"("shape":[4])"), four)) ==
         "tensor \"a\": dtype, shape and data_offsets must be present");
-  CHECK(error_of(file(R"({"a":{"dtype":"F16","shape":[8],"data_offsets":[0,16]}})", four)) ==
-        "tensor \"a\": dtype must be F32");
+  CHECK(error_of(file(R"({"a":{"dtype":"F8_E5M2","shape":[16],"data_offsets":[0,16]}})", four)) ==
+        "tensor \"a\": its dtype is not supported (accepted: F32, F16, BF16, F64)");
   CHECK(error_of(file(R"({"__metadata__":{"n":1}})", "")) ==
         "__metadata__ must map strings to strings");
   CHECK(error_of(file(R"({"a":{"dtype":"F32","shape":[4],"data_offsets":[0,16]},)"
@@ -222,4 +222,21 @@ TEST_CASE("the content hash is another where a name, a shape or a number is") {
   auto numbers = eight;
   numbers[7] = 9;
   CHECK(hash(numbers, two_blocks) != first);
+}
+
+TEST_CASE("F16, BF16 and F64 become float32, and integer tensors are ignored") {
+  using namespace std::string_literals;
+  const auto read =
+      from_safetensors(file(R"({"steps":{"dtype":"U8","shape":[],"data_offsets":[0,1]},)"
+                            R"("half":{"dtype":"F16","shape":[2],"data_offsets":[1,5]},)"
+                            R"("brain":{"dtype":"BF16","shape":[1],"data_offsets":[5,7]},)"
+                            R"("double":{"dtype":"F64","shape":[1],"data_offsets":[7,15]}})",
+                            "\x07\x00\x3c\x00\xc1\x40\x40\x00\x00\x00\x00\x00\x00\xe0\x3f"s));
+  REQUIRE_MESSAGE(read, read.error());
+  CHECK(read->parameters == messages::tensor(std::vector<float>{1, -2.5F, 3, 0.5F}));
+  REQUIRE(read->layout.size() == 3);
+  CHECK(read->layout[1].offset == 2);
+  REQUIRE(read->warnings.size() == 2);
+  CHECK(read->warnings[0].ends_with("ignored: 'steps'"));
+  CHECK(read->warnings[1].starts_with("its tensors were converted to F64"));
 }

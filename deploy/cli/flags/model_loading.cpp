@@ -1,0 +1,20 @@
+#include "deploy/cli/flags/model_loading.hpp"
+
+#include <iostream>
+
+#include "deploy/extension/installed_model.hpp"
+#include "deploy/report/figures/figures.hpp"
+
+namespace starling::deploy {
+
+void print_warnings(const std::vector<std::string>& warnings) {
+  for (const auto& warning : warnings) std::cerr << "warning: " << printable(warning) << '\n';
+}
+
+messages::result<trained_model, std::string> load_model(const std::string& path) {
+  auto model = read_trained_model(path, installed_model);
+  if (model) print_warnings(model->warnings);
+  return model;
+}
+
+}  // namespace starling::deploy

@@ -1,0 +1,16 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "deploy/model/trained_model.hpp"
+
+namespace starling::deploy {
+
+/// A line on stderr for each, after "warning: ".
+void print_warnings(const std::vector<std::string>& warnings);
+
+/// The MODEL of a command, which may be of a kind that the program has added. Prints its warnings.
+messages::result<trained_model, std::string> load_model(const std::string& path);
+
+}  // namespace starling::deploy

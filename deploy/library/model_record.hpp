@@ -1,0 +1,16 @@
+#pragma once
+
+#include <string>
+
+#include "actors/swarm/prepare.hpp"
+#include "deploy/report/figures/report_input.hpp"
+
+namespace starling::deploy {
+
+/// Adds to `report` what it takes to use the run's model later: the metadata of model.safetensors
+/// (layers, names, unit factors, scaling, training range) and held_out.json beside it.
+/// `host`: empty unless this process is one of several hosts.
+void record_model(const swarm_options& options, const actors::plug_ins& own,
+                  const actors::prepared& ready, const std::string& host, report_input& report);
+
+}  // namespace starling::deploy
