@@ -7,6 +7,7 @@
 
 #include "messages/types/result.hpp"
 #include "optimizers/datasets/schema/member_schema.hpp"
+#include "optimizers/datasets/table/column_roles.hpp"  // told_rows_min
 
 namespace starling::optimizers {
 
