@@ -68,6 +68,7 @@ starling_library(actors
     node/participant.cpp
     node/participant_luggage.cpp
     plan/round_roster.cpp
+    resources/memory_needs.cpp
     round/arrival_statistics.cpp
     round/round.cpp
     supervisor/restart_policy.cpp

@@ -122,6 +122,7 @@ starling_library(deploy
     schedulers/manifests.cpp
     state/checkpoint_file.cpp
     state/checkpoint_news.cpp
+    state/finished_run.cpp
     state/first_data.cpp
     state/reputation_file.cpp
     state/swarm_identity.cpp
@@ -161,6 +162,7 @@ starling_library(deploy
     serve/job_desk_driver.cpp
     serve/replication_driver.cpp
     serve/training_desk_driver.cpp
+    serve/training_record.cpp
     torch/torch_door_driver.cpp
     fleet/fleet_driver.cpp
     fleet/node_watch_driver.cpp

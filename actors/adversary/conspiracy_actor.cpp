@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <exception>
 
+#include "optimizers/machine/memory.hpp"
+
 namespace starling::actors {
 
 conspiracy_actor::conspiracy_actor(caf::actor_config& config, std::shared_ptr<const plan> shared,
@@ -16,7 +18,7 @@ conspiracy_actor::conspiracy_actor(caf::actor_config& config, std::shared_ptr<co
     try {
       std::rethrow_exception(problem);
     } catch (const std::exception& e) {
-      fail(e.what());
+      fail(optimizers::failure_text(e));
     } catch (...) {
       fail("an exception of unknown type");
     }

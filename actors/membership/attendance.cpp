@@ -44,7 +44,7 @@ attendance::notices attendance::connected(std::size_t host, time_point now) {
   notices out;
   auto& p = peers_[host];
   p.connected = true;
-  p.heard = p.done = p.left = false;
+  p.heard = p.done = p.left = p.finished = false;
   p.gone_at.reset();
   p.returned = round_;
   judge(now, out);
@@ -70,6 +70,7 @@ attendance::notices attendance::heard(std::size_t host, const host_status& what,
   auto& p = peers_[host];
   p.heard = true;
   p.done = what.phase == host_phase::finished || what.phase == host_phase::leaving;
+  p.finished = p.finished || what.phase == host_phase::finished;
   const bool above = host < options_.above.size() && options_.above[host];
   if (above && running_ && round_.value > 0 && what.phase == host_phase::ready) {
     out.push_back({options_.hosts[host], "has restarted after round " +
@@ -151,6 +152,7 @@ void attendance::judge(time_point now, notices& out) {
   if (hopeful && now < *held_since_ + options_.return_within) return;
   given_up_ =
       "cannot go on without " + missing() + ", gone " + (hopeful ? "for " + within : "for good");
+  if (!hopeful && std::ranges::any_of(peers_, &peer::finished)) given_up_ += finished_note;
 }
 
 /// One that has come back counts once it has said how far it is: until then it may be that this

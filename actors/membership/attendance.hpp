@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "messages/types/time.hpp"
@@ -40,6 +41,8 @@ class attendance {
     std::string what;
   };
   using notices = std::vector<notice>;
+  /// How `given_up` ends where a host has left because the run was over for it.
+  static constexpr std::string_view finished_note = ": the run has finished there";
 
   explicit attendance(attendance_options options);
 
@@ -71,9 +74,10 @@ class attendance {
 
   struct peer {
     bool connected = false;
-    bool heard = false;  ///< It has said how far it is, on this connection.
-    bool done = false;   ///< Its nodes are: that it goes is no loss.
-    bool left = false;   ///< It has said goodbye.
+    bool heard = false;     ///< It has said how far it is, on this connection.
+    bool done = false;      ///< Its nodes are: that it goes is no loss.
+    bool left = false;      ///< It has said goodbye.
+    bool finished = false;  ///< Its run has ended well, and not by a stop or a failure.
     bool gone = false;
     std::optional<messages::time_point> gone_at{};  ///< When a lost connection is given up.
     messages::round_number returned{};              ///< The last that had closed when it came back.

@@ -3,6 +3,7 @@
 #include <exception>
 
 #include "actors/node/member_actor.hpp"
+#include "optimizers/machine/memory.hpp"
 
 namespace starling::actors {
 
@@ -64,7 +65,7 @@ member_handle supervisor_actor::spawn_member(node_id id, std::size_t incarnation
   return handle;
 } catch (const std::exception& e) {
   if (wires_->conspiracy) send(wires_->conspiracy, member_lost{id});
-  send(wires_->monitor, member_gone{id, e.what()});
+  send(wires_->monitor, member_gone{id, optimizers::failure_text(e)});
   return {};
 }
 

@@ -1,8 +1,10 @@
 #include "actors/task/learning.hpp"
 
 #include <algorithm>
+#include <new>
 #include <string>
 
+#include "actors/resources/memory_needs.hpp"
 #include "actors/task/agents.hpp"
 #include "actors/task/federated.hpp"
 #include "actors/task/held_out.hpp"
@@ -14,6 +16,7 @@
 #include "optimizers/datasets/schema/own_examples.hpp"
 #include "optimizers/datasets/split.hpp"
 #include "optimizers/gradient/backdoor.hpp"
+#include "optimizers/machine/memory.hpp"
 #include "optimizers/models/catalogue.hpp"
 #include "optimizers/models/partial_model.hpp"
 
@@ -92,7 +95,7 @@ messages::result<optimizers::data_split, optimizers::data_error> load_examples_o
   return out;
 }
 
-optimizers::data_split load_data(const swarm_options& o, const plug_ins& own) {
+optimizers::data_split load_data(const swarm_options& o, const plug_ins& own) try {
   if (own.data) return *own.data;
   const auto* table = std::get_if<starling::dataset::csv>(&o.data);
   auto tables = tables_of_hosts(o);
@@ -103,6 +106,12 @@ optimizers::data_split load_data(const swarm_options& o, const plug_ins& own) {
                     : optimizers::load_member_tables(tables, *table, o.seed, o.split_by_file_name);
   if (!loaded) throw invalid_swarm("data", optimizers::to_string(loaded.error()));
   return *std::move(loaded);
+} catch (const std::bad_alloc&) {
+  const auto* path = optimizers::path_of(o.data);
+  const auto available = optimizers::memory_shortage{0, optimizers::measure_memory()};
+  throw invalid_swarm("data", (path != nullptr ? path->string() + ": " : "") +
+                                  "loading needs more memory than the " +
+                                  available.available_text());
 }
 
 std::shared_ptr<const optimizers::model> model_for(const swarm_options& o, const plug_ins& own,
@@ -204,6 +213,7 @@ void add_learners(prepared& out, const plug_ins& own) {
   auto divided = divide(data, run);
   for (const auto& share : divided) out.shares.push_back(share.size());
 
+  require_memory_for_model(o, out.learned->dimension());
   run.initial =
       own.start ? own.start(*out.learned) : optimizers::initial_parameters(*out.learned, o.seed);
   const auto how = gradient_strategy(o);
@@ -216,6 +226,7 @@ void add_learners(prepared& out, const plug_ins& own) {
   const auto shares = std::make_shared<const optimizers::shares>(std::move(divided));
   auto learner = own.learner ? own.learner : library_learner(out, *how, shares);
   run.dimension = run.initial.size();
+  require_memory_for_round(run);
   learner = with_exchange(run, with_agents(out, std::move(learner)));
   add_validation(out);
   run.evaluate = optimizers::test_evaluator(out.learned, data.test, o.evaluation.samples);

@@ -1,5 +1,6 @@
 #include "actors/task/optimizing.hpp"
 
+#include "actors/resources/memory_needs.hpp"
 #include "actors/task/held_out.hpp"
 #include "actors/task/learning.hpp"
 #include "optimizers/gradient/gradient_walker.hpp"
@@ -65,6 +66,7 @@ void add_particles(prepared& out, const plug_ins& own,
   run.objective = what;
   run.dimension = what->dimension();
   run.precision = messages::precision::float64;
+  require_memory_for_round(run);
   const auto how = strategy::as<strategy::swarm>(run.options.strategy).value_or(strategy::pso{});
   const optimizers::population_task task{
       what,

@@ -13,6 +13,7 @@
 #include "actors/swarm/swarm_driver.hpp"
 #include "deploy/extension/extensions.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
+#include "optimizers/machine/memory.hpp"
 
 namespace starling::deploy {
 namespace {
@@ -122,7 +123,7 @@ class crew {
       cell_result refused;
       refused.cell = cell;
       refused.how = cell_result::outcome::refused;
-      refused.why = e.what();
+      refused.why = optimizers::failure_text(e);
       return refused;
     }
     actors::run_settings settings;

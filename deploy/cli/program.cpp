@@ -93,6 +93,7 @@ int program(int count, char** words, const extensions& own) {
   if (count == 6 && words[1] == deploy::cell_word)
     deploy::be_cell(std::span<char*, 4>(words + 2, 4), own.tasks());
   restart_with_better_blas(words);
+  deploy::explain_uncaught_bad_alloc();
   try {
     own.install();
     return run_program(count, words, own);

@@ -74,12 +74,13 @@ bool write_results(const run_arguments& a, const whole_run& done, const report_i
 int finish(const run_arguments& a, const whole_run& done, const report_input& input) {
   const auto& result = input.result;
   const bool well = write_results(a, done, input);
-  if (a.quiet && !result.succeeded()) {
+  const bool stopped = result.stopped_by == stop_reason::interrupted && stopped_successfully();
+  if (a.quiet && !result.succeeded() && !stopped) {
     const std::string& why = input.diagnosis.empty() ? result.detail : input.diagnosis;
     std::cerr << "starling: " << to_string(result.stopped_by) << (why.empty() ? "" : ": " + why)
               << '\n';
   }
-  return well && result.succeeded() ? exit_success : exit_failed;
+  return well && (result.succeeded() || stopped) ? exit_success : exit_failed;
 }
 
 int refuse_flag(const std::string& flag, const std::string& why) {
@@ -159,7 +160,14 @@ int run(const run_arguments& a) {
     if (const auto why = unwritable_file(*a.json); !why.empty()) return refuse_flag("--json", why);
     remove_abandoned_parts(*a.json);
   }
+  if (a.exit_zero_on_stop) count_stop_as_success();
   heed_end_signals();
+  if (a.skip_finished) {
+    if (const auto note = finished_before(file->options, a.report, a.resume)) {
+      log_line(*note);
+      return exit_success;
+    }
+  }
   onlookers others;
   std::optional<whole_run> all;
   try {
@@ -215,6 +223,10 @@ void add_more_run_flags(CLI::App& command, run_arguments& a) {
       ->check(whole_number(0, 86'400))
       ->type_name("SECONDS");
   command.add_flag("--quiet", a.quiet, "No progress on stderr and no summary on stdout");
+  command.add_flag("--skip-finished", a.skip_finished,
+                   "Exit with 0 at once if --report or --resume shows that this run has finished");
+  command.add_flag("--exit-zero-on-stop", a.exit_zero_on_stop,
+                   "Exit with 0, not 1, when a signal has asked for the end; for services");
   add_log_flag(command);
   add_page_flags(command, a.page);
   command.footer(

@@ -8,6 +8,7 @@
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/library/run_wishes.hpp"
 #include "deploy/serve/replication_driver.hpp"
+#include "deploy/state/finished_run.hpp"
 #include "deploy/web/web_server_driver.hpp"
 
 namespace starling::deploy {
@@ -27,6 +28,8 @@ struct run_arguments {
   std::optional<host_flags> host{};  ///< None: all members live in this process.
   web_options page{};
   replicator::options replicate{};
+  bool skip_finished = false;
+  bool exit_zero_on_stop = false;
 };
 
 /// The flags that running a swarm and running one host of it have in common.

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <iostream>
+#include <new>
 #include <stdexcept>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -27,6 +29,7 @@
 #include "deploy/state/first_data.hpp"
 #include "deploy/state/reputation_file.hpp"
 #include "messages/types/content_hash.hpp"
+#include "optimizers/machine/memory.hpp"
 #include "optimizers/models/partial_model.hpp"
 
 namespace starling::deploy {
@@ -157,6 +160,10 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
     if (metrics_) metrics_->show(agents_);
     read_reputations();
     describe(own);
+    keep_newer_checkpoint();
+  } catch (const std::bad_alloc&) {
+    folder_.release();
+    throw optimizers::out_of_memory();
   } catch (...) {
     folder_.release();
     throw;
@@ -219,6 +226,14 @@ void whole_run::join_hosts() {
   if (metrics_) {
     metrics_->show(std::make_shared<actors::host_metrics>(ready_.run.between_hosts));
   }
+}
+
+void whole_run::keep_newer_checkpoint() const {
+  if (!checkpoints_.writes()) return;
+  std::error_code missing;
+  const auto& from = wishes_.resume;
+  if (from && std::filesystem::equivalent(*from, options_.checkpoint.path, missing)) return;
+  tell(run_news::kind::warning, checkpoints_.keep_newer({ready_.run.rounds_before()}));
 }
 
 void whole_run::read_reputations() {
@@ -302,6 +317,13 @@ std::string whole_run::write_reputations() {
 
 messages::result<std::filesystem::path, std::string> whole_run::write_report() const {
   if (!wishes_.report) return std::filesystem::path();
+  std::error_code unknown;
+  if (input_.result.per_round.empty() && !input_.result.succeeded() &&
+      std::filesystem::exists(std::filesystem::path(*wishes_.report) / "run.json", unknown)) {
+    tell(run_news::kind::problem,
+         "no round has closed, so the earlier report in " + *wishes_.report + " is kept");
+    return std::filesystem::path();
+  }
   return write_run_directory(*wishes_.report, input_);
 }
 

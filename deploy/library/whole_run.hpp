@@ -50,7 +50,8 @@ class whole_run {
   /// Writes down what members think of each other, where they are to remember it, and tells what is
   /// left to tell. Returns what went wrong, or nothing.
   std::string write_reputations();
-  /// Returns the path of report.html, or of nothing where no report is wanted.
+  /// Returns the path of report.html, or of nothing where no report is wanted, or where a run
+  /// without a round has left the earlier one as it was.
   messages::result<std::filesystem::path, std::string> write_report() const;
 
  private:
@@ -60,6 +61,7 @@ class whole_run {
   void describe(const actors::plug_ins& own);
   void make_ready(const actors::plug_ins& own);
   void join_hosts();
+  void keep_newer_checkpoint() const;
   void read_reputations();
   void tell(run_news::kind what, const std::string& text) const;
 

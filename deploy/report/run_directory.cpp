@@ -13,6 +13,7 @@
 #include "deploy/report/rounds_csv.hpp"
 #include "deploy/report/run_json.hpp"
 #include "deploy/report/safetensors.hpp"
+#include "optimizers/machine/memory.hpp"
 
 namespace starling::deploy {
 
@@ -44,6 +45,9 @@ messages::result<std::string, std::string> read_file(const fs::path& path, bool 
   const std::uintmax_t size = fs::file_size(path, error);
   if (error) return failure{complaint(path, "cannot be read", error)};
   if (size > file_bytes_max) return failure{path.string() + ": exceeds 4 GiB"};
+  if (const auto shortage = optimizers::check_memory(size)) {
+    return failure{path.string() + ": reading it " + to_string(*shortage)};
+  }
   errno = 0;
   std::ifstream in(path, std::ios::binary);
   std::string text(size, '\0');

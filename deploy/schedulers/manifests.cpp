@@ -28,19 +28,23 @@ for file in~files~; do
   install -m 600 "$(dirname "$0")/$file" .
 done
 [ ! -s checkpoint ] || set -- --resume checkpoint "$@"
-exec ~command~ --log json "$@"
+# Kubernetes would take an evicted pod that exits with 0 for a finished one.
+[ -n "$KUBERNETES_SERVICE_HOST" ] || set -- --exit-zero-on-stop "$@"
+exec ~command~ --log json --skip-finished "$@"
 )";
 
 constexpr std::string_view unit_form = R"([Unit]
 Description=Starling host ~name~
 Wants=network-online.target
 After=network-online.target
+StartLimitBurst=~starts~
+StartLimitIntervalSec=~interval~
 
 [Service]
 ExecStart=/bin/sh %d/start
 StateDirectory=starling-~name~
 WorkingDirectory=%S/starling-~name~
-Restart=on-failure
+Restart=~restart~
 RestartSec=~pause~ms
 RestartPreventExitStatus=2
 ~credentials~~hardening~
@@ -58,7 +62,8 @@ spec:
       ~pod~
       automountServiceAccountToken: false
       securityContext:
-        {runAsNonRoot: true, runAsUser: 10001, seccompProfile: {type: RuntimeDefault}}
+        {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001,
+         seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: starling
           image: ~image~
@@ -70,7 +75,15 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
           volumeMounts: [{name: files, mountPath: /files}, {name: work, mountPath: /tmp}]
-      volumes: [{name: files, ~files~}, {name: work, emptyDir: {}}]
+      volumes: [{name: files, ~files~}, {name: work, ~work~}]
+)";
+
+/// Keeps a host's checkpoint and report when its Job is deleted.
+constexpr std::string_view claim_form = R"(apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: starling-~name~}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi}}}
+---
 )";
 
 std::string kubernetes_files(const std::string& kind, const std::string& name,
@@ -100,6 +113,37 @@ std::vector<archived_file> files_of_host(const fleet& f, fleet_host host) {
   return files;
 }
 
+/// The start limit counts manual starts too, so it is switched off where nothing restarts.
+std::string systemd_unit(const fleet& f, const std::string& name, const std::string& credentials) {
+  const bool restarts = f.restarts_max > 0;
+  return filled_in(unit_form, {{"name", name},
+                               {"starts", std::to_string(f.restarts_max + 1)},
+                               {"interval", restarts ? "infinity" : "0"},
+                               {"restart", restarts ? "on-failure" : "no"},
+                               {"pause", std::to_string(f.restart_after.count() / 1000)},
+                               {"credentials", credentials},
+                               {"hardening", std::string(asset("systemd/hardening.conf"))}});
+}
+
+std::string kubernetes_host(const fleet& f, const std::string& name, const std::string& image,
+                            const std::vector<archived_file>& files) {
+  const auto pod =
+      "restartPolicy: OnFailure\n      hostNetwork: true\n      "
+      "dnsPolicy: ClusterFirstWithHostNet\n      nodeSelector: {starling-host: \"" +
+      name + "\"}";
+  return kubernetes_files("Secret", name, files) + filled_in(claim_form, {{"name", name}}) +
+         filled_in(job_form,
+                   {{"name", name},
+                    {"job", "backoffLimit: " + std::to_string(f.restarts_max)},
+                    {"pod", pod},
+                    {"image", as_text(image)},
+                    {"command", "[sh, /files/start]"},
+                    {"folder", "/tmp"},
+                    {"memory", "512"},
+                    {"files", "secret: {secretName: starling-" + name + '}'},
+                    {"work", "persistentVolumeClaim: {claimName: starling-" + name + '}'}});
+}
+
 /// The process and its compiler, beside the task.
 std::string batch_memory_mb(const batch_task& task) {
   return std::to_string(task.memory_mb + 512);
@@ -123,25 +167,8 @@ std::vector<archived_file> service_files(const fleet& f, const std::string& imag
       all.push_back({name + '/' + one.name, one.content, 0600});
       credentials += "LoadCredential=" + one.name + ":/etc/starling/" + all.back().name + '\n';
     }
-    all.push_back(
-        {"starling-" + name + ".service",
-         filled_in(unit_form, {{"name", name},
-                               {"pause", std::to_string(f.restart_after.count() / 1000)},
-                               {"credentials", credentials},
-                               {"hardening", std::string(asset("systemd/hardening.conf"))}})});
-    const auto job =
-        filled_in(job_form, {{"name", name},
-                             {"job", "backoffLimit: " + std::to_string(f.restarts_max)},
-                             {"pod",
-                              "restartPolicy: OnFailure\n      hostNetwork: true\n      "
-                              "nodeSelector: {starling-host: \"" +
-                                  name + "\"}"},
-                             {"image", as_text(image)},
-                             {"command", "[sh, /files/start]"},
-                             {"folder", "/tmp"},
-                             {"memory", "512"},
-                             {"files", "secret: {secretName: starling-" + name + '}'}});
-    all.push_back({name + ".yaml", kubernetes_files("Secret", name, files) + job, 0600});
+    all.push_back({"starling-" + name + ".service", systemd_unit(f, name, credentials)});
+    all.push_back({name + ".yaml", kubernetes_host(f, name, image, files), 0600});
   }
   return all;
 }
@@ -168,6 +195,7 @@ std::string kubernetes_job(const batch_task& task, const std::vector<archived_fi
                               {"image", as_text(image)},
                               {"command", as_text(command)},
                               {"folder", "/files"},
+                              {"work", "emptyDir: {}"},
                               {"memory", batch_memory_mb(task)},
                               {"files", "configMap: {name: starling-" + name + '}'}});
 }

@@ -1,11 +1,13 @@
 #include "deploy/state/checkpoint_store_driver.hpp"
 
+#include <system_error>
 #include <utility>
 
 #include "deploy/files/pending_file_driver.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/state/key_file_driver.hpp"
 #include "deploy/state/swarm_identity.hpp"
+#include "optimizers/machine/memory.hpp"
 
 namespace starling::deploy {
 
@@ -57,6 +59,28 @@ std::string checkpoint_store::try_out() const {
   return trial.place().as_it_is ? std::string() : trial.write("trial");
 }
 
+std::string checkpoint_store::keep_newer(messages::round_number start) const {
+  std::error_code error;
+  const auto place = place_of(path_);
+  const bool regular = !place.as_it_is && fs::is_regular_file(place.path, error);
+  if (!regular || fs::is_empty(place.path, error)) return {};
+  const auto old = read(path_);
+  if (old && old->round <= start) return {};
+  const auto round = old ? std::to_string(old->round.value) : "";
+  const fs::path kept = place.path.string() + (old ? ".round-" + round : ".previous");
+  fs::remove(kept, error);
+  fs::create_hard_link(place.path, kept, error);
+  if (error) fs::copy_file(place.path, kept, error);
+  const auto found = old ? path_.string() + " holds a checkpoint of round " + round +
+                               ", and this run starts at round " + std::to_string(start.value + 1)
+                         : "checkpoint.path " + old.error();
+  if (error) {
+    return found + "; it will be replaced, and cannot be kept as " + kept.string() + ": " +
+           error.message();
+  }
+  return found + "; it is kept as " + kept.string() + (old ? ", for --resume" : "");
+}
+
 std::string checkpoint_store::write(const actors::checkpoint& what) const {
   auto bytes = checkpoint_bytes(what, swarm_.now);
   if (key_) bytes = messages::seal_file(bytes, *key_, fresh_salt());
@@ -73,22 +97,26 @@ messages::result<actors::checkpoint, std::string> checkpoint_store::read(
   const auto refused = [&from](const std::string& why) {
     return failure{from.string() + ": " + why};
   };
-  auto content = unsealed(*bytes);
+  // Decrypting copies the file, and so does taking it apart.
+  if (const auto shortage = optimizers::check_memory(bytes->size() * (key_ ? 2 : 1))) {
+    return refused("reading it " + to_string(*shortage));
+  }
+  auto content = unsealed(*std::move(bytes));
   if (!content) return refused(content.error());
   auto read = read_checkpoint(*content, swarm_);
   if (!read) return refused(read.error());
   return *std::move(read);
 }
 
-messages::result<std::string, std::string> checkpoint_store::unsealed(
-    std::string_view bytes) const {
+messages::result<std::string, std::string> checkpoint_store::unsealed(std::string file) const {
+  std::string_view bytes = file;
   const auto salt = messages::take_salt(bytes);
   if (salt && passphrase_.empty()) {
     return failure{
         std::string("it is sealed with a passphrase, and checkpoint.passphrase names none")};
   }
   if (!key_) {
-    if (!bytes.starts_with(messages::sealed_file_begin)) return std::string(bytes);
+    if (!bytes.starts_with(messages::sealed_file_begin)) return file;
     return failure{std::string("it is sealed, and checkpoint.key names no key")};
   }
   const char* const with = passphrase_.empty() ? "key" : "passphrase";

@@ -25,6 +25,11 @@ class checkpoint_store {
   /// wrong, or nothing.
   [[nodiscard]] std::string try_out() const;
 
+  /// To be called before a run that begins after round `start`. If the path holds a later
+  /// checkpoint, or one of another swarm, gives that file a second name, which `write` leaves
+  /// alone. Returns a warning that says so, or nothing.
+  [[nodiscard]] std::string keep_newer(messages::round_number start) const;
+
   /// Whole or not at all, in place of the one before. Returns what is wrong, or nothing.
   [[nodiscard]] std::string write(const actors::checkpoint& what) const;
 
@@ -34,7 +39,7 @@ class checkpoint_store {
       const std::filesystem::path& from) const;
 
  private:
-  [[nodiscard]] messages::result<std::string, std::string> unsealed(std::string_view bytes) const;
+  [[nodiscard]] messages::result<std::string, std::string> unsealed(std::string file) const;
 
   std::filesystem::path path_;
   swarm_names swarm_;

@@ -9,6 +9,7 @@
 
 #include "messages/types/random.hpp"
 #include "optimizers/datasets/glyphs.hpp"
+#include "optimizers/datasets/input_file.hpp"
 #include "optimizers/datasets/split.hpp"
 
 // An image is a pen stroke with four kinds of disorder: the knots of the glyph move, the whole is
@@ -329,6 +330,10 @@ messages::result<data_split, data_error> load_digits(const starling::dataset::di
   if (options.side == 0 || options.side > digit_side) {
     return messages::failure{data_error{.expected = "from 1 to 28 pixels a side",
                                         .found = std::to_string(options.side)}};
+  }
+  const auto bytes = options.samples * options.side * options.side * sizeof(float);
+  if (auto wrong = memory_error("data.samples " + std::to_string(options.samples), bytes)) {
+    return messages::failure{*std::move(wrong)};
   }
   auto order = draw_split(options.samples, options.test_fraction, seed);
   if (!order) return messages::failure{order.error()};

@@ -5,7 +5,9 @@
 #include <filesystem>
 #include <initializer_list>
 #include <limits>
+#include <new>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 
@@ -47,6 +49,15 @@ std::string byte_size_text(std::uint64_t bytes);
 
 /// For an allocation of unknown size that has failed: "out of memory, with 12.0 MiB available …".
 std::string out_of_memory_text();
+
+/// A std::bad_alloc whose `what()` is `out_of_memory_text()`, for callers of the library.
+class out_of_memory : public std::bad_alloc {
+ public:
+  [[nodiscard]] const char* what() const noexcept override { return text_.what(); }
+
+ private:
+  std::runtime_error text_{out_of_memory_text()};  // a string that is copied without throwing
+};
 
 /// `error.what()`, but `out_of_memory_text()` for a std::bad_alloc.
 std::string failure_text(const std::exception& error);

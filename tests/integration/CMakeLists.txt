@@ -24,6 +24,8 @@ if(TARGET starling)
     metrics_test.py ${program} ${source} TIMEOUT 300)
   starling_script_test("integration: nobody but its owner ends a run"
     survival_test.py ${program} ${source})
+  starling_script_test("integration: a restart loses no work, and what is too large is named"
+    restart_test.py ${program})
   starling_script_test("integration: a rule applies to a matrix in a file"
     aggregate_test.py ${program} ${source} TIMEOUT 300)
   starling_script_test("integration: an attack grid gives the same bytes again"

@@ -78,6 +78,26 @@ std::string bytes_of_file(const std::string& path) {
   return *std::move(bytes);
 }
 
+std::string bytes_of_file(const std::string& path, std::size_t mebibytes_max) {
+  const std::size_t bytes_max = mebibytes_max << 20U;
+  const auto check = [&](std::uintmax_t size) {
+    if (size <= bytes_max) return;
+    throw CLI::ValidationError(
+        path, "too large (accepted: at most " + std::to_string(mebibytes_max) + " MiB)");
+  };
+  if (path != "-") {
+    std::error_code unknown;
+    if (const auto size = std::filesystem::file_size(path, unknown); !unknown) check(size);
+    return bytes_of_file(path);
+  }
+  std::string bytes;
+  for (std::istreambuf_iterator<char> next(std::cin), end; next != end; ++next) {
+    bytes.push_back(*next);
+    check(bytes.size());
+  }
+  return bytes;
+}
+
 messages::identity_seeds seeds_of_key(const std::string& path) {
   auto seeds = read_key_file(path);
   if (!seeds) throw CLI::ValidationError("--key", seeds.error());

@@ -21,6 +21,8 @@ CLI::Option* add_count(CLI::App& command, const char* name, std::size_t& into, c
 
 /// "-" is standard input.
 std::string bytes_of_file(const std::string& path);
+/// The same, but a larger file is rejected before it is read.
+std::string bytes_of_file(const std::string& path, std::size_t mebibytes_max);
 /// Of the file after --key.
 messages::identity_seeds seeds_of_key(const std::string& path);
 messages::identity identity_of(const messages::identity_seeds& seeds);

@@ -15,6 +15,9 @@ namespace starling::deploy {
 
 namespace {
 
+/// What the server takes in one request.
+constexpr std::size_t content_mebibytes_max = 51;
+
 struct job_arguments : task_flags {
   job_server server;
   std::string subject;  ///< An id, a hash or a file.
@@ -59,14 +62,15 @@ void submit_job(job_arguments& a, job_client& client) {
         is_inner_path(what.command[i]) && std::filesystem::is_regular_file(what.command[i], none))
       a.files.push_back(what.command[i]);
   }
-  for (const auto& file : a.files) what.files[file] = client.put(bytes_of_file(file));
+  for (const auto& file : a.files)
+    what.files[file] = client.put(bytes_of_file(file, content_mebibytes_max));
   a.subject = client.submit(what);
   (a.wait ? std::cerr << "job " : std::cout) << a.subject << '\n';
   if (a.wait) print_result(a, client);
 }
 
 void put_content(job_arguments& a, job_client& client) {
-  const auto hash = client.put(bytes_of_file(a.subject));
+  const auto hash = client.put(bytes_of_file(a.subject, content_mebibytes_max));
   std::cout << hash << '\n';
   if (a.name.empty()) return;
   const auto pointer = signed_json(

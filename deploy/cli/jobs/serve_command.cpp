@@ -59,8 +59,10 @@ int serve(serve_arguments& a) try {
     if (news.what == run_news::kind::warning) return log_line("warning: " + news.text);
     log_line((news.what == run_news::kind::problem ? "starling: " : "") + news.text);
   };
-  training_desk training({a.file, *overrides, a.wishes, threads_to_use(0)}, site);
-  if (!a.file.empty()) training.start(web_json::object());
+  training_desk training({a.file, *overrides, a.wishes, threads_to_use(0),
+                          std::filesystem::path(a.state) / "training"},
+                         site);
+  if (!a.file.empty()) training.resume();
   auto routes = jobs.routes();
   std::ranges::move(training.routes(), std::back_inserter(routes));
   a.pool.command = {this_program(), "worker", "--server",
@@ -105,7 +107,8 @@ void add_serve(CLI::App& program, int& status) {
   auto& command = *program.add_subcommand(
       "serve", "Keep a swarm standing: a live page, a REST interface and a queue of jobs");
   auto a = std::make_shared<serve_arguments>();
-  command.add_option("FILE", a->file, "A swarm file to train at once, and again on request")
+  command
+      .add_option("FILE", a->file, "A swarm file to train or resume at once, and again on request")
       ->type_name("");
   add_override_flags(command, a->overrides);
   add_log_flag(command);
@@ -113,7 +116,9 @@ void add_serve(CLI::App& program, int& status) {
   command
       .add_option("--metrics", a->wishes.metrics, "Serve the metrics of a training while it runs")
       ->type_name("HOST:PORT");
-  command.add_option("--state", a->state, "Its queue and key; servers on one machine may share it")
+  command
+      .add_option("--state", a->state,
+                  "Its queue, key and last training; servers on one machine may share it")
       ->capture_default_str()
       ->type_name("DIR");
   add_count(command, "--store-mb", a->store_mb, "Of modules, inputs and files", 1, 1'000'000'000);

@@ -44,7 +44,8 @@ void task_flags::add_to(CLI::App& command) {
 job task_flags::read() const {
   auto made = what;
   if (!wasm.empty()) made.wasm = bytes_of_file(wasm);
-  if (!input.empty()) made.input = bytes_of_file(input);
+  constexpr std::size_t input_mebibytes_max = 32;
+  if (!input.empty()) made.input = bytes_of_file(input, input_mebibytes_max);
   if (!dataset.empty()) made.dataset(whole_numbers_in(dataset));
   return made;
 }

@@ -18,6 +18,7 @@ constexpr std::int64_t one_wish_ms = 1000;
 
 std::atomic<bool> asked{false};
 std::atomic<bool> working{false};
+std::atomic<bool> stop_succeeds{false};
 std::atomic<std::int64_t> first_asked_ms{0};
 static_assert(std::atomic<bool>::is_always_lock_free);  // as a signal handler needs it
 static_assert(std::atomic<std::int64_t>::is_always_lock_free);
@@ -29,10 +30,11 @@ std::int64_t now_ms() {
 }
 
 extern "C" void on_end_signal(int signal) {
+  if (signal == SIGXCPU) stop_succeeds.store(false);  // nobody has asked for that
   if (!working.load()) {
     constexpr std::string_view said = "starling: interrupted before the first round\n";
     static_cast<void>(!write(STDERR_FILENO, said.data(), said.size()));
-    _exit(exit_failed);  // there is nothing to write yet
+    _exit(stop_succeeds.load() ? exit_success : exit_failed);  // there is nothing to write yet
   }
   asked.store(true);
   if (signal == SIGXCPU) return;  // it comes each second from now on
@@ -53,6 +55,14 @@ void heed_end_signals() {
   outlive_readers();
   for (const int signal : {SIGINT, SIGTERM, SIGXCPU}) std::signal(signal, on_end_signal);
   if (!outlives_terminal()) std::signal(SIGHUP, on_end_signal);
+}
+
+void count_stop_as_success() {
+  stop_succeeds.store(true);
+}
+
+bool stopped_successfully() {
+  return asked.load() && stop_succeeds.load();
 }
 
 void work_has_begun() {

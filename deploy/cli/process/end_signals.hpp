@@ -15,6 +15,12 @@ void heed_end_signals();
 /// Before this is called, a signal ends the process with exit status 1: nothing would be lost.
 void work_has_begun();
 
+/// From now on a requested stop, which is any of those signals but the limit of CPU time, is to end
+/// the process with exit status 0.
+void count_stop_as_success();
+/// Whether such a stop has been requested.
+bool stopped_successfully();
+
 /// Whether the process has been asked to end.
 const std::atomic<bool>& asked_to_end();
 

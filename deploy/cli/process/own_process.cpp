@@ -4,7 +4,11 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cstdlib>
+#include <exception>
 #include <filesystem>
+#include <iostream>
+#include <new>
 #include <string_view>
 #include <system_error>
 
@@ -12,6 +16,7 @@
 #include <unistd.h>
 
 #include "optimizers/machine/cores_driver.hpp"
+#include "optimizers/machine/memory.hpp"
 
 namespace starling::deploy {
 
@@ -35,6 +40,20 @@ void open_standard_streams() {
     // The lowest free number is this one: those below are open.
     if (fcntl(stream, F_GETFD) < 0) static_cast<void>(open("/dev/null", O_RDWR));
   }
+}
+
+void explain_uncaught_bad_alloc() {
+  static const std::terminate_handler before = std::set_terminate([] {
+    try {
+      if (const auto uncaught = std::current_exception()) std::rethrow_exception(uncaught);
+    } catch (const std::bad_alloc&) {
+      std::cerr << "starling: " << optimizers::out_of_memory_text() << std::endl;
+      _exit(EXIT_FAILURE);
+    } catch (...) {
+      before();
+    }
+    before();
+  });
 }
 
 void start_again(char** arguments) {

@@ -9,6 +9,10 @@ namespace starling::deploy {
 /// else.
 void open_standard_streams();
 
+/// From now on a std::bad_alloc that nothing catches, as on a thread of CAF, ends the process with
+/// an explanation and exit status 1.
+void explain_uncaught_bad_alloc();
+
 /// Puts the same program in the place of this one, with the same words and under its own name.
 /// Returns only where that fails.
 void start_again(char** arguments);

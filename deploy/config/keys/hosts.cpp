@@ -81,7 +81,7 @@ std::vector<key> host_keys() {
                          "After how much silence a connection is given up.",
                          [](auto& o) { return &o.hosts.silence_max; }));
   all.push_back(make_key("hosts.queue_max", whole<std::size_t>(1 << 20, std::size_t{1} << 40U),
-                         "Bytes that may wait for one host; the oldest make room.",
+                         "Bytes that may wait for one host; more if the model needs it.",
                          [](auto& o) { return &o.hosts.queue_max; }));
   all.push_back(make_key("hosts.compression", text(63, false),
                          "How tensors go to another host: none, auto, or a chain of steps such as "

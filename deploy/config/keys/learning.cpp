@@ -3,6 +3,7 @@
 #include "deploy/config/key.hpp"
 #include "deploy/config/keys/bounds.hpp"
 #include "deploy/config/keys/table_column.hpp"
+#include "optimizers/datasets/digits.hpp"
 #include "optimizers/stack/layer_text.hpp"
 
 // What is learned: the model, how a node improves it, and the data.
@@ -321,7 +322,7 @@ void add_data(std::vector<key>& all) {
   all.push_back(held_key("data.vocabulary", whole<std::size_t>(256, 65'536),
                          "Tokens of a text: its 256 bytes, then its most frequent pairs.", member,
                          [](auto& d) -> decltype(&d.vocabulary) { return &d.vocabulary; }));
-  all.push_back(held_key("data.samples", whole<std::size_t>(10, 100'000'000),
+  all.push_back(held_key("data.samples", whole<std::size_t>(10, optimizers::digit_samples_max),
                          "Images in all, the test set among them.", member,
                          [](auto& d) -> decltype(&d.samples) { return &d.samples; }));
   all.push_back(held_key("data.side", whole<std::size_t>(1, 1024),

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "optimizers/datasets/input_file.hpp"
 #include "optimizers/datasets/scaling.hpp"
 #include "optimizers/datasets/split.hpp"
 
@@ -111,6 +112,10 @@ messages::result<data_split, data_error> make_halves(dataset train, std::optiona
     halves.train = std::make_shared<dataset>(std::move(train));
     halves.test = std::make_shared<dataset>(*std::move(test));
   } else {
+    // Splitting copies every example.
+    if (auto wrong = memory_error(train.name, train.inputs.size() * sizeof(float))) {
+      return messages::failure{*std::move(wrong)};
+    }
     auto drawn = split(train, how.test_fraction, how.seed);
     if (!drawn) return drawn;
     halves = *std::move(drawn);

@@ -8,11 +8,13 @@
 #include <numeric>
 #include <span>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
 #include "messages/types/result.hpp"
 #include "optimizers/datasets/array/stored_array.hpp"
+#include "optimizers/datasets/input_file.hpp"
 
 namespace starling::optimizers {
 
@@ -31,6 +33,9 @@ messages::result<std::monostate, data_error> read_numbers(File& file, array_valu
     return messages::failure{
         file.error(out.data_offset, std::to_string(count * size) + " bytes of data",
                    "a file of at most " + std::to_string(file.size_max()) + " bytes")};
+  }
+  if (auto wrong = memory_error(out.file, count * sizeof(float))) {
+    return messages::failure{*std::move(wrong)};
   }
   std::vector<unsigned char> chunk;
   out.values.reserve(count);

@@ -11,8 +11,10 @@
 #include <utility>
 
 #include "optimizers/datasets/array/halves.hpp"
+#include "optimizers/datasets/input_file.hpp"
 #include "optimizers/datasets/picture/orientation.hpp"
 #include "optimizers/datasets/picture/picture.hpp"
+#include "optimizers/machine/memory.hpp"
 
 namespace starling::optimizers {
 namespace {
@@ -125,12 +127,12 @@ class picture_reader {
     out.features = options_.side * options_.side * (options_.colour ? 3 : 1);
     out.shape = {options_.side, options_.side};
     if (options_.colour) out.shape.push_back(3);
+    if (auto wrong = reserve_inputs(classes, out)) return failure{*std::move(wrong)};
     for (const auto& one : classes) {
       const std::size_t before = out.size();
       for (const path& file : one.files) {
         if (!add(file, out)) continue;
         out.targets.push_back(static_cast<float>(out.class_names.size()));
-        if (out.inputs.size() > elements_max) return failure{too_many()};
       }
       if (out.size() == before) return failure{none_of(one)};
       out.class_names.push_back(one.name);
@@ -173,10 +175,23 @@ class picture_reader {
             .found = last_};
   }
 
-  [[nodiscard]] data_error too_many() const {
-    return {.expected = "at most " + std::to_string(elements_max) +
-                        " pixels in all: fewer pictures, or a smaller data.side",
-            .found = "more in " + options_.path.string()};
+  /// Checks the size of all pictures, before any is read.
+  [[nodiscard]] std::optional<data_error> reserve_inputs(const std::vector<picture_class>& classes,
+                                                         dataset& out) const {
+    std::uint64_t count = 0;
+    for (const auto& one : classes) count += one.files.size();
+    const auto numbers = saturating_product({count, out.features});
+    const auto which = std::to_string(count) + " pictures at data.side " +
+                       std::to_string(options_.side) +
+                       (options_.path.empty() ? "" : " in " + options_.path.string());
+    if (numbers > elements_max) {
+      return data_error{.expected = "at most " + std::to_string(elements_max) +
+                                    " pixels in all: fewer pictures, or a smaller data.side",
+                        .found = std::to_string(numbers) + " for " + which};
+    }
+    if (auto wrong = memory_error(which, numbers * sizeof(float))) return wrong;
+    out.inputs.reserve(numbers);
+    return std::nullopt;
   }
 
   const starling::dataset::pictures& options_;

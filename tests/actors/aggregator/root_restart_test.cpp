@@ -40,7 +40,7 @@ TEST_CASE("the members of a tree go back to the round of a root that has restart
   using namespace small_swarm;
   for (const auto& graph :
        std::vector<topology::options>{topology::star{}, topology::hierarchical{}}) {
-    for (const auto& delivery : {first_come(), last_come(), shuffled(7)}) {
+    for (const auto& delivery : {first_come(), shuffled(7), shuffled(8)}) {
       const auto plan = tree_on_hosts(graph);
       const auto last = restart_root(plan, delivery);
       // The root had no model, so the leaves went on from theirs: that of round 7.

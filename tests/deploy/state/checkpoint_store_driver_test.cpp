@@ -127,3 +127,22 @@ TEST_CASE("a checkpoint that a passphrase seals is read back with it, and with n
   CHECK(says(ours->read(here.path() / "state").error(), "it is not sealed"));
   CHECK(says(with("short", "1234567\n").error(), "at least 8 characters"));
 }
+
+TEST_CASE("a run that starts before the checkpoint at its path keeps that one under another name") {
+  const folder here;
+  const auto store = here.store("");
+  CHECK(store.keep_newer({0}).empty());
+  REQUIRE(store.write(twelve).empty());
+  CHECK(store.keep_newer({12}).empty());
+  CHECK(says(store.keep_newer({0}), "a checkpoint of round 12, and this run starts at round 1"));
+  auto five = twelve;
+  five.round = {5};
+  REQUIRE(store.write(five).empty());
+  CHECK(says(store.keep_newer({0}), "state.round-5"));  // a second restart spares the first
+  CHECK(store.read(here.path() / "state.round-12")->round == twelve.round);
+
+  const auto plain = here.written();
+  CHECK(says(here.store("own.key").keep_newer({20}), "state.previous"));
+  REQUIRE(here.store("own.key").write(twelve).empty());
+  CHECK(here.text("state.previous") == plain);
+}
