@@ -17,6 +17,7 @@ starling_library(actors
     control/run_control.cpp
     node/early_proposals.cpp
     host/bans/ban_text.cpp
+    host/bans/rejection.cpp
     host/bulk/bulk_receiver.cpp
     host/bulk/bulk_sender.cpp
     host/bulk/bulk_tensor.cpp
@@ -103,6 +104,7 @@ starling_library(actors
   SHELLS
     host/postings/topics_driver.cpp
     host/bans/ban_list_driver.cpp
+    host/bans/guest_log_driver.cpp
     adversary/conspiracy_actor.cpp
     host/channel_actor.cpp
     host/connector_driver.cpp

@@ -94,8 +94,10 @@ starling_library(deploy
     report/html_report.cpp
     report/members/counted_figure.cpp
     report/members/counted_json.cpp
+    report/members/deployment_view.cpp
     report/members/kept_out.cpp
     report/npy.cpp
+    report/figures/node_names.cpp
     report/figures/objective_json.cpp
     report/figures/csv_field.cpp
     report/page/audit_table.cpp
@@ -118,6 +120,7 @@ starling_library(deploy
     report/rounds_csv.cpp
     report/run_directory.cpp
     report/run_json.cpp
+    report/run_summary.cpp
     report/safetensors.cpp
     schedulers/manifests.cpp
     state/checkpoint_file.cpp

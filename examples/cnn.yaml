@@ -3,7 +3,7 @@
 # Elsewhere: starling run cnn.yaml --set data.path=FOLDER
 swarm: {name: cnn, nodes: 10, seed: 7}
 topology: {kind: mesh}
-rounds: {max: 40}
+rounds: {max: 40, deadline: 60s}
 model: {kind: cnn-small}
 strategy: {kind: sgd, learning_rate: 0.05, momentum: 0.9, batch: 32, local_steps: 20}
 data: {kind: idx, path: mnist}

@@ -56,6 +56,7 @@ courier_actor::courier_actor(caf::actor_config& config, std::size_t host,
       wires_(std::move(wires)),
       muster_(std::move(muster)),
       connector_(std::move(connector)),
+      attest_(settings.attest),
       on_news_(settings.on_news),
       on_evidence_(settings.on_evidence),
       on_outgoing_(settings.on_outgoing),
@@ -63,7 +64,8 @@ courier_actor::courier_actor(caf::actor_config& config, std::size_t host,
       bans_(settings.bans),
       self_(settings.self),
       terms_({wires_->shared->options.hosts.list[host].peer,
-              roles_of(wires_->shared->options.hosts.list[host]), settings.attest,
+              roles_of(wires_->shared->options.hosts.list[host]),
+              {},
               limits_.frame_max}),
       queue_(limits_),
       assembly_(limits_),
@@ -83,9 +85,10 @@ courier_actor::courier_actor(caf::actor_config& config, std::size_t host,
 }
 
 courier_actor::behavior_type courier_actor::make_behavior() {
+  if (bans_) send(courier_handle(this), check_ban{});
   return {
       [this](const messages::greeting& said) {
-        if (offered_ && welcome(current_sender(), said, *offered_)) begin();
+        if (offered_ && welcome(current_sender(), said, *offered_, false)) begin();
       },
       [this](messages::parcel& piece) { take(piece); },
       [this](messages::credit more) {
@@ -108,9 +111,7 @@ courier_actor::behavior_type courier_actor::make_behavior() {
       [this](errand_under_way& what) { carry(what); },
       [this](const visitor& guest) {
         const messages::agreement_pair own(fresh_agreement_seed());
-        if (!welcome(guest.from, guest.said, own)) return;
-        send(remote_, greeting(own));
-        begin();
+        if (welcome(guest.from, guest.said, own, true)) begin();
       },
       [this](host_found& at) {
         found_ = std::move(at.address);
@@ -137,6 +138,7 @@ courier_actor::behavior_type courier_actor::make_behavior() {
         }
         if (!what.proof.empty()) offend(what.proof);
       },
+      [this](check_ban) { poll_bans(); },
       [this](wake_up) { connect(); },
   };
 }
@@ -158,41 +160,14 @@ bool courier_actor::is_here(const caf::strong_actor_ptr& who) const {
 }
 
 void courier_actor::dismiss(const caf::strong_actor_ptr& who) {
+  if (who && who->address() == lingering_) return;
   if (is_here(who)) send_exit(caf::actor_cast<caf::actor>(who), caf::exit_reason::user_shutdown);
-}
-
-/// Whether this is the other host: then what it says here is heard from now on.
-bool courier_actor::welcome(const caf::strong_actor_ptr& from, const messages::greeting& said,
-                            const messages::agreement_pair& own) {
-  auto& counters = *wires_->shared->between_hosts;
-  const auto& other = wires_->shared->options.hosts.list[host_];
-  const bool known = said.host == other.name && (!other.is_seat() || seat(said));
-  if (!from || !known || !line_->meet(said, own, wall_clock())) {
-    dismiss(from);
-    count(counters.strangers);
-    return false;
-  }
-  if (keep_out() || (!remote_ && is_full())) {
-    dismiss(from);
-    count(bans_ && keep_out() ? counters.banned : counters.turned_away);
-    return false;
-  }
-  if (const auto sections = line_->differing_sections(); on_news_ && !sections.empty()) {
-    on_news_(said.host, "its swarm file differs in " + sections);
-  }
-  if (remote_) lose();
-  remote_ = caf::actor_cast<remote_courier_handle>(from);
-  monitor(remote_);
-  count(counters.connections);
-  assembly_.restart();
-  taken_ = 0;
-  return true;
 }
 
 void courier_actor::begin() {
   attempts_ = 0;
-  if (auto* own = counted()) own->connected = 1;
-  send(muster_, host_line{host_, true});
+  if (auto* own = counted()) own->connected = rejected_there_ ? 0 : 1;
+  send(muster_, host_line{host_, true, false, record_guest()});
   if (notices_) tell(*notices_);
   if (auto missing = gatherer_.missing(); !missing.chunks.empty()) tell(std::move(missing));
   pump();
@@ -207,13 +182,14 @@ void courier_actor::lose() {
   if (auto* own = counted()) own->connected = 0;
   demonitor(remote_.address());
   gone_ = remote_.address();
+  if (pending_ && pending_->address() == gone_) pending_ = nullptr;
   dismiss(caf::actor_cast<caf::strong_actor_ptr>(remote_));
   remote_ = nullptr;
   cutter_.forget_bases();
   // Sealed for this connection: on the next one nobody could open it.
   count(wires_->shared->between_hosts->frames_dropped, queue_.clear());
   count(wires_->shared->between_hosts->connections_lost);
-  send(muster_, host_line{host_, false});
+  send(muster_, host_line{host_, false, rejected_here_ || rejected_there_});
   connect();
 }
 
@@ -316,6 +292,7 @@ void courier_actor::open(frame came) {
     return offend("what it signs is no message");
   }
   count(counters.frames_received);
+  if (take_rejection(*what)) return;
   if (auto* letter = std::get_if<messages::letter>(&*what)) {
     if (!proof.payload.empty() && sound(*letter)) witness_.hear(*letter, std::move(proof));
     return deliver(*letter);

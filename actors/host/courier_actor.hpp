@@ -8,6 +8,7 @@
 
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/host/bans/rejection.hpp"
 #include "actors/host/bulk/bulk_receiver.hpp"
 #include "actors/host/bulk/bulk_sender.hpp"
 #include "actors/host/evidence/witness.hpp"
@@ -41,7 +42,18 @@ class courier_actor : public courier_handle::base {
   void pass_on(messages::errand what);
   bool seat(const messages::greeting& said);
   bool welcome(const caf::strong_actor_ptr& from, const messages::greeting& said,
-               const messages::agreement_pair& own);
+               const messages::agreement_pair& own, bool answer);
+  /// Why the peer that has just proved its key is not admitted; none: it is.
+  std::optional<rejection> judge(const messages::greeting& said);
+  /// Sends the reason, and closes the connection once that has had time to arrive.
+  void reject(const caf::strong_actor_ptr& who, const rejection& why);
+  /// Whether the other host rejects this one with it; any other message shows that it does not.
+  bool take_rejection(const messages::dispatch& what);
+  void postpone_connecting();
+  /// Whether the other host is a guest who was not the last on its seat.
+  bool record_guest();
+  void poll_bans();
+  void report(std::string_view news) const;
   void begin();
   void lose();
   /// Whether the other host is kept out; then it is disconnected.
@@ -73,11 +85,17 @@ class courier_actor : public courier_handle::base {
   std::shared_ptr<const wiring> wires_;
   muster_handle muster_;
   connector_handle connector_;
+  messages::attestation attest_;
   news_callback on_news_;
   evidence_callback on_evidence_;
   outgoing_callback on_outgoing_;
   std::shared_ptr<const messages::notices> notices_;
   std::shared_ptr<ban_list> bans_;
+  std::optional<rejection> rejected_here_;   ///< Why this host rejects the other.
+  std::optional<rejection> rejected_there_;  ///< Why the other host rejects this one.
+  messages::time_point retry_after_{};       ///< No connection is attempted before.
+  caf::actor_addr lingering_;                ///< Carries a rejection, and is ended later.
+  std::string last_guest_;                   ///< Its peer id.
   std::uint64_t offences_ = 0;
   std::uint64_t attempts_ = 0;  ///< To reach it, since it was last connected.
   std::string found_;           // where the host says that it listens, if the file does not

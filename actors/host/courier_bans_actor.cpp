@@ -2,12 +2,136 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
+#include <optional>
+#include <span>
 #include <string>
+#include <utility>
+#include <variant>
 
+#include "actors/host/bans/guest_log_driver.hpp"
 #include "actors/host/courier_actor.hpp"
 #include "actors/host/guests/seat.hpp"
+#include "actors/host/wire/retry_delay.hpp"
 
 namespace starling::actors {
+
+namespace {
+
+constexpr auto ban_poll_interval = std::chrono::seconds(1);
+/// How long a connection stays open after a rejection was sent on it.
+constexpr auto rejection_linger = std::chrono::seconds(1);
+
+messages::wall_time admission_time() {
+  return std::chrono::time_point_cast<std::chrono::microseconds>(std::chrono::system_clock::now());
+}
+
+}  // namespace
+
+/// Whether this is the other host: then what it says here is heard from now on. `answer`: it has
+/// greeted first, and is greeted in return.
+bool courier_actor::welcome(const caf::strong_actor_ptr& from, const messages::greeting& said,
+                            const messages::agreement_pair& own, bool answer) {
+  auto& counters = *wires_->shared->between_hosts;
+  const auto& other = wires_->shared->options.hosts.list[host_];
+  const bool known = said.host == other.name && (!other.is_seat() || seat(said));
+  if (!from || !known || !line_->meet(said, own, admission_time())) {
+    dismiss(from);
+    count(counters.strangers);
+    return false;
+  }
+  if (answer) send(caf::actor_cast<remote_courier_handle>(from), greeting(own));
+  if (const auto why = judge(said)) {
+    reject(from, *why);
+    if (remote_) lose();
+    return false;
+  }
+  rejected_here_.reset();
+  if (const auto sections = line_->differing_sections(); !sections.empty()) {
+    report("its swarm file differs in " + sections);
+  }
+  if (remote_) lose();
+  remote_ = caf::actor_cast<remote_courier_handle>(from);
+  monitor(remote_);
+  count(counters.connections);
+  assembly_.restart();
+  taken_ = 0;
+  return true;
+}
+
+std::optional<rejection> courier_actor::judge(const messages::greeting& said) {
+  auto& counters = *wires_->shared->between_hosts;
+  if (keep_out()) {
+    count(counters.banned);
+    return rejected_here_;
+  }
+  std::optional<rejection> why;
+  const auto who = messages::decode_registration(std::as_bytes(std::span(said.registration)));
+  if (auto veto = attest_ && who ? attest_(*who) : std::nullopt) {
+    count(counters.strangers);
+    why = rejection{rejection::kind::not_attested, *std::move(veto)};
+    if (why != rejected_here_) report("is rejected, its attestation failed: " + why->detail);
+  } else if (!remote_ && is_full()) {
+    count(counters.turned_away);
+    why = rejection{rejection::kind::too_many_peers};
+    if (why != rejected_here_) report("is rejected: hosts.peers_max hosts are connected");
+  }
+  if (why && !remote_) send(muster_, host_line{host_, false, true});
+  rejected_here_ = why;
+  return why;
+}
+
+void courier_actor::reject(const caf::strong_actor_ptr& who, const rejection& why) {
+  if (auto sealed = line_->seal(to_posting(why), admission_time())) {
+    const messages::parcel whole{static_cast<std::uint32_t>(sealed->size()), 0, *std::move(sealed)};
+    // Where a frame is under way, the first copy only makes the other host drop that.
+    for (int copy = 0; copy < 2; ++copy) send(caf::actor_cast<remote_courier_handle>(who), whole);
+  }
+  gone_ = lingering_ = who->address();
+  postpone_connecting();
+  if (!is_here(who)) return;
+  auto end = caf::make_mailbox_element(nullptr, caf::make_message_id(), {},
+                                       caf::exit_msg{address(), caf::exit_reason::user_shutdown});
+  clock().schedule_message(clock().now() + rejection_linger, who, std::move(end));
+}
+
+bool courier_actor::take_rejection(const messages::dispatch& what) {
+  const auto* posted = std::get_if<messages::posting>(&what);
+  const auto why = posted == nullptr ? std::nullopt : rejection_in(*posted);
+  if (!why && !rejected_there_) return false;
+  if (auto* own = counted()) {
+    own->connected = why ? 0 : 1;
+    own->bans_this_host = why && why->why == rejection::kind::banned ? 1 : 0;
+  }
+  if (!why) report("admits this host now");
+  if (why && (!rejected_there_ || rejected_there_->why != why->why)) report(to_string(*why));
+  rejected_there_ = why;
+  if (!why) return false;
+  postpone_connecting();
+  lose();
+  return true;
+}
+
+void courier_actor::postpone_connecting() {
+  if (!connector_) return;
+  retry_after_ = clock().now() + retry_max;
+  delayed_send(courier_handle(this), retry_max, wake_up{});
+}
+
+void courier_actor::report(std::string_view news) const {
+  if (on_news_) on_news_(wires_->shared->options.hosts.list[host_].name, news);
+}
+
+bool courier_actor::record_guest() {
+  const auto& other = wires_->shared->options.hosts.list[host_];
+  if (!other.is_seat() || std::exchange(last_guest_, terms_.peer) == terms_.peer) return false;
+  const auto id = messages::octets_from_hex<messages::peer_id>(terms_.peer);
+  if (id && bans_ && !bans_->file().empty() &&
+      !guest_log(bans_->file()).add(guest_log::event::joined, other.name, *id)) {
+    report("its peer id, for starling ban: " + terms_.peer);
+  }
+  return true;
+}
 
 /// Whether who greets may take the seat that is the other host. Nobody is put out of it.
 bool courier_actor::seat(const messages::greeting& said) {
@@ -21,18 +145,38 @@ bool courier_actor::seat(const messages::greeting& said) {
   if (*guest == terms_.peer) return true;
   terms_.peer = *std::move(guest);
   line_.emplace(self_, terms_);
+  rejected_here_.reset();
+  rejected_there_.reset();
   return true;
+}
+
+void courier_actor::poll_bans() {
+  keep_out();
+  delayed_send(courier_handle(this), ban_poll_interval, check_ban{});
 }
 
 bool courier_actor::keep_out() {
   const auto id = messages::octets_from_hex<messages::peer_id>(terms_.peer);
   const bool banned = bans_ && id && bans_->holds(*id);
   if (auto* own = counted()) own->banned = banned ? 1 : 0;
-  if (!banned) return false;
-  if (remote_) {
-    count(wires_->shared->between_hosts->banned);
-    lose();
+  if (banned == (rejected_here_ && rejected_here_->why == rejection::kind::banned)) return banned;
+  if (!banned) {
+    rejected_here_.reset();
+    report("is no longer banned");
+    return false;
   }
+  auto reason = bans_->reason(*id);
+  const auto prefix = wires_->shared->options.hosts.list[host_].name + ": ";
+  if (reason.starts_with(prefix)) reason.erase(0, prefix.size());
+  report(reason.empty() ? "is banned" : "is banned: " + reason);
+  rejected_here_ = rejection{rejection::kind::banned};  // the reason stays on this host
+  if (!remote_) {
+    send(muster_, host_line{host_, false, true});
+    return true;
+  }
+  count(wires_->shared->between_hosts->banned);
+  reject(caf::actor_cast<caf::strong_actor_ptr>(remote_), *rejected_here_);
+  lose();
   return true;
 }
 
@@ -42,10 +186,9 @@ void courier_actor::offend(std::string_view how) {
   const auto id = messages::octets_from_hex<messages::peer_id>(terms_.peer);
   if (!bans_ || !id || bans_->holds(*id)) return;
   const auto why = std::string(how) + ", " + std::to_string(offences_) + " times";
-  const auto& name = wires_->shared->options.hosts.list[host_].name;
-  const auto problem = bans_->add(*id, name + ": " + why);
-  if (on_news_) on_news_(name, "is banned: " + why + (problem.empty() ? "" : "; " + problem));
+  const auto problem = bans_->add(*id, wires_->shared->options.hosts.list[host_].name + ": " + why);
   keep_out();
+  if (!problem.empty()) report("its ban ends with this run: " + problem);
 }
 
 bool courier_actor::is_full() const {

@@ -19,6 +19,7 @@ void courier_actor::try_later() {
 
 void courier_actor::connect() {
   if (!connector_ || remote_ || pending_ || connecting_) return;
+  if (clock().now() < retry_after_) return;  // a timer is set for then
   const auto& other = wires_->shared->options.hosts.list[host_];
   const auto at = parse_address(other.address.empty() ? found_ : other.address);
   if (!at && other.is_seat()) return knock();

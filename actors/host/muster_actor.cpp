@@ -71,6 +71,8 @@ muster_actor::behavior_type muster_actor::make_behavior() {
   return {
       [this](const host_line& line) {
         const auto now = clock().now();
+        if (line.new_guest) others_.replace_guest(line.host);
+        if (line.rejected) note(others_.rejected(line.host, now));
         note(line.connected ? others_.connected(line.host, now) : others_.lost(line.host, now));
         carry_out(line.connected ? core_->connected(line.host, now) : core_->lost(line.host, now));
       },

@@ -21,8 +21,8 @@ std::optional<std::string> refuse(const host_options& host, bool member, bool& r
   }
   if (!host.is_seat() && !messages::octets_from_hex<messages::peer_id>(host.peer)) {
     return "peer is not 64 hexadecimal digits, as `starling keygen` prints them, nor \"invited "
-           "by\" "
-           "and names of hosts";
+           "by\" and names of hosts; `starling provision FILE` makes keys and a copy of the file "
+           "with all peer ids: start each host with hosts/NAME/start.sh";
   }
   if (member != !host.membership.empty()) {
     return "it has a membership address and others have none, or the other way round";

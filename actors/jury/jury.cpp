@@ -23,13 +23,16 @@ constexpr std::size_t coordinates_min = 16;
 /// Who was heard and not shown to the rule has not counted. Both ascend by sender.
 std::vector<counted_proposal> counted_of(std::span<const messages::contribution> heard,
                                          std::span<const messages::contribution> shown,
-                                         std::span<const double> shares) {
+                                         std::span<const double> shares, bool weighted) {
+  double weights = 0;
+  for (const auto& c : heard) weights += weighted ? c.weight : 0;
   std::vector<counted_proposal> out;
   out.reserve(heard.size());
   std::size_t next = 0;
   for (const auto& c : heard) {
     const bool seen = next < shown.size() && shown[next].sender == c.sender;
-    out.push_back({c.sender, seen ? static_cast<float>(shares[next]) : 0.0F});
+    out.push_back({c.sender, seen ? static_cast<float>(shares[next]) : 0.0F,
+                   weights > 0 ? static_cast<float>(c.weight / weights) : 0.0F});
     if (seen) ++next;
   }
   return out;
@@ -122,7 +125,9 @@ jury::verdict jury::decide_with(std::span<const messages::contribution> heard, s
     for (const auto& j : combined->judgements) {
       out.refused.push_back({j.peer, j.why, j.measured, j.limit});
     }
-    if (!counted.shares.empty()) out.counted = counted_of(all, heard, counted.shares);
+    if (!counted.shares.empty()) {
+      out.counted = counted_of(all, heard, counted.shares, rule_->uses_weights());
+    }
     out.combined = std::move(combined).value();
   } else {
     out.failure = failure(combined.error(), heard.size(), context.byzantine);

@@ -30,7 +30,7 @@ attendance::notices attendance::begin(time_point now) {
   running_ = true;
   for (std::size_t i = 0; i < peers_.size(); ++i) {
     if (!options_.speaks_with[i] || peers_[i].connected) continue;
-    if (is_seat(i)) {
+    if (is_seat(i) || peers_[i].rejected) {
       peers_[i].gone = true;  // nobody has said that he will come
     } else {
       miss(i, now, out);
@@ -54,6 +54,7 @@ attendance::notices attendance::connected(std::size_t host, time_point now) {
 attendance::notices attendance::lost(std::size_t host, time_point now) {
   notices out;
   auto& p = peers_[host];
+  p.took_part = p.took_part || (running_ && p.connected && !p.gone);
   p.connected = p.heard = false;
   if (running_ && !p.gone && p.done) {
     p.left = true;
@@ -65,10 +66,23 @@ attendance::notices attendance::lost(std::size_t host, time_point now) {
   return out;
 }
 
+attendance::notices attendance::rejected(std::size_t host, time_point now) {
+  notices out;
+  auto& p = peers_[host];
+  p.connected = p.heard = false;
+  p.rejected = true;
+  p.gone = p.gone || running_;  // before the run, a change would wake the nodes
+  p.gone_at.reset();
+  judge(now, out);
+  return out;
+}
+
 attendance::notices attendance::heard(std::size_t host, const host_status& what, time_point now) {
   notices out;
   auto& p = peers_[host];
   p.heard = true;
+  p.rejected = false;
+  p.took_part = p.took_part || (!p.gone && what.phase != host_phase::ready);
   p.done = what.phase == host_phase::finished || what.phase == host_phase::leaving;
   p.finished = p.finished || what.phase == host_phase::finished;
   const bool above = host < options_.above.size() && options_.above[host];
@@ -130,7 +144,8 @@ void attendance::lose(std::size_t host, const char* why, notices& out) {
 
 void attendance::welcome(std::size_t host, notices& out) {
   peers_[host].gone = false;
-  if (running_) out.push_back({options_.hosts[host], "is back"});
+  const bool before = std::exchange(peers_[host].took_part, true);
+  if (running_) out.push_back({options_.hosts[host], before ? "is back" : "has joined"});
 }
 
 void attendance::judge(time_point now, notices& out) {

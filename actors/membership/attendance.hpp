@@ -50,6 +50,10 @@ class attendance {
   notices begin(messages::time_point now);
   notices connected(std::size_t host, messages::time_point now);
   notices lost(std::size_t host, messages::time_point now);
+  /// One of the two hosts rejects the other, which has been reported: nobody waits for its nodes.
+  notices rejected(std::size_t host, messages::time_point now);
+  /// Another guest takes this seat.
+  void replace_guest(std::size_t host) { peers_[host].took_part = false; }
   notices heard(std::size_t host, const messages::host_status& what, messages::time_point now);
   /// A node there has told what it proposes in `round`.
   notices proposed(std::size_t host, messages::round_number round, messages::time_point now);
@@ -79,6 +83,8 @@ class attendance {
     bool left = false;      ///< It has said goodbye.
     bool finished = false;  ///< Its run has ended well, and not by a stop or a failure.
     bool gone = false;
+    bool rejected = false;                          ///< By this host, or this host by it.
+    bool took_part = false;                         ///< Its nodes have been in this run before.
     std::optional<messages::time_point> gone_at{};  ///< When a lost connection is given up.
     messages::round_number returned{};              ///< The last that had closed when it came back.
   };

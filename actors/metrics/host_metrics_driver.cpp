@@ -62,13 +62,16 @@ void host_metrics::add_each(std::vector<prometheus::MetricFamily>& all) const {
     family.help = help;
     family.type = adds_up ? prometheus::MetricType::Counter : prometheus::MetricType::Gauge;
     for (const one_host& host : counters_->each) {
+      // No connection is expected there, so an alert must not see a 0.
+      const bool free_seat = host.seat && host.connected == 0 && host.banned == 0;
+      if (!host.direct || (free_seat && figure == &one_host::connected)) continue;
       prometheus::ClientMetric metric;
       metric.label.push_back({"host", host.name});
       const auto value = static_cast<double>((host.*figure).load());
       (adds_up ? metric.counter.value : metric.gauge.value) = value;
       family.metric.push_back(std::move(metric));
     }
-    all.push_back(std::move(family));
+    if (!family.metric.empty()) all.push_back(std::move(family));
   };
   if (counters_->each.empty()) return;
   add("starling_peer_connected", "1 while another host is connected with this one.",

@@ -132,17 +132,20 @@ void swarm_metrics::closed(const round_report& report, std::uint64_t restarts) {
     if (i == to.share_of.size()) {
       to.share_of.push_back(&to.shares.Add({{"node", std::to_string(i)}}));
     }
-    to.share_of[i]->Set(report.counted[i].counted());
+    // Particles follow the best claim: that the others have no weight says nothing about them.
+    to.share_of[i]->Set(report.evaluations > 0 ? std::numeric_limits<double>::quiet_NaN()
+                                               : report.counted[i].influence());
   }
   for (const auto& [name, value] : report.metrics) to.own.Add({{"name", name}}).Set(value);
   to.failed.Increment(static_cast<double>(report.failed));
-  to.bytes.Increment(static_cast<double>(report.bytes));
+  to.bytes.Increment(
+      static_cast<double>(report.hosts.empty() ? report.bytes : report.bytes_encoded));
   if (!std::isnan(report.loss)) to.loss.Set(report.loss);
   if (!std::isnan(report.accuracy)) to.accuracy.Set(report.accuracy);
   to.guarantee_lost.Set(report.guarantee_lost ? 1 : 0);
   to.committed.Increment(report.committed.empty() ? 0 : 1);
   to.term.Set(static_cast<double>(report.term));
-  to.live_nodes.Set(static_cast<double>(report.live_nodes));
+  to.live_nodes.Set(static_cast<double>(report.live_nodes - report.live_elsewhere));
   to.restarts.Increment(static_cast<double>(restarts) - to.restarts.Value());
   to.rounds.Increment();
 }

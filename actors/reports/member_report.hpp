@@ -23,6 +23,8 @@ struct refused_proposal {
 struct counted_proposal {
   messages::node_id peer;
   float share = 0;
+  /// Its share of the weights (examples, mixing, staleness); 0 where the rule uses none.
+  float weight = 0;
 };
 
 /// What the nodes have agreed on for one round.

@@ -52,10 +52,17 @@ struct counted_node {
   double share = 0;
   /// What it would have been, had all that were heard together counted the same; 0: not heard.
   double equal = 0;
+  /// What its weight (examples, mixing, staleness) alone would have given it; 0: unknown.
+  double weighted = 0;
 
   /// 1: as much as in a plain mean; 0: not at all; NaN: not heard.
   [[nodiscard]] double counted() const {
     return equal > 0 ? share / equal : std::numeric_limits<double>::quiet_NaN();
+  }
+  /// Like `counted`, but a node whose weight is below an equal share is measured against its
+  /// weight: a small site has 1 under the plain mean.
+  [[nodiscard]] double influence() const {
+    return weighted > 0 && weighted < equal ? share / weighted : counted();
   }
 };
 /// The same over a run.
@@ -78,13 +85,31 @@ enum class stop_reason : unsigned char {
   node_failed,     ///< A node crashed more often than supervision allows.
   hosts_gone,      ///< Too few hosts were left to go on; the result is that of the rounds before.
   no_improvement,  ///< The loss has not improved for `patience` evaluations.
+  banned,          ///< Other hosts have banned this one, and too few remain.
 };
 constexpr std::string_view to_string(stop_reason r) {
-  constexpr std::array<std::string_view, 7> names = {"rounds_done",   "loss_reached", "interrupted",
-                                                     "quorum_lost",   "node_failed",  "hosts_gone",
-                                                     "no_improvement"};
+  constexpr std::array<std::string_view, 8> names = {
+      "rounds_done", "loss_reached", "interrupted",    "quorum_lost",
+      "node_failed", "hosts_gone",   "no_improvement", "banned"};
   return names[static_cast<std::size_t>(r)];
 }
+
+/// Consecutive nodes that share a name: those of one host, firmware agent or table.
+struct node_group {
+  std::string name;
+  std::uint64_t first = 0;
+  std::uint64_t count = 0;
+};
+
+/// How one host stands to the host that reports.
+enum class host_state : unsigned char {
+  self,
+  connected,
+  indirect,  ///< It is behind a gateway that is connected.
+  disconnected,
+  banned,
+  free_seat,
+};
 
 /// One closed round of the whole swarm. Where a round was not evaluated, the figures are NaN.
 struct round_report {
@@ -110,12 +135,17 @@ struct round_report {
   std::uint64_t failed = 0;             ///< Members whose rule combined nothing.
   /// Most members hold more peers for liars than the rule withstands.
   bool guarantee_lost = false;
-  std::string committed{};  ///< Where nodes vote: the hash of the model agreed on, hex.
-  std::uint64_t term = 0;   ///< Where nodes vote: the last in which one saw it decided.
-  std::uint64_t live_nodes = 0;
-  double seconds = 0;                       ///< Since the round before; virtual under virtual time.
-  std::uint64_t bytes = 0;                  ///< Sent since the round before, as if encoded.
+  std::string committed{};       ///< Where nodes vote: the hash of the model agreed on, hex.
+  std::uint64_t term = 0;        ///< Where nodes vote: the last in which one saw it decided.
+  std::uint64_t live_nodes = 0;  ///< On a host: its own, and those of the hosts that it reaches.
+  double seconds = 0;            ///< Since the round before; virtual under virtual time.
+  std::uint64_t bytes = 0;       ///< Since the round before; see `run_result::bytes_sent`.
   std::map<std::string, double> metrics{};  ///< The program's own, of the honest nodes' mean.
+
+  // Only on a host, and only as the round closes.
+  std::uint64_t live_elsewhere = 0;  ///< The part of `live_nodes` that is on other hosts.
+  std::uint64_t bytes_encoded = 0;   ///< See `run_result::bytes_encoded`.
+  std::vector<host_state> hosts{};   ///< In the order of `hosts.list`.
 };
 
 struct run_result {
@@ -140,6 +170,8 @@ struct run_result {
   double seconds = 0;                       ///< Wall clock.
   double virtual_seconds = 0;               ///< 0 without virtual time.
   double samples_per_second = 0;
+  /// In one process: all messages, as if encoded. On a host: what went to other hosts, after
+  /// compression.
   std::uint64_t bytes_sent = 0;
   std::uint64_t restarts = 0;
   std::uint64_t peak_rss_bytes = 0;
@@ -165,6 +197,10 @@ struct run_result {
   std::vector<personal_result> personal{};
   /// By the name of each agent that this process serves: its counters, by name.
   std::map<std::string, std::map<std::string, std::uint64_t>> agents{};
+  std::string host{};                ///< Whose result this is; empty in one process.
+  std::vector<node_group> groups{};  ///< Names of nodes; of two for one node the later holds.
+  /// On a host: all messages of its members, as if encoded and not compressed; else 0.
+  std::uint64_t bytes_encoded = 0;
 
   [[nodiscard]] bool succeeded() const {
     return stopped_by == stop_reason::rounds_done || stopped_by == stop_reason::loss_reached ||

@@ -3,8 +3,10 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/host/bans/ban_text.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/cli/run_command.hpp"
+#include "deploy/config/document.hpp"
 
 namespace starling::deploy {
 
@@ -55,7 +57,10 @@ void add_node(CLI::App& program, int& status) {
   add_count(*command, "--replicate-above", a->replicate.above,
             "Once more nodes than these take part in a round", 0, 1023)
       ->needs("--replicate");
-  command->callback([a, &status] { status = run(*a); });
+  command->callback([a, &status] {
+    if (a->file != standard_input) a->host->bans = actors::default_ban_file(a->file);
+    status = run(*a);
+  });
 }
 
 }  // namespace starling::deploy

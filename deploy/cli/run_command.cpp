@@ -25,6 +25,7 @@
 #include "deploy/report/progress.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/report/run_json.hpp"
+#include "deploy/report/run_summary.hpp"
 
 namespace starling::deploy {
 
@@ -61,7 +62,7 @@ bool write_results(const run_arguments& a, const whole_run& done, const report_i
       check(written) && !written->empty() ? std::filesystem::absolute(*written).string() : "";
   if (json_out) std::cout << to_json(input.result, input.diagnosis);
   if (!a.quiet) {
-    if (!json_out) std::cout << summary(input.result, input.diagnosis, input.examples);
+    if (!json_out) std::cout << summary(input.result, input.diagnosis);
     if (!page.empty()) (json_out ? std::cerr : std::cout) << "report           " << page << '\n';
   }
   if (!std::cout.flush()) {
@@ -92,9 +93,9 @@ run_wishes wishes_of(const run_arguments& a) {
   const auto tell = [quiet = a.quiet](const run_news& news) {
     if (news.what == run_news::kind::warning) return log_line("warning: " + news.text);
     if (news.what == run_news::kind::problem) {
-      std::cerr << "starling: " << news.text << '\n';
-    } else if (!quiet) {
-      std::cerr << news.text << '\n';
+      std::cerr << "starling: " + news.text + '\n';  // in one piece: any thread may call
+    } else if (!quiet || !news.host.empty()) {
+      std::cerr << news.text + '\n';
     }
   };
   return {a.metrics, a.report, a.resume, a.start_from, a.host, &asked_to_end(), tell};

@@ -5,7 +5,6 @@
 #include <chrono>
 #include <filesystem>
 #include <fstream>
-#include <iostream>
 #include <mutex>
 #include <optional>
 #include <stdexcept>
@@ -16,6 +15,7 @@
 #include "actors/host/settings/host_counters.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/files/output_directory_driver.hpp"
+#include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/state/key_file_driver.hpp"
 #include "messages/codec/encode.hpp"
@@ -59,9 +59,10 @@ messages::registration introduction(const messages::identity& self, const host_o
 }
 
 /// Writes each update that was refused here into a file of its own.
-actors::evidence_callback evidence_writer(const std::string& directory) {
-  return [folder = fs::path(directory)](const actors::update_refused& what,
-                                        const actors::signed_update& shown) {
+actors::evidence_callback evidence_writer(const std::string& directory,
+                                          const news_listener& on_news) {
+  return [folder = fs::path(directory), on_news](const actors::update_refused& what,
+                                                 const actors::signed_update& shown) {
     const auto bytes = messages::encode(shown);
     if (!bytes) return;  // longer than msgpack can say
     const auto name = "node-" + std::to_string(what.from.value) + "-to-" +
@@ -69,7 +70,7 @@ actors::evidence_callback evidence_writer(const std::string& directory) {
                       ".evidence";
     const auto* text = reinterpret_cast<const char*>(bytes->data());
     const auto written = write_whole(folder / name, {text, bytes->size()});
-    if (!written) std::cerr << "starling: --evidence: " + written.error() + '\n';
+    if (!written && on_news) on_news({run_news::kind::problem, "--evidence: " + written.error()});
   };
 }
 
@@ -118,11 +119,12 @@ std::optional<host_error> refuse_place(const host_flags& flags, const actors::pl
 }
 
 /// Opens the files for what others have signed and for what goes to them, where they are wanted.
-std::optional<host_error> keep_letters(const host_flags& flags, actors::host_settings& settings) {
+std::optional<host_error> keep_letters(const host_flags& flags, actors::host_settings& settings,
+                                       const news_listener& on_news) {
   if (!flags.evidence.empty()) {
     auto why = output_directory().claim(flags.evidence);
     if (!why.empty()) return host_error{"--evidence", {}, std::move(why)};
-    settings.on_evidence = evidence_writer(flags.evidence);
+    settings.on_evidence = evidence_writer(flags.evidence, on_news);
   }
   if (!flags.outgoing.empty()) {
     const auto file = std::make_shared<std::ofstream>(flags.outgoing, std::ios::binary);
@@ -132,9 +134,45 @@ std::optional<host_error> keep_letters(const host_flags& flags, actors::host_set
   return std::nullopt;
 }
 
+/// Null where nobody can be banned.
+std::shared_ptr<actors::ban_list> ban_list_of(const host_flags& flags, const hosts_options& hosts) {
+  if (!hosts.bans.empty()) return std::make_shared<actors::ban_list>(hosts.bans);
+  if (flags.bans.empty() && hosts.ban_after == 0) return nullptr;
+  return std::make_shared<actors::ban_list>(flags.bans, false);
+}
+
+std::shared_ptr<actors::host_counters> counters_by_host(const actors::plan& run) {
+  auto counters = std::make_shared<actors::host_counters>();
+  const auto& list = run.options.hosts.list;
+  for (std::size_t i = 0; i < list.size(); ++i) {
+    auto& one = counters->each.emplace_back(list[i].name);
+    one.direct = run.home->speaks_with(i);
+    one.seat = list[i].is_seat();
+  }
+  return counters;
+}
+
+/// The connections over which the hosts agreed on their data are closed, and none of the run's.
+void forget_connections(actors::host_counters& counters) {
+  counters.connections = 0;
+  counters.connections_lost = 0;
+  for (auto& one : counters.each) {
+    one.connected = 0;
+    one.bans_this_host = 0;
+  }
+}
+
+actors::news_callback news_of_hosts(const news_listener& on_news) {
+  if (!on_news) return {};
+  return [on_news](std::string_view host, std::string_view news) {
+    on_news({run_news::kind::remark, "host " + printable(host) + ": " + printable(news),
+             std::string(host)});
+  };
+}
+
 }  // namespace
 
-own_settings own_host(const host_flags& flags, actors::plan& run) {
+own_settings own_host(const host_flags& flags, actors::plan& run, const news_listener& on_news) {
   const auto& hosts = run.options.hosts;
   if (auto wrong = refuse_place(flags, run)) return messages::failure{*std::move(wrong)};
   const auto mine = std::ranges::find(hosts.list, flags.name, &host_options::name);
@@ -148,8 +186,8 @@ own_settings own_host(const host_flags& flags, actors::plan& run) {
   settings->listen = flags.listen;
   settings->attest = flags.attest;
   settings->said = flags.said;
-  if (!hosts.bans.empty() || hosts.ban_after > 0) {
-    settings->bans = std::make_shared<actors::ban_list>(hosts.bans);
+  settings->bans = ban_list_of(flags, hosts);
+  if (settings->bans) {
     if (auto why = settings->bans->read(); !why.empty()) {
       return file_key("hosts.bans", std::move(why));
     }
@@ -163,7 +201,8 @@ own_settings own_host(const host_flags& flags, actors::plan& run) {
     if (path->empty()) continue;
     if (const auto there = read_whole(*path); !there) return flag(name, there.error());
   }
-  if (auto wrong = keep_letters(flags, *settings)) return messages::failure{*std::move(wrong)};
+  if (auto wrong = keep_letters(flags, *settings, on_news))
+    return messages::failure{*std::move(wrong)};
   const auto here = static_cast<std::size_t>(mine - hosts.list.begin());
   try {
     run.home = std::make_shared<const actors::residence>(hosts.list, here, run.graph->nodes(),
@@ -181,8 +220,7 @@ own_settings own_host(const host_flags& flags, actors::plan& run) {
   if (auto why = actors::refuse_leaves(run.options, *run.home, *run.graph); !why.empty()) {
     return file_key("hosts.list", std::move(why));
   }
-  run.between_hosts = std::make_shared<actors::host_counters>();
-  for (const auto& host : hosts.list) run.between_hosts->each.emplace_back(host.name);
+  run.between_hosts = counters_by_host(run);
   if (auto why = refuse_majority(run.options); !why.empty()) {
     return file_key("hosts.keep_majority", std::move(why));
   }
@@ -193,9 +231,7 @@ own_settings own_host(const host_flags& flags, actors::plan& run) {
                       "\"/members\"");
     }
   }
-  settings->on_news = [](std::string_view host, std::string_view news) {
-    std::cerr << "host " + std::string(host) + ": " + std::string(news) + '\n';  // in one piece
-  };
+  settings->on_news = news_of_hosts(on_news);
   return std::shared_ptr<const actors::host_settings>(std::move(settings));
 }
 
@@ -206,14 +242,15 @@ void agreed_host::move_into(actors::plan& run) const {
 
 messages::result<agreed_host, host_error> agree_as_host(const host_flags& flags,
                                                         const swarm_options& options,
-                                                        const std::atomic<bool>& interrupt) {
+                                                        const std::atomic<bool>& interrupt,
+                                                        const news_listener& on_news) {
   if (!actors::hosts_have_own_data(options)) {
     return flag("--data",
                 "data.path names the same data for all hosts (accepted: a table or a folder of "
                 "pictures with {host} in its path, of which each host has its own)");
   }
   auto place = actors::plan_without_data(options);
-  auto settings = own_host(flags, place);
+  auto settings = own_host(flags, place, on_news);
   if (!settings) return messages::failure{settings.error()};
   agreed_host out;
   out.home = place.home;
@@ -224,6 +261,7 @@ messages::result<agreed_host, host_error> agree_as_host(const host_flags& flags,
     const auto& [why, alone] = agreed.error();
     return messages::failure{host_error{{}, alone ? "" : "data", why}};
   }
+  forget_connections(*out.between_hosts);
   out.examples = std::move(agreed->examples);
   auto told = std::make_shared<actors::host_settings>(**settings);
   told->notices = std::move(agreed->notices);

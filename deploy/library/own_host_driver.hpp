@@ -1,6 +1,7 @@
 #pragma once
 
 #include <atomic>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -19,9 +20,11 @@ struct host_error {
   std::string why;
 };
 
+using news_listener = std::function<void(const run_news&)>;
+
 /// Gives the plan a home in this process and says how it reaches the others.
 messages::result<std::shared_ptr<const actors::host_settings>, host_error> own_host(
-    const host_flags& flags, actors::plan& run);
+    const host_flags& flags, actors::plan& run, const news_listener& on_news);
 
 /// A host that has agreed with the others on how their data are read, before its run is prepared.
 struct agreed_host {
@@ -36,6 +39,7 @@ struct agreed_host {
 /// Blocks until all hosts have spoken. Throws: invalid_swarm, as `prepare` does.
 messages::result<agreed_host, host_error> agree_as_host(const host_flags& flags,
                                                         const swarm_options& options,
-                                                        const std::atomic<bool>& interrupt);
+                                                        const std::atomic<bool>& interrupt,
+                                                        const news_listener& on_news);
 
 }  // namespace starling::deploy

@@ -24,6 +24,7 @@ struct run_news {
   };
   kind what = kind::remark;
   std::string text;
+  std::string host{};  ///< The hosts that it is about, with whose names `text` begins; or empty.
 };
 
 }  // namespace starling
@@ -47,6 +48,8 @@ struct host_flags {
   /// Asked about each host that has shown the right key; why it will not have it, or nothing.
   messages::attestation attest{};
   std::shared_ptr<topics> said{};  ///< What programs on the hosts publish; null: nobody listens.
+  /// The file of banned peers where `hosts.bans` names none. It is only read; empty: there is none.
+  std::filesystem::path bans{};
 };
 
 /// What is asked of a run beside its figures.

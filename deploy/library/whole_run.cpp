@@ -25,6 +25,7 @@
 #include "deploy/model/onnx_embedder.hpp"
 #include "deploy/model/trained_model.hpp"
 #include "deploy/report/diagnosis/diagnosis.hpp"
+#include "deploy/report/members/deployment_view.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/state/first_data.hpp"
 #include "deploy/state/reputation_file.hpp"
@@ -207,7 +208,8 @@ void whole_run::make_ready(const actors::plug_ins& own) {
     return;
   }
   static const std::atomic<bool> never{false};
-  auto agreed = agree_as_host(*host, options_, wishes_.interrupt ? *wishes_.interrupt : never);
+  auto agreed = agree_as_host(*host, options_, wishes_.interrupt ? *wishes_.interrupt : never,
+                              wishes_.on_news);
   if (!agreed) refuse(agreed.error());
   auto with_data = own;
   with_data.data = std::move(agreed->examples);
@@ -219,7 +221,7 @@ void whole_run::make_ready(const actors::plug_ins& own) {
 void whole_run::join_hosts() {
   if (!wishes_.host) return;
   if (!host_) {
-    auto mine = own_host(*wishes_.host, ready_.run);
+    auto mine = own_host(*wishes_.host, ready_.run, wishes_.on_news);
     if (!mine) refuse(mine.error());
     host_ = *std::move(mine);
   }
@@ -247,6 +249,8 @@ void whole_run::read_reputations() {
 
 void whole_run::describe(const actors::plug_ins& own) {
   input_.examples = ready_.shares;
+  deployment_ = std::make_unique<deployment_view>(ready_.run, ready_.data.members);
+  deployment_->describe(input_.result);
   part_ = std::dynamic_pointer_cast<const optimizers::partial_model>(ready_.learned);
   if (!wishes_.report && !wishes_.on_model) return;
   input_.configuration = configuration(own, options_);
@@ -287,6 +291,7 @@ const report_input& whole_run::run(actors::run_settings settings) {
       metrics_->closed(r, counters->restarts.load());
     };
   }
+  if (host_) settings.on_round = deployment_->completing(std::move(settings.on_round));
   if (wishes_.on_model) {
     ready_.run.metrics = [this, own = ready_.run.metrics](const messages::tensor& model) {
       wishes_.on_model(part_ ? part_->whole_of(model) : model);
@@ -296,6 +301,7 @@ const report_input& whole_run::run(actors::run_settings settings) {
   input_.result = actors::run_in_process(std::move(ready_.run), settings);
   auto& result = input_.result;
   result.agents = agents_->by_agent();
+  deployment_->complete(result);
   if (part_ && !result.model.empty()) {  // whoever asks it wants all of it
     result.model = part_->whole_of(result.model);
     for (auto& one : result.personal) {

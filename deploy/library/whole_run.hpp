@@ -24,6 +24,8 @@ class partial_model;
 
 namespace starling::deploy {
 
+class deployment_view;
+
 /// Throws: invalid_swarm where a value is none that a swarm file could have.
 void check_bounds(const swarm_options& options);
 
@@ -77,6 +79,7 @@ class whole_run {
   std::shared_ptr<aggregation::reputation_books> books_;
   std::shared_ptr<const actors::host_settings> host_;
   std::shared_ptr<const optimizers::partial_model> part_;  ///< Null where all of it is learned.
+  std::unique_ptr<deployment_view> deployment_;
   report_input input_;
   bool began_ = false;
 };

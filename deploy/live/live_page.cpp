@@ -1,6 +1,7 @@
 #include "deploy/live/live_page.hpp"
 
 #include "deploy/report/figures/figures.hpp"
+#include "deploy/report/figures/node_names.hpp"
 #include "deploy/report/page/markup.hpp"
 #include "deploy/report/page/plots.hpp"
 #include "deploy/report/page/round_plots.hpp"
@@ -37,8 +38,14 @@ std::string live_table(const char* title, const std::string& sentence, const web
   return figure_block(title, sentence, "", out + "</tr></table></div>");
 }
 
-std::string state_legend() {
-  return draw_legend({{"peer", "heard"}, {"adversary", "kept out"}, {"gone", "not heard lately"}});
+std::string state_legend(const std::string& states) {
+  const auto has = [&](char letter) { return states.find(letter) != std::string::npos; };
+  std::vector<legend_entry> entries = {{"peer", "heard"},
+                                       {"adversary", has('b') ? "kept out or banned" : "kept out"},
+                                       {"gone", "not heard lately"}};
+  if (has('c')) entries.push_back({"connected", "connected, not heard here"});
+  if (has('f')) entries.push_back({"free", "free seat"});
+  return draw_legend(entries);
 }
 
 /// Where the topology shows a sample. One path for each state, so that a thousand cost what three
@@ -49,7 +56,12 @@ std::string member_grid(const std::string& states) {
   std::string out = "<svg role=\"img\" aria-label=\"members\" viewBox=\"0 0 " +
                     std::to_string(across) + ' ' +
                     std::to_string((states.size() - 1) / across + 1) + "\">";
-  for (const auto& [letter, tone] : {std::pair('t', "peer"), {'k', "adversary"}, {'g', "gone"}}) {
+  for (const auto& [letter, tone] : {std::pair('t', "peer"),
+                                     {'k', "adversary"},
+                                     {'b', "adversary"},
+                                     {'g', "gone"},
+                                     {'c', "connected"},
+                                     {'f', "free"}}) {
     out += std::string("<path class=\"cell ") + tone + "\" d=\"";
     for (std::size_t i = 0; i < states.size(); ++i) {
       if (states[i] == letter)
@@ -58,19 +70,23 @@ std::string member_grid(const std::string& states) {
     out += "\"/>";
   }
   return figure_block("Members", "By number, " + std::to_string(across) + " in a row.",
-                      state_legend(), out + "</svg>");
+                      state_legend(states), out + "</svg>");
 }
 
 std::string training_tiles(const swarm_view& view, const std::string& states) {
   const auto& all = view.known.result;
   const auto with = [&](char letter) { return grouped(std::ranges::count(states, letter)); };
+  const auto seats = static_cast<std::uint64_t>(std::ranges::count(states, 'f'));
+  auto absent = states.empty() ? "" : with('k') + " kept out, " + with('g') + " not heard";
+  if (states.find('b') != std::string::npos) absent += ", " + with('b') + " banned";
+  if (seats > 0) absent += "; " + with('f') + (seats == 1 ? " free seat" : " free seats");
+  const std::string here = all.host.empty() ? "" : "on " + printable(all.host);
   return tile("Round", grouped(all.rounds),
               "of " + grouped(view.rounds_max) + ", " +
                   fixed(view.summary()["rounds_per_second"], 1) + " a second") +
-         tile("Loss", describe(measure::real, all.loss)) +
-         tile("Accuracy", describe(measure::fraction, all.accuracy)) +
-         tile("Members", grouped(all.nodes),
-              states.empty() ? "" : with('k') + " kept out, " + with('g') + " not heard") +
+         tile("Loss", describe(measure::real, all.loss), here) +
+         tile("Accuracy", describe(measure::fraction, all.accuracy), here) +
+         tile("Members", grouped(all.nodes - seats), absent) +
          tile("Sent", describe(measure::bytes, static_cast<double>(all.bytes_sent)),
               grouped(total(view.refused)) + " proposals refused");
 }
@@ -95,18 +111,26 @@ std::map<std::string, std::string> live_parts(const swarm_view& view, const web_
   }
   if (view.state == "none") return parts;
   auto& states = parts["states"];
-  for (const auto& one : view.nodes) states += *view.state_of(one);
+  for (std::size_t i = 0; i < view.nodes.size(); ++i) states += *view.state_of(i);
   parts["title"] = "<h1>" + escaped(printable(all.name)) + " <span class=\"badge" +
                    (all.succeeded() ? "" : " failed") + "\">" + with_blanks(view.state) +
                    "</span></h1>";
+  if (!all.host.empty()) {
+    parts["title"] +=
+        "<ul class=\"facts\"><li>Host <b>" + escaped(printable(all.host)) + "</b></li></ul>";
+    parts["hosts"] =
+        live_table("Hosts", "As " + printable(all.host) + " saw them in the last round.",
+                   view.host_list(), {"host", "state", "nodes"}, "No round has closed yet");
+  }
   if (!all.detail.empty())
     parts["title"] += "<p class=\"detail\">" + escaped(printable(all.detail)) + "</p>";
   parts["tiles"] = training_tiles(view, states);
   parts["learning"] = learning_figures(all);
   parts["traffic"] = refusals_figure(all) + bytes_figure(all);
   parts["members"] = member_grid(states);
-  parts["topology"] = figure_block("Topology", view.drawing.sentence, state_legend(),
-                                   view.drawing.svg, view.drawing.wide ? "wide" : "tall");
+  parts["topology"] =
+      figure_block("Topology", view.drawing.sentence + nodes_by_group(all), state_legend(states),
+                   view.drawing.svg, view.drawing.wide ? "wide" : "tall");
   return parts;
 }
 

@@ -45,7 +45,11 @@ void live_site::open(standing more) {
   };
   const auto members = [this](const auto&...) {
     const auto workers = more_.overview ? overview()["workers"] : web_json::array();
-    return json_answer({{"nodes", view().members()}, {"workers", workers}});
+    const auto now = view();
+    return json_answer({{"host", now.known.result.host},
+                        {"hosts", now.host_list()},
+                        {"nodes", now.members()},
+                        {"workers", workers}});
   };
   const auto events = [this](const auto&...) {
     return web_answer{200, "", "text/event-stream", "",
@@ -90,6 +94,12 @@ void live_site::begun(const swarm_options& options, const report_input& describe
   auto& all = fresh.known.result;
   all.name = options.name;
   all.nodes = options.nodes;
+  all.host = described.result.host;
+  all.groups = described.result.groups;
+  const auto& hosts = options.hosts.list;
+  if (!hosts.empty() && !all.groups.empty() && all.groups[0].name == hosts[0].name) {
+    fresh.host_count = std::min(hosts.size(), all.groups.size());
+  }
   all.loss = all.accuracy = NAN;
   const std::scoped_lock lock(mutex_);
   view_ = std::move(fresh);

@@ -209,6 +209,7 @@ components:
         state: {type: string, description: "none, running, or why it has stopped."}
         detail: {type: string}
         name: {type: string}
+        host: {type: string, description: The host that answers; empty in one process.}
         nodes: {type: integer}
         round: {type: integer}
         rounds_max: {type: integer}
@@ -233,12 +234,22 @@ components:
               metrics: {type: object, additionalProperties: {type: number}}
     Members:
       properties:
+        host: {type: string, description: The host that answers; empty in one process.}
+        hosts:
+          type: array
+          items:
+            properties:
+              host: {type: string}
+              state: {enum: [self, connected, indirect, disconnected, banned, free_seat]}
+              nodes: {type: string, description: "Their numbers, such as 2 to 5."}
         nodes:
           type: array
           items:
             properties:
               node: {type: integer}
-              state: {enum: [there, gone, kept_out]}
+              host: {type: string}
+              name: {type: string, description: "Of its agent, host or table."}
+              state: {enum: [there, gone, kept_out, connected, banned, free]}
               counted: {type: number, description: 1 as in a plain mean; 0 not at all.}
               last_heard: {type: integer}
               examples: {type: integer}

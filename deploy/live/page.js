@@ -1,7 +1,7 @@
 // Follows the script of the report. The server draws; this puts what has changed in its place.
 /* global addTip, TextDecoderStream */
 const byId = (id) => document.getElementById(id);
-const tones = { t: "peer", k: "adversary", g: "gone" };
+const tones = { t: "peer", k: "adversary", b: "adversary", g: "gone", c: "connected", f: "free" };
 const scrolls = {};  // noted as they happen: asking would have the page laid out at once
 let states = "";
 

@@ -22,7 +22,7 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "The updates of node {{ $labels.node }} hardly count."}
       - alert: StarlingPeerUnreachable
-        expr: starling_peer_connected == 0
+        expr: starling_peer_connected == 0 unless starling_peer_banned == 1
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "There is no connection to {{ $labels.host }}."}

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "deploy/report/figures/figures.hpp"
+#include "deploy/report/figures/node_names.hpp"
 #include "deploy/report/held_out/held_out_figure.hpp"
 #include "deploy/report/members/counted_figure.hpp"
 #include "deploy/report/page/audit_table.hpp"
@@ -32,6 +33,7 @@ std::string facts(const report_input& input) {
       out += "<li>" + std::string(name) + " <b>" + escaped(printable(value)) + "</b></li>";
     }
   };
+  fact("Host", r.host);
   fact("Seed", std::to_string(r.seed));
   fact("Nodes", grouped(r.nodes));
   if (!r.adversaries.empty()) fact("Adversaries", grouped(r.adversaries.size()));
@@ -89,7 +91,8 @@ std::string topology_figure(const report_input& input) {
   const topology_drawing drawing = draw_topology(input.topology, input.result.adversaries);
   std::string out =
       drawing.wide || drawing.svg.empty() ? "<figure class=\"wide\">" : "<figure class=\"tall\">";
-  out += "<figcaption><h2>Topology</h2><p>" + escaped(drawing.sentence) + "</p></figcaption>";
+  out += "<figcaption><h2>Topology</h2><p>" +
+         escaped(drawing.sentence + nodes_by_group(input.result)) + "</p></figcaption>";
   if (!drawing.svg.empty()) {
     std::vector<legend_entry> entries = {{"peer", "honest node"}};
     for (const char* kind : {"adversary", "aggregator"}) {

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <functional>
 #include <iosfwd>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -58,9 +57,5 @@ class progress {
   std::uint64_t row_evaluations_ = 0;
   double row_seconds_ = 0;
 };
-
-/// The closing block: some lines of label and value, without colours or control characters.
-std::string summary(const run_result& result, std::string_view diagnosis = {},
-                    std::span<const std::size_t> examples = {});
 
 }  // namespace starling::deploy

@@ -109,6 +109,14 @@ ordered head(const run_result& result, std::string_view diagnosis) {
     out["virtual_seconds"] = json_number<ordered>(result.virtual_seconds);
   out["samples_per_second"] = json_number<ordered>(result.samples_per_second);
   out["bytes_sent"] = result.bytes_sent;
+  if (!result.host.empty()) {
+    out["bytes_encoded"] = result.bytes_encoded;
+    out["host"] = printable(result.host);
+  }
+  for (const auto& g : result.groups) {
+    out["node_groups"].push_back(
+        {{"name", printable(g.name)}, {"first", g.first}, {"count", g.count}});
+  }
   out["restarts"] = result.restarts;
   out["peak_rss_bytes"] = result.peak_rss_bytes;
   out["model_hash"] = printable(result.model_hash);
@@ -177,7 +185,7 @@ void read_stop_reason(object_reader& in, stop_reason& out) {
   std::string name;
   in.require("stopped_by");
   in.read("stopped_by", name);
-  for (unsigned char i = 0; i <= static_cast<unsigned char>(stop_reason::no_improvement); ++i) {
+  for (unsigned char i = 0; i <= static_cast<unsigned char>(stop_reason::banned); ++i) {
     if (name != to_string(static_cast<stop_reason>(i))) continue;
     out = static_cast<stop_reason>(i);
     return;
@@ -185,7 +193,7 @@ void read_stop_reason(object_reader& in, stop_reason& out) {
   in.complain(
       "stopped_by",
       "one of rounds_done, loss_reached, interrupted, quorum_lost, node_failed, hosts_gone, "
-      "no_improvement");
+      "no_improvement, banned");
 }
 
 void read_adversaries(object_reader& in, std::vector<node_id>& out) {
@@ -241,6 +249,18 @@ void read_reputation(object_reader& in, std::map<node_id, double>& out) {
   }
 }
 
+void read_groups(object_reader& in, std::vector<node_group>& out,
+                 std::optional<std::string>& complaint) {
+  const json* groups = in.array("node_groups");
+  for (std::size_t i = 0; groups != nullptr && i < groups->size() && !complaint; ++i) {
+    object_reader one((*groups)[i], "node_groups[" + std::to_string(i) + "].", complaint);
+    auto& group = out.emplace_back();
+    one.read("name", group.name);
+    one.read("first", group.first);
+    one.read("count", group.count);
+  }
+}
+
 void read_head(object_reader& in, run_result& out) {
   in.require("name");
   in.read("name", out.name);
@@ -260,6 +280,8 @@ void read_head(object_reader& in, run_result& out) {
   in.read("virtual_seconds", out.virtual_seconds);
   in.read("samples_per_second", out.samples_per_second);
   in.read("bytes_sent", out.bytes_sent);
+  in.read("bytes_encoded", out.bytes_encoded);
+  in.read("host", out.host);
   in.read("restarts", out.restarts);
   in.read("peak_rss_bytes", out.peak_rss_bytes);
   in.read("model_hash", out.model_hash);
@@ -319,6 +341,7 @@ messages::result<run_result, std::string> from_json(std::string_view text, std::
   read_peers(in, "unused_by_peer", out.refused_by_peer);
   read_reputation(in, out.reputation);
   read_adversaries(in, out.adversaries);
+  read_groups(in, out.groups, complaint);
   if (const json* rounds = in.array("per_round"); rounds != nullptr) {
     out.per_round.reserve(rounds->size());
     for (const json& r : *rounds) {

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "deploy/report/figures/figures.hpp"
+#include "deploy/report/figures/node_names.hpp"
 #include "deploy/report/page/markup.hpp"
 #include "deploy/report/page/search/convergence.hpp"
 
@@ -45,18 +46,57 @@ std::string bytes(std::uint64_t n) {
   return describe(measure::bytes, static_cast<double>(n));
 }
 
+/// Where each host has its own data: the accuracy over all that have reported theirs, and the
+/// worst.
+std::string accuracy_of_hosts(const held_out_figures& held_out) {
+  const held_out_figures::member* worst = nullptr;
+  held_out_figures::member all;
+  std::size_t hosts = 0;
+  const auto accuracy = [](const held_out_figures::member& m) {
+    return static_cast<double>(m.right) / static_cast<double>(m.examples);
+  };
+  for (const auto& one : held_out.members) {
+    if (one.examples == 0) continue;
+    if (worst == nullptr || accuracy(one) < accuracy(*worst)) worst = &one;
+    all.examples += one.examples;
+    all.right += one.right;
+    ++hosts;
+  }
+  if (worst == nullptr || hosts < 2) return "";
+  return tile("All hosts", describe(measure::fraction, accuracy(all)),
+              "accuracy, as " + grouped(hosts) + " hosts report it") +
+         tile("Worst host", describe(measure::fraction, accuracy(*worst)), printable(worst->name));
+}
+
+/// A host evaluates its own nodes only.
+std::string accuracy_on_host(const run_result& r) {
+  const auto host = printable(r.host);
+  const bool own_data = r.held_out && !r.held_out->members.empty();
+  auto out = tile("Accuracy", describe(measure::fraction, r.accuracy),
+                  own_data ? "on the data of " + host : "honest nodes of " + host + ", mean");
+  if (own_nodes(r).count > 1) {
+    out += tile("Worst node here", describe(measure::fraction, r.accuracy_min), "accuracy");
+  }
+  return own_data ? out + accuracy_of_hosts(*r.held_out) : out;
+}
+
 /// Where the target is a number, nothing is right or wrong.
 std::string how_good(const run_result& r) {
   if (r.held_out && r.held_out->labels.empty()) {
     return tile("Typical error", describe(measure::real, r.held_out->rmse),
                 "root mean square, in the target's unit");
   }
+  if (!r.host.empty()) return accuracy_on_host(r);
+  const bool pooled = r.held_out && r.held_out->members.size() > 1;
   return tile("Accuracy", describe(measure::fraction, r.accuracy), "honest nodes, mean") +
-         tile("Worst honest node", describe(measure::fraction, r.accuracy_min), "accuracy");
+         tile("Worst honest node", describe(measure::fraction, r.accuracy_min),
+              pooled ? "accuracy on the data of all" : "accuracy");
 }
 
 std::string learned(const run_result& r) {
-  return how_good(r) + tile("Loss", describe(measure::real, r.loss), "on held-out data") +
+  return how_good(r) +
+         tile("Loss", describe(measure::real, r.loss),
+              r.host.empty() ? "on held-out data" : "on held-out data, here") +
          tile("Examples worked", number_of(r.samples), speed(r, "samples/s"));
 }
 
@@ -108,7 +148,7 @@ std::string tiles(const report_input& input) {
   out += tile("Time", describe(measure::seconds, r.seconds),
               r.virtual_seconds > 0 ? describe(measure::seconds, r.virtual_seconds) + " virtual"
                                     : "wall clock");
-  out += tile("Sent", bytes(r.bytes_sent), "as if encoded");
+  out += tile("Sent", bytes(r.bytes_sent), r.host.empty() ? "as if encoded" : "to other hosts");
   out += tile("Proposals refused", number_of(refused), number_of(accepted) + " accepted");
   out += tile("Restarts", grouped(r.restarts), "of crashed nodes");
   out += tile("Memory", r.peak_rss_bytes == 0 ? "–" : bytes(r.peak_rss_bytes), "resident at peak");

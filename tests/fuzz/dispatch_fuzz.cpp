@@ -5,6 +5,7 @@
 #include <variant>
 #include <vector>
 
+#include "actors/host/bans/rejection.hpp"
 #include "actors/host/bulk/bulk_receiver.hpp"
 #include "actors/host/bulk/bulk_sender.hpp"
 #include "actors/host/bulk/bulk_tensor.hpp"
@@ -48,6 +49,9 @@ void hear(const messages::dispatch& said) {
   const std::vector<std::string> peers = {std::string(64, '0')};
   if (const auto* posting = std::get_if<messages::posting>(&said)) {
     require(actors::posting_board({"swallows", peers}).hear(*posting).has_value());
+    if (const auto why = actors::rejection_in(*posting)) {
+      require(why->detail.size() <= actors::rejection::detail_max && !to_string(*why).empty());
+    }
   }
   const auto* notices = std::get_if<messages::notices>(&said);
   if (notices == nullptr) return;

@@ -43,6 +43,8 @@ if(TARGET starling)
     absence_test.py ${program} SERIAL)
   starling_script_test("integration: hosts learn from tables of their own, and no row leaves them"
     own_data_test.py ${program})
+  starling_script_test("integration: what hosts log, export and show is true, also after a ban"
+    host_views_test.py ${program} ${source})
   starling_script_test("integration: guests join a running swarm with a ticket"
     guests_test.py ${program} SERIAL)
   starling_script_test(

@@ -97,7 +97,7 @@ class Guests(unittest.TestCase):
                             self.fleet.log(seat)[-1500:])
             self.assertLess(time.monotonic() - began, 5)
             self.assertTrue(self.fleet.wait_for_line(
-                "b", lambda line, seat=seat: line == f"host {seat}: is back"),
+                "b", lambda line, seat=seat: line == f"host {seat}: has joined"),
                 self.fleet.log("b")[-1500:])
             guest.send_signal(signal.SIGTERM)
             self.assertEqual(guest.wait(hosts.SECONDS_MAX), 1)
@@ -115,7 +115,8 @@ class Guests(unittest.TestCase):
         for seat in ("guest1", "guest2"):
             self.join(self.invite("a").stdout.strip(), seat)
         for seat, other in (("guest1", "guest2"), ("guest2", "guest1")):
-            self.assertTrue(self.fleet.wait_for_line(seat, lambda s: s == f"host {other}: is back"),
+            joined = f"host {other}: has joined"
+            self.assertTrue(self.fleet.wait_for_line(seat, lambda s: s == joined),
                             self.fleet.log(seat)[-1500:])
         for name in ("b", "guest1", "guest2"):  # the proposals of all five nodes
             self.assertTrue(self.fleet.wait_for_line(name, lambda s: "accepted 5 " in s),
@@ -198,6 +199,10 @@ class Guests(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stdout
 
+    def logs(self, name, wanted):
+        self.assertTrue(self.fleet.wait_for_line(name, lambda line: line == wanted),
+                        self.fleet.log(name)[-1500:])
+
     def of_guest(self, what):
         """What b's metrics say of the first guest."""
         page = metrics_test.get(self.metrics).decode()
@@ -205,23 +210,24 @@ class Guests(unittest.TestCase):
 
     def test_who_is_banned_is_disconnected_until_the_ban_is_lifted(self):
         self.begin(1_000_000)
+        self.assertNotIn('connected{host="guest1"}', metrics_test.get(self.metrics).decode())
         ticket = self.invite("a")
         peer = ticket.stderr.split()[-1]
         self.join(ticket.stdout.strip(), "guest1")
-        back = "host guest1: is back"
-        self.assertTrue(self.fleet.wait_for_line("b", lambda line: line == back))
-        self.ban(peer, "--reason", "it sells our models")
+        self.logs("b", "host guest1: has joined")
+        self.assertIn(f"guest1 (peer {peer}) is banned",
+                      self.ban("guest1", "--reason", "it sells our models"))
         self.assertIn("sells our models", self.ban())
+        self.logs("b", "host guest1: is banned: it sells our models")
+        self.logs("guest1", "host b: has banned this host")
         self.assertGreater(self.of_guest("round"), 0)
-        gone = "host guest1: is gone; nobody waits for its nodes"
-        self.assertTrue(self.fleet.wait_for_line("b", lambda line: line == gone),
-                        self.fleet.log("b")[-1500:])
-        self.assertEqual((self.of_guest("connected"), self.of_guest("banned")), (0, 1))
+        self.assertEqual(self.of_guest("banned"), 1)
         self.ban(peer, "--lift")
-        self.assertTrue(self.fleet.wait_for_line(
-            "b", lambda line: line == back and self.fleet.log("b").count(back) > 1),
-            self.fleet.log("b")[-1500:])
+        self.logs("b", "host guest1: is no longer banned")
+        self.logs("guest1", "host b: admits this host now")
+        self.logs("b", "host guest1: is back")
         self.assertEqual((self.of_guest("connected"), self.of_guest("banned")), (1, 0))
+        self.assertNotRegex(self.fleet.log("b"), "guest1: (no connection|is gone)")
         self.end()
         self.assertGreater(self.fleet.result("a")["between_hosts"]["banned"], 0)
 

@@ -129,6 +129,37 @@ class Meaning(Cli):
         self.assertIn("starling bench train", plain)
 
 
+class Documents(Cli):
+    """Lists in the documents are those of the program."""
+
+    def first_table(self, page):
+        """The words in backquotes in the first column."""
+        rows = re.search(r"(^\|.*\n)+", (self.source / page).read_text("utf-8"), re.M).group()
+        cells = [row.split("|")[1] for row in rows.splitlines()]
+        return {word for cell in cells for word in re.findall(r"`([^` ]+)[^`]*`", cell)}
+
+    def commands(self, *words):
+        listed = self.call(*words, "--help").stdout.split("Subcommands:")[1]
+        return set(re.findall(r"^  (\w+) ", listed, re.M))
+
+    def test_the_table_of_commands_has_each_command_and_no_other(self):
+        shells = {"zsh", "fish"}  # after `completion bash`
+        listed = self.first_table("docs/reference/commands.md") - shells - {"HOST:PORT"}
+        self.assertEqual(listed, self.commands() | self.commands("job") - {"submit"})
+
+    def test_the_table_of_headers_has_each_public_header(self):
+        installed = (self.source / "cmake/StarlingInstall.cmake").read_text("utf-8")
+        headers = re.findall(r"^starling_forward\((\w+\.hpp) ", installed, re.M)
+        self.assertEqual(self.first_table("docs/reference/cpp.md"),
+                         {f"<starling/{header}>" for header in headers})
+
+    def test_the_tuning_guide_names_each_strategy_that_has_a_schedule(self):
+        kinds = re.search(r"only for +(.*)", self.call("help", "strategy.schedule").stdout).group(1)
+        guide = (self.source / "docs/guides/tuning.md").read_text("utf-8")
+        named = re.search(r"For the strategies (.*):", guide).group(1)
+        self.assertEqual(re.findall(r"`(\w+)`", named), kinds.split(", "))
+
+
 if __name__ == "__main__":
     Cli.starling = str(pathlib.Path(sys.argv[1]).resolve())
     Cli.source = pathlib.Path(sys.argv[2])

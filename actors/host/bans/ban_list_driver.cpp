@@ -40,15 +40,24 @@ bool ban_list::holds(const messages::peer_id& peer) {
     std::error_code error;
     if (const auto now = fs::last_write_time(file_, error); error || now != changed_) read_anew();
   }
-  return all_.contains(peer);
+  return all_.contains(peer) || unwritten_.contains(peer);
+}
+
+std::string ban_list::reason(const messages::peer_id& peer) {
+  const std::scoped_lock lock(turn_);
+  for (const auto* list : {&all_, &unwritten_}) {
+    if (const auto found = list->find(peer); found != list->end()) return found->second;
+  }
+  return {};
 }
 
 std::string ban_list::add(const messages::peer_id& peer, const std::string& why) {
   const std::scoped_lock lock(turn_);
-  all_[peer] = why;
-  if (file_.empty()) return {};
+  (writable_ ? all_ : unwritten_)[peer] = why;
+  if (!writable_) return {};
   std::ofstream out(file_, std::ios::app | std::ios::binary);
   if (out << to_text({{peer, why}}) << std::flush) return {};
+  unwritten_[peer] = why;
   return file_.string() + ": cannot be written";
 }
 

@@ -5,6 +5,7 @@
 #include <mutex>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "actors/host/bans/ban_text.hpp"
 
@@ -13,15 +14,20 @@ namespace starling::actors {
 /// Who is kept out of a swarm while it runs. Safe to use from any thread.
 class ban_list {
  public:
-  /// Without a file, only what is added here counts.
-  explicit ban_list(std::filesystem::path file = {}) : file_(std::move(file)) {}
+  /// Without a file, only what is added here counts. `writable`: whether that goes into the file.
+  explicit ban_list(std::filesystem::path file = {}, bool writable = true)
+      : file_(std::move(file)), writable_(writable && !file_.empty()) {}
+
+  [[nodiscard]] const std::filesystem::path& file() const { return file_; }
 
   /// Reads the file; a missing one bans nobody. Returns what is wrong with it, or nothing.
   std::string read();
   /// Looks at the file again where it has changed, at most once a second; one that cannot be read
   /// changes nothing.
   [[nodiscard]] bool holds(const messages::peer_id& peer);
-  /// Adds a line to the file, too. Returns why that cannot be written, or nothing.
+  /// What the list has beside a peer; empty where it is not banned.
+  [[nodiscard]] std::string reason(const messages::peer_id& peer);
+  /// Adds a line to a writable file, too. Returns why that cannot be written, or nothing.
   std::string add(const messages::peer_id& peer, const std::string& why);
 
  private:
@@ -29,9 +35,11 @@ class ban_list {
 
   std::mutex turn_;
   std::filesystem::path file_;
+  bool writable_;
   std::filesystem::file_time_type changed_{};
   std::chrono::steady_clock::time_point looked_{};
   banned_peers all_;
+  banned_peers unwritten_;  ///< Added here, and not in the file.
 };
 
 }  // namespace starling::actors

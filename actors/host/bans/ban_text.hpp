@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <filesystem>
 #include <map>
 #include <string>
 #include <string_view>
@@ -14,6 +15,11 @@ namespace starling::actors {
 using banned_peers = std::map<messages::peer_id, std::string>;
 
 inline constexpr std::size_t ban_text_max = std::size_t{16} << 20U;  ///< Bytes.
+
+/// Where `hosts.bans` names no file: `swarm.bans` beside `swarm.yaml`.
+inline std::filesystem::path default_ban_file(std::filesystem::path swarm_file) {
+  return swarm_file.replace_extension(".bans");
+}
 
 /// A line for each: its peer id in hexadecimal digits, and the reason.
 std::string to_text(const banned_peers& all);

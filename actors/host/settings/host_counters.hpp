@@ -63,6 +63,9 @@ struct host_counters {
     counter round{0};      ///< Of the last proposal from there.
     counter bytes_sent{0};
     counter bytes_received{0};
+    counter bans_this_host{0};  ///< 1 while it reports that it has banned this one.
+    bool direct = true;         ///< False for this host itself and for those behind a gateway.
+    bool seat = false;
   };
   std::deque<one_host> each{};  ///< By number; empty, or filled before the hosts begin.
   /// Bytes of the largest message of a member here; kept where the plan has no dimension.

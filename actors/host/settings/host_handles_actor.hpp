@@ -64,7 +64,11 @@ struct errand_under_way {
 struct host_line {
   std::size_t host = 0;
   bool connected = false;
+  bool rejected = false;   ///< There is none because one of the two hosts rejects the other.
+  bool new_guest = false;  ///< It is with a guest who was not the last on this seat.
 };
+/// To a courier: look whether your host has been banned, or its ban lifted.
+struct check_ban {};
 /// To the muster: what another host said.
 struct host_said {
   std::size_t host = 0;
@@ -121,12 +125,14 @@ using remote_courier_handle =
     caf::typed_actor<caf::reacts_to<messages::greeting>, caf::reacts_to<messages::parcel>,
                      caf::reacts_to<messages::credit>>;
 /// Carries all that goes to one other host.
-using courier_handle = caf::typed_actor<
-    caf::reacts_to<messages::greeting>, caf::reacts_to<messages::parcel>,
-    caf::reacts_to<messages::credit>, caf::reacts_to<messages::letter>, caf::reacts_to<tell_host>,
-    caf::reacts_to<messages::notices>, caf::reacts_to<messages::posting>,
-    caf::reacts_to<errand_under_way>, caf::reacts_to<visitor>, caf::reacts_to<host_found>,
-    caf::reacts_to<reception_found>, caf::reacts_to<update_refused>, caf::reacts_to<wake_up>>;
+using courier_handle =
+    caf::typed_actor<caf::reacts_to<messages::greeting>, caf::reacts_to<messages::parcel>,
+                     caf::reacts_to<messages::credit>, caf::reacts_to<messages::letter>,
+                     caf::reacts_to<tell_host>, caf::reacts_to<messages::notices>,
+                     caf::reacts_to<messages::posting>, caf::reacts_to<errand_under_way>,
+                     caf::reacts_to<visitor>, caf::reacts_to<host_found>,
+                     caf::reacts_to<reception_found>, caf::reacts_to<update_refused>,
+                     caf::reacts_to<check_ban>, caf::reacts_to<wake_up>>;
 /// Stands for the courier of a host that is reached over a channel.
 using channel_handle =
     caf::typed_actor<caf::reacts_to<messages::greeting>, caf::reacts_to<messages::parcel>,
@@ -167,6 +173,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::tell_host)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::host_found)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::update_refused)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::host_line)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::check_ban)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::host_said)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::host_told_notices)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::host_proposed)

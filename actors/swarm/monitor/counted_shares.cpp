@@ -30,18 +30,21 @@ void round_shares::add(const member_report& report, const topology& graph) {
     return;
   }
   sums_.resize(graph.nodes());
-  spread(made_of, {1, 1}, graph, sums_);
+  spread(made_of, {1, 1, 1}, graph, sums_);
 }
 
 /// `whole`: what the combination is worth itself.
 void round_shares::spread(const combination& made_of, counted_node whole, const topology& graph,
                           std::vector<counted_node>& out) const {
-  const double equal = whole.equal / static_cast<double>(made_of.size());
+  const auto count = static_cast<double>(made_of.size());
   for (const auto& c : made_of) {
-    const counted_node part{whole.share * static_cast<double>(c.share), equal};
+    const double weight = c.weight > 0 ? static_cast<double>(c.weight) : 1 / count;
+    const counted_node part{whole.share * static_cast<double>(c.share), whole.equal / count,
+                            whole.weighted * weight};
     if (c.peer.value < out.size()) {
       out[c.peer.value].share += part.share;
       out[c.peer.value].equal += part.equal;
+      out[c.peer.value].weighted += part.weighted;
       continue;
     }
     const auto below = std::ranges::find(branches_, c.peer, [](const auto& b) { return b.first; });
@@ -56,6 +59,7 @@ std::vector<counted_node> round_shares::mean(const topology& graph) const {
     for (auto& node : out) {
       node.share /= static_cast<double>(combinations_);
       node.equal /= static_cast<double>(combinations_);
+      node.weighted /= static_cast<double>(combinations_);
     }
     return out;
   }
@@ -63,7 +67,7 @@ std::vector<counted_node> round_shares::mean(const topology& graph) const {
       branches_, [&](const auto& b) { return !graph.parent(b.first).has_value(); });
   if (root == branches_.end()) return {};
   std::vector<counted_node> out(graph.nodes());
-  spread(root->second, {1, 1}, graph, out);
+  spread(root->second, {1, 1, 1}, graph, out);
   return out;
 }
 
@@ -73,6 +77,7 @@ void run_shares::add(std::vector<counted_node>& to, std::span<const counted_node
   for (std::size_t i = 0; i < what.size(); ++i) {
     to[i].share += what[i].share;
     to[i].equal += what[i].equal;
+    to[i].weighted += what[i].weighted;
   }
 }
 
@@ -106,6 +111,7 @@ counted_run run_shares::result() const {
   for (auto& node : out.mean) {
     node.share /= static_cast<double>(counted_);
     node.equal /= static_cast<double>(counted_);
+    node.weighted /= static_cast<double>(counted_);
   }
   out.over_rounds.resize(out.mean.size());
   for (std::size_t i = 0; i < out.over_rounds.size(); ++i) {

@@ -10,6 +10,8 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/host/bans/ban_text.hpp"
+#include "actors/host/bans/guest_log_driver.hpp"
 #include "actors/host/guests/seat.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
@@ -108,6 +110,10 @@ int invite(const invite_arguments& a) {
   const messages::identity guest(out.seeds.signing, out.seeds.agreement);
   out.permission = actors::invite(self, {file->options.name, seat->name, guest.id()}, until);
   if (const auto why = given.give(seat->name, until); !why.empty()) return refuse(why, exit_failed);
+  // Where that cannot be written, the id that is printed below still serves for a ban.
+  const auto& bans = file->options.hosts.bans;
+  actors::guest_log(bans.empty() ? actors::default_ban_file(a.file) : bans)
+      .add(actors::guest_log::event::invited, seat->name, guest.id());
   std::cout << to_word(out) << '\n';
   std::cerr << "for one guest, who takes the seat " << seat->name << " within " << a.hours
             << " hours: starling join TICKET --data FILE\n"

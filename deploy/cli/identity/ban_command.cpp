@@ -8,8 +8,10 @@
 #include <CLI/Formatter.hpp>
 
 #include "actors/host/bans/ban_text.hpp"
+#include "actors/host/bans/guest_log_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/config/document.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/report/run_directory.hpp"
 
@@ -25,20 +27,56 @@ struct ban_arguments {
   bool lift = false;
 };
 
-/// The peer of a host, by name, or one by its id.
-std::optional<messages::peer_id> peer_of(const std::string& who, const swarm_options& options) {
+/// The peer of a host, by name; of a seat, the last guest who took it or else was invited to it; or
+/// one by its id.
+messages::result<messages::peer_id, std::string> peer_of(const ban_arguments& a,
+                                                         const swarm_options& options,
+                                                         const std::filesystem::path& list) {
   const auto& hosts = options.hosts.list;
-  const auto named = std::ranges::find(hosts, who, &host_options::name);
-  return messages::octets_from_hex<messages::peer_id>(named == hosts.end() ? who : named->peer);
+  const auto named = std::ranges::find(hosts, a.who, &host_options::name);
+  if (named != hosts.end() && named->is_seat()) {
+    using event = actors::guest_log::event;
+    for (const auto what : {event::joined, event::invited}) {
+      if (const auto guest = actors::guest_log(list).last(what, a.who)) return *guest;
+    }
+    return messages::failure{"no guest is known here to have taken the seat " + a.who +
+                             " (accepted: the peer id that `starling invite` printed)"};
+  }
+  const auto& digits = named == hosts.end() ? a.who : named->peer;
+  if (const auto id = messages::octets_from_hex<messages::peer_id>(digits)) return *id;
+  if (named != hosts.end()) {
+    return messages::failure{a.file + " has no peer id for " + a.who +
+                             " (accepted: the swarm.yaml in a host's folder)"};
+  }
+  return messages::failure{"no host '" + a.who + "' in " + a.file +
+                           " (accepted: a host's name, or a peer id of 64 hexadecimal digits)"};
+}
+
+/// Returns how many entries were removed: a seat may have several banned guests.
+std::size_t lift_bans(actors::banned_peers& all, const std::string& who,
+                      const messages::peer_id& peer) {
+  return std::erase_if(all, [&](const auto& entry) {
+    return entry.first == peer || entry.second.starts_with(who + ": ");
+  });
+}
+
+void confirm_ban(const ban_arguments& a, const messages::peer_id& peer,
+                 const std::filesystem::path& list) {
+  const auto id = messages::to_hex(peer.bytes());
+  std::cout << a.who << (a.who == id ? "" : " (peer " + id + ')')
+            << (a.lift ? " is no longer banned in " : " is banned in ") << list.string() << ".\n"
+            << "This holds within a second for hosts that read that file, and for no others: run "
+               "this command on each.\n";
 }
 
 int ban(const ban_arguments& a) {
   const auto file = read_swarm_file(a.file);
   if (!file) return refuse(file.error());
-  const std::filesystem::path list = a.bans.empty() ? file->options.hosts.bans.string() : a.bans;
-  if (list.empty()) {
+  std::filesystem::path list = a.bans.empty() ? file->options.hosts.bans.string() : a.bans;
+  if (list.empty() && a.file == standard_input) {
     return refuse(a.file + ": hosts.bans names no file (accepted: --bans FILE)", exit_usage);
   }
+  if (list.empty()) list = actors::default_ban_file(a.file);
   std::string text;
   if (std::filesystem::exists(list)) {
     auto read = read_whole(list);
@@ -51,16 +89,16 @@ int ban(const ban_arguments& a) {
     std::cout << actors::to_text(*all);
     return exit_success;
   }
-  const auto peer = peer_of(a.who, file->options);
-  if (!peer) {
-    return refuse("no host '" + a.who + "' with a key of its own in " + a.file +
-                      " (accepted: a host's name, or a peer id of 64 hexadecimal digits)",
-                  exit_usage);
+  const auto peer = peer_of(a, file->options, list);
+  if (!peer) return refuse(peer.error(), exit_usage);
+  if (a.lift && lift_bans(*all, a.who, *peer) == 0) {
+    return refuse(a.who + " is not banned", exit_failed);
   }
-  if (a.lift && all->erase(*peer) == 0) return refuse(a.who + " is not banned", exit_failed);
   if (!a.lift) (*all)[*peer] = a.who + ": " + a.reason;
   const auto written = write_whole(list, actors::to_text(*all));
-  return written ? exit_success : refuse(written.error(), exit_failed);
+  if (!written) return refuse(written.error(), exit_failed);
+  confirm_ban(a, *peer, list);
+  return exit_success;
 }
 
 }  // namespace
@@ -69,9 +107,15 @@ void add_ban(CLI::App& program, int& status) {
   auto* command = program.add_subcommand("ban", "Keep a host out of a swarm, or let it in again");
   auto a = std::make_shared<ban_arguments>();
   command->add_option("FILE", a->file, "The swarm file")->required()->type_name("");
-  command->add_option("HOST", a->who, "Its name in the file, or its peer id; none: who is banned")
+  command
+      ->add_option(
+          "HOST", a->who,
+          "Its name in the file, a seat's for its guest, or a peer id; none: who is banned")
       ->type_name("");
-  command->add_option("--bans", a->bans, "The file of the banned; else that of hosts.bans")
+  command
+      ->add_option(
+          "--bans", a->bans,
+          "The file of the banned; else that of hosts.bans, else swarm.bans beside swarm.yaml")
       ->type_name("FILE");
   command->add_option("--reason", a->reason, "What is written beside it")
       ->capture_default_str()

@@ -143,9 +143,15 @@ void tell(const fleet& f, const provision_wishes& wishes,
               << host.folder.string() << " as node.key.\n";
   }
   for (const auto& host : f.swarm.hosts.list) {
-    if (!host.address.empty()) continue;
-    std::cout << host.name << " has no address: start.sh needs --listen HOST:PORT.\n";
+    if (host.is_seat()) {
+      std::cout << host.name << " is a seat and has no folder: its guest needs a ticket from"
+                << " `starling invite swarm.yaml --key node.key`, run in the inviter's folder.\n";
+    } else if (host.address.empty()) {
+      std::cout << host.name << " has no address: start.sh needs --listen HOST:PORT.\n";
+    }
   }
+  std::cout << "The swarm file with the peer ids is " << (wishes.output / "swarm.yaml").string()
+            << "; each folder has a copy.\n";
   tell_places(f.swarm);
   if (ends_soon) std::cout << "Certificates end soon: --renew makes new ones.\n";
   if (hosts.front().until) {

@@ -114,7 +114,7 @@ std::vector<key> host_keys() {
                          [](auto& o) { return &o.hosts.keep_majority; }));
   all.push_back(make_key("hosts.bans", path(true),
                          "A file of peers that are kept out, as `starling ban` writes it; it is "
-                         "read again when it changes.",
+                         "read again when it changes. Empty: swarm.bans beside swarm.yaml.",
                          [](auto& o) { return &o.hosts.bans; }));
   all.push_back(make_key("hosts.ban_after", whole<std::uint64_t>(0, count_max),
                          "After how many proofs that a host lies or breaks the protocol it is "

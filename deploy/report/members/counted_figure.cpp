@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "deploy/report/figures/figures.hpp"
+#include "deploy/report/figures/node_names.hpp"
 #include "deploy/report/page/axis.hpp"
 #include "deploy/report/page/markup.hpp"
 #include "deploy/report/page/plots.hpp"
@@ -18,7 +19,6 @@ constexpr double width = 560;
 constexpr double pitch = 24;
 constexpr double bar_height = 14;
 constexpr double head = 20;
-constexpr double bars_left = 92;
 constexpr double bars_right = 300;
 constexpr double course_left = 362;
 constexpr double course_right = 552;
@@ -27,14 +27,25 @@ struct row {
   std::size_t node = 0;
   bool liar = false;
   double counted = 0;  ///< NaN: it was never heard.
+  std::string label{};
 };
+
+/// Where the bars begin, behind the longest label.
+double left_of_bars(const std::vector<row>& rows) {
+  constexpr double character = 6.2;
+  double left = 92;
+  for (const row& r : rows) {
+    left = std::max(left, 12 + character * static_cast<double>(r.label.size()));
+  }
+  return std::min(left, 220.0);
+}
 
 std::vector<row> rows_of(const run_result& r) {
   std::vector<row> rows;
   for (std::size_t i = 0; i < r.counted.mean.size(); ++i) {
     const messages::node_id id{static_cast<std::uint32_t>(i)};
     const bool liar = std::ranges::find(r.adversaries, id) != r.adversaries.end();
-    rows.push_back({i, liar, r.counted.mean[i].counted()});
+    rows.push_back({i, liar, r.counted.mean[i].counted(), node_label(r, i)});
   }
   if (rows.size() <= rows_max) return rows;
   const auto rank = [](const row& x) {
@@ -73,16 +84,15 @@ std::string course(const std::vector<float>& over_rounds, double most, double to
 }
 
 std::string draw_row(const row& r, const counted_run& counted, const axis& scale, double most,
-                     double top) {
+                     double bars_left, double top) {
   const double base = top + bar_height;
-  const std::string name = (r.liar ? "adversary " : "node ") + std::to_string(r.node);
   const std::string figure = std::isnan(r.counted)
                                  ? "not heard"
                                  : fixed(100 * r.counted, r.counted < 0.0995 ? 1 : 0) + " %";
   std::string out =
-      "<g class=\"" + std::string(r.liar ? "adversary" : "peer") + "\"><title>" + name + ": " +
-      figure + "</title>" +
-      svg_text(bars_left - 8, base - 3, r.liar ? "tick end marked" : "tick end", name);
+      "<g class=\"" + std::string(r.liar ? "adversary" : "peer") + "\"><title>" + escaped(r.label) +
+      ": " + figure + "</title>" +
+      svg_text(bars_left - 8, base - 3, r.liar ? "tick end marked" : "tick end", r.label);
   double end = bars_left;
   if (r.counted > 0) {
     end += scale.position(r.counted) * (bars_right - bars_left);
@@ -110,6 +120,7 @@ std::string draw(const std::vector<row>& rows, const run_result& r) {
   const axis scale = axis::exact(0, greatest(rows, r.counted, false), {.unit = measure::fraction});
   const double most = greatest(rows, r.counted, true);
   const double floor = head + pitch * static_cast<double>(rows.size());
+  const double bars_left = left_of_bars(rows);
   const double equal = bars_left + scale.position(1) * (bars_right - bars_left);
   std::string out = "<svg viewBox=\"0 0 " + px(width) + " " + px(floor + 4) +
                     "\" class=\"rows\" role=\"img\" aria-label=\"How much each node counted\">";
@@ -117,7 +128,7 @@ std::string draw(const std::vector<row>& rows, const run_result& r) {
   out += svg_text((course_left + course_right) / 2, head - 9, "tick mid", "over the rounds");
   double top = head;
   for (const row& one : rows) {
-    out += draw_row(one, r.counted, scale, most, top + 3);
+    out += draw_row(one, r.counted, scale, most, bars_left, top + 3);
     top += pitch;
   }
   return out + svg_line(equal, head - 4, equal, floor, "equal") + "</svg>";
@@ -131,6 +142,13 @@ std::string counted_figure(const run_result& result) {
   std::string sentence =
       "How much of what the honest nodes combined came from each node's proposals: 100 % is an "
       "equal share, 0 % is kept out.";
+  const auto light = [](const counted_node& n) {
+    return n.weighted > 0 && n.weighted < n.equal / 2;
+  };
+  if (std::ranges::any_of(result.counted.mean, light)) {
+    sentence += " Nodes with few examples have a small weight; that does not keep them out.";
+  }
+  if (!result.host.empty()) sentence += " As combined on host " + printable(result.host) + '.';
   if (rows.size() < result.counted.mean.size()) {
     sentence += " The adversaries and those that counted least, " + std::to_string(rows.size()) +
                 " of " + grouped(result.counted.mean.size()) + " nodes.";

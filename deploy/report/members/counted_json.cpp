@@ -30,7 +30,10 @@ bool read_node(const json& object, counted_node& mean, std::vector<float>& over_
   const json& each = json_member(object, "over_rounds");
   if (!share.is_number() || !equal.is_number() || !each.is_array()) return false;
   if (each.size() > counted_run::places_max) return false;
-  mean = {share.get<double>(), equal.get<double>()};
+  const json& weighted = json_member(object, "weighted_share");
+  if (!weighted.is_number() && !weighted.is_null()) return false;
+  mean = {share.get<double>(), equal.get<double>(),
+          weighted.is_null() ? 0 : weighted.get<double>()};
   for (const json& one : each) {
     if (!one.is_number() && !one.is_null()) return false;
     over_rounds.push_back(one.is_null() ? std::numeric_limits<float>::quiet_NaN()
@@ -51,6 +54,7 @@ std::string counted_members(const counted_run& counted) {
                     {"equal_share", mean.equal},
                     {"counted", part(mean.counted())},
                     {"over_rounds", ordered::array()}};
+    if (counted.mean[i].weighted > 0) node["weighted_share"] = rounded(counted.mean[i].weighted);
     for (const float one : counted.over_rounds[i]) node["over_rounds"].push_back(part(one));
     out += (i == 0 ? "\n    \"" : ",\n    \"") + std::to_string(i) + "\": " + node.dump();
   }

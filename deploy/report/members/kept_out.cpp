@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <cmath>
-#include <numeric>
 #include <vector>
 
 #include "deploy/report/figures/figures.hpp"
+#include "deploy/report/figures/node_names.hpp"
 
 namespace starling::deploy {
 
@@ -25,10 +25,10 @@ std::string listed(const std::vector<std::string>& items, std::size_t more) {
   return more > 0 ? out + " and " + grouped(more) + " more" : out;
 }
 
-std::string names_of(const nodes& some) {
+std::string names_of(const run_result& result, const nodes& some) {
   std::vector<std::string> names;
   for (const std::size_t i : some) {
-    if (names.size() < named_max) names.push_back(std::to_string(i));
+    if (names.size() < named_max) names.push_back(node_name(result, i));
   }
   return listed(names, some.size() - names.size());
 }
@@ -48,31 +48,24 @@ std::string how_much(const counted_run& counted, const nodes& some) {
   return percent(least) + (percent(least) == percent(most) ? "" : " to " + percent(most));
 }
 
-/// What a mean by examples would make of a node, as a part of an equal share.
-double due(std::span<const std::size_t> examples, std::size_t node) {
-  const auto all = std::accumulate(examples.begin(), examples.end(), 0.0);
-  if (node >= examples.size() || !(all > 0)) return 1;
-  return static_cast<double>(examples[node]) * static_cast<double>(examples.size()) / all;
-}
-
 }  // namespace
 
-std::string kept_out(const run_result& result, std::span<const std::size_t> examples) {
+std::string kept_out(const run_result& result) {
   const counted_run& counted = result.counted;
   nodes liars_out;
   nodes liars_in;
   nodes honest_out;
   for (std::size_t i = 0; i < counted.mean.size(); ++i) {
-    const double much = counted.mean[i].counted();
+    const double much = counted.mean[i].influence();
     if (std::isnan(much)) continue;
     const messages::node_id id{static_cast<std::uint32_t>(i)};
     const bool liar = std::ranges::find(result.adversaries, id) != result.adversaries.end();
-    const bool out = much < counted_run::kept_out_below * std::min(due(examples, i), 1.0);
+    const bool out = much < counted_run::kept_out_below;
     if (liar) (out ? liars_out : liars_in).push_back(i);
     if (!liar && out) honest_out.push_back(i);
   }
   const auto counting = [&](const nodes& some) {
-    return names_of(some) + " (counted " + how_much(counted, some) + " of an equal share)";
+    return names_of(result, some) + " (counted " + how_much(counted, some) + " of an equal share)";
   };
   if (result.adversaries.empty()) return honest_out.empty() ? "" : counting(honest_out);
   std::string out;
@@ -80,8 +73,11 @@ std::string kept_out(const run_result& result, std::span<const std::size_t> exam
     if (!some.empty()) out += (out.empty() ? "" : "; ") + (words + counting(some));
   };
   add("", liars_out);
-  add(liars_out.empty() ? "no adversary: " : "but not ", liars_in);
+  if (!liars_out.empty()) add("but not ", liars_in);
   add("of the honest nodes ", honest_out);
+  if (!liars_out.empty() || liars_in.empty()) return out;
+  if (out.empty()) out = "nobody";
+  add(liars_in.size() == 1 ? "not even adversary " : "not even the adversaries ", liars_in);
   return out;
 }
 

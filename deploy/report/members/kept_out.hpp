@@ -1,7 +1,5 @@
 #pragma once
 
-#include <cstddef>
-#include <span>
 #include <string>
 
 #include "actors/reports/run_result.hpp"
@@ -12,8 +10,7 @@ namespace starling::deploy {
 /// share)". Says it also where adversaries were not kept out, and where honest nodes were. Empty
 /// where nobody counted, or there is neither an adversary nor anybody who was kept out.
 ///
-/// `examples`: by node, how many it has learned from. Who has few counts for little in a mean that
-/// goes by them, and is not kept out.
-std::string kept_out(const run_result& result, std::span<const std::size_t> examples = {});
+/// A node with few examples counts for little in a weighted mean, and is not kept out.
+std::string kept_out(const run_result& result);
 
 }  // namespace starling::deploy

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
-#include <set>
 #include <tuple>
 #include <utility>
 #include <vector>
 
 #include "deploy/report/figures/figures.hpp"
+#include "deploy/report/figures/node_names.hpp"
 #include "deploy/report/page/markup.hpp"
 
 namespace starling::deploy {
@@ -108,18 +108,16 @@ std::string audit_figure(const run_result& result) {
     return out + "<p class=\"remark\">No proposal was refused." + not_needed(result) +
            "</p></figure>";
   }
-  const std::set<messages::node_id> liars(result.adversaries.begin(), result.adversaries.end());
   out +=
       "<div class=\"scroll\"><table "
       "class=\"audit\"><thead><tr><th>Peer</th><th>Reason</th><th>Rule</th><th>Times</th>"
       "<th>Last round</th><th>By</th><th>Measured</th><th>Limit</th></tr></thead><tbody>";
   for (std::size_t i = 0; i < std::min(rows.size(), rows_max); ++i) {
     const audit_record& r = *rows[i].last;
-    out += "<tr><td>" + std::string(liars.contains(r.peer) ? "adversary " : "node ") +
-           std::to_string(r.peer.value) + "</td><td>" + std::string(messages::to_string(r.why)) +
-           "</td><td>" + escaped(printable(r.rule)) + "</td><td>" + grouped(rows[i].count) +
-           "</td><td>" + std::to_string(r.round) + "</td><td>" + std::to_string(r.by.value) +
-           "</td>" + measured(r) + "</tr>";
+    out += "<tr><td>" + escaped(node_label(result, r.peer.value)) + "</td><td>" +
+           std::string(messages::to_string(r.why)) + "</td><td>" + escaped(printable(r.rule)) +
+           "</td><td>" + grouped(rows[i].count) + "</td><td>" + std::to_string(r.round) +
+           "</td><td>" + escaped(node_name(result, r.by.value)) + "</td>" + measured(r) + "</tr>";
   }
   out += "</tbody></table></div>";
   if (const auto others = not_needed(result); !others.empty()) {

@@ -4,6 +4,8 @@
 #include <limits>
 #include <set>
 
+#include "deploy/report/figures/figures.hpp"
+#include "deploy/report/figures/node_names.hpp"
 #include "deploy/report/page/markup.hpp"
 #include "deploy/report/page/plots.hpp"
 #include "deploy/report/page/round_buckets.hpp"
@@ -13,6 +15,11 @@ namespace starling::deploy {
 namespace {
 
 constexpr std::size_t peers_max = 20;
+
+/// A host evaluates its own nodes only, and on its own data where each has its own.
+std::string of_this_host(const run_result& r) {
+  return r.host.empty() ? "" : " Evaluated on host " + printable(r.host) + ", for its own nodes.";
+}
 
 std::string loss_figure(const run_result& r) {
   const auto parts = buckets(r, line_points_max);
@@ -30,13 +37,13 @@ std::string loss_figure(const run_result& r) {
   plot.band_high =
       series{"greatest node", "accent",
              figures(r, parts, merged::greatest, [](const auto& x) { return x.loss_max; })};
-  return figure_block(
-      "Loss",
-      "On held-out data, and as the nodes report it of their training." + shared("point", parts),
-      draw_legend({{"accent", "mean of the honest nodes"},
-                   {"accent", "least to greatest of them", true},
-                   {"warm", "in training"}}),
-      draw(plot));
+  return figure_block("Loss",
+                      "On held-out data, and as the nodes report it of their training." +
+                          of_this_host(r) + shared("point", parts),
+                      draw_legend({{"accent", "mean of the honest nodes"},
+                                   {"accent", "least to greatest of them", true},
+                                   {"warm", "in training"}}),
+                      draw(plot));
 }
 
 /// Bars of one figure per round.
@@ -68,7 +75,7 @@ std::string accuracy_figure(const run_result& r) {
   plot.band_high =
       series{"best node", "accent",
              figures(r, parts, merged::greatest, [](const auto& x) { return x.accuracy_max; })};
-  return figure_block("Accuracy", "On held-out data." + shared("point", parts),
+  return figure_block("Accuracy", "On held-out data." + of_this_host(r) + shared("point", parts),
                       draw_legend({{"accent", "mean of the honest nodes"},
                                    {"accent", "worst to best of them", true}}),
                       draw(plot));
@@ -128,8 +135,10 @@ std::string refusals_figure(const run_result& r) {
 }
 
 std::string bytes_figure(const run_result& result) {
-  return bars(result, "Bytes sent", "Per round, as if every message were encoded.", measure::bytes,
-              [](const auto& x) { return x.bytes; });
+  return bars(result, "Bytes sent",
+              result.host.empty() ? "Per round, as if every message were encoded."
+                                  : "Per round, to other hosts, after compression.",
+              measure::bytes, [](const auto& x) { return x.bytes; });
 }
 
 std::string duration_figure(const run_result& result) {
@@ -160,9 +169,9 @@ std::string peer_figure(const run_result& result) {
   for (const std::string_view reason : messages::refusal_names) plot.tones.emplace_back(reason);
   for (std::size_t i = 0; i < std::min(peers.size(), peers_max); ++i) {
     const bool liar = adversaries.contains(peers[i].first);
-    const std::string label =
-        (liar ? "adversary " : "node ") + std::to_string(peers[i].first.value);
-    row_plot::row row{label, liar, {peers[i].second.begin(), peers[i].second.end()}};
+    row_plot::row row{node_label(result, peers[i].first.value),
+                      liar,
+                      {peers[i].second.begin(), peers[i].second.end()}};
     for (std::size_t why = 0; why < row.parts.size(); ++why) {
       if (is_unused(static_cast<messages::refusal>(why))) row.parts[why] = 0;
     }

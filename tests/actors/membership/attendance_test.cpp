@@ -218,10 +218,46 @@ TEST_CASE("a free seat is missed by nobody, counts for no majority, and may be t
   CHECK(here.gone(2));
   const auto news = here.heard(2, {host_phase::running, false, {10}}, start);
   REQUIRE(news.size() == 1);
-  CHECK((news[0].hosts == "c" && news[0].what == "is back"));
+  CHECK((news[0].hosts == "c" && news[0].what == "has joined"));
   CHECK_FALSE(here.gone(2));
   const auto left = here.heard(2, {host_phase::leaving, false, {12}}, start);
   REQUIRE(left.size() == 1);
   CHECK(here.gone(2));
   CHECK_FALSE(here.held());
+}
+
+TEST_CASE("a guest joins the first time, and is back after that; another on its seat joins") {
+  auto o = four_hosts(0);
+  o.seats = {false, false, false, true};
+  o.speaks_with = {false, false, false, true};
+  attendance a(o);
+  CHECK(a.begin(start).empty());
+  const auto visit = [&] {
+    (void)a.connected(3, start);
+    const auto told = a.heard(3, {host_phase::running, false, {}}, start);
+    lose(a, {3}, start);
+    return told.at(0).what;
+  };
+  CHECK(visit() == "has joined");
+  CHECK(visit() == "is back");
+  a.replace_guest(3);
+  CHECK(visit() == "has joined");
+}
+
+TEST_CASE("nobody waits for a rejected host, or calls it unreachable") {
+  auto a = begun(four_hosts(0));
+  CHECK(a.rejected(1, start).empty());
+  CHECK(a.lost(1, start).empty());
+  CHECK(a.gone(1));
+  CHECK(a.wake(start + 9s).empty());
+}
+
+TEST_CASE("a host that is rejected before the run is gone only once that begins") {
+  attendance a(four_hosts(0));
+  (void)a.connected(2, start);
+  (void)a.connected(3, start);
+  CHECK(a.rejected(1, start).empty());
+  CHECK_FALSE(a.gone(1));
+  CHECK(a.begin(start).empty());
+  CHECK(a.gone(1));
 }

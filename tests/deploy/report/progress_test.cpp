@@ -142,37 +142,3 @@ TEST_CASE("the end is told in a line of its own") {
   p.finish(r);
   CHECK(out.str().ends_with("\nquorum_lost after 12 rounds in 3.25 s: node 3?[2J is missing\n"));
 }
-
-TEST_CASE("the summary is a block of label and value") {
-  run_result r = sample_run(3).result;
-  r.loss = 0.123456;
-  r.accuracy = 0.9712;
-  CHECK(summary(r) ==
-        "digits: 10 nodes, seed 7\n"
-        "  stopped by   rounds_done\n"
-        "  rounds       3\n"
-        "  loss         0.1235\n"
-        "  accuracy     97.12 %   worst honest node 90.00 %\n"
-        "  examples     38.4 k   39.4 k a second\n"
-        "  time         3.25 s\n"
-        "  sent         118 MiB\n"
-        "  refused      outvoted 6\n"
-        "  not needed   3 that came late, 0 that came twice\n"
-        "  adversaries  8, 9\n"
-        "  kept out     8 and 9 (counted 2 % and 2 % of an equal share)\n"
-        "  restarts     1\n"
-        "  memory       64.0 MiB at peak\n"
-        "  model hash   " +
-            std::string(64, 'a') + "\n");
-}
-
-TEST_CASE("the summary of a large swarm stays short and clean") {
-  run_result r;
-  r.name = "a\x1b]0;b\n";
-  r.nodes = 1'000'000;
-  for (std::uint32_t i = 0; i < 1000; ++i) r.adversaries.push_back({i});
-  const std::string text = summary(r);
-  CHECK(text.starts_with("a?]0;b?: 1,000,000 nodes"));
-  CHECK(text.find("8, 9 and 990 more\n") != std::string::npos);
-  CHECK(text.find("refused      none") != std::string::npos);
-}

@@ -72,6 +72,26 @@ inline report_input sample_run(std::uint64_t rounds) {
   return in;
 }
 
+/// The same run as the host south of three sees it, where each has a node and a table of its own.
+inline report_input sample_host_run() {
+  report_input in = sample_run(3);
+  run_result& r = in.result;
+  r.nodes = 3;
+  r.host = "south";
+  r.groups = {{"north", 0, 1}, {"south", 1, 1}, {"w<st", 2, 1}};
+  r.accuracy = r.accuracy_min = 0.89;
+  r.bytes_sent = 2048;
+  r.bytes_encoded = 3U << 20U;
+  r.adversaries.clear();
+  r.refused_by_peer.clear();
+  r.counted.mean = {{0.5, 1.0 / 3, 0.5}, {0.44, 1.0 / 3, 0.44}, {0.06, 1.0 / 3, 0.06}};
+  r.counted.over_rounds = {{1.5F}, {1.32F}, {0.18F}};
+  auto held_out = *r.held_out;
+  held_out.members = {{"south", 200, 178}, {"north", 160, 152}, {"w<st", 40, 35}};
+  r.held_out = std::make_shared<const held_out_figures>(held_out);
+  return in;
+}
+
 /// Ten particles that close in on the least value of x² + y².
 inline report_input sample_search(std::uint64_t rounds) {
   report_input in;

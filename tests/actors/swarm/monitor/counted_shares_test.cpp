@@ -97,3 +97,14 @@ TEST_CASE("rounds in which nothing was counted leave a gap, and the mean as it i
   CHECK(std::isnan(result.over_rounds[0][0]));
   CHECK(result.over_rounds[0][1] == 0.5F);
 }
+
+TEST_CASE("a node's influence is measured against its weight where that is small") {
+  const auto p = plan_of(topology::ring{}, 4, 1);
+  round_shares round;
+  round.add(combined(0, {{{0}, 0.95F, 0.6F}, {{1}, 0.05F, 0.05F}, {{3}, 0.0F, 0.35F}}), *p->graph);
+  const auto mean = round.mean(*p->graph);
+  CHECK(mean[0].influence() == mean[0].counted());
+  CHECK(mean[1].counted() == doctest::Approx(0.15));
+  CHECK(mean[1].influence() == doctest::Approx(1));
+  CHECK(mean[3].influence() == 0);
+}

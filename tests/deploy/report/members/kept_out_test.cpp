@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "deploy/report/progress.hpp"
+#include "deploy/report/run_summary.hpp"
 #include "tests/deploy/report/sample_run.hpp"
 
 using namespace starling;
@@ -35,7 +35,10 @@ TEST_CASE("of particles, who follow the best claim, the summary names nobody") {
 
 TEST_CASE("an adversary that was not kept out is named as well") {
   CHECK(kept_out(counting({1, 1, 1}, {{2}})) ==
-        "no adversary: 2 (counted 100 % of an equal share)");
+        "nobody; not even adversary 2 (counted 100 % of an equal share)");
+  CHECK(kept_out(counting({0, 1, 2}, {{1}, {2}})) ==
+        "of the honest nodes 0 (counted 0 % of an equal share); not even the adversaries 1 and 2 "
+        "(counted 100 % and 200 % of an equal share)");
   CHECK(kept_out(counting({1.5, 0.6, 0.004}, {{1}, {2}})) ==
         "2 (counted 0.4 % of an equal share); but not 1 (counted 60 % of an equal share)");
 }
@@ -48,11 +51,12 @@ TEST_CASE("honest nodes that were kept out are named, whoever else was") {
 
 TEST_CASE(
     "who has few examples counts for little in a mean that goes by them, and is not kept out") {
-  const std::vector<std::size_t> examples = {280, 210, 42};
-  const auto by_examples = counting({1.58, 1.18, 0.24});
-  CHECK(kept_out(by_examples, examples).empty());
-  CHECK(kept_out(by_examples) == "2 (counted 24 % of an equal share)");
-  CHECK(kept_out(counting({1.9, 1.08, 0.02}), examples) == "2 (counted 2 % of an equal share)");
+  auto r = counting({1.58, 1.18, 0.24});
+  CHECK(kept_out(r) == "2 (counted 24 % of an equal share)");
+  r.counted.mean[2].weighted = 0.024;
+  CHECK(kept_out(r).empty());
+  r.counted.mean[2].share = 0.002;
+  CHECK(kept_out(r) == "2 (counted 2 % of an equal share)");
 }
 
 TEST_CASE("of many the first are named, and the range of what they counted") {

@@ -1,0 +1,220 @@
+#include "deploy/report/run_summary.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "deploy/report/figures/figures.hpp"
+#include "deploy/report/figures/node_names.hpp"
+#include "deploy/report/members/kept_out.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+std::string summary_text(measure unit, double value) {
+  return describe(unit, value, "-");
+}
+
+std::string byte_size(std::uint64_t n) {
+  return summary_text(measure::bytes, static_cast<double>(n));
+}
+
+std::string listed_adversaries(const run_result& result) {
+  const auto& nodes = result.adversaries;
+  constexpr std::size_t listed_max = 10;
+  std::string out;
+  for (std::size_t i = 0; i < std::min(nodes.size(), listed_max); ++i) {
+    out += (i == 0 ? "" : ", ") + node_name(result, nodes[i].value);
+  }
+  if (nodes.size() > listed_max) out += " and " + grouped(nodes.size() - listed_max) + " more";
+  return out;
+}
+
+std::string shown_point(std::span<const double> point) {
+  constexpr std::size_t shown_max = 6;
+  std::string out = "(";
+  for (std::size_t i = 0; i < std::min(point.size(), shown_max); ++i) {
+    out += (i == 0 ? "" : ", ") + summary_text(measure::real, point[i]);
+  }
+  if (point.size() > shown_max) out += ", … " + grouped(point.size() - shown_max) + " more";
+  return out + ")";
+}
+
+refusal_counts counts_of(const run_result& result) {
+  refusal_counts sum{};
+  for (const round_report& r : result.per_round) {
+    for (std::size_t i = 0; i < sum.size(); ++i) sum[i] += r.refused[i];
+  }
+  return sum;
+}
+
+/// "ant.csv 93.5 %, bee.csv 81.2 %; 90.1 % of all", the least good first.
+std::string by_member(const held_out_figures& f) {
+  constexpr std::size_t shown_max = 4;
+  const bool classes = !f.labels.empty();
+  std::vector<std::pair<double, std::string>> all;
+  for (const auto& m : f.members) {
+    if (m.examples == 0) continue;
+    const double right = static_cast<double>(m.right) / static_cast<double>(m.examples);
+    all.emplace_back(classes ? right : -m.rmse,
+                     printable(m.name) + ' ' +
+                         (classes ? summary_text(measure::fraction, right)
+                                  : summary_text(measure::real, m.rmse)));
+  }
+  std::ranges::stable_sort(all, {}, &std::pair<double, std::string>::first);
+  std::string out;
+  for (std::size_t i = 0; i < std::min(all.size(), shown_max); ++i) {
+    out += (i == 0 ? "" : ", ") + all[i].second;
+  }
+  if (all.size() > shown_max) out += ", then " + grouped(all.size() - shown_max) + " better ones";
+  if (all.size() < 2) return out;
+  double examples = 0;
+  double sum = 0;  // of what was right, or of squared errors
+  for (const auto& m : f.members) {
+    const auto count = static_cast<double>(m.examples);
+    examples += count;
+    sum += classes ? static_cast<double>(m.right) : m.rmse * m.rmse * count;
+  }
+  return out + "; " +
+         (classes ? summary_text(measure::fraction, sum / examples) + " of all"
+                  : summary_text(measure::real, std::sqrt(sum / examples)) + " over all");
+}
+
+/// Means over the nodes, each on what is held out for it.
+std::string own_beside_joint(const std::vector<personal_result>& all) {
+  double own = 0, joint = 0, count = 0;
+  bool classes = true;
+  for (const auto& one : all) {
+    if (one.examples == 0) continue;
+    classes = !std::isnan(one.accuracy);
+    own += classes ? one.accuracy : one.loss;
+    joint += classes ? one.joint_accuracy : one.joint_loss;
+    ++count;
+  }
+  const auto unit = classes ? measure::fraction : measure::real;
+  return (classes ? "" : "loss ") + summary_text(unit, own / count) +
+         "   the joint model on the same examples " + summary_text(unit, joint / count);
+}
+
+/// A host evaluates its own nodes only.
+std::string beside_accuracy(const run_result& result) {
+  const auto worst = summary_text(measure::fraction, result.accuracy_min);
+  if (result.host.empty()) return "   worst honest node " + worst;
+  const bool own_data = result.held_out && !result.held_out->members.empty();
+  return std::string(own_data ? "   on this host's data" : "   on this host") +
+         (own_nodes(result).count > 1 ? ", its worst honest node " + worst : "");
+}
+
+std::string sent_in_words(const run_result& result) {
+  if (result.host.empty()) return byte_size(result.bytes_sent);
+  return byte_size(result.bytes_sent) +
+         " to other hosts   all messages, uncompressed: " + byte_size(result.bytes_encoded);
+}
+
+std::string refusals(const refusal_counts& sum) {
+  std::string out;
+  for (std::size_t i = 0; i < sum.size(); ++i) {
+    if (sum[i] == 0 || is_unused(static_cast<messages::refusal>(i))) continue;
+    out +=
+        (out.empty() ? "" : ", ") + std::string(messages::refusal_names[i]) + " " + grouped(sum[i]);
+  }
+  return out.empty() ? "none" : out;
+}
+
+std::string agent_name(const run_result& result, const std::string& name) {
+  const bool lies = std::ranges::any_of(
+      result.adversaries, [&](auto id) { return group_name(result, id.value) == name; });
+  return printable(name) + (lies ? " (adversary)" : "");
+}
+
+std::string agent_in_words(std::map<std::string, std::uint64_t> counted) {
+  std::string text =
+      "updates " + grouped(counted["updates"]) + ", on air " +
+      summary_text(measure::seconds, static_cast<double>(counted["airtime_milliseconds"]) / 1000);
+  for (const auto& [what, n] : counted) {
+    const bool notable =
+        what.starts_with("rounds_") || what.starts_with("refused") || what == "signatures_verified";
+    if (notable && n > 0) text += ", " + what + ' ' + grouped(n);
+  }
+  return text;
+}
+
+}  // namespace
+
+std::string summary(const run_result& result, std::string_view diagnosis) {
+  std::string out = printable(result.name) + ": " + grouped(result.nodes) +
+                    (result.nodes == 1 ? " node" : " nodes") + ", seed " +
+                    std::to_string(result.seed) + "\n";
+  const auto line = [&](std::string label, const std::string& value) {
+    label.resize(13, ' ');
+    out += "  " + label + value + "\n";
+  };
+  const bool told = !result.detail.empty() && diagnosis.empty();
+  if (!result.host.empty()) {
+    line("host", printable(result.host) + ", with nodes: " + node_range(own_nodes(result)));
+  }
+  line("stopped by",
+       std::string(to_string(result.stopped_by)) + (told ? ": " + printable(result.detail) : ""));
+  if (!diagnosis.empty()) line("diagnosis", printable(diagnosis));
+  line("rounds",
+       grouped(result.rounds) +
+           (result.best_round == 0 ? ""
+                                   : "   the result is from round " + grouped(result.best_round)));
+  const bool particles = result.model.precision() == messages::precision::float64;
+  line(particles ? "best" : "loss", summary_text(measure::real, result.loss));
+  if (particles) {
+    line("at", shown_point(result.model.doubles()));
+    line("claims", grouped(result.claims_checked) + " checked");
+  }
+  if (result.held_out && result.held_out->labels.empty()) {
+    line("error", summary_text(measure::real, result.held_out->rmse) +
+                      " root mean square, in the target's unit");
+  } else if (!particles || !std::isnan(result.accuracy)) {
+    line("accuracy", summary_text(measure::fraction, result.accuracy) +
+                         (particles ? "" : beside_accuracy(result)));
+  }
+  for (const auto& [name, value] : result.metrics) {
+    line(printable(name), summary_text(measure::real, value));
+  }
+  if (result.held_out && !result.held_out->members.empty()) {
+    line("members", by_member(*result.held_out));
+  }
+  if (!result.personal.empty()) line("personal", own_beside_joint(result.personal));
+  for (const auto& [name, counted] : result.agents)
+    line("agent", agent_name(result, name) + ": " + agent_in_words(counted));
+  line(particles ? "evaluations" : "examples",
+       summary_text(measure::count, static_cast<double>(result.samples)) + "   " +
+           summary_text(measure::count, result.samples_per_second) + " a second");
+  line("time", summary_text(measure::seconds, result.seconds) +
+                   (result.virtual_seconds > 0
+                        ? "   virtual " + summary_text(measure::seconds, result.virtual_seconds)
+                        : ""));
+  line("sent", sent_in_words(result));
+  const refusal_counts counts = counts_of(result);
+  line("refused", refusals(counts));
+  if (late(counts) + repeated(counts) > 0) {
+    line("not needed", grouped(late(counts)) + " that came late, " + grouped(repeated(counts)) +
+                           " that came twice");
+  }
+  if (result.guarantee_lost_in > 0) {
+    line("guarantee", "gone since round " + grouped(result.guarantee_lost_in) +
+                          ": more members lie than the rule withstands");
+  }
+  if (!result.adversaries.empty()) line("adversaries", listed_adversaries(result));
+  // Particles follow the best claim: that the others count for little says nothing about them.
+  if (const auto who = kept_out(result); !particles && !who.empty()) line("kept out", who);
+  if (result.restarts > 0) line("restarts", grouped(result.restarts));
+  if (result.peak_rss_bytes > 0) line("memory", byte_size(result.peak_rss_bytes) + " at peak");
+  if (!result.model_hash.empty())
+    line(particles ? "point hash" : "model hash", printable(result.model_hash));
+  if (!result.trace_hash.empty()) line("trace hash", printable(result.trace_hash));
+  return out;
+}
+
+}  // namespace starling::deploy
