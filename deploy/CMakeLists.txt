@@ -60,6 +60,7 @@ starling_library(deploy
     model/judgement.cpp
     model/model_examples.cpp
     model/model_notes.cpp
+    model/model_tables.cpp
     model/onnx_embedder.cpp
     model/onnx_export.cpp
     model/onnx_import.cpp

@@ -85,6 +85,7 @@ messages::result<integer_list, integer_list_error> read_integer_list(std::string
     list.items.push_back(*item);
     at += word.size();
   }
+  if (list.items.empty()) list.remark = "read no numbers";
   if (const auto ambiguous = first_ambiguous_number(text); !ambiguous.empty()) {
     list.remark = "read " + std::to_string(list.items.size()) + " numbers; in '" +
                   printable(ambiguous.substr(0, 40)) +

@@ -1,8 +1,11 @@
 #include "deploy/library/model_record.hpp"
 
+#include <variant>
+
 #include "deploy/extension/installed_model.hpp"
 #include "deploy/model/inputs/held_out_rows.hpp"
 #include "deploy/model/model_notes.hpp"
+#include "deploy/model/onnx_embedder.hpp"
 #include "deploy/model/own_model.hpp"
 #include "deploy/report/safetensors.hpp"
 
@@ -23,9 +26,13 @@ void record_model(const swarm_options& options, const actors::plug_ins& own,
     // Built again: the run's own may be wrapped, for class weights or frozen parameters.
     report.inputs.merge(notes_on_own_model(*own.make_learned(train), section));
   }
+  if (const auto* net = std::get_if<model::network>(&options.model); net != nullptr && !net->embedder.empty()) {
+    if (const auto hash = embedder_hash(net->embedder)) report.inputs["embedder_hash"] = *hash;
+  }
   const auto units = own.data ? unit_factors() : unit_factors_of(options, train, host);
   report.inputs.merge(notes_on_inputs(units, input_range_of(data, options.data)));
   if (own.data) return;
+  report.inputs.merge(notes_on_table_format(options.data));
   const auto splits = held_out_splits(data, options.data, options.evaluation.samples);
   if (!splits.empty()) report.beside_model[held_out_file_name] = to_json(splits);
 }

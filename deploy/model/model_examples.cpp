@@ -4,8 +4,6 @@
 #include <array>
 #include <charconv>
 #include <cmath>
-#include <fstream>
-#include <iostream>
 #include <iterator>
 #include <limits>
 #include <map>
@@ -14,7 +12,7 @@
 #include <system_error>
 #include <utility>
 
-#include "deploy/model/inputs/site_table.hpp"
+#include "deploy/model/model_tables.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "optimizers/datasets/array/idx.hpp"
 #include "optimizers/datasets/array/npy.hpp"
@@ -24,8 +22,6 @@
 #include "optimizers/datasets/picture/picture_folder.hpp"
 #include "optimizers/datasets/scaling.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
-#include "optimizers/datasets/table/csv.hpp"
-#include "optimizers/datasets/text/sentences.hpp"
 #include "optimizers/kernels/row_products.hpp"
 
 namespace starling::deploy {
@@ -38,33 +34,7 @@ using messages::result;
 using optimizers::data_error;
 
 constexpr std::string_view numpy_mark = "\x93NUMPY";
-constexpr std::string_view gzip_mark = "\x1f\x8b";
 constexpr std::string_view zip_mark = "PK\x03\x04";
-
-/// All that comes, as from a pipe.
-result<std::string, data_error> read_stream(std::istream& in) {
-  std::string bytes;
-  std::array<char, 1U << 16U> piece{};
-  while (in.read(piece.data(), piece.size()), in.gcount() > 0) {
-    bytes.append(piece.data(), static_cast<std::size_t>(in.gcount()));
-    if (bytes.size() <= optimizers::table_bytes_max) continue;
-    return failure{data_error{.expected = "at most 4 GiB", .found = "more"}};
-  }
-  return bytes;
-}
-
-result<std::string, data_error> read_bytes(const std::string& name) {
-  if (name == "-") return read_stream(std::cin);
-  std::error_code error;
-  const auto what = fs::status(name, error);
-  if (fs::exists(what) && !fs::is_regular_file(what) && !fs::is_directory(what)) {
-    std::ifstream pipe(name, std::ios::binary);
-    return read_stream(pipe);
-  }
-  auto file = optimizers::input_file::open(name);
-  if (!file) return failure{file.error()};
-  return file->rest(optimizers::table_bytes_max);
-}
 
 enum class file_kind : unsigned char { table, npy, npz, idx, pictures };
 
@@ -81,7 +51,7 @@ file_kind kind_of(const std::string& name) {
                               [](char c) { return static_cast<unsigned char>(c); });
   };
   if (starts(numpy_mark)) return file_kind::npy;
-  if (starts(zip_mark)) return file_kind::npz;
+  if (starts(zip_mark)) return is_workbook_file(name) ? file_kind::table : file_kind::npz;
   if (optimizers::is_picture(begin)) return file_kind::pictures;
   const bool idx = begin[0] == 0 && begin[1] == 0 && begin[2] >= 8 && begin[2] <= 14;
   return idx ? file_kind::idx : file_kind::table;
@@ -90,43 +60,6 @@ file_kind kind_of(const std::string& name) {
 result<optimizers::stored_array, data_error> read_array_file(const std::string& name) {
   return kind_of(name) == file_kind::idx ? optimizers::read_idx_array(name)
                                          : optimizers::read_npy(name);
-}
-
-result<model_examples, data_error> read_table(const trained_model& model,
-                                              const examples_source& from, column_factors factors,
-                                              const std::vector<held_out_split>& splits) {
-  auto how = from.written;
-  how.path = from.file == "-" ? "standard input" : from.file;
-  const auto refuse = [&](const std::string& expected, const std::string& found) {
-    return failure{data_error{.file = how.path.string(),
-                              .expected = expected,
-                              .found = found,
-                              .unit = data_error::place::line}};
-  };
-  auto bytes = read_bytes(from.file);
-  if (!bytes) return refuse(bytes.error().expected, bytes.error().found);
-  for (const auto& [mark, found] : {std::pair(numpy_mark, "an array, which has to be a file"),
-                                    std::pair(gzip_mark, "gzip, which has to be a file"),
-                                    std::pair(zip_mark, "a ZIP archive")}) {
-    if (bytes->starts_with(mark)) return refuse("a table", found);
-  }
-  auto schema = model.schema;
-  if (!from.label.empty()) schema.label = from.label;
-  const bool units_named = !from.site.empty() || !from.written.columns.empty();
-  auto units = model.units;
-  // The truth has its unit under any name.
-  const auto rename_label = [&](column_factors& of) {
-    if (const auto factor = of.extract(model.schema.label)) of[schema.label] = factor.mapped();
-  };
-  rename_label(factors);
-  rename_label(units.common);
-  for (auto& site : units.sites) rename_label(site.second);
-  auto read = units_named ? fit_table_with_factors(*std::move(bytes), schema, how, factors)
-                          : fit_table_of_any_site(*std::move(bytes),
-                                                  {schema, units, model.range, splits}, how);
-  if (!read) return failure{read.error()};
-  return model_examples{
-      std::move(read->examples), std::move(read->label), {}, std::move(read->remarks)};
 }
 
 std::string as_text(float x) {
@@ -154,8 +87,7 @@ void number_by_name(const std::vector<std::string>& classes, const std::vector<s
 }
 
 /// Named, numbered and scaled as those that the model learned.
-model_examples as_learned(const trained_model& model, model_examples out,
-                          const std::vector<float>& factors = {}) {
+void as_learned(const trained_model& model, const std::vector<held_out_split>& splits, model_examples& out) {
   const auto& schema = model.schema;
   if (out.label.empty()) {
     std::ranges::fill(out.examples.targets, std::numeric_limits<float>::quiet_NaN());
@@ -165,9 +97,13 @@ model_examples as_learned(const trained_model& model, model_examples out,
   out.examples.classes = schema.classes.size();
   out.examples.class_names = schema.classes;
   out.examples.feature_names = schema.inputs;
-  preprocess_inputs(schema, factors, out.examples);
   apply(schema.target, out.examples);
-  return out;
+  auto pixels = schema.inputs.empty() ? pixels_of_split(splits, schema.scaling, out.examples) : std::nullopt;
+  if (pixels) {
+    out.examples = *std::move(pixels);
+  } else {
+    preprocess_inputs(schema, {}, out.examples);
+  }
 }
 
 result<model_examples, data_error> read_arrays(const trained_model& model,
@@ -218,26 +154,10 @@ result<model_examples, data_error> read_arrays(const trained_model& model,
   if (model.units.differ_by_site() && from.site.empty() && from.written.columns.empty()) {
     out.remarks.push_back("no site is named: read with " + describe_factors(factors));
   }
-  return as_learned(model, std::move(out), *by_input);
-}
-
-result<model_examples, data_error> read_texts(const trained_model& model,
-                                              const examples_source& from) {
-  auto bytes = read_bytes(from.file);
-  if (!bytes) return failure{bytes.error()};
-  starling::dataset::sentences how{.path = from.file,
-                                   .label = from.label.empty() ? model.schema.label : from.label,
-                                   .length = model.network->features(),
-                                   .separator = from.written.separator,
-                                   .encoding = from.written.encoding};
-  if (from.written.header == starling::dataset::csv::first_row::data)
-    how.header = from.written.header;
-  auto read = optimizers::read_sentences(*std::move(bytes), how, true);
-  if (!read) return failure{read.error()};
-  model_examples out;
-  out.label = read->target_name;
-  out.examples = *std::move(read);
-  return as_learned(model, std::move(out));
+  for (std::size_t i = 0; !by_input->empty() && i < out.examples.inputs.size(); ++i) {
+    out.examples.inputs[i] *= (*by_input)[i % features];
+  }
+  return out;
 }
 
 void put_channels_first(optimizers::dataset& pictures) {
@@ -276,7 +196,7 @@ result<model_examples, data_error> read_picture_files(const trained_model& model
   if (!classes.front().name.empty()) out.label = "folder";
   for (const auto& file : read->files) out.files.push_back(file.string());
   if (!read->remark.empty()) out.remarks.push_back(read->remark);
-  return as_learned(model, std::move(out));
+  return out;
 }
 
 /// Empty where the model has no such record beside it.
@@ -327,9 +247,9 @@ result<model_examples, std::string> read_examples(const trained_model& model,
   const auto kind = from.file == "-" ? file_kind::table : kind_of(from.file);
   auto read = kind == file_kind::pictures ? read_picture_files(model, from)
               : kind != file_kind::table  ? read_arrays(model, from, kind, *factors)
-              : model.reads_sentences     ? read_texts(model, from)
-                                          : read_table(model, from, *factors, splits);
+                                          : read_model_table(model, from, *factors, splits);
   if (!read) return failure{to_string(read.error())};
+  if (kind != file_kind::table || model.reads_sentences) as_learned(model, splits, *read);
   read->held_out = find_held_out_rows(splits, read->examples);
   if (!record) read->warnings.push_back(record.error());
   std::ranges::move(input_warnings(model, read->examples, "--site NAME"),

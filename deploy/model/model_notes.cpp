@@ -1,12 +1,14 @@
 #include "deploy/model/model_notes.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <cmath>
 #include <limits>
 #include <nlohmann/json.hpp>
 #include <variant>
 #include <vector>
 
+#include "deploy/report/figures/figures.hpp"
 #include "optimizers/models/zoo.hpp"
 
 namespace starling::deploy {
@@ -93,6 +95,13 @@ class notes_reader {
     out = one.get<float>();
   }
 
+  void text(const char* key, std::string& out) {
+    const json one = value(key);
+    if (one.is_null()) return;
+    if (!one.is_string()) return complain(key, "a string");
+    out = one.get<std::string>();
+  }
+
   /// Which of two words it is; nothing where the file does not say it.
   std::optional<bool> choice(const char* key, const std::string& yes, const std::string& no) {
     const auto found = notes_.find(key);
@@ -148,22 +157,32 @@ void read_input_notes(const model_metadata& metadata, std::size_t inputs, notes_
 }
 
 void read_threshold(const model_metadata& metadata, notes_reader& read, model_notes& out) {
-  if (!metadata.contains("decision_threshold")) return;
-  decision_threshold threshold;
+  const auto name = metadata.find("positive_class");
+  if (name == metadata.end()) return;
+  optimizers::decision_threshold threshold;
   read.number("decision_threshold", threshold.probability);
   if (!(threshold.probability >= 0 && threshold.probability <= 1)) {
     read.complain("decision_threshold", "a probability");
   }
-  if (const auto name = metadata.find("positive_class"); name != metadata.end()) {
-    auto classes = out.schema.classes;
-    if (classes.empty()) classes = {"0", "1"};
-    const auto found = std::ranges::find(classes, name->second);
-    threshold.positive = static_cast<std::size_t>(found - classes.begin());
-    if (classes.size() != 2 || found == classes.end()) {
-      read.complain("positive_class", "one of two classes");
-    }
-  }
+  const auto& classes = out.schema.classes;
+  const std::string_view text = name->second;
+  threshold.positive = static_cast<std::size_t>(std::ranges::find(classes, text, printable) - classes.begin());
+  const bool known = classes.empty() ? std::from_chars(text.begin(), text.end(), threshold.positive).ec == std::errc()
+                                     : threshold.positive < classes.size();
+  if (!known) read.complain("positive_class", "one of the classes");
   out.threshold = threshold;
+}
+
+void read_table_format(notes_reader& read, dataset::csv& out) {
+  std::string separator;
+  read.text("table_separator", separator);
+  if (!separator.empty()) out.separator = separator.front();
+  if (const auto comma = read.choice("table_decimal", "comma", "point")) out.decimal = *comma ? ',' : '.';
+  if (const auto names = read.choice("table_header", "true", "false")) {
+    out.header = *names ? dataset::csv::first_row::names : dataset::csv::first_row::data;
+  }
+  read.text("table_encoding", out.encoding);
+  read.text("table_sheet", out.sheet);
 }
 
 }  // namespace
@@ -179,6 +198,28 @@ model_metadata notes_on_inputs(const unit_factors& units, const input_range& ran
   if (units.by_default() != units.common) notes["site"] = units.own_site;
   note("input_min", range.low);
   note("input_max", range.high);
+  return notes;
+}
+
+model_metadata notes_on_table_format(const dataset::options& data) {
+  using first_row = dataset::csv::first_row;
+  dataset::csv table;
+  if (const auto* numbers = std::get_if<dataset::csv>(&data)) table = *numbers;
+  if (const auto* texts = std::get_if<dataset::sentences>(&data)) {
+    table = {.separator = texts->separator, .encoding = texts->encoding, .sheet = texts->sheet};
+    if (texts->header == first_row::data) table.header = first_row::data;
+  }
+  model_metadata notes;
+  const auto note = [&notes](const char* key, const std::string& text) {
+    if (!text.empty()) notes[key] = json(text).dump(-1, ' ', true, json::error_handler_t::replace);
+  };
+  if (table.separator != 0) note("table_separator", std::string(1, table.separator));
+  if (table.decimal != 0) notes["table_decimal"] = table.decimal == ',' ? "comma" : "point";
+  if (table.header != first_row::found_out) {
+    notes["table_header"] = table.header == first_row::names ? "true" : "false";
+  }
+  note("table_encoding", table.encoding);
+  note("table_sheet", table.sheet);
   return notes;
 }
 
@@ -233,6 +274,7 @@ messages::result<model_notes, std::string> read_model_notes(const model_metadata
   }
   read_input_notes(metadata, inputs, read, out);
   read_threshold(metadata, read, out);
+  read_table_format(read, out.table_format);
   schema.unnamed = schema.inputs.empty() ? inputs : 0;
   if (!read.wrong().empty()) return messages::failure{read.wrong()};
   return out;

@@ -5,7 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "deploy/model/trained_model.hpp"
+#include "deploy/model/inputs/input_range.hpp"
+#include "deploy/model/inputs/unit_factors.hpp"
 #include "messages/types/result.hpp"
 #include "optimizers/datasets/schema/table_schema.hpp"
 #include "optimizers/datasets/text/byte_pairs.hpp"
@@ -27,6 +28,10 @@ model_metadata notes_on_model(const starling::model::options& model,
 /// `input_min` and `input_max`. What does not apply is left out.
 model_metadata notes_on_inputs(const unit_factors& units, const input_range& range);
 
+/// `table_separator`, `table_decimal`, `table_header`, `table_encoding` and `table_sheet`, where the
+/// swarm file has set them.
+model_metadata notes_on_table_format(const dataset::options& data);
+
 /// The same, read back, with what `notes_on_data` has written.
 struct model_notes {
   std::optional<starling::model::activation> activation;  ///< Nothing: the file does not say it.
@@ -37,7 +42,8 @@ struct model_notes {
   optimizers::table_schema schema;
   unit_factors units{};
   input_range range{};
-  std::optional<decision_threshold> threshold{};
+  std::optional<optimizers::decision_threshold> threshold{};
+  dataset::csv table_format{};
 };
 
 /// Errors: one sentence where a value is not what it should be, or has another length than the

@@ -7,6 +7,7 @@
 
 #include "deploy/onnx/operators/onnx_runner.hpp"
 #include "deploy/report/run_directory.hpp"
+#include "messages/types/content_hash.hpp"
 
 namespace starling::deploy {
 
@@ -71,6 +72,14 @@ class imported_embedder final : public optimizers::layer {
 };
 
 }  // namespace
+
+messages::result<std::string, std::string> embedder_hash(const std::filesystem::path& file) {
+  const auto bytes = read_whole(file);
+  if (!bytes) return messages::failure{bytes.error()};
+  messages::content_hash hash;
+  hash.add(std::as_bytes(std::span(*bytes)));
+  return hash.hex();
+}
 
 optimizers::embedder_factory onnx_embedder(std::filesystem::path file) {
   return [file = std::move(file)](const optimizers::layer_shape& inputs) {

@@ -1,13 +1,18 @@
 #pragma once
 
 #include <filesystem>
+#include <string>
 
+#include "messages/types/result.hpp"
 #include "optimizers/stack/layer_text.hpp"
 
 namespace starling::deploy {
 
 /// What a run's folder calls the file, beside the model that was learned with it.
 inline constexpr const char* embedder_file_name = "embedder.onnx";
+
+/// BLAKE2b-256 of such a file, which the model's metadata record. Errors: it cannot be read.
+messages::result<std::string, std::string> embedder_hash(const std::filesystem::path& file);
 
 /// The layer `embed_text onnx`: a model of ONNX makes one vector of the tokens of a text, and is
 /// not trained. The file is read when the layer is made.

@@ -11,6 +11,7 @@
 #include "deploy/onnx/onnx_form.hpp"
 #include "deploy/onnx/onnx_graph.hpp"
 #include "deploy/onnx/onnx_hash.hpp"
+#include "deploy/report/figures/figures.hpp"
 #include "optimizers/models/mlp.hpp"
 #include "optimizers/models/network.hpp"
 
@@ -58,6 +59,7 @@ model_metadata onnx_notes(const trained_model& model, bool text,
   };
   const auto& schema = model.schema;
   auto notes = notes_on_inputs(model.units, model.range);
+  notes.merge(notes_on_table_format(model.table_format));
   notes["graph_factors"] = as_json(graph_factors);
   if (model.wants_planes) notes["channels_first"] = "true";
   if (!schema.inputs.empty()) notes["inputs"] = as_json(schema.inputs);
@@ -66,9 +68,9 @@ model_metadata onnx_notes(const trained_model& model, bool text,
   if (const auto missing = missing_values(model); !missing.empty()) {
     notes["input_missing"] = as_json(missing);
   }
-  if (model.threshold && schema.classes.size() == 2) {
+  if (model.threshold) {
     notes["decision_threshold"] = as_json(model.threshold->probability);
-    notes["positive_class"] = schema.classes[model.threshold->positive];
+    notes["positive_class"] = printable(schema.classes[model.threshold->positive]);
   }
   return notes;
 }

@@ -186,7 +186,10 @@ void take_exported_notes(const model_metadata& metadata, trained_model& out) {
   out.schema.scaling.missing = std::move(notes->schema.scaling.missing);
   out.units = std::move(notes->units);
   out.range = std::move(notes->range);
-  out.threshold = notes->threshold;
+  out.table_format = std::move(notes->table_format);
+  if (notes->threshold && notes->threshold->positive < out.schema.classes.size()) {
+    out.threshold = notes->threshold;
+  }
   const auto factors = nlohmann::json::parse(graph_factors->second, nullptr, false);
   if (factors.is_array() && factors.empty()) return;
   const auto positive = [](const nlohmann::json& x) { return x.is_number() && x > 0; };

@@ -8,6 +8,7 @@
 
 #include "deploy/report/figures/csv_field.hpp"
 #include "deploy/report/figures/figures.hpp"
+#include "optimizers/imbalance/decision_threshold.hpp"
 
 namespace starling::deploy {
 
@@ -67,11 +68,9 @@ predictions predict(const trained_model& model, const optimizers::dataset& examp
   while (out.classes.size() < outputs) {  // nothing was learned for these
     out.classes.push_back("output " + std::to_string(out.classes.size() + 1));
   }
-  if (model.threshold && outputs == 2) {
-    const auto [positive, probability] = *model.threshold;
+  if (model.threshold && model.threshold->probability > 0 && !out.probabilities.empty()) {
     for (std::size_t i = 0; i < out.answers.size(); ++i) {
-      const bool is_positive = out.probabilities[2 * i + positive] >= probability;
-      out.answers[i] = static_cast<float>(is_positive ? positive : 1 - positive);
+      out.answers[i] = static_cast<float>(decide(probabilities_of(out, i), *model.threshold));
     }
   }
   return out;

@@ -135,6 +135,9 @@ result<bool, std::string> name_outputs(model_notes& notes, std::size_t outputs) 
   if (classes && names.empty()) {
     for (std::size_t i = 0; i < outputs; ++i) names.push_back(std::to_string(i));
   }
+  if (notes.threshold && (names.size() < 2 || notes.threshold->positive >= names.size())) {
+    return failure{std::string("its metadata 'positive_class' must be one of the classes")};
+  }
   return classes;
 }
 
@@ -144,6 +147,7 @@ void take_notes(const safetensors_model& file, model_notes notes, trained_model&
   out.units = std::move(notes.units);
   out.range = std::move(notes.range);
   out.threshold = notes.threshold;
+  out.table_format = std::move(notes.table_format);
   out.warnings.insert(out.warnings.begin(), file.warnings.begin(), file.warnings.end());
 }
 
@@ -221,6 +225,14 @@ result<trained_model, std::string> to_library_model(const safetensors_model& fil
   const auto loss =
       *classes ? optimizers::loss_kind::cross_entropy : optimizers::loss_kind::squared;
   trained_model out;
+  if (const auto hash = file.metadata.find("embedder_hash"); hash != file.metadata.end()) {
+    const auto embedder = folder / embedder_file_name;
+    const auto found = embedder_hash(embedder);
+    if (!found) return failure{found.error()};
+    if (*found != hash->second) {
+      return failure{embedder.string() + " is damaged, or is not the embedder of this model"};
+    }
+  }
   if (stack) {
     auto built =
         optimizers::build_network(notes->stack, notes->shape, inputs, outputs, loss,

@@ -20,12 +20,6 @@ namespace starling::deploy {
 
 struct safetensors_model;
 
-/// Of two classes, `positive` is predicted where its probability is at least `probability`.
-struct decision_threshold {
-  std::size_t positive = 1;
-  float probability = 0.5F;
-};
-
 /// A model that a run has left, ready to be asked.
 struct trained_model {
   std::shared_ptr<const optimizers::model> network;
@@ -40,9 +34,11 @@ struct trained_model {
   bool wants_planes = false;         ///< Colour pictures come channel after channel.
   unit_factors units{};
   input_range range{};
-  std::optional<decision_threshold> threshold{};  ///< Nothing: the likeliest class is predicted.
+  std::optional<optimizers::decision_threshold> threshold{};  ///< Nothing: the likeliest class is predicted.
   std::vector<std::string> warnings{};            ///< Reasons to doubt the file, such as no hash.
   std::filesystem::path folder{};                 ///< Where its safetensors file is, if it has one.
+  /// How the training table was written, as far as its swarm file had to say it.
+  dataset::csv table_format{};
 };
 
 /// Builds a program's own model again. `section`: the `model` section of its swarm file; empty

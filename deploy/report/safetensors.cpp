@@ -259,6 +259,12 @@ std::map<std::string, std::string> notes_on_data(const optimizers::data_split& d
     notes["target_offset"] = json(data.target.offset).dump();
     notes["target_factor"] = json(data.target.factor).dump();
   }
+  if (data.threshold && data.train) {
+    const auto& [positive, probability] = *data.threshold;
+    const auto& names = data.train->class_names;
+    notes["positive_class"] = positive < names.size() ? names[positive] : std::to_string(positive);
+    if (probability > 0) notes["decision_threshold"] = json(probability).dump();
+  }
   return notes;
 }
 

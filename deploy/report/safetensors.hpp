@@ -34,7 +34,7 @@ std::string to_safetensors(std::span<const float> parameters,
 /// the others each as a JSON array or number: `inputs` and `classes` by name; `input_offset` and
 /// `input_factor`, by which x became (x - offset) * factor; `input_missing`, what stood for a
 /// missing x before that; `target_offset` and `target_factor` the same for a number that it
-/// answers. What does not apply is left out.
+/// answers; `positive_class` and `decision_threshold`. What does not apply is left out.
 std::map<std::string, std::string> notes_on_data(const optimizers::data_split& data);
 
 /// Whether the bytes begin as a safetensors file does, whatever else is wrong with them.

@@ -49,4 +49,11 @@ struct held_out_rows {
 std::optional<held_out_rows> find_held_out_rows(const std::vector<held_out_split>& splits,
                                                 const optimizers::dataset& examples);
 
+/// Training divides pixels by the width of their range, while the model's file has its reciprocal,
+/// which gives another last bit now and then. Returns `unscaled` divided as in training, if that
+/// makes them the examples of one of the splits.
+std::optional<optimizers::dataset> pixels_of_split(const std::vector<held_out_split>& splits,
+                                                   const optimizers::input_scaling& scaling,
+                                                   const optimizers::dataset& unscaled);
+
 }  // namespace starling::deploy

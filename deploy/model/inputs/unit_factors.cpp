@@ -16,7 +16,6 @@
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 #include "optimizers/datasets/table/dialect.hpp"
-#include "optimizers/datasets/table/text_encoding.hpp"
 
 namespace starling::deploy {
 
@@ -42,9 +41,9 @@ std::string header_at(const dataset::csv& table, const std::string& position) {
   if (!file) return position;
   auto bytes = file->rest(optimizers::table_bytes_max);
   if (!bytes) return position;
-  const auto text = optimizers::decode_text(*std::move(bytes), table.encoding);
+  const auto text = optimizers::open_table(*std::move(bytes), table);
   if (!text) return position;
-  const auto dialect = optimizers::find_dialect(text->text, table);
+  const auto dialect = optimizers::dialect_of(*text, text->options);
   if (!dialect) return position;
   const auto found = optimizers::find_column(dialect->names, position);
   return found ? dialect->names[*found] : position;

@@ -32,11 +32,11 @@ TEST_CASE("numbers that may have thousands separators are counted aloud") {
   CHECK(
       read_integer_list("1,201\n1,601\n1,801\n")->remark.starts_with("read 6 numbers; in '1,201'"));
   for (const char* text :
-       {"7\n1 201\n", "1.000", "2,0\n3,0", "-1,234,567", "7 1,201", "\"1,201\""}) {
+       {"7\n1 201\n", "1.000", "", "2,0\n3,0", "-1,234,567", "7 1,201", "\"1,201\""}) {
     CAPTURE(text);
     CHECK_FALSE(read_integer_list(text)->remark.empty());
   }
-  for (const char* text : {"1,2,3", "1, 201", "[1,201]", "1201,601", ""}) {
+  for (const char* text : {"1,2,3", "1, 201", "[1,201]", "1201,601"}) {
     CAPTURE(text);
     CHECK(read_integer_list(text)->remark.empty());
   }

@@ -64,8 +64,9 @@ TEST_CASE("classes and file names stay text in a spreadsheet and on a terminal")
 
 TEST_CASE("a threshold in the model's file decides the class") {
   auto file = sample_file();
-  file.metadata["positive_class"] = "big";
-  file.metadata["decision_threshold"] = "0.2";
+  auto train = std::make_shared<starling::optimizers::dataset>();
+  train->class_names = {"young", "big"};
+  file.metadata.merge(starling::deploy::notes_on_data({.train = train, .test = nullptr, .threshold = {{1, 0.2F}}}));
   const auto model = to_trained_model(file);
   REQUIRE(model);
   // The probabilities of big are 0.27 and 0.12.

@@ -56,3 +56,18 @@ TEST_CASE("the record of held-out rows keeps its format") {
     CHECK_FALSE(held_out_splits_from_json(text));
   }
 }
+
+TEST_CASE("pixels are found again although training divided where the model multiplies") {
+  for (const float width : {255.0F, 16.0F, 1234.567F, 4095.0F, 61.7F}) {
+    std::vector<float> raw;
+    std::vector<float> divided;
+    for (int i = 0; i < 256; ++i) {
+      raw.push_back(static_cast<float>(i));
+      divided.push_back(raw.back() / width);
+    }
+    const auto splits =
+        held_out_splits({labelled_values({0}), labelled_values(divided)}, dataset::idx{}, 0);
+    const auto found = pixels_of_split(splits, {{0}, {1 / width}}, *labelled_values(raw));
+    CHECK(found.value_or(optimizers::dataset()).inputs == divided);
+  }
+}
