@@ -38,7 +38,7 @@ struct model_arguments {
 /// The keys of the swarm file that say how a table is written.
 const std::vector<std::string>& writing_keys() {
   static const std::vector<std::string> keys{"data.separator", "data.decimal", "data.header",
-                                             "data.encoding", "data.sheet", "data.columns"};
+                                             "data.encoding",  "data.sheet",   "data.columns"};
   return keys;
 }
 

@@ -26,7 +26,8 @@ void record_model(const swarm_options& options, const actors::plug_ins& own,
     // Built again: the run's own may be wrapped, for class weights or frozen parameters.
     report.inputs.merge(notes_on_own_model(*own.make_learned(train), section));
   }
-  if (const auto* net = std::get_if<model::network>(&options.model); net != nullptr && !net->embedder.empty()) {
+  if (const auto* net = std::get_if<model::network>(&options.model);
+      net != nullptr && !net->embedder.empty()) {
     if (const auto hash = embedder_hash(net->embedder)) report.inputs["embedder_hash"] = *hash;
   }
   const auto units = own.data ? unit_factors() : unit_factors_of(options, train, host);

@@ -87,7 +87,8 @@ void number_by_name(const std::vector<std::string>& classes, const std::vector<s
 }
 
 /// Named, numbered and scaled as those that the model learned.
-void as_learned(const trained_model& model, const std::vector<held_out_split>& splits, model_examples& out) {
+void as_learned(const trained_model& model, const std::vector<held_out_split>& splits,
+                model_examples& out) {
   const auto& schema = model.schema;
   if (out.label.empty()) {
     std::ranges::fill(out.examples.targets, std::numeric_limits<float>::quiet_NaN());
@@ -98,7 +99,8 @@ void as_learned(const trained_model& model, const std::vector<held_out_split>& s
   out.examples.class_names = schema.classes;
   out.examples.feature_names = schema.inputs;
   apply(schema.target, out.examples);
-  auto pixels = schema.inputs.empty() ? pixels_of_split(splits, schema.scaling, out.examples) : std::nullopt;
+  auto pixels =
+      schema.inputs.empty() ? pixels_of_split(splits, schema.scaling, out.examples) : std::nullopt;
   if (pixels) {
     out.examples = *std::move(pixels);
   } else {

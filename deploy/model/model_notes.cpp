@@ -166,9 +166,12 @@ void read_threshold(const model_metadata& metadata, notes_reader& read, model_no
   }
   const auto& classes = out.schema.classes;
   const std::string_view text = name->second;
-  threshold.positive = static_cast<std::size_t>(std::ranges::find(classes, text, printable) - classes.begin());
-  const bool known = classes.empty() ? std::from_chars(text.begin(), text.end(), threshold.positive).ec == std::errc()
-                                     : threshold.positive < classes.size();
+  threshold.positive =
+      static_cast<std::size_t>(std::ranges::find(classes, text, printable) - classes.begin());
+  const bool known =
+      classes.empty()
+          ? std::from_chars(text.begin(), text.end(), threshold.positive).ec == std::errc()
+          : threshold.positive < classes.size();
   if (!known) read.complain("positive_class", "one of the classes");
   out.threshold = threshold;
 }
@@ -177,7 +180,8 @@ void read_table_format(notes_reader& read, dataset::csv& out) {
   std::string separator;
   read.text("table_separator", separator);
   if (!separator.empty()) out.separator = separator.front();
-  if (const auto comma = read.choice("table_decimal", "comma", "point")) out.decimal = *comma ? ',' : '.';
+  if (const auto comma = read.choice("table_decimal", "comma", "point"))
+    out.decimal = *comma ? ',' : '.';
   if (const auto names = read.choice("table_header", "true", "false")) {
     out.header = *names ? dataset::csv::first_row::names : dataset::csv::first_row::data;
   }

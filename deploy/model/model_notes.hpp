@@ -28,8 +28,8 @@ model_metadata notes_on_model(const starling::model::options& model,
 /// `input_min` and `input_max`. What does not apply is left out.
 model_metadata notes_on_inputs(const unit_factors& units, const input_range& range);
 
-/// `table_separator`, `table_decimal`, `table_header`, `table_encoding` and `table_sheet`, where the
-/// swarm file has set them.
+/// `table_separator`, `table_decimal`, `table_header`, `table_encoding` and `table_sheet`, where
+/// the swarm file has set them.
 model_metadata notes_on_table_format(const dataset::options& data);
 
 /// The same, read back, with what `notes_on_data` has written.

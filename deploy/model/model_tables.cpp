@@ -105,15 +105,19 @@ result<model_examples, data_error> read_number_rows(std::string bytes, const tra
   rename_label(units.common);
   for (auto& site : units.sites) rename_label(site.second);
   const bool units_named = !from.site.empty() || !from.written.columns.empty();
-  auto read = units_named ? fit_table_with_factors(std::move(bytes), schema, from.written, factors)
-                          : fit_table_of_any_site(std::move(bytes),
-                                                  {schema, units, model.range, splits}, from.written);
+  auto read = units_named
+                  ? fit_table_with_factors(std::move(bytes), schema, from.written, factors)
+                  : fit_table_of_any_site(std::move(bytes), {schema, units, model.range, splits},
+                                          from.written);
   if (!read) return failure{read.error()};
-  model_examples out{std::move(read->examples), std::move(read->label), {}, std::move(read->remarks)};
+  model_examples out{
+      std::move(read->examples), std::move(read->label), {}, std::move(read->remarks)};
   if (const auto& empty = read->empty_rows; !empty.empty()) {
-    out.warnings.push_back(
-        grouped(empty.size()) + (empty.size() == 1 ? " row has no input at all, row " : " rows have no input at all, first row ") +
-        grouped(empty.front() + 1) + ": the answer there rests on filled-in values alone");
+    out.warnings.push_back(grouped(empty.size()) +
+                           (empty.size() == 1 ? " row has no input at all, row "
+                                              : " rows have no input at all, first row ") +
+                           grouped(empty.front() + 1) +
+                           ": the answer there rests on filled-in values alone");
   }
   return out;
 }
@@ -142,8 +146,9 @@ result<model_examples, data_error> read_model_table(const trained_model& model,
   if (!bytes) return reject(bytes.error().expected, bytes.error().found);
   if (const char* other = other_than_table(*bytes)) return reject("a table", other);
   const auto read = [&](std::string text) {
-    return model.reads_sentences ? read_sentence_rows(std::move(text), model, source)
-                                 : read_number_rows(std::move(text), model, source, factors, splits);
+    return model.reads_sentences
+               ? read_sentence_rows(std::move(text), model, source)
+               : read_number_rows(std::move(text), model, source, factors, splits);
   };
   const auto as_in_training = with_training_format(source.written, model.table_format);
   if (!as_in_training) return read(*std::move(bytes));

@@ -34,9 +34,10 @@ struct trained_model {
   bool wants_planes = false;         ///< Colour pictures come channel after channel.
   unit_factors units{};
   input_range range{};
-  std::optional<optimizers::decision_threshold> threshold{};  ///< Nothing: the likeliest class is predicted.
-  std::vector<std::string> warnings{};            ///< Reasons to doubt the file, such as no hash.
-  std::filesystem::path folder{};                 ///< Where its safetensors file is, if it has one.
+  std::optional<optimizers::decision_threshold>
+      threshold{};                      ///< Nothing: the likeliest class is predicted.
+  std::vector<std::string> warnings{};  ///< Reasons to doubt the file, such as no hash.
+  std::filesystem::path folder{};       ///< Where its safetensors file is, if it has one.
   /// How the training table was written, as far as its swarm file had to say it.
   dataset::csv table_format{};
 };

@@ -71,8 +71,8 @@ class Layers(unittest.TestCase):
         self.assertEqual(self.predicted("out", "new.csv"), ["zoo", "kitchen"])
         with open(self.folder / "out/embedder.onnx", "ab") as embedder:
             embedder.write(b"\x08\x07")
-        self.assertIn("embedder.onnx is damaged",
-                      self.call("predict", "out", "new.csv", status=2).stderr)
+        with self.assertRaisesRegex(AssertionError, "embedder.onnx is damaged"):
+            self.predicted("out", "new.csv")
 
     def test_graphs_that_differ_in_their_edges_alone(self) -> None:
         draw = np.random.default_rng(1)

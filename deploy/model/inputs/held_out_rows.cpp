@@ -153,11 +153,14 @@ std::optional<held_out_rows> find_held_out_rows(const std::vector<held_out_split
 std::optional<optimizers::dataset> pixels_of_split(const std::vector<held_out_split>& splits,
                                                    const optimizers::input_scaling& scaling,
                                                    const optimizers::dataset& unscaled) {
-  const auto same_size = [&](const auto& split) { return split.evaluated.size() == unscaled.size(); };
+  const auto same_size = [&](const auto& split) {
+    return split.evaluated.size() == unscaled.size();
+  };
   if (scaling.factor.empty() || std::ranges::none_of(splits, same_size)) return std::nullopt;
   const float factor = scaling.factor.front();
   const float nearest = 1 / factor;
-  for (const float width : {nearest, std::nextafter(nearest, 0.0F), std::nextafter(nearest, 2 * nearest)}) {
+  for (const float width :
+       {nearest, std::nextafter(nearest, 0.0F), std::nextafter(nearest, 2 * nearest)}) {
     if (1 / width != factor) continue;
     auto pixels = unscaled;
     for (float& x : pixels.inputs) x = (x - scaling.offset.front()) / width;

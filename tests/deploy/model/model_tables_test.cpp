@@ -23,14 +23,16 @@ TEST_CASE("an ambiguous table is read with the decimal sign of training, a clear
   const auto ambiguous = folder.write("a.csv", "age;size\n1,250;2,500\n").string();
   auto file = sample_file();
   CHECK_FALSE(read_examples(*to_trained_model(file), {.file = ambiguous}));
-  file.metadata.merge(starling::deploy::notes_on_table_format(starling::dataset::csv{.decimal = ','}));
+  file.metadata.merge(
+      starling::deploy::notes_on_table_format(starling::dataset::csv{.decimal = ','}));
   const auto model = to_trained_model(file);
   REQUIRE(model);
   const auto read = read_examples(*model, {.file = ambiguous});
   REQUIRE(read);
   CHECK(read->examples.inputs == std::vector{1.25F, 2.5F});
   CHECK(read->remarks.size() == 1);
-  const auto clear = read_examples(*model, {.file = folder.write("b.csv", "age,size\n1.25,2.5\n").string()});
+  const auto clear =
+      read_examples(*model, {.file = folder.write("b.csv", "age,size\n1.25,2.5\n").string()});
   REQUIRE(clear);
   CHECK(clear->examples.inputs == read->examples.inputs);
 }
