@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <chrono>
 #include <cmath>
 #include <cstring>
@@ -11,6 +12,7 @@
 #include <stdexcept>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <poll.h>
 
@@ -23,6 +25,7 @@ using std::chrono::steady_clock;
 
 constexpr std::size_t line_max = 65'536;
 constexpr std::uint64_t parameters_max = std::uint64_t{1} << 31U;
+constexpr std::uint64_t saved_bytes_max = std::uint64_t{1} << 32U;
 
 std::string_view bytes_of(const messages::tensor& t) {
   const auto bytes = t.bytes();
@@ -66,6 +69,28 @@ class process_member::talk {
     }
     out.parameters = numbers(count->get<std::size_t>());
     return out;
+  }
+
+  std::vector<std::byte> save() {
+    const auto said = ask({{"do", "save"}}, {}).said;
+    const auto count = said.find("bytes");
+    if (count == said.end() || !count->is_number_unsigned() ||
+        count->get<std::uint64_t>() > saved_bytes_max) {
+      refuse("\"bytes\", the size of its state: at most 4 GiB");
+    }
+    const auto size = count->get<std::size_t>();
+    while (heard_.size() < size) hear();
+    const auto bytes = std::as_bytes(std::span(heard_).first(size));
+    std::vector<std::byte> state(bytes.begin(), bytes.end());
+    heard_.erase(0, size);
+    return state;
+  }
+
+  void restore(const std::vector<std::byte>& state) {
+    program_->send(json{{"do", "restore"}, {"bytes", state.size()}}.dump() + '\n');
+    program_->send({reinterpret_cast<const char*>(state.data()), state.size()});  // NOLINT
+    asked_ = steady_clock::now();
+    line();
   }
 
   [[noreturn]] void refuse(const std::string& expected) const {
@@ -134,6 +159,7 @@ process_member::process_member(const starling::strategy::process& how, const pro
       {});
   if (first.parameters.empty()) with_->refuse("\"parameters\", and the numbers themselves");
   adopted_ = std::move(first.parameters);
+  saves_ = first.said.contains("saves") && first.said["saves"] == true;
 }
 
 process_member::~process_member() = default;
@@ -162,6 +188,41 @@ void process_member::adopt(const messages::combination& heard, messages::round_n
 optimizers::evaluation process_member::evaluate() const {
   const auto judged = with_->ask({{"do", "judge"}}, adopted_);
   return {.loss = number_in(judged.said, "loss"), .accuracy = number_in(judged.said, "accuracy")};
+}
+
+bool process_member::exchange(optimizers::state& s) {
+  s.exchange(adopted_.mutate());
+  s.exchange(worked_);
+  std::uint8_t saved = saves_ ? 1 : 0;
+  s.exchange(saved);
+  if (saved == 0) return true;
+  auto state = s.reading() ? std::vector<std::byte>() : with_->save();
+  std::uint64_t size = state.size();
+  s.exchange(size);
+  if (s.reading() && (size > s.left() || !saves_)) {
+    s.refuse();  // cut, or of another program
+    return true;
+  }
+  state.resize(size);
+  s.exchange(state);
+  if (s.reading()) with_->restore(state);
+  return true;
+}
+
+optimizers::strategy_factory warning_of_unsaved_state(
+    optimizers::strategy_factory strategies, std::function<void(const std::string&)> warn) {
+  return [strategies = std::move(strategies), warn = std::move(warn),
+          warned = std::make_shared<std::atomic<bool>>(false)](messages::node_id node) {
+    auto made = strategies(node);
+    const auto* member = dynamic_cast<const process_member*>(made.get());
+    if (member != nullptr && !member->saves() && !warned->exchange(true)) {
+      warn(
+          "the program of strategy.command does not answer \"begin\" with \"saves\": true, so "
+          "checkpoints hold its parameters only: a resumed run loses whatever else it keeps, such "
+          "as optimizer state and its position in the data (see docs/guides/own-process.md)");
+    }
+    return made;
+  };
 }
 
 }  // namespace starling::deploy

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -38,6 +39,10 @@ class process_member final : public optimizers::strategy {
   [[nodiscard]] optimizers::evaluation evaluate() const override;
   [[nodiscard]] messages::tensor parameters() const override { return adopted_; }
   [[nodiscard]] messages::sample_count worked() const override { return worked_; }
+  /// Its parameters and, if `saves`, what the program answers to "save" or is to "restore".
+  bool exchange(optimizers::state& s) override;
+  /// Whether the program has announced the calls "save" and "restore".
+  [[nodiscard]] bool saves() const { return saves_; }
 
  private:
   class talk;
@@ -45,6 +50,11 @@ class process_member final : public optimizers::strategy {
   std::unique_ptr<talk> with_;
   messages::tensor adopted_;
   messages::sample_count worked_;
+  bool saves_ = false;
 };
+
+/// The same strategies; `warn` is called once, when the first program starts that cannot save.
+optimizers::strategy_factory warning_of_unsaved_state(optimizers::strategy_factory strategies,
+                                                      std::function<void(const std::string&)> warn);
 
 }  // namespace starling::deploy

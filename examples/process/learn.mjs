@@ -12,11 +12,12 @@ function points(node) {
 const loss = (line, known) =>
   known.reduce((sum, [x, y]) => sum + (line[0] * x + line[1] - y) ** 2, 0) / known.length;
 
-function learn(line, known) {
+function learn(line, known, epochs) {
+  const rate = 0.1 / (1 + epochs);
   for (const [x, y] of known) {
     const error = line[0] * x + line[1] - y;
-    line[0] -= 0.1 * error * x;
-    line[1] -= 0.1 * error;
+    line[0] -= rate * error * x;
+    line[1] -= rate * error;
   }
 }
 
@@ -38,24 +39,30 @@ function readLine() {
   return Buffer.from(bytes).toString();
 }
 
-function answer(said, numbers) {
-  const line = numbers ? { ...said, parameters: numbers.length } : said;
-  writeSync(1, `${JSON.stringify(line)}\n`);
-  if (numbers) writeSync(1, Buffer.from(numbers.buffer));
+function answer(said, data) {
+  writeSync(1, `${JSON.stringify(said)}\n`);
+  if (data) writeSync(1, Buffer.from(data));
 }
 
 let known = [];
+let epochs = 0; // the state that a checkpoint needs besides the parameters
 for (let text = readLine(); text !== ''; text = readLine()) {
   const asked = JSON.parse(text);
   const bytes = read(4 * (asked.parameters ?? 0));
   const line = new Float32Array(new Uint8Array(bytes).buffer);
   if (asked.do === 'begin') {
     known = points(asked.node);
-    answer({}, new Float32Array(2));
+    answer({ parameters: 2, saves: true }, new Float32Array(2).buffer);
   } else if (asked.do === 'learn') {
-    learn(line, known);
-    answer({ examples: known.length, loss: loss(line, known) }, line);
+    learn(line, known, epochs);
+    epochs += 1;
+    answer({ parameters: 2, examples: known.length, loss: loss(line, known) }, line.buffer);
   } else if (asked.do === 'judge') {
     answer({ loss: loss(line, known) });
+  } else if (asked.do === 'save') {
+    answer({ bytes: String(epochs).length }, String(epochs));
+  } else if (asked.do === 'restore') {
+    epochs = Number(read(asked.bytes).toString());
+    answer({});
   }
 }

@@ -23,36 +23,42 @@ def loss(line: array.array[float], known: list[tuple[float, float]]) -> float:
     return sum((line[0] * x + line[1] - y) ** 2 for x, y in known) / len(known)
 
 
-def learn(line: array.array[float], known: list[tuple[float, float]]) -> None:
+def learn(line: array.array[float], known: list[tuple[float, float]], epochs: int) -> None:
+    rate = 0.1 / (1 + epochs)
     for x, y in known:
         error = line[0] * x + line[1] - y
-        line[0] -= 0.1 * error * x
-        line[1] -= 0.1 * error
+        line[0] -= rate * error * x
+        line[1] -= rate * error
 
 
-def answer(said: dict[str, object], numbers: array.array[float] | None = None) -> None:
-    if numbers is not None:
-        said["parameters"] = len(numbers)
-    sys.stdout.buffer.write(json.dumps(said).encode() + b"\n")
-    if numbers is not None:
-        sys.stdout.buffer.write(numbers.tobytes())
+def answer(said: dict[str, object], data: bytes = b"") -> None:
+    sys.stdout.buffer.write(json.dumps(said).encode() + b"\n" + data)
     sys.stdout.buffer.flush()
 
 
 def main() -> None:
     known: list[tuple[float, float]] = []
+    epochs = 0  # the state that a checkpoint needs besides the parameters
     for question in sys.stdin.buffer:
         asked = json.loads(question)
         line = array.array("f")
         line.frombytes(sys.stdin.buffer.read(4 * asked.get("parameters", 0)))
         if asked["do"] == "begin":
             known = points(asked["node"])
-            answer({}, array.array("f", [0, 0]))
+            answer({"parameters": 2, "saves": True}, array.array("f", [0, 0]).tobytes())
         elif asked["do"] == "learn":
-            learn(line, known)
-            answer({"examples": len(known), "loss": loss(line, known)}, line)
+            learn(line, known, epochs)
+            epochs += 1
+            answer({"parameters": 2, "examples": len(known), "loss": loss(line, known)},
+                   line.tobytes())
         elif asked["do"] == "judge":
             answer({"loss": loss(line, known)})
+        elif asked["do"] == "save":
+            state = str(epochs).encode()
+            answer({"bytes": len(state)}, state)
+        elif asked["do"] == "restore":
+            epochs = int(sys.stdin.buffer.read(asked["bytes"]))
+            answer({})
 
 
 if __name__ == "__main__":

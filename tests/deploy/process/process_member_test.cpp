@@ -1,6 +1,8 @@
 #include <doctest/doctest.h>
 
+#include <memory>
 #include <string>
+#include <vector>
 
 #include "deploy/process/process_member_driver.hpp"
 
@@ -80,4 +82,59 @@ TEST_CASE("a program that does not keep to what is agreed is told of") {
       {.command = {"sh", "-c", silent}, .answer_within = std::chrono::seconds(1)}, {});
   CHECK_THROWS_WITH_AS(waits.propose({1}), "sh has not answered within strategy.answer_within",
                        std::runtime_error);
+}
+
+TEST_CASE("a program that announces it is asked to save and to restore its state") {
+  // Its state is the number of rounds that it has worked; it reports that as its loss.
+  const strategy::process counting{
+      .command = {"python3", "-c",
+                  "import json, sys\n"
+                  "out, state = sys.stdout.buffer, b''\n"
+                  "for line in sys.stdin.buffer:\n"
+                  "  asked = json.loads(line)\n"
+                  "  data = sys.stdin.buffer.read(asked.get('bytes', 4 * ('round' in asked)))\n"
+                  "  state = {'learn': state + b'\\n', 'restore': data}.get(asked['do'], state)\n"
+                  "  said = {'parameters': 1, 'examples': 2, 'loss': len(state), 'saves': True}\n"
+                  "  said, data = {'save': ({'bytes': len(state)}, state), 'restore': ({}, b'')}"
+                  ".get(asked['do'], (said, bytes(4)))\n"
+                  "  out.write(json.dumps(said).encode() + b'\\n' + data)\n"
+                  "  out.flush()\n"}};
+  deploy::process_member first(counting, {});
+  CHECK(first.saves());
+  (void)first.propose({1});
+  (void)first.propose({2});
+  optimizers::state written;
+  REQUIRE(first.exchange(written));
+
+  deploy::process_member second(counting, {});
+  optimizers::state read(written.written());
+  second.exchange(read);
+  CHECK_FALSE(read.broken());
+  CHECK(second.worked().value == 4);
+  CHECK(second.propose({3}).score == 3);
+
+  auto cut = written.written();
+  cut.pop_back();
+  optimizers::state too_short(cut);
+  second.exchange(too_short);
+  CHECK(too_short.broken());
+}
+
+TEST_CASE("a program that cannot save is not asked to, keeps its parameters, and is warned of") {
+  std::vector<std::string> warnings;
+  const auto make = deploy::warning_of_unsaved_state(
+      [](messages::node_id node) {
+        return std::make_unique<deploy::process_member>(program("  sys.exit(3)\n"),
+                                                        deploy::process_place{node, 4, 9});
+      },
+      [&warnings](const std::string& text) { warnings.push_back(text); });
+  optimizers::state written;
+  REQUIRE(make({3})->exchange(written));
+  const auto other = make({1});
+  optimizers::state read(written.written());
+  other->exchange(read);
+  CHECK_FALSE(read.broken());
+  CHECK(other->parameters().values()[0] == 3);
+  REQUIRE(warnings.size() == 1);
+  CHECK(warnings[0].find("parameters only") != std::string::npos);
 }
