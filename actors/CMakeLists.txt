@@ -6,6 +6,11 @@ starling_library(actors
     aggregator/aggregator_async.cpp
     aggregator/aggregator_rewind.cpp
     aggregator/update_buffer.cpp
+    aggregator/aggregator_checkpoint.cpp
+    checkpoint/archive.cpp
+    checkpoint/resume.cpp
+    checkpoint/save_schedule.cpp
+    checkpoint/saved_states.cpp
     gateway/agent_dialogue.cpp
     compatibility/rejections.cpp
     compatibility/rule_limits.cpp
@@ -64,6 +69,7 @@ starling_library(actors
     node/leaf.cpp
     node/node.cpp
     node/node_catch_up.cpp
+    node/node_checkpoint.cpp
     node/node_in_council.cpp
     node/node_hears.cpp
     node/participant.cpp
@@ -76,6 +82,7 @@ starling_library(actors
     swarm/prepare.cpp
     swarm/monitor/counted_shares.cpp
     swarm/monitor/progress.cpp
+    swarm/monitor/progress_checkpoint.cpp
     swarm/monitor/progress_verdicts.cpp
     task/agents.cpp
     task/crowd.cpp
@@ -136,7 +143,9 @@ starling_library(actors
     task/host_data_driver.cpp
     task/root_evaluation_driver.cpp
     swarm/monitor/monitor_actor.cpp
+    swarm/snapshot_driver.cpp
     swarm/swarm_driver.cpp
+    swarm/virtual_run_driver.cpp
   DEPENDS starling::messages starling::transports starling::aggregation starling::optimizers
   SHELL_DEPENDS CAF::core CAF::io CAF::openssl prometheus-cpp::core)
 target_link_libraries(starling_actors PRIVATE $<BUILD_INTERFACE:starling_msgpack>)

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <tuple>
 #include <vector>
 
 #include "actors/plan/plan.hpp"
@@ -43,6 +44,11 @@ class conspiracy {
   void wake(messages::time_point now, std::vector<instruction>& out);
   [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
 
+  /// What a snapshot holds of it; see actors/checkpoint/archive.hpp.
+  static auto saved_fields(auto& self) {
+    return std::tie(self.how_, self.plots_, self.floor_, self.furthest_, self.lost_, self.latest_);
+  }
+
  private:
   /// What is known of one round.
   struct plot {
@@ -64,6 +70,12 @@ class conspiracy {
       std::size_t overheard = 0;
       std::optional<messages::tensor> forged;
     } last;
+
+    static auto saved_fields(auto& self) {
+      return std::tie(self.awaited, self.awaited_count, self.enough, self.liars, self.nodes,
+                      self.overheard, self.asking, self.due, self.spoken, self.how, self.learned,
+                      self.last.base, self.last.parent, self.last.overheard, self.last.forged);
+    }
   };
 
   plot& plot_of(messages::round_number r);

@@ -2,6 +2,7 @@
 
 #include <memory>
 #include <optional>
+#include <tuple>
 #include <vector>
 
 #include <caf/typed_event_based_actor.hpp>
@@ -19,6 +20,9 @@ class conspiracy_actor : public conspiracy_handle::base {
                    std::shared_ptr<const directory> members, monitor_handle monitor);
 
   behavior_type make_behavior() override;
+
+  /// What a snapshot holds of it; see actors/checkpoint/archive.hpp.
+  static auto saved_fields(auto& self) { return std::tie(self.core_, self.armed_); }
 
  private:
   template <class Step>

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
-#include <stdexcept>
 
 namespace starling::actors {
 
@@ -47,11 +46,8 @@ aggregator::aggregator(node_id id, std::shared_ptr<const plan> shared)
 }
 
 void aggregator::start(time_point now, effects& out) {
-  if (const auto& last = plan_->resumed; last && !last->memories.empty()) {
-    jury_.recall(last->memories[id_.value], last->round);
-  }
-  if (parent_) return;
   if (plan_->resumed) resume();
+  if (parent_) return;
   const round_number first{plan_->rounds_before() + 1};
   if (plan_->options.rounds.fedbuff) buffer_.publish(first, origin());
   begin(first, now, out);
@@ -287,10 +283,7 @@ void aggregator::report(std::size_t accepted, double score, effects& out, std::s
   r.refused = std::exchange(refused_, {});
   r.held_for_liars = held_for_liars_;
   r.failure = std::move(failure);
-  if (plan_->checkpointed(number_)) {
-    r.memory = jury_.memory();
-    if (!parent_) r.state = written_state();
-  }
+  save_into(r);
   if (!parent_ && plan_->evaluated(number_) && !model_.empty()) {
     r.model = plan_->model_in(model_);
     if (plan_->best_wins()) {
@@ -346,27 +339,6 @@ bool aggregator::any_below(node_id member, round_number r, question asked) const
   return std::any_of(below.begin(), below.end(), [&](node_id m) {
     return m != plan_->graph->parent(member) && any_below(m, r, asked);
   });
-}
-
-std::vector<std::byte> aggregator::written_state() const {
-  optimizers::state s;
-  auto of = model_.precision();
-  s.exchange(of);
-  std::vector<std::byte> numbers(model_.bytes().begin(), model_.bytes().end());
-  s.exchange(numbers);
-  return s.written();
-}
-
-void aggregator::resume() {
-  optimizers::state s(plan_->resumed->states.at(id_.value));
-  auto of = model_.precision();
-  s.exchange(of);
-  const bool wide = of == messages::precision::float64;
-  const auto d = s.left() / (wide ? sizeof(double) : sizeof(float));
-  model_ = messages::tensor::uninitialised(d, of);
-  if (d > 0 && wide) s.exchange(model_.mutate_doubles());
-  if (d > 0 && !wide) s.exchange(model_.mutate());
-  if (s.broken()) throw std::runtime_error("the checkpoint is of another swarm");
 }
 
 }  // namespace starling::actors

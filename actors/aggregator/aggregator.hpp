@@ -4,6 +4,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "actors/aggregator/update_buffer.hpp"
@@ -29,6 +30,13 @@ class aggregator {
   void hear(const messages::letter& what, messages::time_point now, effects& out);
   void wake(messages::time_point now, effects& out);
   [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
+
+  /// What a snapshot holds of it; see actors/checkpoint/archive.hpp.
+  static auto saved_fields(auto& self) {
+    return std::tie(self.jury_, self.calls_, self.heard_at_, self.number_, self.collecting_,
+                    self.failed_in_a_row_, self.ready_, self.model_, self.combined_, self.round_,
+                    self.buffer_, self.answered_, self.refused_, self.held_for_liars_);
+  }
 
  private:
   static constexpr auto never = messages::time_point::max();
@@ -79,8 +87,8 @@ class aggregator {
   /// Whether the answer is yes for `member` or for any node below it.
   [[nodiscard]] bool any_below(messages::node_id member, messages::round_number r,
                                question asked) const;
-  /// What the root goes on from: its model.
-  [[nodiscard]] std::vector<std::byte> written_state() const;
+  // Checkpoints: aggregator_checkpoint.cpp.
+  void save_into(member_report& report);
   void resume();
   [[nodiscard]] std::size_t dimension() const;
   [[nodiscard]] const messages::tensor& origin() const;

@@ -48,7 +48,7 @@ void aggregator::hear_async(node_id from, const messages::model_update& u, time_
   freshness /= static_cast<double>(heard.size());
   step_by(heard, options.mixing * freshness, out);
   if (number_.value == options.max) return finish(out);
-  ++number_;
+  plan_->live.gate->begun(++number_);
   const auto again = options.buffer > usable ? round_.spoilers() : std::vector<node_id>();
   round_.open(number_, children_, dimension(), now);
   for (const auto& c : heard) call(c.sender, now, out);
@@ -114,7 +114,7 @@ void aggregator::hear_buffered(node_id from, const messages::model_update& u, ti
     buffer_.publish({number_.value + 1}, model_);
   }
   if (last) return finish(out);
-  ++number_;
+  plan_->live.gate->begun(++number_);
   round_.open(number_, {}, dimension(), now);
   call(from, now, out);
   show(out);

@@ -3,6 +3,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <tuple>
 #include <vector>
 
 #include "actors/plan/swarm_options.hpp"
@@ -39,10 +40,17 @@ class update_buffer {
   /// Empties it. Ascending by sender.
   std::vector<messages::contribution> take();
 
+  /// The answers that wait for the next step: what a checkpoint holds of it.
+  auto waiting() { return std::tie(held_, answers_); }
+  /// What a snapshot holds of it; see actors/checkpoint/archive.hpp.
+  static auto saved_fields(auto& self) { return std::tie(self.models_, self.held_, self.answers_); }
+
  private:
   struct place {
     messages::contribution mean;
     std::size_t answers = 0;
+
+    static auto saved_fields(auto& self) { return std::tie(self.mean, self.answers); }
   };
   const swarm_options* options_;
   std::deque<std::pair<messages::round_number, messages::tensor>> models_;  ///< The latest first.

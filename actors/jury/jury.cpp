@@ -4,6 +4,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "actors/checkpoint/archive.hpp"
 #include "actors/jury/loss_trial.hpp"
 #include "actors/jury/running_statistics.hpp"
 #include "actors/reports/run_result.hpp"
@@ -213,6 +214,13 @@ void jury::recall(const std::vector<std::byte>& memory, round_number last) {
   if (s.broken() || (!carried.empty() && !rule_of(last).recall(carried))) {
     throw std::runtime_error("the checkpoint is of another swarm");
   }
+}
+
+void jury::exchange(archive& a) {
+  auto round = rule_round();
+  auto remembered = a.reading() ? std::vector<std::byte>() : memory();
+  a(round, remembered);
+  if (a.reading() && !a.failed()) recall(remembered, round);
 }
 
 std::size_t jury::contributions_min(round_number round, std::size_t n) {

@@ -16,6 +16,8 @@
 
 namespace starling::actors {
 
+class archive;
+
 /// Whom one member believes: the rule in force, applied to what the member heard in a round.
 ///
 /// Pure but for the schedule of rules that all members share.
@@ -65,6 +67,12 @@ class jury {
   /// Goes on from what it remembered when `last` had closed.
   /// Throws: std::runtime_error where that is of another swarm.
   void recall(const std::vector<std::byte>& memory, messages::round_number last);
+  /// A round of the rule that `memory` is of.
+  [[nodiscard]] messages::round_number rule_round() const {
+    return in_force_ ? in_force_->from : messages::round_number{};
+  }
+  /// For a snapshot: `memory` and `recall` in one.
+  void exchange(archive& a);
   /// The fewest proposals of `n` expected that the rule of `round` combines.
   [[nodiscard]] std::size_t contributions_min(messages::round_number round, std::size_t n);
 

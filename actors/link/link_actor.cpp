@@ -1,6 +1,8 @@
 #include "actors/link/link_actor.hpp"
 
+#include "actors/checkpoint/archive.hpp"
 #include "messages/codec/encoded_size.hpp"
+#include "transports/emulation/emulated_link.hpp"
 
 namespace starling::actors {
 
@@ -10,6 +12,10 @@ link_actor::link_actor(caf::actor_config& config, std::unique_ptr<transports::li
 
 link_actor::behavior_type link_actor::make_behavior() {
   return {[this](messages::letter& what) { carry(what); }};
+}
+
+void link_actor::exchange(archive& a) {
+  if (auto* emulated = dynamic_cast<transports::emulated_link*>(link_.get())) a(*emulated);
 }
 
 void link_actor::carry(messages::letter& what) {

@@ -9,6 +9,8 @@
 
 namespace starling::actors {
 
+class archive;
+
 /// An edge of the topology: counts what passes and hands it on as its link says; or, without one,
 /// many edges that hand on at once.
 class link_actor : public link_handle::base {
@@ -19,6 +21,8 @@ class link_actor : public link_handle::base {
   behavior_type make_behavior() override;
   /// The wiring may hold handles of links: they would keep each other alive.
   void on_exit() override { wires_.reset(); }
+  /// For a snapshot: the state of an emulated link. No other kind has one that can be saved.
+  void exchange(archive& a);
 
  private:
   void carry(messages::letter& what);

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <tuple>
 #include <vector>
 
 #include "actors/reports/member_report.hpp"
@@ -15,6 +16,8 @@ class early_proposals {
   struct proposal {
     messages::node_id from;
     messages::model_update update;
+
+    static auto saved_fields(auto& self) { return std::tie(self.from, self.update); }
   };
 
   /// Of more than `count_max` the one of the oldest round makes room. Returns what is refused for
@@ -28,6 +31,9 @@ class early_proposals {
   [[nodiscard]] bool empty() const { return kept_.empty(); }
   [[nodiscard]] bool any_of(messages::node_id sender) const;
   [[nodiscard]] const std::vector<proposal>& all() const { return kept_; }
+
+  /// What a snapshot holds of it; see actors/checkpoint/archive.hpp.
+  static auto saved_fields(auto& self) { return std::tie(self.kept_); }
 
  private:
   std::vector<proposal> kept_;  // in the order they came

@@ -3,6 +3,8 @@
 #include <utility>
 #include <variant>
 
+#include "actors/checkpoint/resume.hpp"
+#include "actors/checkpoint/save_schedule.hpp"
 #include "actors/gateway/stand_in.hpp"
 
 namespace starling::actors {
@@ -15,7 +17,7 @@ leaf::leaf(node_id id, std::shared_ptr<const plan> shared, std::size_t incarnati
     : participant(id, std::move(shared), incarnation), parent_(*plan_->graph->parent(id)) {}
 
 void leaf::start(time_point now, effects& out) {
-  if (incarnation_ == 0 && plan_->resumed) resume();
+  if (incarnation_ == 0 && plan_->resumed) resume(read_extras(*plan_, id_, {}).saved_in);
   begin_to_beat(now);
   beat(now, out);
 }
@@ -27,7 +29,9 @@ void leaf::hear(const messages::letter& what, time_point now, effects& out) {
     if (what.from == parent_ && request->round == number_) forget_round();
     hand_over_again(what.from, request->round, out);
   } else if (const auto* particle = std::get_if<messages::hand_over>(&what.what)) {
-    if (take(what.from, *particle, out)) go_on(now, out);
+    if (!take(what.from, *particle, out)) return;
+    save_if_resting(out);
+    go_on(now, out);
   } else if (const auto* over = std::get_if<messages::heartbeat>(&what.what)) {
     if (what.from == parent_ && over->round > number_ && !unsent()) rest(over->round);
   } else if (std::holds_alternative<messages::model_update>(what.what)) {
@@ -103,7 +107,12 @@ void leaf::hear_start(const messages::start_round& s, time_point now, effects& o
     telling_ = telling::awaited;
     return firmware()->call(number_, strategy_->parameters(), now - plan_->start);
   }
-  begin_work(now, out);
+  if (begin_work(now, out)) save_if_resting(out);
+}
+
+/// A leaf that is not sampled is still called when a particle moves to it, and must save that.
+void leaf::save_if_resting(effects& out) {
+  if (!plan_->roster().drawn(id_, number_)) write_down(out);
 }
 
 void leaf::adopt(const messages::tensor& model, round_number r, effects& out) {
@@ -119,8 +128,7 @@ void leaf::adopt(const messages::tensor& model, round_number r, effects& out) {
 }
 
 void leaf::tell(effects& out) {
-  const bool always = plan_->options.checkpoint.every > 0 && plan_->leaves_take_turns();
-  if (always || plan_->checkpointed(number_)) write_down(out);
+  write_down(out);
   if (telling_ != telling::told) return;
   if (plan_->codec) {
     const auto base = plan_->fragments().of(strategy_->parameters(), number_);
@@ -131,11 +139,13 @@ void leaf::tell(effects& out) {
 
 /// Before its proposal goes up: so the monitor has it before the root can close the round.
 void leaf::write_down(effects& out) {
+  if (!saves_after(*plan_, number_)) return;
   member_report r;
   r.member = id_;
   r.round = number_;
   r.what = member_report::kind::written;
   r.state = checkpoint_state();
+  r.extras = write_extras({number_, {}}, {});
   out.reports.push_back(std::move(r));
 }
 

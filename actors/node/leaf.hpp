@@ -18,10 +18,13 @@ class leaf final : public participant {
   /// Whenever `next_deadline` has passed.
   void wake(messages::time_point now, effects& out);
   [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
+  /// For a snapshot; a leaf has no state beyond a participant's.
+  using participant::exchange;
 
  private:
   void hear_start(const messages::start_round& s, messages::time_point now, effects& out);
   void adopt(const messages::tensor& model, messages::round_number r, effects& out);
+  void save_if_resting(effects& out);
   void tell(effects& out) override;
   void write_down(effects& out);
   void rest(messages::round_number r);

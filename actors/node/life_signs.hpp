@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <tuple>
 #include <vector>
 
 #include "messages/types/strong.hpp"
@@ -22,10 +23,15 @@ class life_signs {
     return furthest;
   }
 
+  /// What a snapshot holds of it; see actors/checkpoint/archive.hpp.
+  static auto saved_fields(auto& self) { return std::tie(self.all_); }
+
  private:
   struct heard {
     messages::node_id from;
     messages::round_number round;
+
+    static auto saved_fields(auto& self) { return std::tie(self.from, self.round); }
   };
   std::vector<heard> all_;
 };

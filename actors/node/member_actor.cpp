@@ -129,6 +129,17 @@ const link_handle& member_actor<Core>::link(std::size_t slot) {
   return handle;
 }
 
+template <class Core>
+void member_actor<Core>::exchange(archive& a) {
+  std::vector<std::uint64_t> slots;
+  for (std::size_t slot = 0; slot < links_.size(); ++slot) {
+    if (links_[slot]) slots.push_back(slot);
+  }
+  a(core_, started_, armed_, sent_bytes_, slots);
+  if (!a.reading() || a.failed()) return;
+  for (const auto slot : slots) link(slot);
+}
+
 template class member_actor<node>;
 template class member_actor<leaf>;
 template class member_actor<aggregator>;

@@ -6,6 +6,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/aggregator/aggregator.hpp"
+#include "actors/checkpoint/archive.hpp"
 #include "actors/link/link_actor.hpp"
 #include "actors/node/leaf.hpp"
 #include "actors/node/node.hpp"
@@ -26,6 +27,11 @@ class member_actor : public member_handle::base {
   behavior_type make_behavior() override;
   /// Lets go of the links: a timer that is still armed keeps this object, and they would live on.
   void on_exit() override { links_.clear(); }
+
+  /// For a snapshot: the core, the timer, and which links exist, but not their state.
+  void exchange(archive& a);
+  [[nodiscard]] const std::vector<link_handle>& links() const { return links_; }
+  [[nodiscard]] bool started() const { return started_; }
 
  private:
   template <class Step>

@@ -12,9 +12,6 @@ using messages::time_point;
 
 namespace {
 
-/// Where not all hear each other, some may be so many rounds ahead though nothing was lost.
-constexpr std::uint64_t rounds_apart_max = 3;
-
 /// How far whoever says this is.
 round_number round_of(const messages::content& what) {
   return std::visit([](const auto& message) { return message.round; }, what);
@@ -31,8 +28,7 @@ node::node(node_id id, std::shared_ptr<const plan> shared, std::size_t incarnati
 
 void node::start(time_point now, effects& out) {
   begin_to_beat(now);
-  if (incarnation_ == 0) {
-    if (plan_->resumed) go_on_from(*plan_->resumed);
+  if (incarnation_ == 0 && (!plan_->resumed || restore())) {
     begin(round_number{number_.value + 1}, now, out);
     progress(now, out);
   } else {
@@ -40,11 +36,6 @@ void node::start(time_point now, effects& out) {
     timers_.set(timer::listen, now + patience());
   }
   beat(now, out);
-}
-
-void node::go_on_from(const checkpoint& last) {
-  if (resume() && voting_) voting_->body.restore(adopted_, strategy_->parameters());
-  if (!last.memories.empty()) jury_->recall(last.memories[id_.value], last.round);
 }
 
 void node::hear(const messages::letter& what, time_point now, effects& out) {
@@ -94,6 +85,7 @@ void node::begin(round_number r, time_point now, effects& out) {
   const auto roster = plan_->roster();
   if (roster.away(id_, r)) {
     out.reports.push_back(made_report(member_report::kind::away));
+    save_into(out.reports.back());
     if (r.value == plan_->options.rounds.max) return finish();
     state_ = state::away;
     silent_ = true;
@@ -199,10 +191,7 @@ void node::report_closed(effects& out, std::size_t accepted, std::string failure
   r.failure = std::move(failure);
   if (voting_) r.committed = std::exchange(voting_->committed, std::nullopt);
   r.held_for_liars = held_for_liars_;
-  if (plan_->checkpointed(number_)) {
-    r.state = checkpoint_state();
-    r.memory = jury_->memory();
-  }
+  save_into(r);
   out.reports.push_back(std::move(r));
 }
 

@@ -1,12 +1,14 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <limits>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "actors/jury/jury.hpp"
@@ -32,8 +34,13 @@ class node final : public participant {
   /// Whenever `next_deadline` has passed, or `effects::again` asked for it.
   void wake(messages::time_point now, effects& out);
   [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
+  /// For a snapshot.
+  void exchange(archive& a);
 
  private:
+  /// Where not all hear each other, some may be so many rounds ahead though nothing was lost.
+  static constexpr std::uint64_t rounds_apart_max = 3;
+
   enum class state : unsigned char {
     idle,        ///< Not started.
     collecting,  ///< Has proposed; waits for the others.
@@ -51,10 +58,14 @@ class node final : public participant {
     std::size_t accepted = 0;
     std::string failure{};
     std::optional<commitment> committed{};  ///< Until it is reported.
+
+    static auto saved_fields(auto& self) {
+      return std::tie(self.body, self.combined, self.counted, self.accepted, self.failure,
+                      self.committed);
+    }
   };
 
   // A round: node.cpp.
-  void go_on_from(const checkpoint& last);
   void begin(messages::round_number r, messages::time_point now, effects& out);
   void finish();
   void tell(effects& out) override;
@@ -67,6 +78,11 @@ class node final : public participant {
   void report_quorum_lost(effects& out) const;
   /// Where whom it tells is drawn anew only when nothing has become better.
   void redraw(std::span<const messages::contribution> heard);
+
+  // Checkpoints: node_checkpoint.cpp.
+  /// Resumes from the plan's checkpoint. False: what it had saved is too old to send to others.
+  bool restore();
+  void save_into(member_report& report);
 
   // What others say: node_hears.cpp.
   void hear_update(const messages::letter& l, const messages::model_update& u,
@@ -123,6 +139,12 @@ class node final : public participant {
   early_proposals early_;
   life_signs alive_;
   std::size_t held_for_liars_ = 0;  ///< As the last verdict said.
+
+  static auto saved_fields(auto& self) {
+    return std::tie(self.state_, self.asked_, self.silent_, self.pace_, self.waits_left_,
+                    self.jury_, self.voting_, self.wanted_, self.skip_to_, self.best_, self.round_,
+                    self.early_, self.alive_, self.held_for_liars_);
+  }
 };
 
 }  // namespace starling::actors

@@ -28,6 +28,7 @@ void participant::enter(round_number r) {
   plan_->live.gate->begun(r);
   renew(r);
   number_ = r;
+  used_ = true;
   if (incarnation_ == 0 && plan_->roster().crashes(id_, r)) {
     throw std::runtime_error("node " + std::to_string(id_.value) + " crashes in round " +
                              std::to_string(r.value) + ", as its faults ask");

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <tuple>
 #include <vector>
 
 #include "actors/plan/plan.hpp"
@@ -12,6 +13,8 @@
 #include "messages/types/timer_table.hpp"
 
 namespace starling::actors {
+
+class archive;
 
 /// What all members that learn have in common, whoever combines what they propose: a strategy, the
 /// proposal of the round, and what has become of it. `node` and `leaf` add when a round begins and
@@ -42,9 +45,11 @@ class participant {
   ~participant() = default;  // nobody owns one by this name
 
   void begin_to_beat(messages::time_point now);
-  /// Goes on from a checkpoint: knows the round, and has the strategy as it was. False: nothing had
-  /// been written down of that.
-  bool resume();
+  /// Resumes from the plan's checkpoint: takes its round, and the strategy as it was saved in round
+  /// `saved_in`. False: this member had saved nothing.
+  bool resume(messages::round_number saved_in);
+  /// For a snapshot: `saved_fields` and the strategy.
+  void exchange(archive& a);
   /// Where a particle is spawned in round `r`, or has been since its last, what was here is gone.
   void renew(messages::round_number r);
   /// From now on it is round `r`. Throws where its faults have it crash in that.
@@ -124,6 +129,14 @@ class participant {
   messages::time_point work_ends_;                ///< As it was when the round began.
   std::uint64_t worked_ = 0;
   std::uint64_t reported_ = 0;  ///< Of `worked_`, to the monitor.
+  bool used_ = false;  ///< It has entered a round, or resumed: its strategy may not be a new one.
+
+  static auto saved_fields(auto& self) {
+    return std::tie(self.incarnation_, self.telling_, self.works_ahead_, self.timers_, self.number_,
+                    self.adopted_, self.drawn_, self.mine_, self.previous_, self.refused_,
+                    self.attack_, self.luggage_, self.work_ends_, self.worked_, self.reported_,
+                    self.used_);
+  }
 };
 
 }  // namespace starling::actors

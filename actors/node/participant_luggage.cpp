@@ -4,6 +4,7 @@
 #include <span>
 #include <stdexcept>
 
+#include "actors/checkpoint/archive.hpp"
 #include "actors/node/participant.hpp"
 
 namespace starling::actors {
@@ -27,11 +28,11 @@ std::vector<std::byte> participant::checkpoint_state() const {
   return written;
 }
 
-bool participant::resume() {
-  number_ = plan_->resumed->round;
-  if (!plan_->writes_state(id_, number_)) return false;
+bool participant::resume(round_number saved_in) {
+  const auto last = plan_->resumed->round;
+  number_ = last;
   const auto& written = plan_->resumed->states.at(id_.value);
-  if (written.empty() && plan_->leaves_take_turns()) return false;
+  if (written.empty() || !plan_->writes_state(id_, last)) return false;
   optimizers::state s(written);
   s.exchange(adopted_);
   strategy_->exchange(s);
@@ -39,7 +40,27 @@ bool participant::resume() {
   s.exchange(learned);
   if (s.broken()) throw std::runtime_error("the checkpoint is of another swarm");
   worked_ = reported_ = strategy_->worked().value;
+  used_ = true;
+  number_ = saved_in;
+  renew(last);  // another particle may have been spawned here since
+  number_ = last;
   return true;
+}
+
+void participant::exchange(archive& a) {
+  a(saved_fields(*this));
+  if (!used_ && adopted_.value == 0) return;  // most of a large population
+  std::vector<std::byte> bytes;
+  if (!a.reading()) {
+    optimizers::state s;
+    strategy_->exchange(s);
+    bytes = s.written();
+  }
+  a(bytes);
+  if (!a.reading() || a.failed()) return;
+  optimizers::state s(std::move(bytes));
+  strategy_->exchange(s);
+  if (s.broken()) a.reject();
 }
 
 void participant::depart(effects& out) {

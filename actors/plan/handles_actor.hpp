@@ -3,6 +3,7 @@
 #include <memory>
 #include <mutex>
 #include <shared_mutex>
+#include <tuple>
 #include <vector>
 
 #include <caf/allowed_unsafe_message_type.hpp>
@@ -25,10 +26,14 @@ struct wake_up {};
 struct member_gone {
   messages::node_id member;
   std::string why;
+
+  static auto saved_fields(auto& self) { return std::tie(self.member, self.why); }
 };
 /// To the conspiracy: a member crashed; it may come back.
 struct member_lost {
   messages::node_id member;
+
+  static auto saved_fields(auto& self) { return std::tie(self.member); }
 };
 /// To the monitor: end the run.
 struct interrupt_run {};

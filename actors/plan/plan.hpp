@@ -40,13 +40,21 @@ struct run_counters {
   std::atomic<std::uint64_t> claims_checked{0};  ///< Evaluations spent on what peers claim.
 };
 
-/// What every member has written down after a round: what a run goes on from.
+/// What a run resumes from: the last state that each member had saved when `round` closed.
 struct checkpoint {
   messages::round_number round;
-  /// By member; of inner aggregators, members of other hosts, and idle nodes in a tree: empty.
+  /// By member. Empty for inner aggregators, members of other hosts, and nodes that had not
+  /// finished any round yet.
   std::vector<std::vector<std::byte>> states;
   /// By member that combines: what its jury remembers. None at all where juries remember nothing.
   std::vector<std::vector<std::byte>> memories{};
+  /// By member: the round in which it saved, and what its role adds. None before version 3.
+  std::vector<std::vector<std::byte>> extras{};
+  std::vector<std::byte> progress{};  ///< The best result so far: a `saved_progress`, or empty.
+  /// On virtual time, where timing affects the result: all actors, messages and timers. Else empty.
+  std::vector<std::byte> snapshot{};
+  std::string host{};    ///< The host that wrote it; empty: one process held all members.
+  unsigned version = 3;  ///< Of the file that it was read from.
 };
 
 /// What can be changed of a run that is under way, and what a change must respect.
@@ -123,8 +131,7 @@ struct plan {
   [[nodiscard]] messages::tensor model_in(const messages::tensor& adopted) const {
     return has_variate ? messages::tensor(adopted.values().first(adopted.size() / 2)) : adopted;
   }
-  /// Whether a tree calls some of its leaves only in a round. Each then writes down its state
-  /// whenever it has worked, and a checkpoint holds the latest; who has none has not worked yet.
+  /// Whether a tree calls only some of its leaves in a round.
   [[nodiscard]] bool leaves_take_turns() const {
     return graph->aggregators() > 0 && (options.rounds.sample < 1 || options.rounds.fedbuff);
   }
@@ -180,7 +187,7 @@ struct plan {
   }
   /// The last round that is over before the run begins.
   [[nodiscard]] std::uint64_t rounds_before() const { return resumed ? resumed->round.value : 0; }
-  /// Whether nodes write down their state after round `r`.
+  /// Whether a checkpoint is due after round `r`.
   [[nodiscard]] bool checkpointed(messages::round_number r) const {
     const auto every = options.checkpoint.every;
     return every != 0 && (r.value % every == 0 || r.value == options.rounds.max);
@@ -193,7 +200,7 @@ struct plan {
     return member.value < graph->nodes() ? roster().active(member, r)
                                          : !graph->parent(member).has_value();
   }
-  /// Whether `states`, by member or none at all, are what a run of this process goes on from.
+  /// Whether `states`, by member, lack no member of this process; versions 1 and 2 never do.
   [[nodiscard]] bool is_whole(const std::vector<std::vector<std::byte>>& states,
                               messages::round_number r) const {
     for (auto i = static_cast<std::uint32_t>(leaves_take_turns() ? graph->nodes() : 0);

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "messages/types/refusal.hpp"
@@ -17,6 +18,10 @@ struct refused_proposal {
   messages::refusal why = messages::refusal::late;
   double measured = 0;  ///< What was looked at: rounds behind, elements, what a rule measures.
   double limit = 0;     ///< What would have been accepted.
+
+  static auto saved_fields(auto& self) {
+    return std::tie(self.peer, self.why, self.measured, self.limit);
+  }
 };
 
 /// How much of a combination came from one of the members that it was made of.
@@ -31,6 +36,8 @@ struct counted_proposal {
 struct commitment {
   messages::model_hash model;
   messages::term_number term;  ///< In which this member saw it decided; 0: others told it later.
+
+  static auto saved_fields(auto& self) { return std::tie(self.model, self.term); }
 };
 
 /// What a member tells the swarm's monitor when a round ends for it. Stays in the process.
@@ -55,7 +62,7 @@ struct member_report {
   messages::tensor model;  ///< Only where evaluated.
   std::vector<double>
       positions;  ///< Of some of its particles, d numbers each; only where evaluated.
-  std::vector<std::byte> state;     ///< Only where a checkpoint is due, as what follows:
+  std::vector<std::byte> state;     ///< Only where the member saves, as what follows:
   std::vector<std::byte> memory{};  ///< what its jury remembers; empty where it has none.
   std::vector<refused_proposal> refused;
   std::vector<counted_proposal> counted{};  ///< With closed; empty where nobody counts.
@@ -65,6 +72,14 @@ struct member_report {
   std::optional<commitment> committed{};   ///< Only where nodes vote, with closed.
   std::string failure;                     ///< Why the rule combined nothing; empty where it did.
   std::vector<messages::node_id> missing;  ///< Only with quorum_lost.
+  std::vector<std::byte> extras{};         ///< With `state` and `memory`; see `checkpoint::extras`.
+
+  static auto saved_fields(auto& self) {
+    return std::tie(self.member, self.round, self.what, self.accepted, self.bytes, self.worked,
+                    self.train_score, self.evaluated, self.loss, self.accuracy, self.model,
+                    self.positions, self.state, self.memory, self.refused, self.counted,
+                    self.held_for_liars, self.committed, self.failure, self.missing, self.extras);
+  }
 };
 
 }  // namespace starling::actors

@@ -2,6 +2,7 @@
 
 #include <memory>
 #include <optional>
+#include <tuple>
 
 #include "aggregation/attacks/attack.hpp"
 #include "messages/vocabulary/round_messages.hpp"
@@ -15,6 +16,8 @@ struct whisper {
   messages::node_id from;
   messages::model_update what;  ///< Of an adversary: what it would honestly propose.
   messages::tensor base;        ///< Shape: d; only of an adversary: the model it started from.
+
+  static auto saved_fields(auto& self) { return std::tie(self.from, self.what, self.base); }
 };
 
 /// What an adversary is to tell in `round`.
@@ -23,6 +26,10 @@ struct forgery {
   std::optional<messages::tensor> parameters;  ///< Shape: d; none: it says nothing.
   /// What the attack has become by then: the liars write it down.
   std::shared_ptr<const aggregation::attack> learned{};
+
+  static auto saved_fields(auto& self) {
+    return std::tie(self.round, self.parameters, self.learned);
+  }
 };
 
 }  // namespace starling::actors

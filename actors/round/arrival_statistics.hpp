@@ -3,6 +3,7 @@
 #include <array>
 #include <cstddef>
 #include <optional>
+#include <tuple>
 
 #include "messages/types/time.hpp"
 
@@ -17,6 +18,9 @@ class arrival_statistics {
   void add(messages::duration delay);
   /// median + deviations · MAD; none before the first delay.
   [[nodiscard]] std::optional<messages::duration> bound(double deviations) const;
+
+  /// What a snapshot holds of it; see actors/checkpoint/archive.hpp.
+  static auto saved_fields(auto& self) { return std::tie(self.delays_, self.added_); }
 
  private:
   std::array<messages::duration, window> delays_{};

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <tuple>
 #include <vector>
 
 #include "actors/plan/swarm_options.hpp"
@@ -90,6 +91,13 @@ class round {
   /// staleness where the options say so. Nothing of the round is kept but its number and `spoilt`.
   [[nodiscard]] std::vector<messages::contribution> take();
 
+  /// What a snapshot holds of it; see actors/checkpoint/archive.hpp.
+  static auto saved_fields(auto& self) {
+    return std::tie(self.number_, self.dimension_, self.expected_, self.arrived_, self.spoilt_,
+                    self.opened_, self.overdue_at_, self.repair_at_, self.absent_, self.held_until_,
+                    self.deadlines_missed_, self.deadlines_passed_, self.recent_);
+  }
+
  private:
   enum class timer : unsigned char {
     held,     ///< Whoever holds the round is asked again.
@@ -100,6 +108,8 @@ class round {
   struct arrival {
     messages::contribution what;
     messages::round_number of;
+
+    static auto saved_fields(auto& self) { return std::tie(self.what, self.of); }
   };
   /// What a semi-synchronous round learns from those before it.
   struct history {
@@ -107,6 +117,10 @@ class round {
     messages::time_point opened;
     messages::time_point opened_before;
     std::vector<messages::node_id> owing;  ///< Missing when the round before closed; ascending.
+
+    static auto saved_fields(auto& self) {
+      return std::tie(self.delays, self.opened, self.opened_before, self.owing);
+    }
   };
 
   void note_late(messages::node_id from, messages::time_point now);

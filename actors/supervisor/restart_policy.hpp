@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <map>
+#include <tuple>
 #include <vector>
 
 #include "actors/plan/swarm_options.hpp"
@@ -21,10 +22,15 @@ class restart_policy {
   /// How often it has crashed in all: the number of its next incarnation.
   [[nodiscard]] std::size_t crashes(messages::node_id member) const;
 
+  /// What a snapshot holds of it; see actors/checkpoint/archive.hpp.
+  static auto saved_fields(auto& self) { return std::tie(self.members_); }
+
  private:
   struct history {
     std::vector<messages::time_point> recent;  // within the window, at most restarts_max + 1
     std::size_t total = 0;
+
+    static auto saved_fields(auto& self) { return std::tie(self.recent, self.total); }
   };
   supervision_options options_;
   std::map<messages::node_id, history> members_;

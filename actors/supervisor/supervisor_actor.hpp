@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <memory>
+#include <tuple>
 
 #include <caf/typed_event_based_actor.hpp>
 
@@ -18,6 +19,9 @@ class supervisor_actor : public supervisor_handle::base {
                    std::function<void()> on_spawned);
 
   behavior_type make_behavior() override;
+
+  /// What a snapshot holds of it; see actors/checkpoint/archive.hpp.
+  static auto saved_fields(auto& self) { return std::tie(self.policy_); }
 
  private:
   void spawn_all(std::size_t incarnation);

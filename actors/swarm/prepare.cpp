@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "actors/adversary/adversary.hpp"
+#include "actors/checkpoint/resume.hpp"
 #include "actors/compatibility/rule_limits.hpp"
 #include "actors/compatibility/table.hpp"
 #include "actors/jury/suspicion.hpp"
@@ -168,26 +169,6 @@ void add_adversaries(plan& run, const plug_ins& own) {
   };
 }
 
-/// The attack goes on with what it had learned by the round of the checkpoint: each liar wrote down
-/// what it was when that one last spoke.
-void recall_attack(plan& run) {
-  if (!run.resumed || !run.eavesdropper || run.eavesdropper->memory().empty()) return;
-  std::vector<double> last;
-  for (auto i = run.options.nodes - run.options.adversaries.count; i < run.options.nodes; ++i) {
-    optimizers::state s(run.resumed->states[i]);
-    round_number adopted;
-    s.exchange(adopted);
-    run.strategies(node_id{static_cast<std::uint32_t>(i)})->exchange(s);
-    std::vector<double> learned(s.left() / sizeof(double));
-    s.exchange(learned);
-    if (!s.broken()) last = std::max(last, learned);
-  }
-  run.eavesdropper = run.eavesdropper->recall(last);
-  if (!run.eavesdropper) {
-    throw invalid_swarm("--resume", "it does not say what its adversaries had learned");
-  }
-}
-
 }  // namespace
 
 plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& context) {
@@ -248,7 +229,7 @@ prepared prepare(swarm_options options, plug_ins own) {
   add_adversaries(run, own);
   run.resumed = std::move(own.resumed);
   check_state(run);
-  recall_attack(run);
+  prepare_resume(run);
   return out;
 }
 

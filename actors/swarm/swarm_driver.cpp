@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <optional>
 
 #include <sys/resource.h>
 #include <caf/actor_system.hpp>
@@ -20,6 +21,7 @@
 #include "actors/link/link_actor.hpp"
 #include "actors/supervisor/supervisor_actor.hpp"
 #include "actors/swarm/monitor/monitor_actor.hpp"
+#include "actors/swarm/virtual_run_driver.hpp"
 #include "actors/task/member_figures.hpp"
 #include "optimizers/machine/cores_driver.hpp"
 #include "transports/emulation/emulated_link.hpp"
@@ -66,20 +68,6 @@ class configuration : public caf::actor_system_config {
 
 bool interrupted(const run_settings& settings) {
   return settings.interrupt != nullptr && settings.interrupt->load(std::memory_order_relaxed);
-}
-
-/// Fires timers in order, as fast as the actors can follow, until the run is over.
-void run_virtually(caf::actor_system& system, const run_settings& settings,
-                   const std::future<run_result>& done, const monitor_handle& monitor) {
-  auto& scheduler = dynamic_cast<caf::scheduler::test_coordinator&>(system.scheduler());
-  while (done.wait_for(std::chrono::seconds(0)) != std::future_status::ready) {
-    constexpr std::size_t jobs_per_look = 100;  // a job may be a round of training
-    const bool idle = scheduler.run(jobs_per_look) < jobs_per_look;
-    if (interrupted(settings)) caf::anon_send(monitor, interrupt_run{});
-    if (idle && !scheduler.trigger_timeout() && !scheduler.has_job()) {
-      caf::anon_send(monitor, interrupt_run{});  // nothing can ever happen again
-    }
-  }
 }
 
 void run_really(const run_settings& settings, const std::future<run_result>& done,
@@ -178,17 +166,24 @@ void open(host_actors& hosts, const std::function<void()>& end_others) {
   }
 }
 
-run_result run_actors(plan description, const run_settings& settings) {
-  const auto wall_start = steady_clock::now();
-  configuration config(settings, description.options);
-  caf::actor_system system(config);
-  description.start = system.clock().now();
+std::shared_ptr<const plan> started_plan(plan description, const run_settings& settings,
+                                         messages::time_point now) {
+  description.start = now;
   if (settings.virtual_time) description.trace = std::make_unique<messages::content_hash>();
   if (settings.host) {
     const auto& hosts = description.options.hosts.list;
     description.presence = std::make_shared<host_presence>(hosts.size());
   }
-  const auto shared = std::make_shared<const plan>(std::move(description));
+  return std::make_shared<const plan>(std::move(description));
+}
+
+run_result run_actors(plan description, const run_settings& settings) {
+  const auto wall_start = steady_clock::now();
+  std::optional<virtual_run> simulated;
+  if (settings.virtual_time) simulated.emplace(description, settings);
+  configuration config(settings, description.options);
+  caf::actor_system system(config);
+  const auto shared = started_plan(std::move(description), settings, system.clock().now());
 
   auto promise = std::make_shared<std::promise<run_result>>();
   auto done = promise->get_future();
@@ -207,8 +202,9 @@ run_result run_actors(plan description, const run_settings& settings) {
       if (told) told(r);
     };
   }
-  wires->monitor = system.spawn<monitor_actor>(shared, std::move(on_round), std::move(on_refusal),
-                                               settings.on_checkpoint, std::move(promise));
+  wires->monitor = system.spawn<monitor_actor>(
+      shared, std::move(on_round), std::move(on_refusal),
+      simulated ? simulated->on_checkpoint() : settings.on_checkpoint, std::move(promise));
   if (shared->eavesdropper) {
     wires->conspiracy = system.spawn<conspiracy_actor>(shared, wires->members, wires->monitor);
   }
@@ -224,17 +220,17 @@ run_result run_actors(plan description, const run_settings& settings) {
     hosts = std::make_unique<host_actors>(system, wires, supervisor, settings.host);
     open(*hosts, [&] { take_down(system, *wires, supervisor, settings.virtual_time); });
     connect_topics(settings, *shared, *hosts);
-  } else {
+  } else if (!simulated) {
     caf::anon_send(supervisor, start_swarm{});
   }
 
-  if (settings.virtual_time) {
-    run_virtually(system, settings, done, wires->monitor);
-  } else {
-    run_really(settings, done, wires->monitor);
-  }
   run_result result;
   try {
+    if (simulated) {
+      simulated->run({&system, wires, supervisor}, done);
+    } else {
+      run_really(settings, done, wires->monitor);
+    }
     result = done.get();
   } catch (...) {
     disconnect_topics(settings);

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <string>
+
 #include "actors/plan/plan.hpp"
 #include "actors/plan/run_settings.hpp"
 
@@ -9,5 +11,9 @@ namespace starling::actors {
 /// Blocks; every actor is gone when it returns.
 /// Throws: what `on_round` or the plan's `evaluate` throws.
 run_result run_in_process(plan shared, const run_settings& settings);
+
+/// On virtual time: why this run, or one that resumes from its checkpoints, may not end with the
+/// bits of an uninterrupted run. Empty where it will.
+[[nodiscard]] std::string resume_warning(const plan& run, const run_settings& settings);
 
 }  // namespace starling::actors

@@ -119,7 +119,9 @@ void check_state(const plan& run) {
                                                        : nullptr;
   if (key == nullptr) return;
   optimizers::state s;
-  if (!run.strategies(node_id{0})->exchange(s)) {
+  // A program always can; it is not started for a node that may live on another host.
+  const bool program = std::holds_alternative<strategy::process>(o.strategy);
+  if (!program && !run.strategies(node_id{0})->exchange(s)) {
     throw invalid_swarm(key, "this strategy cannot write down its state; those of Starling can");
   }
   const auto rule = run.live.rules->at(round_number{1})->make();
@@ -128,34 +130,6 @@ void check_state(const plan& run) {
                         "the rule carries something from round to round that it cannot write "
                         "down; those of Starling can");
   }
-  if (!run.resumed) return;
-  const auto& memories = run.resumed->memories;
-  if (!memories.empty() && memories.size() != run.graph->members()) {
-    throw invalid_swarm(key, "it is of another swarm");
-  }
-  if (run.resumed->states.size() != run.graph->members()) {
-    throw invalid_swarm(key, "it is of " + std::to_string(run.resumed->states.size()) +
-                                 " members, and this swarm has " +
-                                 std::to_string(run.graph->members()));
-  }
-  if (run.resumed->round.value >= o.rounds.max) {
-    throw invalid_swarm("rounds.max", "the checkpoint is of round " +
-                                          std::to_string(run.resumed->round.value) +
-                                          ": nothing is left to do");
-  }
-  // Those of nodes that live elsewhere, or are idle in a tree, are empty.
-  const auto nodes = std::span(run.resumed->states).first(o.nodes);
-  const auto written = std::ranges::find_if(nodes, [](const auto& n) { return !n.empty(); });
-  if (written == nodes.end() && run.leaves_take_turns()) return;
-  if (written == nodes.end()) throw invalid_swarm(key, "it is of another host");
-  optimizers::state first(*written);
-  round_number adopted;
-  first.exchange(adopted);
-  const node_id whose{static_cast<std::uint32_t>(written - nodes.begin())};
-  run.strategies(whose)->exchange(first);
-  std::vector<std::byte> of_its_attack(run.lies(whose) ? first.left() : 0);
-  first.exchange(of_its_attack);
-  if (first.broken()) throw invalid_swarm(key, "it is of another swarm");
 }
 
 }  // namespace starling::actors

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <map>
 #include <optional>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -35,6 +36,10 @@ class ballot {
     std::size_t members = 4;                            ///< n; at least 3 f + 1.
     std::size_t byzantine = 1;                          ///< f.
     messages::duration wait = std::chrono::seconds(1);  ///< For each step of the first term.
+
+    static auto saved_fields(auto& self) {
+      return std::tie(self.members, self.byzantine, self.wait);
+    }
   };
   using effects = std::vector<messages::vote_message>;
   /// What became of a message.
@@ -50,6 +55,8 @@ class ballot {
   /// nothing. A `self` of n or more is no member: it finds out what is decided, and says nothing.
   ballot(options o, messages::node_id self, messages::round_number round,
          const messages::model_hash& own, bool restarted = false);
+  /// To be filled from a snapshot.
+  ballot() = default;
 
   void start(messages::time_point now, effects& out) { enter({1}, now, out); }
   /// `from`: below n.
@@ -71,6 +78,13 @@ class ballot {
   [[nodiscard]] std::size_t quorum() const;
   [[nodiscard]] messages::node_id leader(messages::term_number term) const;
 
+  /// What a snapshot holds of it; see actors/checkpoint/archive.hpp.
+  static auto saved_fields(auto& self) {
+    return std::tie(self.options_, self.self_, self.round_, self.own_, self.fit_, self.uncertain_,
+                    self.silent_in_, self.term_, self.step_, self.tallies_, self.prepared_,
+                    self.prepared_in_, self.voted_, self.due_, self.decided_, self.decided_in_);
+  }
+
  private:
   using models = std::map<messages::node_id, messages::model_hash>;
   enum class step : unsigned char { proposing, voting, committing };
@@ -80,6 +94,10 @@ class ballot {
     models votes;
     models commits;
     std::map<messages::node_id, messages::pledge> pledges;
+
+    static auto saved_fields(auto& self) {
+      return std::tie(self.candidate, self.votes, self.commits, self.pledges);
+    }
   };
 
   void enter(messages::term_number term, messages::time_point now, effects& out);
@@ -112,7 +130,7 @@ class ballot {
   messages::round_number round_;
   messages::model_hash own_;
   std::map<messages::model_hash, bool> fit_;  // at most one for each term that had a candidate
-  bool uncertain_;                            // it has restarted, and heard nothing since
+  bool uncertain_ = false;                    // it has restarted, and heard nothing since
   messages::term_number silent_in_;           // and in all terms before
   messages::term_number term_{0};
   step step_ = step::proposing;

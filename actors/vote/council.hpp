@@ -4,6 +4,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <tuple>
 #include <vector>
 
 #include "actors/reports/member_report.hpp"
@@ -41,6 +42,10 @@ class council {
     commitment what;
     messages::tensor model;
     bool own = false;  ///< It is the one that this node moved.
+
+    static auto saved_fields(auto& self) {
+      return std::tie(self.round, self.what, self.model, self.own);
+    }
   };
 
   /// `restarted`: it may have voted in the round under way and forgotten it.
@@ -67,16 +72,28 @@ class council {
   /// Who has not said that it is in round `r` or a later one, or says nothing more in its ballot.
   [[nodiscard]] std::vector<messages::node_id> silent(messages::round_number r) const;
 
+  /// What a snapshot holds of it; see actors/checkpoint/archive.hpp.
+  static auto saved_fields(auto& self) {
+    return std::tie(self.restarted_, self.at_, self.own_, self.own_hash_, self.ballot_,
+                    self.former_, self.shown_, self.early_, self.claims_, self.pending_,
+                    self.committed_, self.fetch_, self.answers_, self.sought_, self.seek_due_,
+                    self.decided_);
+  }
+
  private:
   struct known {
     messages::round_number round;
     commitment what;
     messages::tensor model;
+
+    static auto saved_fields(auto& self) { return std::tie(self.round, self.what, self.model); }
   };
   struct claim {
     messages::node_id from;
     messages::round_number round;
     messages::model_hash model;
+
+    static auto saved_fields(auto& self) { return std::tie(self.from, self.round, self.model); }
   };
   /// A model that is asked for, from one after the other.
   struct fetch {
@@ -86,11 +103,17 @@ class council {
     std::uint32_t attempts = 0;
     std::vector<messages::node_id> asked;
     messages::time_point due;
+
+    static auto saved_fields(auto& self) {
+      return std::tie(self.round, self.model, self.likely, self.attempts, self.asked, self.due);
+    }
   };
   struct answer {
     messages::node_id to;
     messages::model_hash model;
     messages::time_point when;
+
+    static auto saved_fields(auto& self) { return std::tie(self.to, self.model, self.when); }
   };
 
   /// Of who has no vote: it may ask, as all do.

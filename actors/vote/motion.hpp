@@ -1,6 +1,7 @@
 #pragma once
 
 #include <span>
+#include <tuple>
 
 #include "messages/types/tensor.hpp"
 #include "messages/vocabulary/contribution.hpp"
@@ -13,6 +14,8 @@ struct motion {
   messages::round_number round;
   messages::tensor model;  ///< Shape: d.
   double reach = 0;        ///< How far from it another's may be for this node to vote for it.
+
+  static auto saved_fields(auto& self) { return std::tie(self.round, self.model, self.reach); }
 };
 
 /// |a - b|; infinite where they differ in shape, or one holds what is not finite.

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <map>
 #include <span>
+#include <tuple>
 #include <vector>
 
 #include "aggregation/options.hpp"
@@ -50,6 +51,10 @@ class reputation_book {
     standing is = standing::free;
     std::size_t clean = 0;  ///< Of one in quarantine: rounds of good conduct since its last lie.
     bool operator==(const record&) const = default;
+
+    static auto saved_fields(auto& self) {
+      return std::tie(self.good, self.bad, self.is, self.clean);
+    }
   };
 
   explicit reputation_book(const reputation_options& policy) : policy_(policy) {}
@@ -70,10 +75,15 @@ class reputation_book {
   [[nodiscard]] const std::map<messages::node_id, record>& records() const { return records_; }
   void restore(messages::node_id peer, const record& what) { records_[peer] = what; }
 
+  /// All that changes, the open round included: for a snapshot of the run.
+  static auto saved_fields(auto& self) { return std::tie(self.records_, self.open_); }
+
  private:
   struct notes {
     bool good = false;
     conduct worst = conduct::good;
+
+    static auto saved_fields(auto& self) { return std::tie(self.good, self.worst); }
   };
   void settle(record& of, const notes& seen) const;
 

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/checkpoint/resume.hpp"
 #include "actors/compatibility/table.hpp"
 #include "actors/host/settings/host_counters.hpp"
 #include "actors/metrics/checkpoint_metrics_driver.hpp"
@@ -24,6 +25,7 @@
 #include "deploy/library/own_host_driver.hpp"
 #include "deploy/model/onnx_embedder.hpp"
 #include "deploy/model/trained_model.hpp"
+#include "deploy/process/process_member_driver.hpp"
 #include "deploy/report/diagnosis/diagnosis.hpp"
 #include "deploy/report/members/deployment_view.hpp"
 #include "deploy/report/run_directory.hpp"
@@ -106,7 +108,8 @@ whole_run::~whole_run() {
 }
 
 void whole_run::tell(run_news::kind what, const std::string& text) const {
-  if (wishes_.on_news && !text.empty()) wishes_.on_news({what, text});
+  if (wishes_.on_news) wishes_.on_news({what, text});
+  if (text.empty()) return;
   if (!wishes_.on_news && what == run_news::kind::warning) std::cerr << "warning: " + text + '\n';
 }
 
@@ -133,6 +136,11 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
   }
   try {
     own = plug_ins_for(options_, std::move(own));
+    if (own.strategies && (checkpoints_.writes() || wishes_.resume)) {
+      own.strategies = warning_of_unsaved_state(
+          std::move(own.strategies),
+          [this](const auto& text) { tell(run_news::kind::warning, text); });
+    }
     resume(own);
     if (wishes_.start_from) {
       own.start = [from = *wishes_.start_from](const optimizers::model& learned) {
@@ -153,6 +161,7 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
     for (const auto& remark : ready_.data.remarks) tell(run_news::kind::remark, remark);
     tell(run_news::kind::remark, std::string(actors::remark_of(*ready_.run.graph)));
     join_hosts();
+    actors::check_resumed_host(ready_.run);
     // Nodes that evaluate for a root report their own metrics where it lives on another host.
     if (own.strategies && ready_.run.root_elsewhere()) ready_.run.evaluate = own.evaluate;
     agents_ = attach_agents(ready_.run, [this](const std::string& text, bool problem) {
@@ -275,6 +284,7 @@ const report_input& whole_run::run(actors::run_settings settings) {
   actors::check_compatibility({ready_.run, own_, context});
   began_ = true;
   settings.host = host_;
+  tell(run_news::kind::warning, actors::resume_warning(ready_.run, settings));
   if (checkpoints_.writes()) {
     auto counted = std::make_shared<actors::checkpoint_metrics>();
     if (metrics_) metrics_->show(counted);

@@ -16,11 +16,14 @@ using messages::failure;
 using read_outcome = messages::result<actors::checkpoint, std::string>;
 
 constexpr std::string_view first_format = "starling checkpoint 1";
-constexpr std::string_view begin = "starling checkpoint 2\n";
+constexpr std::string_view second_format = "starling checkpoint 2\n";
+constexpr std::string_view begin = "starling checkpoint 3\n";
 constexpr std::size_t hash_digits = 64;
 
-std::string hash_of(std::string_view bytes) {
+/// From version 3 on the hash also covers the `first_line`, which names the version.
+std::string hash_of(std::string_view bytes, std::string_view first_line = {}) {
   messages::content_hash hash;
+  hash.add(std::as_bytes(std::span(first_line)));
   hash.add(std::as_bytes(std::span(bytes)));
   return hash.hex();
 }
@@ -34,17 +37,34 @@ read_outcome damaged() {
 
 using parts = std::vector<std::vector<std::byte>>;
 
-/// Takes parts of those sizes off the body; false: it does not have them.
+/// Takes a part of that size off the body; false: it does not have it.
+bool take_part(const json& size, std::string_view& body, std::vector<std::byte>& out) {
+  if (!size.is_number_unsigned() || size.get<std::uint64_t>() > body.size()) return false;
+  out.resize(size.get<std::size_t>());
+  if (!out.empty()) std::memcpy(out.data(), body.data(), out.size());
+  body.remove_prefix(out.size());
+  return true;
+}
+
 bool take_parts(const json& sizes, std::string_view& body, parts& out) {
   if (!sizes.is_array()) return false;
   for (const auto& size : sizes) {
-    if (!size.is_number_unsigned() || size.get<std::uint64_t>() > body.size()) return false;
-    const auto length = size.get<std::size_t>();
-    auto& part = out.emplace_back(length);
-    if (length > 0) std::memcpy(part.data(), body.data(), length);
-    body.remove_prefix(length);
+    if (!take_part(size, body, out.emplace_back())) return false;
   }
   return true;
+}
+
+/// What version 3 adds; each part may be missing.
+bool take_additions(const json& head, std::string_view& body, actors::checkpoint& out) {
+  const json& extras = json_member(head, "extras");
+  const json& progress = json_member(head, "progress");
+  const json& snapshot = json_member(head, "snapshot");
+  const json& host = json_member(head, "host");
+  if (host.is_string()) out.host = host.get<std::string>();
+  return (host.is_null() || host.is_string()) &&
+         (extras.is_null() || take_parts(extras, body, out.extras)) &&
+         (progress.is_null() || take_part(progress, body, out.progress)) &&
+         (snapshot.is_null() || take_part(snapshot, body, out.snapshot));
 }
 
 json sizes_of(const parts& all) {
@@ -53,20 +73,23 @@ json sizes_of(const parts& all) {
   return sizes;
 }
 
-/// The states, and what juries remember, that the head says to be in the body: all of it.
-read_outcome states_of(const json& head, std::string_view body) {
+/// The parts that the head says to be in the body: all of it.
+read_outcome states_of(const json& head, std::string_view body, unsigned version) {
   const json& round = json_member(head, "round");
   if (!round.is_number_unsigned()) return damaged();
   actors::checkpoint out;
   out.round = {round.get<std::uint64_t>()};
+  out.version = version;
   if (!take_parts(json_member(head, "sizes"), body, out.states)) return damaged();
   const json& memories = json_member(head, "memories");
   if (!memories.is_null() && !take_parts(memories, body, out.memories)) return damaged();
+  if (version >= 3 && !take_additions(head, body, out)) return damaged();
   return body.empty() ? read_outcome(std::move(out)) : damaged();
 }
 
 /// The head, up to the first line end, and whose swarm it is.
-read_outcome read_parts(std::string_view bytes, bool first, const std::string& swarm) {
+read_outcome read_parts(std::string_view bytes, unsigned version, const std::string& swarm) {
+  const bool first = version == 1;
   const auto end = bytes.find('\n');
   if (end == std::string_view::npos) return refused("it is no checkpoint");
   const json head = json::parse(bytes.substr(0, end), nullptr, false);
@@ -78,7 +101,7 @@ read_outcome read_parts(std::string_view bytes, bool first, const std::string& s
     return refused("it is of another swarm, or its file has been changed since");
   }
   if (first && json_member(head, "hash") != hash_of(body)) return damaged();
-  return states_of(head, body);
+  return states_of(head, body, version);
 }
 
 }  // namespace
@@ -86,32 +109,41 @@ read_outcome read_parts(std::string_view bytes, bool first, const std::string& s
 std::string checkpoint_bytes(const actors::checkpoint& what, std::string_view swarm) {
   json head = {{"swarm", swarm}, {"round", what.round.value}, {"sizes", sizes_of(what.states)}};
   if (!what.memories.empty()) head["memories"] = sizes_of(what.memories);
+  if (!what.extras.empty()) head["extras"] = sizes_of(what.extras);
+  if (!what.progress.empty()) head["progress"] = what.progress.size();
+  if (!what.snapshot.empty()) head["snapshot"] = what.snapshot.size();
+  if (!what.host.empty()) head["host"] = what.host;
   const auto line = head.dump() + '\n';
-  std::size_t total = 0;
-  for (const auto* all : {&what.states, &what.memories}) {
-    for (const auto& part : *all) total += part.size();
+  std::vector<std::span<const std::byte>> body;
+  for (const auto* all : {&what.states, &what.memories, &what.extras}) {
+    body.insert(body.end(), all->begin(), all->end());
   }
+  body.emplace_back(what.progress);
+  body.emplace_back(what.snapshot);
+  std::size_t total = 0;
+  for (const auto part : body) total += part.size();
   std::string out;
   out.reserve(begin.size() + hash_digits + 1 + line.size() + total);
   out.append(begin).append(hash_digits, '0').append("\n").append(line);
-  for (const auto* all : {&what.states, &what.memories}) {
-    for (const auto& part : *all) {
-      out.append(reinterpret_cast<const char*>(part.data()), part.size());
-    }
-  }
+  for (const auto part : body) out.append(reinterpret_cast<const char*>(part.data()), part.size());
   const auto hashed = std::string_view(out).substr(begin.size() + hash_digits);
-  out.replace(begin.size(), hash_digits, hash_of(hashed));
+  out.replace(begin.size(), hash_digits, hash_of(hashed, begin));
   return out;
 }
 
 read_outcome read_checkpoint(std::string_view bytes, const swarm_names& swarm) {
-  if (!bytes.starts_with(begin)) return read_parts(bytes, true, swarm.first);
+  const bool second = bytes.starts_with(second_format);
+  if (!second && !bytes.starts_with(begin)) {
+    if (!bytes.starts_with("starling checkpoint ")) return read_parts(bytes, 1, swarm.first);
+    return refused("its format is of a later version of Starling, or it is damaged");
+  }
   bytes.remove_prefix(begin.size());
   if (bytes.size() <= hash_digits) return damaged();
   const auto hashed = bytes.substr(hash_digits);
-  if (bytes.substr(0, hash_digits) != hash_of(hashed) || !hashed.starts_with('\n'))
+  if (bytes.substr(0, hash_digits) != hash_of(hashed, second ? "" : begin) ||
+      !hashed.starts_with('\n'))
     return damaged();
-  return read_parts(hashed.substr(1), false, swarm.now);
+  return read_parts(hashed.substr(1), second ? 2 : 3, swarm.now);
 }
 
 }  // namespace starling::deploy

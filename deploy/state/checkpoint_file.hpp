@@ -14,11 +14,11 @@ struct swarm_names {
   std::string first;  ///< As version 1 did.
 };
 
-/// Version 2 of the format, see docs/reference/checkpoint.md: its name, a hash of all that follows,
-/// a line of JSON, and the nodes' states, one after the other.
+/// Version 3 of the format, see docs/reference/checkpoint.md: its name, a hash of all that follows,
+/// a line of JSON, and the parts that the line lists, one after the other.
 std::string checkpoint_bytes(const actors::checkpoint& what, std::string_view swarm);
 
-/// Any bytes give a checkpoint, of version 1 or 2, or one sentence that says why not: of another
+/// Any bytes give a checkpoint, of version 1 to 3, or one sentence that says why not: of another
 /// swarm, cut, changed. Nothing is allocated for a length before its bytes are there.
 messages::result<actors::checkpoint, std::string> read_checkpoint(std::string_view bytes,
                                                                   const swarm_names& swarm);

@@ -39,7 +39,7 @@ class personal_layers final : public wrapping_strategy<> {
     const bool can = inner_->exchange(s);
     if (!s.reading()) return can;
     adopted_ = shared_->part_of(inner_->parameters());
-    show_(inner_->parameters());
+    if (worked().value > 0) show_(inner_->parameters());
     return can;
   }
 
@@ -75,7 +75,7 @@ class ditto_learner final : public wrapping_strategy<> {
   }
   bool exchange(state& s) override {
     own_->exchange(s);
-    if (s.reading()) show_(own_->parameters());
+    if (s.reading() && own_->worked().value > 0) show_(own_->parameters());
     return inner_->exchange(s);
   }
 

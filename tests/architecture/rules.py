@@ -60,6 +60,8 @@ TESTED_AT = {
     **{f"actors/compatibility/{unit}.cpp": "tests/actors/compatibility/table_test.cpp"
        for unit in ("rejections", "rule_limits", "swarm_facts", "warnings")},
     "actors/aggregator/aggregator_rewind.cpp": "tests/actors/aggregator/root_restart_test.cpp",
+    **{f"actors/{unit}_checkpoint.cpp": "tests/simulation/resume_test.cpp"
+       for unit in ("aggregator/aggregator", "node/node", "swarm/monitor/progress")},
     "actors/node/node_catch_up.cpp": "tests/actors/node/node_test.cpp",
     "actors/node/node_hears.cpp": "tests/actors/node/node_test.cpp",
     "actors/node/participant.cpp": "tests/actors/node/node_test.cpp",

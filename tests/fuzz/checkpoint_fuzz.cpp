@@ -1,7 +1,10 @@
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string_view>
+#include <vector>
 
+#include "actors/checkpoint/resume.hpp"
 #include "deploy/state/checkpoint_file.hpp"
 #include "tests/fuzz/require.hpp"
 
@@ -11,6 +14,11 @@ using namespace starling;
 /// checkpoint no larger than they, which reads the same once it is written again.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);  // NOLINT
+  // A mutation never gets past the hash, so the archive is also given the bytes as they are.
+  actors::archive parts(std::as_bytes(std::span(bytes)), 3);
+  std::vector<actors::member_report> reports;
+  parts(reports);
+  require(reports.size() <= size);
   const deploy::swarm_names swallows{"swallows", "swallows"};
   const auto read = deploy::read_checkpoint(bytes, swallows);
   if (!read) {
@@ -23,5 +31,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto again =
       deploy::read_checkpoint(deploy::checkpoint_bytes(*read, swallows.now), swallows);
   require(again && again->round == read->round && again->states == read->states);
+  require(again->extras == read->extras && again->snapshot == read->snapshot);
+  static_cast<void>(actors::progress_of(*read));
   return 0;
 }

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <tuple>
+
 #include "messages/types/random.hpp"
 #include "transports/emulation/emulation.hpp"
 #include "transports/link/link.hpp"
@@ -18,6 +20,11 @@ class emulated_link final : public link {
 
   void carry(const passage& letter, messages::duration since_start,
              std::vector<messages::duration>& arrivals) override;
+
+  /// All that changes: for a snapshot of the run.
+  static auto saved_fields(auto& self) {
+    return std::tie(self.random_, self.free_at_, self.last_arrival_);
+  }
 
  private:
   [[nodiscard]] bool cut(const passage& letter, messages::duration since_start) const;

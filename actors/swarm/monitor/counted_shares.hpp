@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -25,6 +26,11 @@ class round_shares {
   void add(const member_report& report, const topology& graph);
   /// Shape: nodes; empty where nothing was counted.
   [[nodiscard]] std::vector<counted_node> mean(const topology& graph) const;
+
+  /// What a snapshot holds of it; see actors/checkpoint/archive.hpp.
+  static auto saved_fields(auto& self) {
+    return std::tie(self.sums_, self.combinations_, self.branches_);
+  }
 
  private:
   using combination = std::vector<counted_proposal>;

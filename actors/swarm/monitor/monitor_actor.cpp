@@ -2,6 +2,8 @@
 
 #include <exception>
 
+#include "actors/checkpoint/archive.hpp"
+
 namespace starling::actors {
 
 monitor_actor::monitor_actor(caf::actor_config& config, std::shared_ptr<const plan> shared,
@@ -38,12 +40,21 @@ monitor_actor::behavior_type monitor_actor::make_behavior() {
   };
 }
 
+void monitor_actor::exchange(archive& a, const checkpoint* from) {
+  if (from != nullptr) {
+    progress_.resume_snapshot(*from, a, clock().now());
+  } else {
+    a(progress_);
+  }
+  a(armed_);
+}
+
 void monitor_actor::publish(const std::vector<round_report>& closed) {
   for (const auto& round : closed) {
     if (on_round_) on_round_(round);
   }
-  if (const auto whole = progress_.take_checkpoint(); whole && on_checkpoint_) {
-    on_checkpoint_(*whole);
+  while (const auto due = progress_.take_checkpoint()) {
+    if (on_checkpoint_) on_checkpoint_(*due);
   }
   if (progress_.over() && done_) {
     done_->set_value(progress_.result(clock().now()));

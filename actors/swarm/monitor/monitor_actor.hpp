@@ -26,6 +26,9 @@ class monitor_actor : public monitor_handle::base {
 
   behavior_type make_behavior() override;
 
+  /// For a snapshot. `from`: the checkpoint that it is read from; null to write.
+  void exchange(archive& a, const checkpoint* from);
+
  private:
   void publish(const std::vector<round_report>& closed);
 

@@ -24,7 +24,8 @@ progress::progress(std::shared_ptr<const plan> shared, time_point now)
       first_open_(plan_->rounds_before() + 1),
       passed_(plan_->graph->nodes(), plan_->rounds_before()),
       down_(plan_->graph->nodes(), false),
-      members_live_(plan_->nodes_here()) {
+      members_live_(plan_->nodes_here()),
+      saved_(plan_->graph->members(), plan_->options.checkpoint.every) {
   result_.name = plan_->options.name;
   result_.seed = plan_->options.seed;
   result_.nodes = plan_->graph->nodes();
@@ -32,6 +33,7 @@ progress::progress(std::shared_ptr<const plan> shared, time_point now)
   for (std::uint32_t i = 0; i < result_.nodes; ++i) {
     if (plan_->lies(node_id{i})) result_.adversaries.push_back(node_id{i});
   }
+  if (plan_->resumed) resume(*plan_->resumed);
 }
 
 std::vector<round_report> progress::add(const member_report& report, time_point now) {
@@ -45,16 +47,7 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
   const bool node = report.member.value < plan_->graph->nodes();
   const bool root = is_root(report.member);
   auto* r = find(number);
-  if (node && !report.state.empty() && plan_->leaves_take_turns()) {
-    (r != nullptr ? r->turns : last_turns_)[report.member] = report.state;
-  } else if (r != nullptr && !report.state.empty()) {
-    r->states.resize(plan_->graph->members());
-    r->states[report.member.value] = report.state;
-  }
-  if (r != nullptr && !report.memory.empty()) {
-    r->memories.resize(plan_->graph->members());
-    r->memories[report.member.value] = report.memory;
-  }
+  saved_.add(report);
   if (r != nullptr) r->bytes += report.bytes;
   if (report.what == member_report::kind::written) return {};
   if (r != nullptr) {
@@ -124,7 +117,7 @@ void progress::interrupt() {
 std::vector<round_report> progress::wake(time_point now) {
   if (over() || !give_up_at_ || now < *give_up_at_) return {};
   std::vector<round_report> closed;
-  while (!open_.empty() && !over()) closed.push_back(close_front(now));
+  while (!open_.empty() && !over()) close_front(now, closed);
   if (!over()) stopped_by_ = stop_reason::rounds_done;
   return closed;
 }
@@ -265,7 +258,7 @@ bool progress::decided() const {
 std::vector<round_report> progress::close_ready(time_point now) {
   std::vector<round_report> closed;
   while (!over() && !open_.empty() && open_.front().passed >= enough() && decided()) {
-    closed.push_back(close_front(now));
+    close_front(now, closed);
   }
   if (over()) return closed;
   const auto max = plan_->options.rounds.max;
@@ -280,7 +273,7 @@ std::vector<round_report> progress::close_ready(time_point now) {
   return closed;
 }
 
-round_report progress::close_front(time_point now) {
+void progress::close_front(time_point now, std::vector<round_report>& closed) {
   auto r = std::move(open_.front());
   open_.pop_front();
   round_report report;
@@ -312,8 +305,11 @@ round_report progress::close_front(time_point now) {
   } else if (plan_->objective) {
     report.evaluations = r.worked;
   }
-  complete_checkpoint({report.round}, r);
   judge(report, r);
+  if (report.round <= reported_before_) {
+    if (!r.verdicts.empty()) check_patience(report);
+    return stopped_by_.reset();
+  }
   result_.rounds = report.round;
   result_.per_round.push_back(report);
   report.counted = r.shares.mean(*plan_->graph);
@@ -322,20 +318,8 @@ round_report progress::close_front(time_point now) {
   if (!r.verdicts.empty()) check_patience(report);
   if (!over()) check_failures(r);
   if (!over() && report.round == plan_->options.rounds.max) stopped_by_ = stop_reason::rounds_done;
-  return report;
-}
-
-void progress::complete_checkpoint(messages::round_number number, open_round& r) {
-  for (auto& [leaf, state] : r.turns) last_turns_[leaf] = std::move(state);
-  if (plan_->leaves_take_turns() && plan_->checkpointed(number)) {
-    r.states.resize(plan_->graph->members());
-    if (plan_->resumed)
-      std::copy_n(plan_->resumed->states.begin(), plan_->graph->nodes(), r.states.begin());
-    for (const auto& [leaf, state] : last_turns_) r.states[leaf.value] = state;
-  }
-  if (!plan_->is_whole(r.states, number)) return;
-  complete_ = std::make_shared<const checkpoint>(
-      checkpoint{number, std::move(r.states), std::move(r.memories)});
+  if (plan_->checkpointed({report.round})) assemble_checkpoint({report.round});
+  closed.push_back(std::move(report));
 }
 
 /// Too many rounds in a row that no member could combine, and the run is lost.

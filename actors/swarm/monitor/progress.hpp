@@ -6,9 +6,12 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
+#include "actors/checkpoint/saved_progress.hpp"
+#include "actors/checkpoint/saved_states.hpp"
 #include "actors/plan/plan.hpp"
 #include "actors/reports/member_report.hpp"
 #include "actors/reports/run_result.hpp"
@@ -38,10 +41,13 @@ class progress {
   [[nodiscard]] std::optional<messages::time_point> next_deadline() const { return give_up_at_; }
   std::vector<round_report> wake(messages::time_point now);
 
-  /// The last checkpoint that is complete, once.
-  [[nodiscard]] std::shared_ptr<const checkpoint> take_checkpoint() {
-    return std::exchange(complete_, nullptr);
-  }
+  /// The next checkpoint that has become due, oldest first; null: there is none.
+  [[nodiscard]] std::shared_ptr<const checkpoint> take_checkpoint();
+  /// The run resumes from the snapshot of `from`, which may be older than its round: the rounds up
+  /// to that one close again, but are not reported and do not end the run.
+  void resume_snapshot(const checkpoint& from, archive& a, messages::time_point now);
+  /// For a snapshot.
+  void exchange(archive& a);
   [[nodiscard]] bool over() const { return stopped_by_.has_value(); }
   /// Everything but the figures that only the shell knows (times of day, memory, hashes of traces).
   [[nodiscard]] run_result result(messages::time_point now) const;
@@ -53,10 +59,12 @@ class progress {
     double accuracy;
     messages::tensor model;
     std::vector<double> positions{};
+
+    static auto saved_fields(auto& self) {
+      return std::tie(self.node, self.loss, self.accuracy, self.model, self.positions);
+    }
   };
-  using states_of_leaves = std::map<messages::node_id, std::vector<std::byte>>;
   struct open_round {
-    states_of_leaves turns;  ///< Where leaves take turns: of those who have worked in it.
     std::size_t passed = 0;  ///< Live members that have closed it or a later one.
     std::size_t away = 0;
     std::size_t reports = 0;
@@ -73,8 +81,12 @@ class progress {
     std::optional<std::pair<messages::node_id, commitment>> committed{};  ///< By whom first.
     round_shares shares{};
     std::vector<verdict> verdicts;
-    std::vector<std::vector<std::byte>> states{};    ///< By member, where a checkpoint is due.
-    std::vector<std::vector<std::byte>> memories{};  ///< Of their juries, where any has one.
+
+    static auto saved_fields(auto& self) {
+      return std::tie(self.passed, self.away, self.reports, self.lost, self.accepted, self.bytes,
+                      self.worked, self.train_score, self.trained, self.failed, self.failure,
+                      self.overrun, self.overrun_last, self.committed, self.shares, self.verdicts);
+    }
   };
 
   void count_refusals(const member_report& report);
@@ -84,13 +96,15 @@ class progress {
   void judge_guarantee(round_report& report, const open_round& r);
   void pass(messages::node_id member, std::uint64_t until);
   std::vector<round_report> close_ready(messages::time_point now);
-  round_report close_front(messages::time_point now);
+  /// Closes the first open round, and adds it to `closed` if it is to be reported.
+  void close_front(messages::time_point now, std::vector<round_report>& closed);
   void judge(round_report& report, open_round& r);
   void judge_models(round_report& report, open_round& r);
   void note_positions(round_report& report, const open_round& r);
   /// The best of them, where particles look for the least value.
   void judge_points(round_report& report, const open_round& r);
-  void complete_checkpoint(messages::round_number number, open_round& r);
+  void resume(const checkpoint& from);
+  void assemble_checkpoint(messages::round_number number);
   void check_goal(const round_report& report);
   /// Keeps the best model, where that is asked for, and ends the run where none better comes.
   void check_patience(const round_report& report);
@@ -123,8 +137,9 @@ class progress {
   run_shares shares_;
   std::uint64_t bytes_before_ = 0;
   std::uint64_t worked_before_ = 0;
-  states_of_leaves last_turns_;  ///< Of the rounds that have closed.
-  std::shared_ptr<const checkpoint> complete_;
+  saved_states saved_;
+  std::deque<std::shared_ptr<const checkpoint>> due_;  ///< Until they are taken.
+  std::uint64_t reported_before_ = 0;  ///< The last round of the run that this one resumes.
   std::size_t positions_kept_ = 0;
   std::uint64_t failed_in_a_row_ = 0;
   std::shared_ptr<const rule_in_force> rule_;  ///< Of the last round closed.
@@ -132,16 +147,16 @@ class progress {
   std::optional<stop_reason> stopped_by_;
   std::size_t usual_noted_ = 0;  ///< Records of what is usual in some runs: stale, late, repeated.
   run_result result_;
-  /// The best round so far, where `rounds.patience` asks for it; 0: none yet.
-  struct {
-    std::uint64_t round = 0;
-    double loss = 0;
-    double accuracy = 0;
-    double accuracy_min = 0;
-    messages::tensor model{};
-    std::map<std::string, double> metrics{};
-  } best_;
+  evaluated_round best_;       ///< The best round so far, where `rounds.patience` asks for it.
   std::uint64_t in_vain_ = 0;  ///< Evaluations since then.
+
+  static auto saved_fields(auto& self) {
+    return std::tie(self.last_closed_, self.first_open_, self.open_, self.committed_until_,
+                    self.passed_, self.down_, self.members_live_, self.refused_since_, self.saved_,
+                    self.failed_in_a_row_, self.give_up_at_, self.result_.loss,
+                    self.result_.accuracy, self.result_.accuracy_min, self.result_.model,
+                    self.result_.metrics, self.best_, self.in_vain_);
+  }
 };
 
 }  // namespace starling::actors

@@ -26,6 +26,28 @@ TEST_CASE("a checkpoint reads back as it was") {
   CHECK(read->states == three().states);
 }
 
+TEST_CASE("the parts of version 3 read back as they were") {
+  auto all = three();
+  all.memories = {{}, {std::byte{2}}, {}};
+  all.extras = {{std::byte{3}}, {}, {std::byte{4}, std::byte{5}}};
+  all.progress = {std::byte{6}};
+  all.snapshot = {std::byte{7}, std::byte{8}};
+  all.host = "ant";
+  const auto bytes = checkpoint_bytes(all, "me");
+  CHECK(bytes.starts_with("starling checkpoint 3\n"));
+  const auto read = read_checkpoint(bytes, me);
+  REQUIRE_MESSAGE(read, read.error());
+  CHECK(read->version == 3);
+  CHECK(read->states == all.states);
+  CHECK(read->memories == all.memories);
+  CHECK(read->extras == all.extras);
+  CHECK(read->progress == all.progress);
+  CHECK(read->snapshot == all.snapshot);
+  CHECK(read->host == "ant");
+  CHECK(read_checkpoint("starling checkpoint 4\n", me).error().find("later version") !=
+        std::string::npos);
+}
+
 TEST_CASE("a checkpoint of another swarm, cut anywhere or changed in any bit, is refused") {
   const auto whole = checkpoint_bytes(three(), "me");
   CHECK(read_checkpoint(whole, {"you", "me"}).error().starts_with("it is of another swarm"));

@@ -156,6 +156,7 @@ TEST_CASE("a tree's round closes when its root says so, in whatever state the le
 TEST_CASE("a tree's checkpoint is its root's state and those of all who work") {
   const auto plan = plan_of(topology::star{}, 3, 9);
   plan->options.population.spawn = {{{2}, {5}}};  // idle until then
+  plan->options.checkpoint.every = 1;
   progress run(plan, zero);
   const auto written = [&run](std::uint32_t member, std::uint64_t round, kind what) {
     auto r = about(member, round, what);
@@ -173,8 +174,11 @@ TEST_CASE("a tree's checkpoint is its root's state and those of all who work") {
       {std::byte(1)}, {std::byte(2)}, {}, {std::byte(4)}};
   CHECK(whole->states == states);
   CHECK(written(0, 2, kind::written) == 0);
-  CHECK(written(3, 2, kind::closed) == 1);  // Without node 1 there is none.
-  CHECK_FALSE(run.take_checkpoint());
+  CHECK(written(3, 2, kind::closed) == 1);
+  const auto next = run.take_checkpoint();  // with what node 1 saved in round 1
+  REQUIRE(next);
+  CHECK(next->round == round_number{2});
+  CHECK(next->states == states);
 }
 
 TEST_CASE("a root that cannot evaluate leaves the figures unknown, and reaches no goal") {

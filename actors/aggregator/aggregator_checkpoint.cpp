@@ -1,0 +1,57 @@
+// What an aggregator saves for checkpoints: its jury's memory and FedBuff's buffer; the root also
+// its model.
+
+#include <stdexcept>
+
+#include "actors/aggregator/aggregator.hpp"
+#include "actors/checkpoint/archive.hpp"
+#include "actors/checkpoint/resume.hpp"
+#include "actors/checkpoint/save_schedule.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+std::vector<std::byte> root_state_of(const messages::tensor& model) {
+  optimizers::state s;
+  auto of = model.precision();
+  s.exchange(of);
+  std::vector<std::byte> numbers(model.bytes().begin(), model.bytes().end());
+  s.exchange(numbers);
+  return s.written();
+}
+
+messages::tensor model_in_root_state(const std::vector<std::byte>& state) {
+  optimizers::state s(state);
+  auto of = messages::precision::float32;
+  s.exchange(of);
+  const bool wide = of == messages::precision::float64;
+  const auto d = s.left() / (wide ? sizeof(double) : sizeof(float));
+  auto model = messages::tensor::uninitialised(d, of);
+  if (d > 0 && wide) s.exchange(model.mutate_doubles());
+  if (d > 0 && !wide) s.exchange(model.mutate());
+  if (s.broken()) throw std::runtime_error("the checkpoint is of another swarm");
+  return model;
+}
+
+}  // namespace
+
+/// The root closes the rounds, so it is never behind.
+void aggregator::save_into(member_report& report) {
+  if (!(parent_ ? saves_after(*plan_, number_) : plan_->checkpointed(number_))) return;
+  if (!parent_) report.state = root_state_of(model_);
+  report.memory = jury_.memory();
+  report.extras =
+      write_extras({number_, jury_.rule_round()}, [this](archive& a) { a(buffer_.waiting()); });
+}
+
+void aggregator::resume() {
+  const checkpoint& from = *plan_->resumed;
+  const auto head = read_extras(*plan_, id_, [this](archive& a) { a(buffer_.waiting()); });
+  if (!from.memories.empty() && !from.memories[id_.value].empty()) {
+    jury_.recall(from.memories[id_.value], head.rule_from);
+  }
+  if (!parent_) model_ = model_in_root_state(from.states.at(id_.value));
+}
+
+}  // namespace starling::actors

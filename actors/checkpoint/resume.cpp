@@ -1,0 +1,123 @@
+#include "actors/checkpoint/resume.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "actors/plan/plug_ins.hpp"
+
+namespace starling::actors {
+
+using messages::node_id;
+using messages::round_number;
+
+namespace {
+
+[[noreturn]] void reject_checkpoint(const std::string& why) {
+  throw invalid_swarm("--resume", why);
+}
+
+/// Restores a node's strategy on trial; returns what follows it: the memory of a liar's attack.
+std::vector<double> restore_on_trial(const plan& run, node_id node) {
+  optimizers::state s(run.resumed->states[node.value]);
+  round_number adopted;
+  s.exchange(adopted);
+  run.strategies(node)->exchange(s);
+  std::vector<double> learned(run.lies(node) ? s.left() / sizeof(double) : 0);
+  s.exchange(learned);
+  if (s.broken()) reject_checkpoint("it is of another swarm");
+  return learned;
+}
+
+void check_checkpoint_shape(const plan& run) {
+  const checkpoint& from = *run.resumed;
+  const auto members = run.graph->members();
+  for (const auto* by_member : {&from.memories, &from.extras}) {
+    if (!by_member->empty() && by_member->size() != members) {
+      reject_checkpoint("it is of another swarm");
+    }
+  }
+  if (from.states.size() != members) {
+    reject_checkpoint("it is of " + std::to_string(from.states.size()) +
+                      " members, and this swarm has " + std::to_string(members));
+  }
+  if (from.round.value >= run.options.rounds.max) {
+    throw invalid_swarm("rounds.max", "the checkpoint is of round " +
+                                          std::to_string(from.round.value) +
+                                          ": nothing is left to do");
+  }
+  if (!progress_of(from)) reject_checkpoint("it is cut or damaged");
+  if (from.host.empty() && std::ranges::all_of(from.states, std::ranges::empty)) {
+    reject_checkpoint("it holds no state of any member");
+  }
+  const auto nodes = std::span(from.states).first(run.options.nodes);
+  const auto first = std::ranges::find_if(nodes, [](const auto& n) { return !n.empty(); });
+  if (first == nodes.end()) return;
+  restore_on_trial(run, node_id{static_cast<std::uint32_t>(first - nodes.begin())});
+}
+
+/// Each liar saved the attack as it was when that liar last sent an update; the latest counts.
+void restore_attack(plan& run) {
+  if (!run.eavesdropper || run.eavesdropper->memory().empty()) return;
+  std::optional<std::vector<double>> latest;
+  for (auto i = run.options.nodes - run.options.adversaries.count; i < run.options.nodes; ++i) {
+    if (run.resumed->states[i].empty()) continue;
+    const auto learned = restore_on_trial(run, node_id{static_cast<std::uint32_t>(i)});
+    if (!latest || *latest < learned) latest = learned;
+  }
+  if (!latest) return;
+  run.eavesdropper = run.eavesdropper->recall(*latest);
+  if (!run.eavesdropper) reject_checkpoint("it does not say what its adversaries had learned");
+}
+
+}  // namespace
+
+void prepare_resume(plan& run) {
+  if (!run.resumed) return;
+  check_checkpoint_shape(run);
+  restore_attack(run);
+}
+
+void check_resumed_host(const plan& run) {
+  if (!run.resumed) return;
+  const checkpoint& from = *run.resumed;
+  if (!from.host.empty() && from.host != host_name(run)) {
+    reject_checkpoint("it is of another host, '" + from.host + "', and holds only its members");
+  }
+  if (from.version < 3 && !run.is_whole(from.states, from.round)) {
+    reject_checkpoint("it is of another host");
+  }
+}
+
+std::string host_name(const plan& run) {
+  return run.home ? run.options.hosts.list[run.home->here()].name : std::string();
+}
+
+std::optional<saved_progress> progress_of(const checkpoint& from) {
+  saved_progress read;
+  if (from.progress.empty()) return read;
+  archive a(from.progress);
+  a(read);
+  return a.complete() ? std::optional(read) : std::nullopt;
+}
+
+std::vector<std::byte> write_extras(extras_head head, const extras_rest& rest) {
+  archive a;
+  a(head);
+  if (rest) rest(a);
+  return a.take();
+}
+
+extras_head read_extras(const plan& run, node_id member, const extras_rest& rest) {
+  const checkpoint& from = *run.resumed;
+  extras_head head{from.round, from.round};
+  if (from.extras.empty() || from.extras[member.value].empty()) return head;
+  archive a(from.extras[member.value], run.graph->members());
+  a(head);
+  if (rest) rest(a);
+  if (!a.complete()) reject_checkpoint("the checkpoint is of another swarm");
+  return head;
+}
+
+}  // namespace starling::actors

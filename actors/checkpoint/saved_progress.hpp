@@ -1,0 +1,38 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <tuple>
+
+#include "messages/types/tensor.hpp"
+
+namespace starling::actors {
+
+/// The figures and the model of one round; round 0: there is none.
+struct evaluated_round {
+  std::uint64_t round = 0;
+  double loss = 0;
+  double accuracy = 0;
+  double accuracy_min = 0;
+  messages::tensor model{};
+  std::map<std::string, double> metrics{};
+
+  static auto saved_fields(auto& self) {
+    return std::tie(self.round, self.loss, self.accuracy, self.accuracy_min, self.model,
+                    self.metrics);
+  }
+};
+
+/// What the result of a run takes from earlier rounds: `checkpoint::progress`.
+struct saved_progress {
+  evaluated_round best;                   ///< With `rounds.patience`.
+  std::uint64_t without_improvement = 0;  ///< Evaluations since `best`.
+  evaluated_round best_point;             ///< Of particles: the best that any has ever found.
+
+  static auto saved_fields(auto& self) {
+    return std::tie(self.best, self.without_improvement, self.best_point);
+  }
+};
+
+}  // namespace starling::actors

@@ -1,0 +1,36 @@
+// What a node saves for checkpoints and snapshots, and how it resumes.
+
+#include "actors/checkpoint/archive.hpp"
+#include "actors/checkpoint/resume.hpp"
+#include "actors/checkpoint/save_schedule.hpp"
+#include "actors/node/node.hpp"
+
+namespace starling::actors {
+
+void node::save_into(member_report& report) {
+  if (!saves_after(*plan_, number_)) return;
+  report.state = checkpoint_state();
+  report.memory = jury_->memory();
+  report.extras =
+      write_extras({number_, jury_->rule_round()}, [this](archive& a) { a(drawn_, best_); });
+}
+
+bool node::restore() {
+  const checkpoint& from = *plan_->resumed;
+  const auto head = read_extras(*plan_, id_, [this](archive& a) { a(drawn_, best_); });
+  const bool saved = resume(head.saved_in);
+  if (saved && voting_) voting_->body.restore(adopted_, strategy_->parameters());
+  if (saved && !from.memories.empty()) jury_->recall(from.memories[id_.value], head.rule_from);
+  // An old model would pull the others' mean back, so the node first adopts theirs. Voters catch up
+  // by their decisions, and an old best point does no harm.
+  const bool recent = saved && head.saved_in.value + rounds_apart_max >= from.round.value;
+  const bool away = plan_->roster().away(id_, messages::round_number{from.round.value + 1});
+  return recent || away || voting_ || asynchronous() || plan_->best_wins();
+}
+
+void node::exchange(archive& a) {
+  participant::exchange(a);
+  a(saved_fields(*this));
+}
+
+}  // namespace starling::actors

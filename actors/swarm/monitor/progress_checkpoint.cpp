@@ -1,0 +1,63 @@
+// The checkpoints that become due as rounds close, and the monitor's own part in them.
+
+#include "actors/checkpoint/archive.hpp"
+#include "actors/checkpoint/resume.hpp"
+#include "actors/swarm/monitor/progress.hpp"
+
+namespace starling::actors {
+
+void progress::assemble_checkpoint(messages::round_number number) {
+  // A host that joins late passes many rounds at once, all with the same states.
+  if (!due_.empty() && !saved_.changed_by(number)) due_.pop_back();
+  auto next = saved_.assemble(number);
+  next.host = host_name(*plan_);
+  saved_progress so_far{best_, in_vain_, {}};
+  if (plan_->best_wins() && !result_.model.empty()) {
+    so_far.best_point = {number.value, result_.loss, result_.accuracy, result_.accuracy_min,
+                         result_.model};
+  }
+  if (so_far.best.round != 0 || so_far.best_point.round != 0) {
+    archive a;
+    a(so_far);
+    next.progress = a.take();
+  }
+  due_.push_back(std::make_shared<const checkpoint>(std::move(next)));
+}
+
+std::shared_ptr<const checkpoint> progress::take_checkpoint() {
+  if (due_.empty()) return nullptr;
+  auto first = std::move(due_.front());
+  due_.pop_front();
+  return first;
+}
+
+void progress::resume(const checkpoint& from) {
+  saved_.resume(from);
+  const auto so_far = progress_of(from).value_or(saved_progress{});
+  if (plan_->options.rounds.patience > 0) {
+    best_ = so_far.best;
+    in_vain_ = so_far.without_improvement;
+  }
+  if (so_far.best_point.round == 0) return;
+  result_.model = so_far.best_point.model;
+  result_.loss = so_far.best_point.loss;
+  result_.accuracy = so_far.best_point.accuracy;
+  result_.accuracy_min = so_far.best_point.accuracy_min;
+}
+
+void progress::resume_snapshot(const checkpoint& from, archive& a, messages::time_point now) {
+  saved_.resume(from);
+  reported_before_ = from.round.value;
+  started_ = now;
+  exchange(a);
+  if (first_open_ == 0 || members_live_ > down_.size()) a.reject();
+  if (plan_->options.rounds.patience > 0) return;
+  best_ = {};
+  in_vain_ = 0;
+}
+
+void progress::exchange(archive& a) {
+  a(saved_fields(*this));
+}
+
+}  // namespace starling::actors
