@@ -9,7 +9,7 @@ endif()
 
 set(STARLING_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, for example address,undefined")
 option(STARLING_WARNINGS_AS_ERRORS "Treat warnings as errors" ON)
-option(STARLING_UNITY "Compile each folder as one unit" OFF)
+option(STARLING_UNITY "Compile each folder as one unit" ON)
 option(STARLING_QUICK "Optimise the numerical code only: builds sooner, runs slower" OFF)
 
 # What `starling version` reports, and what packages require.
@@ -26,9 +26,9 @@ endif()
 
 add_library(starling_build INTERFACE)
 target_compile_options(starling_build INTERFACE
-  -Wall -Wextra -Wconversion
-  # Files in one unit see each other's names; clang-tidy checks shadowing file by file.
-  $<IF:$<BOOL:${STARLING_UNITY}>,$<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>,-Wshadow>
+  -Wall -Wextra -Wconversion -Wshadow
+  # GCC takes a source file that a unity unit includes for a header.
+  $<$<AND:$<BOOL:${STARLING_UNITY}>,$<CXX_COMPILER_ID:GNU>>:-Wno-subobject-linkage>
   # GCC 12 reports std::string concatenation as overlapping copies (its bug 105651).
   $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>
   # To GCC a changed sign is no conversion.

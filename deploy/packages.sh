@@ -28,7 +28,7 @@ packages_clang=(clang-14 clang-tidy-14 clang-format-14)
 packages_lint=(git python3 shellcheck flake8 mypy)  # and ESLint, which npm brings
 
 # The program without tests and examples, which need more packages.
-options_program=(-DSTARLING_TESTS=OFF -DSTARLING_EXAMPLES=OFF -DSTARLING_UNITY=ON)
+options_program=(-DSTARLING_TESTS=OFF -DSTARLING_EXAMPLES=OFF)
 
 say() { printf '== %s\n' "$*" >&2; }
 

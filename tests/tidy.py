@@ -2,9 +2,9 @@
 """clang-tidy on the lines that are new since a commit; a moved file is not new.
 
 Usage: tidy.py BUILD_FOLDER COMMIT
-Each file is compiled on its own, which also finds a missing #include. A header is checked through
-the source file of its name, or else through one that includes it. What passed before and is the
-same now is not checked again. Exit status 1: something was found.
+Most of the time goes into headers, so the changed files of an area, such as actors/host, are
+checked as one unit. A unit that passed before and is the same now is not checked again.
+Exit status 1: something was found.
 """
 import concurrent.futures
 import hashlib
@@ -15,9 +15,10 @@ import re
 import shlex
 import subprocess
 import sys
+import tempfile
 
 # The static analyzer follows fewer paths than in `tests/run.sh --tidy`, in a fraction of the time.
-CHECKER = ["clang-tidy-14", "--quiet",
+CHECKER = ["clang-tidy-14", "--quiet", "--config-file=.clang-tidy", "--header-filter=.*",
            *(f"--extra-arg={word}"
              for word in ("-Xclang", "-analyzer-config", "-Xclang", "mode=shallow"))]
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache",
@@ -46,72 +47,103 @@ def new_lines(commit):
     return found
 
 
-def commands(build):
-    """How each source file is compiled: path from here -> (folder, arguments)."""
-    units = json.loads(pathlib.Path(build, "compile_commands.json").read_text(encoding="utf-8"))
-    return {os.path.relpath(unit["file"]): (unit["directory"], shlex.split(unit["command"]))
-            for unit in units}
+def compiler_options(build):
+    """How each source file is compiled: path from here -> options, without input and output."""
+    found = {}
+    for unit in json.loads(pathlib.Path(build, "compile_commands.json").read_text("utf-8")):
+        words = shlex.split(unit["command"])
+        found[os.path.relpath(unit["file"])] = words[1:words.index("-o")]
+    return found
 
 
-def unit_of(path, known, preferred):
-    """The source file through which `path` is checked; None where the build has none."""
-    own = path.removesuffix(".hpp").removesuffix(".cpp") + ".cpp"
-    if own in known:
-        return own
-    headers, seen = {path}, set()
-    while headers:
-        seen |= headers
-        patterns = [word for header in headers for word in ("-e", f'#include "{header}"')]
-        users = subprocess.run(["git", "grep", "--untracked", "-lF", *patterns], text=True,
-                               capture_output=True, check=False).stdout.splitlines()
-        if units := [user for user in users if user in known]:
-            return min(units, key=lambda unit: (unit not in preferred, unit))
-        headers = {user for user in users if user.endswith(".hpp")} - seen
-    return None
+def area_of(path):
+    return "/".join(path.split("/")[:-1][:2])
 
 
-def fingerprint(folder, arguments, line_filter):
-    """Of all that the compiler reads, comments included: they can silence a check."""
-    output = arguments.index("-o")
-    text = subprocess.run([*arguments[:output], *arguments[output + 2:], "-E", "-C"], cwd=folder,
-                          capture_output=True, check=False).stdout
-    text = text.replace(os.getcwd().encode(), b"")  # the same in every clone
-    settings = pathlib.Path(".clang-tidy").read_bytes() + repr((CHECKER, line_filter)).encode()
-    return hashlib.sha256(text + settings).hexdigest()
+def options_for(paths, known):
+    """The options of these files together; a header has those of the sources in its area."""
+    sources = [path for path in paths if path in known]
+    sources = sources or [path for path in known if area_of(path) == area_of(paths[0])]
+    options = list(known[sources[0]])
+    for path in sources[1:]:
+        options += [word for word in known[path] if word.startswith("-D") and word not in options]
+    return options
 
 
-def check(build, unit, command, lines):
-    """The findings in `lines` (path -> runs of lines); empty where there are none."""
-    line_filter = json.dumps([{"name": "/" + path, "lines": runs} for path, runs in lines.items()])
-    passed = CACHE / fingerprint(*command, line_filter)
-    if passed.exists():
-        return ""
-    answer = subprocess.run([*CHECKER, "-p", build, f"--line-filter={line_filter}", unit],
-                            capture_output=True, text=True, check=False)
+def joined_text(paths):
+    """One unit of these files. As in the build, each test file has a namespace of its own."""
+    head, bodies = [], []
+    for number, path in enumerate(paths):
+        if path.endswith("_test.cpp") and len(paths) > 1:
+            head += re.findall(r"^#include .*", pathlib.Path(path).read_text("utf-8"), re.M)
+            bodies.append(f'namespace test_{number} {{\n#include "{path}"\n}}')
+        else:
+            head.append(f'#include "{path}"')
+    return "\n".join([*head, *bodies, ""])
+
+
+def check_unit(paths, lines, known):
+    """The findings in the new lines of these files, compiled as one unit."""
+    options = [*options_for(paths, known), "-I.", "-Wno-everything"]
+    line_filter = json.dumps([{"name": "/" + path, "lines": lines[path]} for path in paths])
+    # By this name the static analyzer looks into the source files that a unit includes.
+    with tempfile.NamedTemporaryFile("w", prefix="UnifiedSource", suffix=".cpp") as unit:
+        unit.write(joined_text(paths))
+        unit.flush()
+        # With comments, which can silence a check.
+        text = subprocess.run(["clang++-14", *options, "-E", "-C", "-P", unit.name],
+                              capture_output=True, check=False).stdout
+        settings = pathlib.Path(".clang-tidy").read_bytes() + repr((CHECKER, line_filter)).encode()
+        passed = CACHE / hashlib.sha256(text + settings).hexdigest()
+        if passed.exists():
+            return ""
+        answer = subprocess.run([*CHECKER, f"--line-filter={line_filter}", unit.name, "--",
+                                 *options], capture_output=True, text=True, check=False)
     if answer.returncode == 0:
         passed.touch()
         return ""
-    return f"{answer.stdout}{answer.stderr}{unit}: clang-tidy ended with {answer.returncode}"
+    return answer.stdout or f"{paths}: {answer.stderr}"
+
+
+def split(paths, key):
+    parts = {}
+    for path in paths:
+        parts.setdefault(key(path), []).append(path)
+    return list(parts.values())
+
+
+def check(paths, lines, known):
+    """The findings in these files; those that do not compile together are checked apart."""
+    findings = check_unit(paths, lines, known)
+    if "[clang-diagnostic-error]" not in findings or len(paths) == 1:
+        return findings
+    parts = split(paths, os.path.dirname)
+    if len(parts) == 1:
+        parts = [[path] for path in paths]
+    return "".join(check(part, lines, known) for part in parts)
 
 
 def main():
     build, commit = sys.argv[1:]
-    known = commands(build)
+    known = compiler_options(build)
+    areas = {area_of(path) for path in known}
     lines = new_lines(commit)
-    units = {}
-    for path, runs in sorted(lines.items()):
-        if unit := unit_of(path, known, lines):
-            units.setdefault(unit, {})[path] = runs
-        else:
-            print(f"clang-tidy: {path} is not part of this build")
+    paths = sorted(path for path in lines
+                   if path in known or (path.endswith(".hpp") and area_of(path) in areas))
+    for path in sorted(set(lines) - set(paths)):
+        print(f"clang-tidy: {path} is not part of this build")
+    # Each fuzz target and example is a program with an entry point of its own.
+    units = split(paths, lambda path: path if path.startswith(("tests/fuzz/", "examples/"))
+                  else area_of(path))
+    units.sort(key=len, reverse=True)
     CACHE.mkdir(parents=True, exist_ok=True)
     failures = 0
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        for findings in pool.map(lambda unit: check(build, unit, known[unit], units[unit]), units):
+        for findings in pool.map(lambda unit: check(unit, lines, known), units):
             if findings:
                 failures += 1
                 print(findings, flush=True)
-    print(f"clang-tidy: findings in {failures} of {len(units)} units")
+    print(f"clang-tidy: {len(paths)} files in {len(units)} units, findings in {failures}")
     return 1 if failures else 0
 
 
