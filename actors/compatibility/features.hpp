@@ -74,6 +74,8 @@ inline constexpr feature epochs{"strategy.local_epochs",
                                 [](facts f) { return f.work.local_epochs > 0; }};
 inline constexpr feature personal{"strategy.personal",
                                   [](facts f) { return !f.work.personal.empty(); }};
+inline constexpr feature trainable{"strategy.trainable",
+                                   [](facts f) { return !f.work.trainable.empty(); }};
 inline constexpr feature ditto{"strategy.ditto", [](facts f) { return f.work.ditto > 0; }};
 inline constexpr feature agents{"radio.agents",
                                 [](facts f) { return !f.options.radio.agents.empty(); }};

@@ -144,7 +144,40 @@ void reject_defences(rejection_rows& rows) {
                   "use a robust aggregation.rule instead"});
 }
 
+/// A rule that measures against one node's update fails wherever that update is missing.
+void reject_trusted_node(rejection_rows& rows) {
+  constexpr feature trusted{"aggregation.trusted", [](facts f) {
+                              return f.options.aggregation.trusted &&
+                                     any_rule(f, &aggregation::rule::needs_trusted);
+                            }};
+  constexpr feature out_of_reach{"topology.kind in which some aggregations never receive that node",
+                                 [](facts f) {
+                                   const auto node = f.options.aggregation.trusted;
+                                   if (!node || f.tree) return hierarchy.holds(f);
+                                   return f.run.graph->links(*node) + 1 < f.options.nodes;
+                                 }};
+  constexpr feature unawaited{asynchronous.text, [](facts f) {
+                                return f.asynchronous &&
+                                       !(f.tree && f.options.rounds.buffer >= f.options.nodes);
+                              }};
+  for (const feature& other : {out_of_reach, sampling, unawaited}) {
+    rows.push_back({trusted, other, "the rule needs that node's update in every aggregation",
+                    "use a synchronous star or mesh without sampling, or among peers "
+                    "aggregation.trusted: own"});
+  }
+}
+
 void reject_attacks(rejection_rows& rows) {
+  rows.push_back({{"adversaries.attack that hides in the spread of the honest updates",
+                   [](facts f) {
+                     const auto how = attack_of(f);
+                     return how && !f.own.attack && how->eavesdrops() &&
+                            !how->name().ends_with("inner_product");
+                   }},
+                  {"objective.kind other than none and a gradient strategy",
+                   [](facts f) { return f.searches && f.gradients; }},
+                  "all honest nodes compute the same update",
+                  "use sign_flip or inner_product"});
   rows.push_back(
       {{"adversaries.attack: label_flip, model_replacement or backdoor",
         [](facts f) {
@@ -203,10 +236,8 @@ void reject_federated_methods(rejection_rows& rows) {
   exclude(rows, adaptive_steps, {variates, fednova, epochs}, "that needs a fixed number of steps");
   exclude(rows, adaptive_steps, {personal, fragments, overlap},
           "it compares a node's whole update with the aggregate of the same round");
-  exclude(
-      rows, personal,
-      {variates, ditto, {"strategy.trainable", [](facts f) { return !f.work.trainable.empty(); }}},
-      "both decide which parameters a node keeps for itself");
+  exclude(rows, personal, {variates, ditto, trainable},
+          "both decide which parameters a node keeps for itself");
 }
 
 void reject_exchange(rejection_rows& rows) {
@@ -250,8 +281,12 @@ void reject_agents(rejection_rows& rows) {
        agents,
        "firmware trains with SGD",
        "use strategy.kind: sgd"});
-  exclude(rows, agents, {adaptive_steps, personal, ditto, epochs, fragments, overlap},
+  exclude(rows, agents, {adaptive_steps, personal, trainable, ditto, epochs, fragments, overlap},
           "firmware takes a fixed number of steps on one whole model");
+  exclude(rows, agents,
+          {{"strategy.class_weights", [](facts f) { return f.work.class_weights.any(); }},
+           {"evaluation.threshold", [](facts f) { return f.options.evaluation.threshold > 0; }}},
+          "firmware trains a plain network without class weights or a threshold");
   rows.push_back({virtual_time,
                   {"radio.agents on real ports",
                    [](facts f) {
@@ -263,9 +298,10 @@ void reject_agents(rejection_rows& rows) {
 
 void reject_operation(rejection_rows& rows) {
   rows.push_back({{"checkpoint.every", [](facts f) { return f.options.checkpoint.every > 0; }},
-                  {"an empty checkpoint.path",
+                  {"an empty checkpoint.path and no hosts.list",
                    [](facts f) {
-                     return f.run_known() && !f.context.guest && f.options.checkpoint.path.empty();
+                     return f.run_known() && f.options.hosts.list.empty() &&
+                            f.options.checkpoint.path.empty();
                    }},
                   "no checkpoint would be written",
                   "set checkpoint.path"});
@@ -295,6 +331,7 @@ std::span<const incompatibility> rejected_combinations() {
     features::reject_rounds(rows);
     features::reject_particles(rows);
     features::reject_defences(rows);
+    features::reject_trusted_node(rows);
     features::reject_attacks(rows);
     features::reject_federated_methods(rows);
     features::reject_exchange(rows);

@@ -161,17 +161,16 @@ bool rule_precondition_fails(const swarm_facts& facts, conflict& found) {
     const auto unfit = refuse_rule(*rule, facts.run.live.terms, key);
     if (!unfit) continue;
     found.key = unfit->key;
-    found.setting = section;
-    found.setting.append(".rule: ").append(rule->name);
+    found.reason_names_setting = true;
     found.reason = unfit->why;
     if (unfit->key == key) {
       name_smallest_aggregation(facts, found);
     } else if (unfit->key == "aggregation.trusted") {
-      found.other = "aggregation.trusted: own in a star or a hierarchy";
+      found.other = "topology.kind: star or hierarchical";
       found.remedy = "set aggregation.trusted to its number";
     } else {
       found.other = unfit->key;
-      found.remedy = "use one of these, or remove the weight";
+      found.remedy = "change aggregation.rule, or remove the weight";
     }
     return true;
   }

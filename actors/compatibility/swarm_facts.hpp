@@ -20,7 +20,6 @@ struct run_context {
   stage known = stage::task;
   bool virtual_time = false;
   std::string host{};      ///< The host that this process is; empty: it holds all nodes.
-  bool guest = false;      ///< It joins with a ticket, and has the swarm file from another host.
   bool site_data = false;  ///< Each node or host has its own data files.
   /// The keys that do not have their default, among those that a pattern names: one key, or
   /// "section.*". Empty: no key counts as set.

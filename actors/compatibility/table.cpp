@@ -34,7 +34,15 @@ std::string warning_about(const conflict& one) {
          one.reason;
 }
 
+std::string rejection_about(const conflict& one) {
+  if (one.reason_names_setting) return one.reason + ", given " + one.other + "; " + one.remedy;
+  return one.setting + " does not work with " + one.other + ": " + one.reason + "; " + one.remedy;
+}
+
 }  // namespace
+
+incompatible_settings::incompatible_settings(const conflict& found)
+    : invalid_swarm(found.key, rejection_about(found)) {}
 
 std::vector<conflict> find_conflicts(std::span<const incompatibility> rows,
                                      const swarm_facts& facts) {
@@ -52,10 +60,7 @@ std::vector<conflict> find_conflicts(std::span<const incompatibility> rows,
 
 void check_compatibility(const swarm_facts& facts) {
   const auto found = find_conflicts(rejected_combinations(), facts);
-  if (found.empty()) return;
-  const auto& first = found.front();
-  throw invalid_swarm(first.key, first.setting + " does not work with " + first.other + ": " +
-                                     first.reason + "; " + first.remedy);
+  if (!found.empty()) throw incompatible_settings(found.front());
 }
 
 std::vector<std::string> compatibility_warnings(const swarm_facts& facts) {

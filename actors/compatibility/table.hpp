@@ -22,7 +22,14 @@ struct conflict {
   std::string setting;
   std::string other;
   std::string reason;
-  std::string remedy;  ///< Empty in warnings.
+  std::string remedy;                 ///< Empty in warnings.
+  bool reason_names_setting = false;  ///< The message then begins with the reason.
+};
+
+/// A swarm that a row of the table rejects.
+class incompatible_settings : public invalid_swarm {
+ public:
+  explicit incompatible_settings(const conflict& found);
 };
 
 /// A row of the table: it applies where both features hold.
@@ -45,7 +52,7 @@ std::span<const incompatibility> ineffective_combinations();
 std::vector<conflict> find_conflicts(std::span<const incompatibility> rows,
                                      const swarm_facts& facts);
 
-/// Throws: invalid_swarm, with both settings and a remedy, where the table rejects the swarm.
+/// Throws: incompatible_settings, which names both and a remedy.
 void check_compatibility(const swarm_facts& facts);
 
 /// One sentence for each setting that has no effect.

@@ -61,7 +61,11 @@ void warn_of_rounds(warning_rows& rows) {
                   "the deadline does not adapt"});
   rows.push_back({{"rounds.mode: semi_synchronous",
                    [](facts f) { return f.options.rounds.mode == round_mode::semi_synchronous; }},
-                  {"rounds.quorum: 1", [](facts f) { return f.options.rounds.quorum >= 1; }},
+                  {"rounds.quorum that rounds up to all updates",
+                   [](facts f) {
+                     return static_cast<double>(updates_max(f)) * (1 - f.options.rounds.quorum) <
+                            1 - 1e-9;
+                   }},
                   "every round waits for all nodes"});
   rows.push_back({{"coordination.byzantine, coordination.wait"},
                   {"coordination.mode: gossip", [](facts f) { return !f.run.votes(); }},
@@ -91,7 +95,9 @@ void warn_of_evaluation(warning_rows& rows) {
                   "a regression has no accuracy"});
   for (const feature& other : {objective_function, own_strategies}) {
     rows.push_back(
-        {{"model.*, data.*, evaluation.samples"}, other, "Starling holds no model and no data"});
+        {{"model.*, data.*, evaluation.samples, evaluation.threshold, evaluation.positive"},
+         other,
+         "Starling holds no model and no data"});
   }
 }
 
@@ -124,6 +130,7 @@ void warn_of_strategies(warning_rows& rows) {
                             f.work.local_steps_max <= 1;
                    }},
                   "the proximal term is zero in the first step"});
+  rows.push_back({{"strategy.class_weights"}, objective_function, "there are no classes"});
   rows.push_back({{"strategy.step_size, strategy.gamma"},
                   {"strategy.schedule other than step",
                    [](facts f) { return f.work.schedule.shape != shape::step; }},
@@ -262,15 +269,15 @@ void warn_of_defences(warning_rows& rows) {
 }
 
 void warn_of_operation(warning_rows& rows) {
-  constexpr std::string_view unwritten = "no checkpoint is written";
   rows.push_back({{"checkpoint.path, checkpoint.key, checkpoint.passphrase"},
                   {"checkpoint.every: 0",
                    [](facts f) { return f.options.checkpoint.every == 0 && !f.own.resumed; }},
-                  unwritten});
-  rows.push_back({{"checkpoint.every"},
-                  {"an empty checkpoint.path on a guest",
-                   [](facts f) { return f.context.guest && f.options.checkpoint.path.empty(); }},
-                  unwritten});
+                  "no checkpoint is written"});
+  rows.push_back(
+      {{"checkpoint.every"},
+       {"an empty checkpoint.path in a file that hosts share",
+        [](facts f) { return !f.options.hosts.list.empty() && f.options.checkpoint.path.empty(); }},
+       "this process writes no checkpoint; give each host its own path with --set"});
   rows.push_back({{"faults.slow, faults.slow_factor"},
                   {"faults.work: 0s", [](facts f) { return f.options.faults.work.count() == 0; }},
                   "slow nodes take a multiple of that time"});

@@ -7,7 +7,8 @@ std::string to_string(const config_error& error) {
   if (error.line > 0) {
     text += ':' + std::to_string(error.line) + ':' + std::to_string(error.column);
   }
-  if (!error.key.empty() && !text.ends_with(error.key)) {
+  const bool named = text.ends_with(error.key) || error.message.starts_with(error.key + ": ");
+  if (!error.key.empty() && !named) {
     text += (text.empty() ? "" : ": ") + error.key;
   }
   text += (text.empty() ? "" : ": ") + error.message;

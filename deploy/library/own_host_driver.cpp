@@ -87,13 +87,6 @@ actors::outgoing_callback outgoing_writer(const std::shared_ptr<std::ofstream>& 
 /// Its members seal under the name and "/members".
 constexpr std::size_t member_swarm_name_max = 56;
 
-/// Until a host has noticed that others are gone, only the quorum keeps it from going on alone.
-std::string refuse_majority(const swarm_options& o) {
-  if (!o.hosts.keep_majority) return {};
-  if (o.rounds.mode == round_mode::asynchronous) return "asynchronous rounds never wait";
-  return o.rounds.quorum > 0.5 ? "" : "it needs a rounds.quorum above 0.5";
-}
-
 /// Why the host cannot be this one of the swarm file; none: it can.
 std::optional<host_error> refuse_place(const host_flags& flags, const actors::plan& run) {
   const auto& list = run.options.hosts.list;
@@ -103,12 +96,6 @@ std::optional<host_error> refuse_place(const host_flags& flags, const actors::pl
   const auto mine = std::ranges::find(list, flags.name, &host_options::name);
   if (mine == list.end()) {
     return host_error{"--as", {}, "no host '" + flags.name + "' (accepted: " + names(list) + ")"};
-  }
-  if (run.eavesdropper) {
-    return host_error{{},
-                      "adversaries.attack",
-                      std::string(run.eavesdropper->name()) +
-                          " needs to see what all nodes propose: it works in one process only"};
   }
   for (const auto& host : list) {
     auto why = actors::refuse_seat(run.options, host);
@@ -221,9 +208,6 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
     return file_key("hosts.list", std::move(why));
   }
   run.between_hosts = counters_by_host(run);
-  if (auto why = refuse_majority(run.options); !why.empty()) {
-    return file_key("hosts.keep_majority", std::move(why));
-  }
   if (!hosts.list.front().membership.empty()) {
     if (run.options.name.size() > member_swarm_name_max || run.options.name.ends_with("/members")) {
       return file_key("name",

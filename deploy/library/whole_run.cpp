@@ -84,7 +84,6 @@ actors::run_context context_of(const swarm_options& options, const run_wishes& w
   actors::run_context context;
   context.known = actors::run_context::stage::run;
   context.host = wishes.host ? wishes.host->name : "";
-  context.guest = wishes.host && !wishes.host->invitation.empty();
   context.keys_set = [&options](std::string_view pattern) { return keys_set(options, pattern); };
   return context;
 }

@@ -26,8 +26,8 @@ inline py::array view_of(const messages::tensor& from) {
                           [](void* p) { delete static_cast<messages::tensor*>(p); });
   const auto size = static_cast<py::ssize_t>(from.size());
   py::array out =
-      single ? py::array(py::array_t<float>({size}, static_cast<const float*>(data), owner))
-             : py::array(py::array_t<double>({size}, static_cast<const double*>(data), owner));
+      single ? py::array(py::array_t<float>(size, static_cast<const float*>(data), owner))
+             : py::array(py::array_t<double>(size, static_cast<const double*>(data), owner));
   out.attr("flags").attr("writeable") = false;
   return out;
 }

@@ -260,6 +260,12 @@ class Overrides(Cli):
         done = self.call("run", "--set", "rounds.max=1", "small.yaml", "--quiet")
         self.assertEqual(done.stdout + done.stderr, "")
 
+    def test_a_setting_without_effect_is_warned_of_even_when_quiet(self):
+        words = "run", "small.yaml", "--quiet", "--set", "rounds.buffer=3"
+        self.assertRegex(self.call(*words).stderr, r"^warning: rounds.buffer has no effect .*\n$")
+        line = json.loads(self.call(*words, "--log", "json").stderr)
+        self.assertEqual((line["level"], line["message"].split()[0]), ("warning", "rounds.buffer"))
+
     def test_an_override_that_is_wrong_is_named(self):
         run = ("run", "small.yaml")
         self.refused(*run, "--set", "rounds.mx=1", says="--set rounds.mx: unknown key; did you mean"

@@ -42,6 +42,30 @@ class Members(unittest.TestCase):
         self.assertEqual(found.figures["adversaries"], [8, 9])
         self.assertEqual(len(found.history), 30)
 
+    def test_a_tree_reports_the_figures_of_its_clients_and_stops_on_them(self) -> None:
+        class Accurate(Client):
+            def evaluate(self, parameters, config):  # type: ignore[no-untyped-def]
+                loss, examples, _ = super().evaluate(parameters, config)
+                return loss, examples, {"accuracy": 1 / (1 + loss)}
+
+        mesh, *trees = (
+            starling.Swarm(nodes=4, topology={"kind": kind}, rounds={"until_accuracy": 0.99})
+            .train(Accurate, virtual_time=True) for kind in ("mesh", "star", "hierarchical"))
+        for tree in trees:
+            self.assertEqual(tree.figures["stopped_by"], "loss_reached")
+            self.assertEqual(len(tree.history), len(mesh.history))
+            self.assertAlmostEqual(tree.loss, mesh.loss, places=5)
+            self.assertAlmostEqual(tree.accuracy, mesh.accuracy, places=5)
+
+    def test_a_setting_that_clients_ignore_is_warned_of_or_rejected(self) -> None:
+        with self.assertWarnsRegex(UserWarning, "strategy.kind has no effect") as caught:
+            starling.Swarm(nodes=2, strategy={"kind": "fedprox"}).train(Client, rounds=1)
+        self.assertEqual(caught.filename, __file__)
+        with self.assertRaisesRegex(ValueError, "label_flip.*own clients.*sign_flip"):
+            starling.Swarm(nodes=3, adversaries={"count": 1, "attack": "label_flip"}).train(Client)
+        with self.assertRaisesRegex(ValueError, "start-from does not work with"):
+            starling.Swarm(nodes=3).train(Client, start_from="model.safetensors")
+
     def test_the_same_seed_gives_the_same_on_virtual_time(self) -> None:
         hashes = {starling.Swarm(nodes=4).train(Client, rounds=3, virtual_time=True)
                   .figures["model_hash"] for _ in range(2)}

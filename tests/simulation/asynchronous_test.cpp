@@ -182,3 +182,16 @@ TEST_CASE("semi-synchronous rounds wait for all when all are quick, and not long
   CHECK(slow.per_round.back().seconds < 0.2);
   CHECK(slow.per_round.back().accepted == 9);
 }
+
+TEST_CASE("asynchronous peers receive each other's updates on virtual time without faults.work") {
+  auto o = ten_nodes(topology::mesh{});
+  o.rounds.mode = round_mode::asynchronous;
+  for (const auto latency : {0ms, 300ms}) {
+    o.emulate.latency = latency;
+    one_numbers swarm(10);
+    swarm.starts = {10};
+    const auto result = swarm_builder(o).build().train(swarm.factory()).virtual_time().run();
+    CHECK(result.per_round.back().accepted > 90);
+    for (const auto& node : swarm.nodes) CHECK((node.number > 0.5F && node.number < 5));
+  }
+}

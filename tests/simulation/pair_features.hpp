@@ -3,14 +3,14 @@
 #include <string_view>
 #include <vector>
 
-// What pairs_test.cpp tries. Every key of the swarm file appears in one of the three lists.
+// What pairs_test.cpp tries. Every key of the swarm file is here or in pair_parameters.hpp.
 // Settings are KEY=VALUE as after --set, separated by "; ".
 
-namespace pairs {
+namespace pair_matrix {
 
-/// Six nodes, six rounds, a model of 118 parameters. Runs take the topology from a feature.
+/// Seven nodes, six rounds, a model of 118 parameters. Runs take the topology from a feature.
 inline constexpr std::string_view base_file = R"(
-swarm: {nodes: 6}
+swarm: {nodes: 7}
 rounds: {max: 6, deadline: 10s}
 model: {kind: mlp, layers: [16, 4, 10], hidden: tanh}
 strategy: {batch: 4, local_steps: 2}
@@ -42,9 +42,9 @@ inline const std::vector<feature> topologies{
 
 inline const std::vector<feature> features{
     // Rounds.
-    {"quorum", "rounds.quorum=0.8", "faults.work=20ms; faults.slow=1", effect::report},
+    {"quorum", "rounds.quorum=0.66", "faults.work=20ms; faults.slow=1", effect::report},
     {"semi", "rounds.mode=semi_synchronous",
-     "rounds.quorum=0.8; faults.work=20ms; links.emulate.latency=4ms; links.emulate.jitter=3ms",
+     "rounds.quorum=0.66; faults.work=20ms; links.emulate.latency=4ms; links.emulate.jitter=3ms",
      effect::report},
     {"async", "rounds.mode=asynchronous", "rounds.max=15"},
     {"buffer", "rounds.buffer=5", "rounds.mode=asynchronous"},
@@ -58,10 +58,10 @@ inline const std::vector<feature> features{
     {"median", "aggregation.rule=median"},
     {"trimmed", "aggregation.rule=trimmed_mean; aggregation.byzantine_ratio=0.34"},
     {"krum", "aggregation.rule=krum; aggregation.byzantine=1"},
-    {"centered", "aggregation.rule=centered_clipping; aggregation.radius=0.02"},
+    {"centered", "aggregation.rule=centered_clipping; aggregation.radius=0.002"},
     {"foolsgold", "aggregation.rule=foolsgold"},
     {"fltrust", "aggregation.rule=fltrust; aggregation.trusted=3"},
-    {"clipping", "aggregation.before=[clipping]; aggregation.norm_max=0.02"},
+    {"clipping", "aggregation.before=[clipping]; aggregation.norm_max=0.002"},
     {"rule_change", "aggregation.changes=[{round: 2, rule: geometric_median}]"},
     {"by_loss", "aggregation.by_loss.drop=1"},
     {"detect", "aggregation.detect=distance", "adversaries.count=1; adversaries.scale=8",
@@ -84,7 +84,7 @@ inline const std::vector<feature> features{
     {"particles", "strategy.kind=pso; strategy.particles=3", "objective.kind=function"},
     {"descent", "objective.kind=function"},
     {"cosine", "strategy.schedule=cosine"},
-    {"epochs", "strategy.local_epochs=1"},
+    {"epochs", "strategy.local_epochs=2"},
     {"gradient_clip", "strategy.clip=0.05"},
     {"adaptive_steps", "strategy.local_steps_max=8", "", effect::report},
     {"personal", "strategy.personal=[layers.0.]"},
@@ -92,18 +92,22 @@ inline const std::vector<feature> features{
     {"ditto", "strategy.ditto=0.5"},
     {"batch_norm", "model.kind=network; model.stack=[conv 2, batch_norm, dropout 0.2, dense auto]"},
     {"non_iid", "data.partition.kind=dirichlet; data.partition.alpha=2"},
+    {"class_weights", "strategy.class_weights=[3: 5]"},
+    {"threshold", "evaluation.threshold=0.01; evaluation.positive=3", "", effect::report},
     {"nesterov", "server.kind=nesterov"},
     {"yogi", "server.kind=yogi"},
     // Exchange and faults.
     {"fragments", "exchange.fragments=2"},
     {"overlap", "exchange.overlap=true"},
     {"compression", "exchange.compression=top_k:0.3+int8"},
-    {"lossy_links", "links.emulate.loss=0.1", "", effect::report},
-    {"absence", "faults.absences=[{node: 1, from: 2, until: 5}]", "rounds.quorum=0.8",
+    {"lossy_links", "links.emulate.loss=0.1", "rounds.deadline=4s", effect::report},
+    {"absence", "faults.absences=[{node: 1, from: 2, until: 5}]", "rounds.quorum=0.66",
      effect::report},
     {"crash", "faults.crashes=[{node: 2, round: 2}]", "", effect::report},
     {"retire", "population.retire=[{node: 0, round: 2}]", "", effect::report},
+    {"agents", "radio.agents=[{name: lamp, port: native}]; radio.speed=100", "model.hidden=relu",
+     effect::report},
     {"move", "population.move=[{from: 1, to: 4, round: 2}]", "", effect::report},
 };
 
-}  // namespace pairs
+}  // namespace pair_matrix

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <cstdlib>
 #include <map>
 #include <memory>
 #include <optional>
@@ -11,6 +12,7 @@
 #include <sstream>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -19,13 +21,14 @@
 #include "actors/swarm/swarm_driver.hpp"
 #include "deploy/config/combinations.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "deploy/gateway/agent_lines_driver.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
 #include "tests/simulation/pair_features.hpp"
 #include "tests/support/places.hpp"
 
 // How pairs_test.cpp turns settings into runs.
 
-namespace pairs {
+namespace pair_matrix {
 
 using namespace starling;
 
@@ -53,6 +56,32 @@ inline std::optional<settings> merged(const std::vector<std::string_view>& lists
   return all;
 }
 
+/// A topology and one or two features.
+using pair_case = std::vector<const feature*>;
+
+inline std::string name_of(const pair_case& one) {
+  std::string name;
+  for (const feature* f : one) name.append(name.empty() ? "" : ",").append(f->name);
+  return name;
+}
+
+inline std::optional<settings> settings_of(const pair_case& one,
+                                           const feature* switched_off = nullptr) {
+  std::vector<std::string_view> lists;
+  for (const feature* f : one) {
+    lists.push_back(f->needs);
+    if (f != switched_off) lists.push_back(f->settings);
+  }
+  return merged(lists);
+}
+
+inline bool selected(const pair_case& one) {
+  const char* filter = std::getenv("STARLING_PAIRS");
+  return std::ranges::all_of(split(filter != nullptr ? filter : "", ","), [&](const auto& name) {
+    return std::ranges::any_of(one, [&](const feature* f) { return f->name == name; });
+  });
+}
+
 inline std::string as_flags(const settings& all) {
   std::ostringstream text;
   for (const auto& [key, value] : all) text << " --set '" << key << '=' << value << '\'';
@@ -63,7 +92,8 @@ inline std::string as_flags(const settings& all) {
 /// chose.
 inline std::optional<swarm_options> options_of(const settings& all) {
   std::vector<deploy::override_value> overrides;
-  for (const auto& [key, value] : all) {
+  for (auto [key, value] : all) {
+    if (key.ends_with(".path")) value = (support::source_folder() / value).string();
     overrides.push_back(deploy::parse_set(std::string(key).append("=").append(value)).value());
   }
   auto read = deploy::read_swarm_text(base_file, "pairs", ".", overrides);
@@ -129,7 +159,12 @@ inline constexpr std::uint64_t checkpoint_every = 3;
 
 /// What came of some settings.
 struct outcome {
-  enum class kind : unsigned char { foreign_key, rejected, ran };
+  enum class kind : unsigned char {
+    foreign_key,  ///< The table of keys rejects it: a key does not belong to the chosen kind.
+    rejected,     ///< The compatibility table does.
+    invalid,      ///< Something else does.
+    ran,
+  };
   kind what = kind::foreign_key;
   std::string rejection{};
   std::set<std::string> without_effect{};  ///< The keys that the table warns of.
@@ -139,6 +174,7 @@ struct outcome {
 };
 
 inline run_result run_plan(actors::plan run, std::vector<actors::checkpoint>& checkpoints) {
+  deploy::attach_agents(run, [](const std::string&, bool) {});
   actors::run_settings how;
   how.virtual_time = true;
   how.on_checkpoint = [&](const actors::checkpoint& one) { checkpoints.push_back(one); };
@@ -163,8 +199,11 @@ inline outcome run_settings(const settings& all, bool with_checkpoints) {
     }
     out.result = run_plan(std::move(run), out.checkpoints);
     out.what = outcome::kind::ran;
-  } catch (const invalid_swarm& e) {
+  } catch (const actors::incompatible_settings& e) {
     out.what = outcome::kind::rejected;
+    out.rejection = e.what();
+  } catch (const invalid_swarm& e) {
+    out.what = outcome::kind::invalid;
     out.rejection = e.what();
   }
   return out;
@@ -194,9 +233,9 @@ inline std::string fingerprint(const run_result& r, effect respect) {
   if (respect == effect::model) return text.str();
   text << r.trace_hash << r.bytes_sent << ' ' << r.samples << ' ' << r.claims_checked << ' '
        << r.best_round << ' ' << r.accuracy << ' ' << r.backdoor_success << r.detail;
-  for (const auto& round : r.per_round) text << ' ' << total(round.refused);
+  for (const auto& round : r.per_round) text << ' ' << total(round.refused) << round.accuracy;
   for (const auto& [peer, reputation] : r.reputation) text << ' ' << reputation;
   return text.str();
 }
 
-}  // namespace pairs
+}  // namespace pair_matrix

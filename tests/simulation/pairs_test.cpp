@@ -3,39 +3,16 @@
 // STARLING_PAIRS=median,async runs only the cases that have all the named features.
 
 #include <cmath>
-#include <cstdlib>
 
+#include "deploy/config/key.hpp"
+#include "tests/simulation/pair_parameters.hpp"
 #include "tests/simulation/pair_runs.hpp"
 
-namespace pairs {
+using namespace pair_matrix;
+
 namespace {
 
-/// A topology and one or two features.
-using pair_case = std::vector<const feature*>;
-
-std::string name_of(const pair_case& one) {
-  std::string name;
-  for (const feature* f : one) name.append(name.empty() ? "" : ",").append(f->name);
-  return name;
-}
-
-std::optional<settings> settings_of(const pair_case& one, const feature* switched_off = nullptr) {
-  std::vector<std::string_view> lists;
-  for (const feature* f : one) {
-    lists.push_back(f->needs);
-    if (f != switched_off) lists.push_back(f->settings);
-  }
-  return merged(lists);
-}
-
-bool selected(const pair_case& one) {
-  const char* filter = std::getenv("STARLING_PAIRS");
-  return std::ranges::all_of(split(filter != nullptr ? filter : "", ","), [&](const auto& name) {
-    return std::ranges::any_of(one, [&](const feature* f) { return f->name == name; });
-  });
-}
-
-/// Runs without checkpoints, many of which are the baseline of several cases.
+/// Runs without checkpoints; most are needed by several cases.
 const outcome& baseline(const settings& all) {
   static std::map<settings, outcome> known;
   const auto found = known.find(all);
@@ -43,33 +20,37 @@ const outcome& baseline(const settings& all) {
                               : known.emplace(all, run_settings(all, false)).first->second;
 }
 
-/// Whether a message is that of a row of the table, with both sides and a remedy.
-bool from_the_table(const std::string& message) {
-  const auto other = message.find(" does not work with ");
-  return other != std::string::npos && message.find("; ", other) != std::string::npos;
-}
-
 std::string check_metrics(const outcome& run) {
   const auto& r = run.result;
   if (!r.succeeded())
     return "it ends with " + std::string(to_string(r.stopped_by)) + ": " + r.detail;
+  const auto failed = [](const round_report& round) { return round.failed > 0; };
+  // A quorum does not wait for the trusted node; a round without it fails, and is reported so.
+  const bool may_fail = run.options.aggregation.trusted && run.options.rounds.quorum < 1;
+  if (!may_fail && std::ranges::any_of(r.per_round, failed)) return "the rule fails in some rounds";
   if (!std::isfinite(r.loss)) return "no loss is reported";
   const bool has_accuracy = !std::holds_alternative<objective::function>(run.options.objective);
   if (has_accuracy && !std::isfinite(r.accuracy)) return "no accuracy is reported";
   return {};
 }
 
+bool warns_of(const outcome& run, const feature& f) {
+  return std::ranges::any_of(*merged({f.settings}), [&](const auto& setting) {
+    return run.without_effect.contains(setting.first);
+  });
+}
+
 /// The feature changes the result exactly where the table does not warn of it.
-std::string check_effect(const pair_case& one, const feature& f, const outcome& run) {
+std::string check_effect(const pair_case& one, const feature& f) {
   const auto with = *settings_of(one);
   auto without = *settings_of(one, &f);
-  if (without == with) return {};  // the other feature needs it
-  const auto own = *merged({f.settings});
-  const bool warned = std::ranges::any_of(
-      own, [&](const auto& setting) { return run.without_effect.contains(setting.first); });
+  const outcome& run = baseline(with);
   const outcome& other = baseline(without);
   if (other.what != outcome::kind::ran) return {};  // the other feature cannot do without it
-  const bool same = fingerprint(run.result, f.changes) == fingerprint(other.result, f.changes);
+  if (deploy::to_yaml(run.options) == deploy::to_yaml(other.options)) return {};  // or implies it
+  const bool warned = warns_of(run, f);
+  const auto respect = warned ? effect::model : f.changes;  // a useless setting may cost bytes
+  const bool same = fingerprint(run.result, respect) == fingerprint(other.result, respect);
   if (same == warned) return {};
   if (!same) return std::string(f.name) + " has an effect, although the table warns of none";
   // Two runs of a few rounds can agree by chance, as where a rule never picks the node concerned.
@@ -84,13 +65,20 @@ std::string check_effect(const pair_case& one, const feature& f, const outcome& 
   return std::string(f.name) + " has no effect, and the table does not say why";
 }
 
-std::string check_resuming(const outcome& run) {
+/// Checkpoints change nothing, none is missing, and a run resumed from the first ends the same.
+std::string check_resuming(const settings& all) {
+  const outcome run = run_settings(all, true);
+  if (run.what != outcome::kind::ran) return "with checkpoints it is rejected: " + run.rejection;
+  if (final_models(run.result) != final_models(baseline(all).result)) {
+    return "checkpoints change the model";
+  }
   std::vector<std::uint64_t> due;
   for (auto r = checkpoint_every; r <= run.result.rounds; r += checkpoint_every) due.push_back(r);
   std::vector<std::uint64_t> written;
   for (const auto& one : run.checkpoints) written.push_back(one.round.value);
   if (!std::ranges::includes(written, due)) return "a checkpoint that was due is missing";
   if (written.empty()) return "it ends before its first checkpoint";
+  if (!run.options.radio.agents.empty()) return {};  // firmware keeps its state to itself
   const auto rest = resumed(run, run.checkpoints.front());
   const bool same = rest.succeeded() && rest.rounds == run.result.rounds &&
                     final_models(rest) == final_models(run.result);
@@ -104,15 +92,13 @@ void check_case(const pair_case& one) {
     CHECK_MESSAGE(fault.empty(), name_of(one), ": ", fault, " |", as_flags(*all));
     return fault.empty();
   };
-  const outcome run = run_settings(*all, true);
-  if (run.what == outcome::kind::foreign_key) return;
-  if (run.what == outcome::kind::rejected) {
-    report(from_the_table(run.rejection) ? "" : "not in the table: " + run.rejection);
-    return;
-  }
+  const outcome& run = baseline(*all);
+  if (run.what == outcome::kind::invalid)
+    report("rejected, but not by the table: " + run.rejection);
+  if (run.what != outcome::kind::ran) return;
   if (!report(check_metrics(run))) return;
-  for (std::size_t i = 1; i < one.size(); ++i) report(check_effect(one, *one[i], run));
-  report(check_resuming(run));
+  for (std::size_t i = 1; i < one.size(); ++i) report(check_effect(one, *one[i]));
+  report(check_resuming(*all));
 }
 
 /// Every second pair of features in one topology: two halves that can run side by side.
@@ -149,4 +135,51 @@ TEST_CASE("pairs: two features in a mesh, second half") {
   check_pairs_in(topologies[1], 1);
 }
 
-}  // namespace pairs
+TEST_CASE("pairs: a parameter takes effect with what it tunes, and is never ignored in silence") {
+  for (const auto& group : all_parameters) {
+    const bool has_topology = group.needs.find("topology.kind") != std::string_view::npos;
+    const feature place{"parameters", has_topology ? "" : topologies[1].settings};
+    for (const auto& setting : split(group.each, "; ")) {
+      const feature tuned{setting, setting, group.needs, group.changes};
+      if (!selected({&place, &tuned})) continue;
+      const outcome& run = baseline(*settings_of({&place, &tuned}));
+      CHECK_MESSAGE(run.what == outcome::kind::ran, setting, ": ", run.rejection);
+      CHECK_MESSAGE(!warns_of(run, tuned), setting);
+      CHECK(check_effect({&place, &tuned}, tuned) == "");
+      const feature astray{setting, setting, "", effect::report};
+      if (group.needs.empty()) continue;
+      for (const auto& topology : {topologies[0], topologies[1]}) {
+        const pair_case one{&topology, &astray};
+        if (baseline(*settings_of(one)).what != outcome::kind::ran) continue;
+        CHECK_MESSAGE(check_effect(one, astray) == "", name_of(one));
+      }
+    }
+  }
+}
+
+TEST_CASE("pairs: every key of the swarm file has an entry") {
+  std::set<std::string> listed;
+  const auto add = [&](std::string_view list) {
+    for (const auto& one : split(list, "; ")) listed.insert(one.substr(0, one.find('=')));
+  };
+  for (const auto* list : {&topologies, &features}) {
+    for (const auto& f : *list) {
+      add(f.settings);
+      add(f.needs);
+    }
+  }
+  for (const auto& group : all_parameters) {
+    add(group.each);
+    add(group.needs);
+  }
+  for (const auto& group : keys_not_tried) {
+    for (const auto& key : split(group.keys, " ")) {
+      CHECK_MESSAGE(listed.insert(key).second, key, " is tried after all");
+    }
+  }
+  for (const auto& key : deploy::library_keys()) {
+    CHECK_MESSAGE(listed.erase(key.path) == 1, key.path,
+                  " needs an entry in pair_features.hpp or pair_parameters.hpp");
+  }
+  for (const auto& key : listed) FAIL_CHECK(key, " is no key");
+}

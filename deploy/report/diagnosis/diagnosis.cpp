@@ -55,28 +55,6 @@ std::vector<std::string> scaled(const swarm_options& options) {
   return {"set data.scale to standard, which brings the columns to one size"};
 }
 
-std::vector<std::string> calmer(const swarm_options& options) {
-  std::vector<std::string> advice{"lower " + with_value("strategy.learning_rate", options)};
-  std::ranges::move(scaled(options), std::back_inserter(advice));
-  return advice;
-}
-
-diagnosis grown(const run_result& result, const swarm_options& options,
-                const std::vector<double>& losses) {
-  const bool stopped = !result.succeeded() && result.stopped_by != stop_reason::interrupted;
-  const bool lost = (stopped && honest_without_numbers(result) > 0) || !is_finite(result.model) ||
-                    (!losses.empty() && std::isinf(losses.back()));
-  if (lost) {
-    return {"the model grew beyond every number by round " + grouped(result.rounds),
-            calmer(options)};
-  }
-  constexpr double growth = 1'000;
-  if (losses.size() < 2 || losses.back() < growth * std::max(losses.front(), 1.0)) return {};
-  return {"the loss grew from " + describe(measure::real, losses.front()) + " to " +
-              describe(measure::real, losses.back()),
-          calmer(options)};
-}
-
 /// What would let a rule withstand the adversaries; empty where it is set up for that already.
 std::string against_adversaries(const swarm_options& options) {
   const auto& rule = options.aggregation.rule;
@@ -104,6 +82,29 @@ std::string against_adversaries(const swarm_options& options) {
   if (all_meet) return advice;
   return advice + ", which needs " + std::to_string(needed) +
          " updates in each aggregation (topology.kind, rounds.quorum, rounds.sample)";
+}
+
+std::vector<std::string> calmer(const swarm_options& options) {
+  if (auto defence = against_adversaries(options); !defence.empty()) return {std::move(defence)};
+  std::vector<std::string> advice{"lower " + with_value("strategy.learning_rate", options)};
+  std::ranges::move(scaled(options), std::back_inserter(advice));
+  return advice;
+}
+
+diagnosis grown(const run_result& result, const swarm_options& options,
+                const std::vector<double>& losses) {
+  const bool stopped = !result.succeeded() && result.stopped_by != stop_reason::interrupted;
+  const bool lost = (stopped && honest_without_numbers(result) > 0) || !is_finite(result.model) ||
+                    (!losses.empty() && std::isinf(losses.back()));
+  if (lost) {
+    return {"the model grew beyond every number by round " + grouped(result.rounds),
+            calmer(options)};
+  }
+  constexpr double growth = 1'000;
+  if (losses.size() < 2 || losses.back() < growth * std::max(losses.front(), 1.0)) return {};
+  return {"the loss grew from " + describe(measure::real, losses.front()) + " to " +
+              describe(measure::real, losses.back()),
+          calmer(options)};
 }
 
 /// Why a model may have learned nothing, as its figures have it.

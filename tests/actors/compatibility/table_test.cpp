@@ -129,7 +129,8 @@ TEST_CASE("compatibility: what depends on the task or the run is checked once th
   CHECK(rejection_of(o) == "");
   check_mentions(rejection_of(o, {}, {.known = stage::run}),
                  {"checkpoint.every | ", "set checkpoint.path"});
-  CHECK(rejection_of(o, {}, {.known = stage::run, .guest = true}) == "");
+  o.hosts.list = {{.name = "all", .address = "", .nodes = 10}};  // each host may have its own path
+  CHECK(rejection_of(o, {}, {.known = stage::run}) == "");
 }
 
 TEST_CASE("compatibility: a step before the program's own rule is rejected, not dropped") {

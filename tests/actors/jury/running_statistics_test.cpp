@@ -27,7 +27,8 @@ TEST_CASE("running statistics do not hide a reversed update from a rule that com
       actors::combine_without_statistics(*fltrust, updates, context, statistics, 10);
   REQUIRE(combined);
   CHECK(combined->weights[2] == 0);
-  CHECK(combined->parameters == messages::tensor(std::vector<float>{1, 0, 51}));
+  CHECK(combined->parameters ==
+        messages::tensor(std::vector<float>{1, 0, 52}));  // node 0 is the measure
   CHECK(updates[0].parameters.values()[2] == 50);
 }
 

@@ -179,7 +179,6 @@ TEST_CASE("training: the library refuses what a swarm file refuses") {
       {"aggregation.reputation.quarantine_below",
        [](auto& o) { o.aggregation.reputation.quarantine_below = 0.6; }}};
   for (const auto& [key, spoil] : rows) {
-    CAPTURE(key);
     swarm_options o;
     spoil(o);
     CHECK(key_of_refusal(training(o, {}, {})) == key);

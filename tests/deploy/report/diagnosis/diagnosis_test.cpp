@@ -109,3 +109,16 @@ TEST_CASE("where the target is a number, or particles look for a point, nobody g
   r.model = messages::tensor(std::vector<double>{1, 2});
   CHECK(said(r).empty());
 }
+
+TEST_CASE("the advice against an attack names all that the defence needs, and no learning rate") {
+  swarm_options o;
+  o.adversaries.count = 1;
+  o.topology = topology::star{};
+  o.rounds.mode = round_mode::asynchronous;
+  const auto advice = said(run_of(2.3, 50, 0.1), o);
+  CHECK(says(advice, "trimmed_mean with aggregation.byzantine 1, and raise rounds.buffer (1) to"));
+  CHECK_FALSE(says(advice, "learning_rate"));
+  CHECK(says(said(run_of(2.3, 5e6, 0.1), o), "aggregation.byzantine 1"));
+  o.adversaries.count = 5;
+  CHECK(says(said(run_of(2.3, 50, 0.1), o), "no rule withstands half"));
+}

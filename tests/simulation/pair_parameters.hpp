@@ -1,0 +1,153 @@
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "tests/simulation/pair_features.hpp"
+
+// The keys of the swarm file that are no feature of their own.
+
+namespace pair_matrix {
+
+/// A key that tunes something else, which it `needs`; in a mesh unless that says otherwise. With
+/// that it must change the result. Without, it must do so too, or be rejected or warned of.
+struct parameters {
+  std::string_view needs;
+  std::string_view each;  ///< Settings, tried one at a time.
+  effect changes = effect::model;
+};
+
+inline const std::vector<parameters> all_parameters{
+    {"", "swarm.seed=8; swarm.nodes=5; rounds.max=7"},
+    {"topology.kind=gossip", "topology.pull=true"},
+    {"topology.kind=hierarchical; swarm.nodes=9", "topology.layers=3", effect::report},
+    {"topology.kind=torus; swarm.nodes=12", "topology.rows=2; topology.columns=2"},
+    {"topology.kind=regular", "topology.degree=2"},
+    {"", "rounds.until_loss_below=100; rounds.until_accuracy=0.01"},
+    {"rounds.patience=2", "rounds.min_delta=1e9"},
+    {"topology.kind=star; rounds.mode=asynchronous",
+     "rounds.staleness_max=1; rounds.staleness_exponent=2; rounds.mixing=0.3; "
+     "aggregation.weights.staleness=false"},
+    {"rounds.mode=semi_synchronous; rounds.quorum=0.5; links.emulate.latency=9ms; "
+     "links.emulate.jitter=8ms",
+     "rounds.deadline_deviations=0", effect::report},
+    {"coordination.mode=vote; links.emulate.latency=9ms; links.emulate.jitter=8ms",
+     "coordination.byzantine=0; coordination.wait=5ms", effect::report},
+    {"faults.work=1s", "heartbeat.interval=300ms; faults.slow=1", effect::report},
+    {"faults.work=1s; faults.slow=1", "faults.slow_factor=2", effect::report},
+    {"rounds.quorum=0.5", "faults.absent=0.2"},
+    {"",
+     "links.emulate.duplicate=0.3; links.emulate.reorder=0.3; links.emulate.latency=5ms; "
+     "links.emulate.jitter=5ms; links.emulate.bandwidth=1Mbit/s; faults.work=5ms; "
+     "links.emulate.partitions=[{start: 0s, end: 1s, groups: [[0], [1]]}]; evaluation.samples=5; "
+     "population.spawn=[{node: 1, round: 3}]",
+     effect::report},
+    // Models, data and training.
+    {"",
+     "model.layers=[16, 5, 10]; model.hidden=relu; data.samples=150; data.test_fraction=0.3; "
+     "strategy.learning_rate=0.2; strategy.momentum=0.5; strategy.weight_decay=0.1; "
+     "strategy.batch=3; strategy.local_steps=3; strategy.warmup_rounds=2"},
+    {"model.kind=softmax", "data.side=5"},
+    {"model.kind=network; model.stack=[dense 4, relu, dense auto]", "model.precision=bf16"},
+    {"data.partition.kind=labels_per_node", "data.partition.labels=3"},
+    {"data.partition.kind=resampled", "data.partition.examples=9; data.partition.classes=2"},
+    {"strategy.kind=adam", "strategy.beta1=0.5; strategy.beta2=0.5; strategy.epsilon=0.1"},
+    {"strategy.schedule=step", "strategy.step_size=2"},
+    {"strategy.schedule=step; strategy.step_size=2", "strategy.gamma=0.5"},
+    {"strategy.schedule=cosine", "strategy.t_max=3; strategy.eta_min=0.05"},
+    {"server.kind=momentum", "server.learning_rate=0.5; server.momentum=0.9"},
+    {"server.kind=adam", "server.beta1=0.5; server.beta2=0.5; server.epsilon=0.1"},
+    {"server.kind=momentum; topology.kind=hierarchical", "server.every_level=true"},
+    // Swarm optimizers.
+    {"objective.kind=function; strategy.kind=pso; strategy.particles=6",
+     "objective.name=rastrigin; objective.dimension=3; objective.low=-1; objective.high=1; "
+     "objective.bounds=reflect; strategy.variant=standard_2011; strategy.neighbourhood=ring; "
+     "strategy.inertia=0.2; strategy.attraction=0.5; strategy.velocity_max=0.01"},
+    {"objective.kind=function; strategy.kind=pso",
+     "aggregation.verify.best=false; aggregation.verify.share=1", effect::report},
+    {"objective.kind=function; strategy.kind=pso; strategy.particles=6; "
+     "strategy.neighbourhood=ring",
+     "strategy.informants=4"},
+    {"objective.kind=function; strategy.kind=pso; strategy.variant=inertia",
+     "strategy.inertia_end=0.1"},
+    {"objective.kind=function; strategy.kind=pso; strategy.variant=inertia; "
+     "strategy.inertia_end=0.1",
+     "strategy.inertia_steps=3"},
+    {"objective.kind=training_loss; strategy.kind=pso", "objective.width=2; objective.examples=9"},
+    {"objective.kind=function; strategy.kind=firefly",
+     "strategy.randomness=1; strategy.randomness_decay=0.5; strategy.attractiveness=0.5; "
+     "strategy.absorption=0.01; strategy.distance_unit=9"},
+    {"objective.kind=function; strategy.kind=differential_evolution",
+     "strategy.weight=0.3; strategy.crossover=0.3"},
+    {"objective.kind=function; strategy.kind=cma_es", "strategy.step=0.1"},
+    {"objective.kind=function; strategy.kind=bee_colony", "strategy.limit=1"},
+    {"objective.kind=function; strategy.kind=grey_wolf", "strategy.generations=6"},
+    {"objective.kind=tsp; objective.path=examples/tours/ring30.tsp; strategy.kind=ant_colony; "
+     "strategy.particles=2; strategy.variant=colony_system; strategy.exploitation=0.1",
+     "strategy.local_search=two_opt; strategy.pheromone_weight=5; strategy.distance_weight=1; "
+     "strategy.evaporation=0.9; strategy.local_evaporation=0.9; strategy.candidates=2"},
+    {"objective.kind=tsp; objective.path=examples/tours/ring30.tsp; strategy.kind=ant_colony; "
+     "strategy.particles=3; strategy.variant=elitist; strategy.distance_weight=1",
+     "strategy.elitists=1"},
+    {"objective.kind=tsp; objective.path=examples/tours/ring30.tsp; strategy.kind=ant_colony; "
+     "strategy.particles=3; strategy.variant=rank_based; strategy.distance_weight=1",
+     "strategy.ranks=2"},
+    // Defences and attacks.
+    {"aggregation.rule=multi_krum", "aggregation.chosen=2"},
+    {"aggregation.rule=median; aggregation.before=[bucketing]", "aggregation.bucket=3"},
+    {"aggregation.before=[clipping]", "aggregation.norm_max=0.01"},
+    {"aggregation.rule=geometric_median", "aggregation.iterations=1"},
+    {"aggregation.rule=geometric_median; aggregation.iterations=2", "aggregation.smoothing=9"},
+    {"aggregation.rule=dnc; aggregation.byzantine=1",
+     "aggregation.coordinates=2; aggregation.filter=2"},
+    {"data.partition.kind=quantity_skew; data.partition.alpha=3",
+     "aggregation.weights.samples=false"},
+    {"topology.kind=ring", "aggregation.weights.topology=true"},
+    {"", "aggregation.reputation.enabled=true", effect::report},
+    {"aggregation.detect=distance; adversaries.count=1; adversaries.scale=8",
+     "aggregation.reputation.quarantine_below=0; aggregation.reputation.forgetting=0.1",
+     effect::report},
+    {"aggregation.by_loss.drop=2",
+     "aggregation.by_loss.examples=2; aggregation.by_loss.step=1; "
+     "aggregation.by_loss.penalty=1000; aggregation.by_loss.leave_one_out=true"},
+    {"adversaries.count=2; rounds.sample=0.5", "adversaries.in_every_draw=true"},
+    {"adversaries.count=1; adversaries.attack=gaussian", "adversaries.pure=true"},
+    {"adversaries.count=1; adversaries.attack=optimal_a_little_is_enough",
+     "adversaries.population=true; adversaries.evaluations=2; adversaries.step=0.3"},
+    {"adversaries.count=1; adversaries.attack=mimic", "adversaries.target=2; adversaries.warmup=1"},
+    {"adversaries.count=1; adversaries.attack=min_max", "adversaries.direction=sign"},
+    {"adversaries.count=1; adversaries.attack=backdoor",
+     "adversaries.trigger=2; adversaries.label=3; adversaries.share=1"},
+};
+
+/// Keys that a run of a few rounds on drawn digits in one process cannot show, and why.
+struct other_keys {
+  std::string_view why;
+  std::string_view keys;  ///< Separated by blanks.
+};
+
+inline const std::vector<other_keys> keys_not_tried{
+    {"they are meant not to change the result",
+     "swarm.name links.kind model.recompute strategy.micro_batches aggregation.threads "
+     "objective.optimum"},
+    {"they only decide when a run that is failing gives up",
+     "rounds.deadlines_missed_max supervision.restarts_max supervision.window "
+     "strategy.answer_within"},
+    {"it needs a node that stops attacking", "aggregation.reputation.parole"},
+    {"every case sets it", "checkpoint.every"},
+    {"they name a file, a device or a rule of the program's own",
+     "topology.file model.path model.embedder strategy.device aggregation.name "
+     "aggregation.reputation.path checkpoint.path checkpoint.key checkpoint.passphrase"},
+    {"they say how data files are read, before there is a run",
+     "data.kind data.length data.vocabulary data.colour data.path data.inputs data.labels "
+     "data.arrays data.label data.regression data.scale data.columns data.given data.separator "
+     "data.decimal data.header data.encoding data.sheet"},
+    {"they describe radios", "radio.region radio.megahertz radio.key radio.images"},
+    {"they describe the network between hosts; pairs_on_hosts_test.cpp runs pairs there",
+     "hosts.list hosts.start_within hosts.finish_within hosts.return_within hosts.heartbeat "
+     "hosts.silence_max hosts.queue_max hosts.compression hosts.bandwidth hosts.beacon "
+     "hosts.policy hosts.ask_gateway hosts.keep_majority hosts.bans hosts.ban_after "
+     "hosts.peers_max"},
+};
+
+}  // namespace pair_matrix
