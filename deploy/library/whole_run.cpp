@@ -107,8 +107,8 @@ whole_run::~whole_run() {
 }
 
 void whole_run::tell(run_news::kind what, const std::string& text) const {
-  if (wishes_.on_news) wishes_.on_news({what, text});
   if (text.empty()) return;
+  if (wishes_.on_news) wishes_.on_news({what, text});
   if (!wishes_.on_news && what == run_news::kind::warning) std::cerr << "warning: " + text + '\n';
 }
 
