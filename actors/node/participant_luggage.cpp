@@ -49,7 +49,10 @@ bool participant::resume(round_number saved_in) {
 
 void participant::exchange(archive& a) {
   a(saved_fields(*this));
-  if (!used_ && adopted_.value == 0) return;  // most of a large population
+  // Most leaves of a large population have not worked yet, and get the model when they are called.
+  constexpr std::size_t large_population = 1000;
+  const bool idle_leaf = !used_ && adopted_.value == 0 && plan_->graph->parent(id_);
+  if (idle_leaf && plan_->graph->nodes() >= large_population) return;
   std::vector<std::byte> bytes;
   if (!a.reading()) {
     optimizers::state s;

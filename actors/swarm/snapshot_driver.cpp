@@ -228,6 +228,13 @@ std::optional<snapshot_head> head_of_snapshot(std::span<const std::byte> snapsho
   return a.failed() ? std::nullopt : std::optional(head);
 }
 
+messages::tensor initial_model_of_snapshot(std::span<const std::byte> snapshot) {
+  archive a(snapshot);
+  messages::tensor initial;
+  a(snapshot_head{}, initial);
+  return a.failed() ? messages::tensor() : initial;
+}
+
 std::uint64_t latest_round_begun(const plan& run) {
   return run.live.gate->between_rounds([](messages::round_number next) { return next.value - 1; });
 }
@@ -235,7 +242,8 @@ std::uint64_t latest_round_begun(const plan& run) {
 std::optional<std::vector<std::byte>> take_snapshot(const virtual_swarm& swarm) {
   const plan& run = *swarm.wires->shared;
   archive a;
-  a(snapshot_head{snapshot_layout, run.options.rounds.max, latest_round_begun(run)});
+  a(snapshot_head{snapshot_layout, run.options.rounds.max, latest_round_begun(run)},
+    messages::tensor(run.initial));
   snapshot_walk walk(swarm, a, nullptr);
   if (!walk.exchange_actors()) return std::nullopt;
   auto messages = walk.pending();
@@ -248,7 +256,7 @@ void restore_snapshot(const virtual_swarm& swarm, const checkpoint& from) {
   const plan& run = *swarm.wires->shared;
   archive a(from.snapshot, run.graph->members(), run.eavesdropper);
   snapshot_head head;
-  a(head);
+  a(head, messages::tensor());
   run.live.gate->begun({head.begun});
   snapshot_walk walk(swarm, a, &from);
   walk.exchange_actors();

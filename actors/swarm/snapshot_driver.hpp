@@ -28,6 +28,9 @@ struct snapshot_head {
 /// Nothing if there are too few bytes.
 [[nodiscard]] std::optional<snapshot_head> head_of_snapshot(std::span<const std::byte> snapshot);
 
+/// The model that the run began with, which `--start-from` may have given it; empty: unknown.
+[[nodiscard]] messages::tensor initial_model_of_snapshot(std::span<const std::byte> snapshot);
+
 /// The latest round that any member of the run has begun.
 [[nodiscard]] std::uint64_t latest_round_begun(const plan& run);
 

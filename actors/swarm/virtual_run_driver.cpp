@@ -26,11 +26,13 @@ const char* snapshot_obstacle(const plan& run, const run_settings& settings) {
   return settings.host ? "other hosts take part" : nullptr;
 }
 
-/// Why the run cannot resume from the snapshot that its checkpoint has; null: it can.
+/// Why the run cannot resume from a snapshot in its checkpoint; null: it can.
 const char* unusable_snapshot(const plan& run, const run_settings& settings) {
   if (const char* why = snapshot_obstacle(run, settings)) return why;
+  if (run.resumed->snapshot.empty()) return "the checkpoint was written without a snapshot";
   const auto head = head_of_snapshot(run.resumed->snapshot);
-  if (!head || head->layout != snapshot_layout) return "another version of Starling wrote it";
+  if (!head || head->layout != snapshot_layout)
+    return "another version of Starling wrote the snapshot";
   const auto max = run.options.rounds.max;
   if (max != head->rounds_max && head->begun >= std::min(max, head->rounds_max)) {
     return "rounds.max has changed, and some nodes had already begun the last round";
@@ -38,8 +40,8 @@ const char* unusable_snapshot(const plan& run, const run_settings& settings) {
   return nullptr;
 }
 
-/// Empty where a member's program fails to save: the member crashes at its next call anyway, and
-/// the saved states are still worth writing.
+/// Empty where a member's program fails to save, or memory is short: the saved states are still
+/// worth writing, and a run that resumes from them is warned.
 std::optional<std::vector<std::byte>> snapshot_or_none(const virtual_swarm& swarm) {
   try {
     return take_snapshot(swarm);
@@ -63,12 +65,9 @@ void deliver_last_messages(caf::scheduler::test_coordinator& scheduler,
 
 std::string resume_warning(const plan& run, const run_settings& settings) {
   if (!settings.virtual_time) return {};
-  if (run.resumed && !run.resumed->snapshot.empty()) {
+  if (run.resumed && run.resumed->version >= 3 && !in_lockstep(run.options)) {
     if (const char* why = unusable_snapshot(run, settings)) {
-      return std::string(
-                 "the result may differ from that of an uninterrupted run: the checkpoint's "
-                 "snapshot is not used, because ") +
-             why;
+      return std::string("the result may differ from that of an uninterrupted run, because ") + why;
     }
   }
   const char* why = snapshot_obstacle(run, settings);
@@ -81,9 +80,10 @@ virtual_run::virtual_run(plan& description, const run_settings& settings)
       takes_snapshots_(settings.on_checkpoint && description.options.checkpoint.every > 0 &&
                        !in_lockstep(description.options) &&
                        snapshot_obstacle(description, settings) == nullptr) {
-  if (description.resumed && unusable_snapshot(description, settings) == nullptr) {
-    resumed_ = std::exchange(description.resumed, nullptr);
-  }
+  if (!description.resumed || unusable_snapshot(description, settings) != nullptr) return;
+  resumed_ = std::exchange(description.resumed, nullptr);
+  auto initial = initial_model_of_snapshot(resumed_->snapshot);
+  if (initial.size() == description.initial.size()) description.initial = std::move(initial);
 }
 
 checkpoint_callback virtual_run::on_checkpoint() {
@@ -99,7 +99,7 @@ void virtual_run::run(const virtual_swarm& swarm, const std::future<run_result>&
     restore_snapshot(swarm, *resumed_);
     resumed_.reset();
     after_step(swarm);
-  } else {
+  } else if (!settings_->host) {  // hosts start their members once they have met
     caf::anon_send(swarm.supervisor, start_swarm{});
   }
   const auto* interrupt = settings_->interrupt;

@@ -135,7 +135,7 @@ read_outcome read_checkpoint(std::string_view bytes, const swarm_names& swarm) {
   const bool second = bytes.starts_with(second_format);
   if (!second && !bytes.starts_with(begin)) {
     if (!bytes.starts_with("starling checkpoint ")) return read_parts(bytes, 1, swarm.first);
-    return refused("its format is of a later version of Starling, or it is damaged");
+    return refused("it is damaged, or of a later version of Starling");
   }
   bytes.remove_prefix(begin.size());
   if (bytes.size() <= hash_digits) return damaged();

@@ -1,5 +1,6 @@
 #include "deploy/state/checkpoint_store_driver.hpp"
 
+#include <new>
 #include <system_error>
 #include <utility>
 
@@ -81,13 +82,15 @@ std::string checkpoint_store::keep_newer(messages::round_number start) const {
   return found + "; it is kept as " + kept.string() + (old ? ", for --resume" : "");
 }
 
-std::string checkpoint_store::write(const actors::checkpoint& what) const {
+std::string checkpoint_store::write(const actors::checkpoint& what) const try {
   auto bytes = checkpoint_bytes(what, swarm_.now);
   if (key_) bytes = messages::seal_file(bytes, *key_, fresh_salt());
   if (!passphrase_.empty()) bytes = messages::with_salt(bytes, salt_);
   pending_file next(path_, pending_file::reader::expected);
   auto problem = next.write(bytes);
   return problem.empty() ? next.publish(true) : problem;
+} catch (const std::bad_alloc&) {
+  return path_.string() + ": there is not enough memory to write it";
 }
 
 messages::result<actors::checkpoint, std::string> checkpoint_store::read(

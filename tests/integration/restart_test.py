@@ -4,6 +4,7 @@
 Usage: restart_test.py STARLING [UNITTEST OPTION]…
 """
 import json
+import pathlib
 import re
 import signal
 import struct
@@ -89,6 +90,44 @@ class Restarts(standing.Standing):
         self.assertEqual(fleet.wait(), {"a": 0, "b": 0}, fleet.log("a"))
         self.assertEqual(fleet.result("b")["stopped_by"], "rounds_done")
         self.assertEqual(fleet.result("a")["model_hash"], fleet.result("b")["model_hash"])
+
+    def test_three_hosts_at_quorum_below_1_are_killed_and_resume(self):
+        for topology in "mesh", "star":
+            with self.subTest(topology):
+                (self.folder / topology).mkdir()
+                fleet = hosts.Fleet(self.starling, self.folder / topology,
+                                    [f"127.0.0.1:{port}" for port in hosts.free_ports(3)])
+                self.addCleanup(fleet.close)
+                fleet.write(SMALL.replace("nodes: 4", "nodes: 6").replace("star", topology)
+                            .replace("quorum: 1", "quorum: 0.6")
+                            + "faults: {work: 20ms, slow: 1, slow_factor: 3}\nhosts:\n")
+                fleet.flags = {name: ["--set", f"checkpoint.path={name}.cp"] for name in "abc"}
+                fleet.start(more=("--set", "rounds.max=1000000"))
+                saved = [fleet.folder / f"{name}.cp" for name in "abc"]
+                until(lambda saved=saved: all(path.exists() for path in saved))
+                for name in "abc":
+                    fleet.kill(name)
+                rounds = [json.loads(path.read_bytes().split(b"\n")[2])["round"] for path in saved]
+                last = max(rounds) + 10
+                for name in "abc":
+                    fleet.start(name, more=("--resume", f"{name}.cp", f"--set=rounds.max={last}"))
+                self.assertEqual(fleet.wait(), dict.fromkeys("abc", 0), fleet.log("a"))
+                for name, before in zip("abc", rounds):
+                    reported = [one["round"] for one in fleet.result(name)["per_round"]]
+                    self.assertEqual(reported, list(range(before + 1, last + 1)))
+
+    def test_a_program_that_saves_its_state_resumes_to_the_bit(self):
+        example = pathlib.Path(__file__).resolve().parents[2] / "examples/process/swarm.yaml"
+
+        def model_after(rounds, *more):
+            self.call("starling", "run", str(example), "--quiet", "--virtual-time", "--json=r.json",
+                      "--set=swarm.nodes=5", "--set=adversaries.count=1",
+                      "--set=aggregation.byzantine=1", f"--set=rounds.max={rounds}", *more)
+            self.assertEqual(self.said, "")
+            return json.loads((self.folder / "r.json").read_text())["model_hash"]
+
+        model_after(4, "--set=checkpoint.every=4", f"--set=checkpoint.path={self.folder}/cp")
+        self.assertEqual(model_after(6, "--resume=cp"), model_after(6))
 
     def test_a_model_above_the_queue_limit_crosses_hosts(self):
         fleet = self.fleet_of_two(

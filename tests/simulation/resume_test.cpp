@@ -1,5 +1,6 @@
 // Checkpoints are written whatever the timing, and a resumed run ends as an uninterrupted one.
 
+#include <cmath>
 #include <set>
 
 #include "actors/swarm/prepare.hpp"
@@ -32,15 +33,19 @@ actors::plan plan_resuming(const swarm_options& o, const checkpoint* from) {
   return actors::prepare(o, own).run;
 }
 
-checkpointed_run run_checkpointed(const swarm_options& o, const checkpoint* from = nullptr,
-                                  bool virtual_time = true) {
+checkpointed_run run_plan_checkpointed(actors::plan run, bool virtual_time) {
   checkpointed_run out;
   actors::run_settings settings;
   settings.virtual_time = virtual_time;
   settings.threads = 2;
   settings.on_checkpoint = [&out](const checkpoint& c) { out.written.push_back(c); };
-  out.result = actors::run_in_process(plan_resuming(o, from), settings);
+  out.result = actors::run_in_process(std::move(run), settings);
   return out;
+}
+
+checkpointed_run run_checkpointed(const swarm_options& o, const checkpoint* from = nullptr,
+                                  bool virtual_time = true) {
+  return run_plan_checkpointed(plan_resuming(o, from), virtual_time);
 }
 
 swarm_options with_tiny_task(swarm_options o) {
@@ -172,7 +177,7 @@ TEST_CASE("resume: every checkpoint is written at quorum 0.6 with an absent node
   }
 }
 
-TEST_CASE("resume: a straggler's last state is saved, and without a snapshot it first catches up") {
+TEST_CASE("resume: checkpoints do not wait for a straggler, and hold its last state") {
   auto o = six_at_quorum(topology::mesh{});
   o.faults = {.work = 100ms, .slow = 1, .slow_factor = 10};
   o.rounds.max = 30;
@@ -180,17 +185,41 @@ TEST_CASE("resume: a straggler's last state is saved, and without a snapshot it 
   REQUIRE(written.size() == 8);
   CHECK(written[0].states[0].empty());  // it has not finished a round yet
   CHECK_FALSE(written[3].states[0].empty());
-  o.faults = {};
-  o.rounds.quorum = 1;
-  o.rounds.max = 5;
   written[0].snapshot.clear();
-  // Had it sent an update from the initial model, that would differ from this one.
-  const auto caught_up = run_checkpointed(o, &written[0]).result;
-  CHECK(caught_up.stopped_by == stop_reason::rounds_done);
-  auto fresh = written[0];
-  fresh.states[0] = run_checkpointed(o).written[0].states[0];
-  fresh.extras[0] = fresh.extras[1];
-  CHECK(run_checkpointed(o, &fresh).result.loss == doctest::Approx(caught_up.loss).epsilon(0.01));
+  CHECK(run_checkpointed(o, &written[0]).result.stopped_by == stop_reason::rounds_done);
+}
+
+TEST_CASE("resume: a peer whose saved state is old adopts the others' model before it works") {
+  auto o = with_tiny_task(ten_nodes(topology::mesh{}));
+  o.nodes = 4;
+  o.strategy = strategy::sgd{.learning_rate = 0.5F};
+  o.rounds.max = 13;
+  const auto whole = run_checkpointed(o);
+  const auto loss_error = [&](const checkpoint& from) {
+    return std::abs(run_checkpointed(o, &from).result.loss - whole.result.loss);
+  };
+  auto from = whole.written.at(2);
+  from.states[0] = whole.written[0].states[0];
+  const double taken_as_recent = loss_error(from);
+  from.extras[0] = whole.written[0].extras[0];  // saved in round 4, not 12
+  CHECK(loss_error(from) < taken_as_recent / 2);
+}
+
+TEST_CASE("resume: a run that began from a given model needs it no more") {
+  for (const topology::options& who :
+       std::initializer_list<topology::options>{topology::mesh{}, topology::star{}}) {
+    auto o = six_at_quorum(who);
+    o.server.step = server::nesterov{};
+    const auto from_zeros = [](const swarm_options& options) {
+      actors::plug_ins own;
+      own.start = [](const optimizers::model& m) { return messages::tensor(m.dimension()); };
+      return run_plan_checkpointed(actors::prepare(options, own).run, true);
+    };
+    const auto whole = from_zeros(o).result;
+    auto shorter = o;
+    shorter.rounds.max = 1;
+    check_same_end(run_checkpointed(o, &from_zeros(shorter).written.at(0)).result, whole, 1);
+  }
 }
 
 TEST_CASE("resume: without a snapshot a sampled hierarchy still ends with the same bits") {
@@ -253,7 +282,7 @@ TEST_CASE("resume: a snapshot that cannot be used is a warning, and a damaged on
   CHECK_THROWS_WITH_AS(run_checkpointed(o, &cut), "its snapshot is of another swarm",
                        invalid_swarm);
   from.snapshot[0] = static_cast<std::byte>(actors::snapshot_layout + 1);
-  CHECK(actors::resume_warning(plan_resuming(o, &from), settings).ends_with("wrote it"));
+  CHECK(actors::resume_warning(plan_resuming(o, &from), settings).ends_with("wrote the snapshot"));
   CHECK(run_checkpointed(o, &from).result.stopped_by == stop_reason::rounds_done);
 }
 

@@ -153,6 +153,9 @@ def _run(text: str, file: str | None, client: ClientMaker | None,
         """Called on a thread of the runtime, whose stack does not lead to the caller."""
         warnings.warn_explicit(message, UserWarning, *place)
 
+    if client is not None and wishes.get("resume"):
+        warn("a checkpoint holds a client's parameters only: the resumed run starts without "
+             "whatever else the client keeps, such as optimizer state")
     figures = _native.run(text, file or "", dict(wishes, on_warning=warn))
     model = figures.pop("model")
     return Result(loss=figures["loss"], accuracy=figures["accuracy"],
