@@ -12,6 +12,7 @@
 #include "deploy/cli/help/complaint.hpp"
 #include "deploy/cli/help/program_tree.hpp"
 #include "deploy/cli/process/own_process.hpp"
+#include "deploy/cli/process/terminal_text.hpp"
 #include "deploy/extension/extensions.hpp"
 #include "deploy/sandbox/cell_driver.hpp"
 #include "optimizers/kernels/blas.hpp"
@@ -93,6 +94,7 @@ int program(int count, char** words, const extensions& own) {
   if (count == 6 && words[1] == deploy::cell_word)
     deploy::be_cell(std::span<char*, 4>(words + 2, 4), own.tasks());
   restart_with_better_blas(words);
+  deploy::filter_terminal_output();
   deploy::explain_uncaught_bad_alloc();
   try {
     own.install();

@@ -2,6 +2,7 @@
 
 #include "deploy/assets/assets.hpp"
 #include "deploy/config/document.hpp"
+#include "deploy/extension/installed_model.hpp"
 #include "deploy/library/saved_model.hpp"
 #include "deploy/live/live_page.hpp"
 #include "deploy/report/page/page_assets.hpp"
@@ -153,8 +154,8 @@ std::string live_site::model_file() const {
 
 web_answer live_site::predict(const web_request& asked) const {
   const auto said = parse_object(asked.body);
-  expect_keys(said, {"inputs"});
-  auto read = to_trained_model(from_safetensors(model_file()).value());
+  expect_keys(said, {"inputs", "site"});
+  auto read = to_trained_model(from_safetensors(model_file()).value(), {}, installed_model);
   if (!read) throw web_refusal(409, "cannot_predict", read.error());
   const saved_model model(std::in_place, *std::move(read));
   std::vector<float> examples;
@@ -165,7 +166,12 @@ web_answer live_site::predict(const web_request& asked) const {
     for (const auto& x : row) examples.push_back(x.get<float>());
   }
   if (examples.empty()) throw web_refusal(400, "invalid", "inputs: one row or more");
-  return {200, to_json(model.predict(std::move(examples)))};
+  const auto site = said.value("site", "");
+  if (const auto factors = choose_factors(model.details().units, model.details().schema, site);
+      !factors) {
+    throw web_refusal(400, "invalid", "site: " + factors.error());
+  }
+  return {200, to_json(model.predict(std::move(examples), site))};
 }
 
 web_answer live_site::metrics(const web_server& of) const {

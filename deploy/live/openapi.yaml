@@ -48,9 +48,13 @@ paths:
           application/json:
             schema:
               required: [inputs]
-              properties: {inputs: {type: array, items: {type: array, items: {type: number}}}}
+              properties:
+                inputs: {type: array, items: {type: array, items: {type: number}}}
+                site: {type: string, description: The host whose unit factors apply.}
       responses:
-        200: {description: As `starling predict --json`., content: {application/json: {}}}
+        200:
+          description: As `starling predict --json`; `warnings` names inputs far outside the training range.
+          content: {application/json: {}}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/training:
     get:

@@ -8,6 +8,7 @@
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/help/program_tree.hpp"
 #include "deploy/cli/process/own_process.hpp"
+#include "deploy/cli/process/terminal_text.hpp"
 #include "optimizers/kernels/blas.hpp"
 
 int main(int count, char** words) {
@@ -17,6 +18,7 @@ int main(int count, char** words) {
     setenv("OPENBLAS_CORETYPE", kernel->c_str(), 1);
     start_again(words);
   }
+  filter_terminal_output();
   CLI::App app("The command `run` of starling");
   app.require_subcommand(1);
   int status = exit_success;

@@ -74,6 +74,11 @@ class Site(standing.Standing):
         self.assertEqual(api("POST", "predict", {"inputs": [[0.5] * 64] * 2})["rows"], json.loads(
             self.call("starling", "predict", "model.safetensors", "-", "--json",
                       given=(",".join(["0.5"] * 64) + "\n") * 2))["rows"])
+        far = api("POST", "predict", {"inputs": [[200] * 64]})
+        self.assertIn("far outside the training range", far["warnings"][0])
+        for site in "nowhere", 5:
+            self.assertEqual(api("POST", "predict", {"inputs": [[0] * 64], "site": site})["error"],
+                             "invalid")
         self.assertIn("64 numbers", api("POST", "predict", {"inputs": [[1]]})["message"])
         for key in "data.path", "checkpoint.path", "strategy.command", "radio.agents":
             self.assertEqual(api("POST", "training", {"set": {key: "x"}})["error"], "not_settable")
