@@ -161,6 +161,13 @@ class Functions(unittest.TestCase):
             rows = test.inputs.reshape(len(test.targets), -1)
             self.assertEqual(len(model.predict(rows)), 20)
             np.testing.assert_allclose(model.probabilities(rows).sum(axis=1), 1, rtol=1e-5)
+            with self.assertWarnsRegex(UserWarning, "far outside the training range"):
+                model.predict(rows * 255)
+            whole = (report / "model.safetensors").read_bytes()
+            damaged = whole[:-2] + bytes([whole[-2] ^ 64, whole[-1]])
+            (report / "model.safetensors").write_bytes(damaged)
+            with self.assertRaisesRegex(RuntimeError, "content_hash"):
+                starling.load(report)
 
     def test_rules_refuse_more_liars_than_they_withstand(self) -> None:
         with self.assertRaisesRegex(ValueError, "krum"):
