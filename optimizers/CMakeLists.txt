@@ -105,6 +105,7 @@ starling_library(optimizers
     layers/text/layer_norm.cpp
     layers/text/linear.cpp
     layers/text/low_rank.cpp
+    machine/blas_buffers.cpp
     machine/control_group.cpp
     machine/memory.cpp
     models/catalogue.cpp

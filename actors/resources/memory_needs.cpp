@@ -35,6 +35,16 @@ std::size_t particles_per_node(const swarm_options& options) {
       options.strategy);
 }
 
+/// The update, and Adam's two moments where each node has its own.
+std::size_t numbers_per_parameter(const swarm_options& options) {
+  return std::visit(
+      [](const auto& how) -> std::size_t {
+        if constexpr (requires { how.sharded; }) return how.sharded ? 1 : 3;
+        return 1;
+      },
+      options.strategy);
+}
+
 }  // namespace
 
 void require_memory_for_nodes(const swarm_options& options) {
@@ -58,9 +68,15 @@ void require_memory_for_round(const plan& run) {
   const auto nodes = "a round of " + std::to_string(working) + " nodes with ";
   const auto dimension = std::to_string(run.dimension);
   if (!run.best_wins()) {
-    require_memory(optimizers::saturating_product({working, run.dimension, sizeof(float)}),
+    const auto bytes_each = numbers_per_parameter(options) * sizeof(float);
+    require_memory(optimizers::saturating_product({working, run.dimension, bytes_each}),
                    "swarm.nodes", nodes + dimension + " parameters each");
     return;
+  }
+  if (std::holds_alternative<strategy::cma_es>(options.strategy)) {
+    require_memory(
+        optimizers::saturating_product({working, run.dimension, run.dimension, 2, sizeof(double)}),
+        "strategy.kind", nodes + "covariance matrices of " + dimension + " dimensions");
   }
   const auto points = std::max<std::size_t>(1, particles_per_node(options));
   require_memory(optimizers::saturating_product({working, points, run.dimension, sizeof(double)}),

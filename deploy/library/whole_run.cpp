@@ -32,6 +32,8 @@
 #include "deploy/state/first_data.hpp"
 #include "deploy/state/reputation_file.hpp"
 #include "messages/types/content_hash.hpp"
+#include "optimizers/machine/blas_buffers.hpp"
+#include "optimizers/machine/cores_driver.hpp"
 #include "optimizers/machine/memory.hpp"
 #include "optimizers/models/partial_model.hpp"
 
@@ -86,6 +88,14 @@ actors::run_context context_of(const swarm_options& options, const run_wishes& w
   context.host = wishes.host ? wishes.host->name : "";
   context.keys_set = [&options](std::string_view pattern) { return keys_set(options, pattern); };
   return context;
+}
+
+/// The threads of `settings`, or fewer where a ulimit leaves no room for their BLAS buffers.
+std::size_t threads_with_blas_buffers(const actors::run_settings& settings) {
+  const auto asked = settings.threads > 0 ? settings.threads : optimizers::usable_cores();
+  const auto granted = optimizers::reserve_blas_buffers(settings.virtual_time ? 1 : asked);
+  if (!granted) throw std::runtime_error("OpenBLAS " + to_string(granted.error()));
+  return settings.virtual_time ? settings.threads : *granted;
 }
 
 [[noreturn]] void refuse(const host_error& wrong) {
@@ -243,7 +253,8 @@ void whole_run::keep_newer_checkpoint() const {
   std::error_code missing;
   const auto& from = wishes_.resume;
   if (from && std::filesystem::equivalent(*from, options_.checkpoint.path, missing)) return;
-  tell(run_news::kind::warning, checkpoints_.keep_newer({ready_.run.rounds_before()}));
+  const auto kept = checkpoints_.keep_newer({ready_.run.rounds_before()});
+  if (!kept.empty()) tell(run_news::kind::warning, kept);
 }
 
 void whole_run::read_reputations() {
@@ -281,6 +292,9 @@ const report_input& whole_run::run(actors::run_settings settings) {
   auto context = context_of(options_, wishes_);
   context.virtual_time = settings.virtual_time;
   actors::check_compatibility({ready_.run, own_, context});
+  if (ready_.learned || std::holds_alternative<strategy::cma_es>(options_.strategy)) {
+    settings.threads = threads_with_blas_buffers(settings);
+  }
   began_ = true;
   settings.host = host_;
   tell(run_news::kind::warning, actors::resume_warning(ready_.run, settings));

@@ -217,6 +217,13 @@ class Restarts(standing.Standing):
         self.assertIn("2.bin: reading it needs 2.0 GiB of memory", self.said)
         self.call(*limited, "job", "run", "--task", "x", "--input", "2.bin", status=2)
         self.assertIn("at most 32 MiB", self.said)
+        # OpenBLAS would wait for ever for the second thread's buffer, or for the first.
+        for kibibytes in 250000, 450000:
+            tight = self.start("sh", "-c", f'ulimit -v {kibibytes}; exec starling "$@"', "-", "run",
+                               "small.yaml", "--threads=2", "--set=model.kind=mlp",
+                               "--set=model.layers=[64,256,10]", "--set=rounds.max=2")
+            if tight.wait(60) != 0:
+                self.assertRegex(tight.log(), "memory.*ulimit -v")
 
 
 if __name__ == "__main__":
