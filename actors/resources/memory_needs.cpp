@@ -63,7 +63,7 @@ void require_memory_for_model(const swarm_options& options, std::size_t paramete
 void require_memory_for_round(const plan& run) {
   if (run.codec) return;  // updates are kept packed
   const auto& options = run.options;
-  const auto here = static_cast<double>(fewest_nodes_here(options));
+  const auto here = static_cast<double>(run.home ? run.nodes_here() : fewest_nodes_here(options));
   const auto working = static_cast<std::size_t>(here * options.rounds.sample);
   const auto nodes = "a round of " + std::to_string(working) + " nodes with ";
   const auto dimension = std::to_string(run.dimension);

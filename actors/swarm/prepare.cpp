@@ -11,7 +11,6 @@
 #include "actors/compatibility/table.hpp"
 #include "actors/jury/suspicion.hpp"
 #include "actors/plan/round_roster.hpp"
-#include "actors/resources/memory_needs.hpp"
 #include "actors/task/learning.hpp"
 #include "actors/task/optimizing.hpp"
 #include "actors/task/root_evaluation_driver.hpp"
@@ -199,7 +198,6 @@ prepared prepare(swarm_options options, plug_ins own) {
   prepared out{plan_swarm(std::move(options), own, context), {}, {}, {}};
   auto& run = out.run;
   const swarm_facts facts(run, own, context);
-  require_memory_for_nodes(run.options);
   run.books = empty_books(run);
   if (own.strategies) {
     run.strategies = own.strategies;

@@ -226,7 +226,6 @@ void add_learners(prepared& out, const plug_ins& own) {
   const auto shares = std::make_shared<const optimizers::shares>(std::move(divided));
   auto learner = own.learner ? own.learner : library_learner(out, *how, shares);
   run.dimension = run.initial.size();
-  require_memory_for_round(run);
   learner = with_exchange(run, with_agents(out, std::move(learner)));
   add_validation(out);
   run.evaluate = optimizers::test_evaluator(out.learned, data.test, o.evaluation.samples);

@@ -26,6 +26,7 @@
 #include "deploy/report/run_directory.hpp"
 #include "deploy/report/run_json.hpp"
 #include "deploy/report/run_summary.hpp"
+#include "deploy/state/finished_run.hpp"
 
 namespace starling::deploy {
 

@@ -14,6 +14,7 @@
 #include "actors/metrics/checkpoint_metrics_driver.hpp"
 #include "actors/metrics/host_metrics_driver.hpp"
 #include "actors/metrics/swarm_metrics_driver.hpp"
+#include "actors/resources/memory_needs.hpp"
 #include "actors/topology/draw.hpp"
 #include "actors/topology/graph.hpp"
 #include "deploy/config/combinations.hpp"
@@ -160,6 +161,7 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
     }
     // A host is rejected before it waits for the others.
     if (wishes_.host) actors::plan_swarm(options_, own, context_of(options_, wishes_));
+    actors::require_memory_for_nodes(options_);
     make_ready(own);
     check_combinations(own);
     if (wishes_.start_from) {
@@ -171,6 +173,7 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
     tell(run_news::kind::remark, std::string(actors::remark_of(*ready_.run.graph)));
     join_hosts();
     actors::check_resumed_host(ready_.run);
+    actors::require_memory_for_round(ready_.run);
     // Nodes that evaluate for a root report their own metrics where it lives on another host.
     if (own.strategies && ready_.run.root_elsewhere()) ready_.run.evaluate = own.evaluate;
     agents_ = attach_agents(ready_.run, [this](const std::string& text, bool problem) {
