@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <nlohmann/json.hpp>
 #include <numeric>
+#include <optional>
 #include <vector>
 
 #include "actors/task/held_out.hpp"
@@ -12,6 +13,7 @@
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/held_out/held_out_json.hpp"
 #include "deploy/report/held_out/precision_recall.hpp"
+#include "optimizers/imbalance/decision_threshold.hpp"
 
 namespace starling::deploy {
 
@@ -126,7 +128,12 @@ judgement judge(const trained_model& model, const optimizers::dataset& examples)
     known.targets.push_back(examples.targets[i]);
   }
   out.left_out = examples.size() - known.size();
-  out.figures = actors::look_into(*model.network, &known, 0, model.parameters, model.schema.target);
+  std::optional<optimizers::decision_threshold> threshold;
+  if (model.threshold) threshold = {model.threshold->positive, model.threshold->probability};
+  const auto deciding =
+      threshold ? optimizers::with_threshold(model.network, *threshold) : model.network;
+  out.figures =
+      actors::look_into(*deciding, &known, 0, model.parameters, model.schema.target, {}, threshold);
   return out;
 }
 

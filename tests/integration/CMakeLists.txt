@@ -45,6 +45,8 @@ if(TARGET starling)
     own_data_test.py ${program})
   starling_script_test("integration: what hosts log, export and show is true, also after a ban"
     host_views_test.py ${program} ${source})
+  starling_script_test("integration: sites whose tables differ in spelling and format train as one"
+    sites_test.py ${program})
   starling_script_test("integration: guests join a running swarm with a ticket"
     guests_test.py ${program} SERIAL)
   starling_script_test(

@@ -16,22 +16,33 @@ namespace {
 
 constexpr std::string_view json_blanks = " \t\r\n";
 
+/// Bytes at the front that are blank, a comment line or a Markdown fence.
+std::size_t json_filler_size(std::string_view text) {
+  std::size_t at = 0;
+  for (;;) {
+    at = std::min(text.find_first_not_of(json_blanks, at), text.size());
+    const auto rest = text.substr(at);
+    if (!rest.starts_with('#') && !rest.starts_with("//") && !rest.starts_with("```")) return at;
+    at = std::min(text.find_first_of("\r\n", at), text.size());
+  }
+}
+
 /// Cuts a text into its top-level objects, without judging what is inside them.
 class json_records {
  public:
   explicit json_records(std::string_view text) : text_(text) {
-    skip(json_blanks);
+    skip_filler();
     in_array_ = text_.substr(at_).starts_with('[');
     if (in_array_) advance();
   }
 
   /// False at the end of the text.
   messages::result<bool, data_error> next() {
-    skip(" \t\r\n,");
+    for (skip_filler(); text_.substr(at_).starts_with(','); skip_filler()) advance();
     if (in_array_ && text_.substr(at_).starts_with(']')) {
       in_array_ = false;
       advance();
-      skip(json_blanks);
+      skip_filler();
     }
     first_line_ = line_;
     if (at_ == text_.size() && !in_array_) return false;
@@ -74,8 +85,8 @@ class json_records {
     const char c = text_[at_++];
     if (c == '\n' || (c == '\r' && !text_.substr(at_).starts_with('\n'))) ++line_;
   }
-  void skip(std::string_view signs) {
-    while (at_ < text_.size() && signs.find(text_[at_]) != std::string_view::npos) advance();
+  void skip_filler() {
+    for (auto size = json_filler_size(text_.substr(at_)); size > 0; --size) advance();
   }
   [[nodiscard]] messages::failure<data_error> reject(std::string expected,
                                                      std::string found) const {
@@ -229,7 +240,7 @@ messages::result<std::vector<std::string>, data_error> json_columns(
 
 bool looks_like_json(std::string_view text) {
   const auto take = [&text](std::string_view signs) {
-    text.remove_prefix(std::min(text.find_first_not_of(json_blanks), text.size()));
+    text.remove_prefix(json_filler_size(text));
     const bool there = !text.empty() && signs.find(text.front()) != std::string_view::npos;
     if (there) text.remove_prefix(1);
     return there;

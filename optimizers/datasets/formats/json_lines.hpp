@@ -17,7 +17,7 @@ bool looks_like_json(std::string_view text);
 
 /// One row for each JSON object: one object a line, or all of them in one array. Keys are columns,
 /// in any order. A nested value is the column "outer.inner" or "list.1". A key that is absent,
-/// `null` and Python's `NaN` are missing values.
+/// `null` and Python's `NaN` are missing values. Comment lines between objects are skipped.
 ///
 /// Cost:   the text is parsed twice, first for its keys.
 /// Errors: with its line, what is no JSON object, has a key twice, or exceeds a limit.

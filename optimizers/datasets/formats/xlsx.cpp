@@ -59,6 +59,12 @@ class sheet_reader final : public xml_handler {
   }
 
   [[nodiscard]] bool empty() const { return rows_.empty(); }
+  /// Of the widest row; there must be one.
+  [[nodiscard]] std::size_t width() const {
+    const auto widest =
+        std::ranges::max(rows_, {}, [](const auto& row) { return row.last - row.first; });
+    return widest.last - widest.first + 1;
+  }
 
   /// The rows, all as wide as the filled part of the sheet; a title above them stays one field.
   messages::result<converted_table, data_error> table() const {
@@ -230,7 +236,7 @@ messages::result<converted_table, data_error> convert_xlsx(std::string bytes,
   const auto archive =
       zip_archive::open(std::make_shared<std::istringstream>(std::move(bytes)), {});
   if (!archive) {
-    return messages::failure{error_on_line(0, archive.error().expected, archive.error().found)};
+    return messages::failure{error_on_line(0, "a whole .xlsx file", "one that is cut or damaged")};
   }
   const auto book = read_workbook(*archive, options.bytes_max);
   if (!book) return messages::failure{book.error()};
@@ -239,22 +245,25 @@ messages::result<converted_table, data_error> convert_xlsx(std::string bytes,
     return messages::failure{
         error_on_line(0, "the sheet '" + sheet + "' that data.sheet names", sheet_names(*book))};
   }
+  std::optional<converted_table> chosen;
   for (const auto& one : candidates) {
     sheet_reader cells(*book, options);
     if (auto wrong = read_xml_part(*archive, one.part, options.bytes_max, cells)) {
       return messages::failure{*std::move(wrong)};
     }
-    if (cells.empty()) continue;
-    auto out = cells.table();
-    if (!out) return out;
-    out->format = "sheet '" + one.name.substr(0, 40) + "'";
-    if (sheet.empty() && book->sheets.size() > 1) {
-      out->remarks.push_back("only " + out->format + " of " + sheet_names(*book) +
-                             " is read; data.sheet names another");
-    }
-    return out;
+    if (cells.empty() || (chosen && cells.width() < 2)) continue;
+    auto table = cells.table();
+    if (!table) return table;
+    chosen = *std::move(table);
+    chosen->format = "sheet '" + one.name.substr(0, 40) + "'";
+    if (cells.width() >= 2) break;  // a single column may be a cover sheet
   }
-  return messages::failure{error_on_line(0, "a sheet with a table", "no filled cell")};
+  if (!chosen) return messages::failure{error_on_line(0, "a sheet with a table", "no filled cell")};
+  if (sheet.empty() && book->sheets.size() > 1) {
+    chosen->remarks.push_back("only " + chosen->format + " of " + sheet_names(*book) +
+                              " is read; data.sheet names another");
+  }
+  return *std::move(chosen);
 }
 
 }  // namespace starling::optimizers

@@ -17,7 +17,7 @@ inline constexpr std::size_t sheet_columns_max = 16'384;
 bool is_workbook(std::string_view bytes);
 
 /// One sheet of an .xlsx file. `sheet`: its name, or its number from 1;
-/// empty: the first that is visible and has cells.
+/// empty: the first visible one with two columns or more, else with one.
 ///
 /// Numbers are taken as they are stored, not as they are shown; dates become ISO 8601 text; a
 /// formula is its stored result.

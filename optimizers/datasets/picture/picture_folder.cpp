@@ -204,7 +204,7 @@ class picture_reader {
 
 }  // namespace
 
-result<picture_folder, data_error> find_pictures(const path& place) {
+result<picture_folder, data_error> find_pictures(const path& place, std::size_t classes_min) {
   constexpr std::array<std::string_view, 2> train{"train", "training"};
   constexpr std::array<std::string_view, 5> test{"test", "testing", "val", "valid", "validation"};
   auto folders = folders_in(place);
@@ -219,7 +219,7 @@ result<picture_folder, data_error> find_pictures(const path& place) {
   } else if (!folders.empty()) {
     out.train = classes_in(folders[0].parent_path());
   }
-  if (out.train.size() >= 2) return out;
+  if (out.train.size() >= classes_min) return out;
   std::error_code failed;
   const bool there = std::filesystem::is_directory(place, failed);
   return failure{data_error{.expected = "in " + place.string() +
@@ -252,9 +252,9 @@ result<read_pictures, data_error> read_classes(const std::vector<picture_class>&
 }
 
 result<data_split, data_error> load_pictures(const starling::dataset::pictures& options,
-                                             std::uint64_t seed) {
+                                             std::uint64_t seed, std::size_t classes_min) {
   if (!reads_pictures()) return failure{no_pictures()};
-  const auto found = find_pictures(options.path);
+  const auto found = find_pictures(options.path, classes_min);
   if (!found) return failure{found.error()};
   picture_reader reader(options);
   auto train = reader.read(found->train);

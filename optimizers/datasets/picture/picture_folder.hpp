@@ -26,7 +26,8 @@ struct picture_folder {
 ///
 /// Files in the order of their names; what the system or an editor left beside them is left out.
 /// Errors: data_error that says what belongs there, unless there are two classes or more.
-messages::result<picture_folder, data_error> find_pictures(const std::filesystem::path& place);
+messages::result<picture_folder, data_error> find_pictures(const std::filesystem::path& place,
+                                                           std::size_t classes_min = 2);
 
 /// Pictures that somebody asks about: one file; a folder for each class, of its test folders where
 /// it has some; or all files of a folder, as one class without a name. None: there are no pictures.
@@ -45,8 +46,10 @@ messages::result<read_pictures, data_error> read_classes(const std::vector<pictu
 /// Reads PNG and JPEG files, by what they hold and not by their names, and brings all to one size.
 ///
 /// Files that cannot be read are left out, and named in the remarks.
+/// `classes_min`: 1 for a site, since other sites may have the other classes.
 /// Errors: data_error where a class has none that can be.
 messages::result<data_split, data_error> load_pictures(const starling::dataset::pictures& options,
-                                                       std::uint64_t seed);
+                                                       std::uint64_t seed,
+                                                       std::size_t classes_min = 2);
 
 }  // namespace starling::optimizers

@@ -214,6 +214,11 @@ messages::result<joint_schema, std::string> agree(std::span<const member_schema>
   const agreement all(unified, how);
   if (auto why = all.differences(); !why.empty()) return messages::failure{std::move(why)};
   auto out = all.result();
+  if (out.schema.classes.size() == 1) {
+    return messages::failure{"all members together have only the class '" +
+                             out.schema.classes.front() + "' in '" + out.schema.label +
+                             "'; a class counts where a member has three training examples of it"};
+  }
   for (auto& remark : compare_units(unified)) remarks.push_back(std::move(remark));
   out.remarks.insert(out.remarks.begin(), remarks.begin(), remarks.end());
   return out;

@@ -24,7 +24,8 @@ struct joint_schema {
 /// them tells, and for each number the median of the members' means and deviations: with three
 /// members or more, one that lies moves no scale beyond what honest ones have.
 ///
-/// Errors: a line for each member, where the label or the kind of a column differs.
+/// Errors: a line for each member, where the label or the kind of a column differs; one class
+///         in all.
 messages::result<joint_schema, std::string> agree(std::span<const member_schema> members,
                                                   starling::dataset::scaling how);
 

@@ -329,6 +329,7 @@ result<fitted_table, data_error> fit_table(std::string bytes, const table_schema
   apply(schema.target, out.examples);
   if (plan.label) out.label = table->columns[*plan.label].name;
   out.remarks = fit.strangers();
+  out.remarks.insert(out.remarks.end(), decoded->remarks.begin(), decoded->remarks.end());
   out.empty_rows = fit.empty_rows();
   return out;
 }

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "optimizers/datasets/catalogue/load.hpp"
+#include "optimizers/datasets/picture/picture_folder.hpp"
 #include "optimizers/datasets/scaling.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
 #include "optimizers/datasets/table/column_roles.hpp"
@@ -55,7 +56,11 @@ messages::result<own_examples, data_error> read_own_examples(
     std::string name, const starling::dataset::options& options, std::uint64_t seed,
     bool verbatim) {
   const auto* path = path_of(options);
-  auto read = load(options, seed);
+  const auto* pictures = std::get_if<starling::dataset::pictures>(&options);
+  const bool site_pictures =
+      pictures != nullptr &&
+      pictures->scale != starling::dataset::scaling::given;  // `load` rejects that
+  auto read = site_pictures ? load_pictures(*pictures, seed, 1) : load(options, seed);
   if (!read) return messages::failure{read.error()};
   if (!scaled_like_others(*read)) {
     return messages::failure{

@@ -88,11 +88,11 @@ result<own_table, data_error> read_own_table(std::string name,
 result<data_split, data_error> fit_own_tables(std::vector<own_table> tables, joint_schema joint) {
   data_split out;
   auto& schema = joint.schema;
-  if (schema.classes.size() < 2 && !tables.front().options.regression) {
+  if (schema.classes.empty() && !tables.front().options.regression) {
     return failure{
         data_error{.expected = "at least two different labels in column '" + schema.label +
                                "' of all sites together, each in three training rows of a site",
-                   .found = schema.classes.empty() ? "none" : "one"}};
+                   .found = "none"}};
   }
   auto train = std::make_shared<dataset>();
   auto test = std::make_shared<dataset>();
@@ -116,7 +116,10 @@ result<data_split, data_error> fit_own_tables(std::vector<own_table> tables, joi
     append(own->examples, order->train, *train);
     append(own->examples, order->test, *test);
     out.members.push_back({table.told.name, order->train.size(), order->test.size()});
-    for (const auto& one : own->remarks) out.remarks.push_back(table.told.name + ": " + one);
+    for (const auto& one : own->remarks) {
+      const bool is_new = std::ranges::find(table.remarks, one) == table.remarks.end();
+      if (is_new) out.remarks.push_back(table.told.name + ": " + one);
+    }
   }
   for (auto* half : {train.get(), test.get()}) {
     half->name = tables.size() == 1 ? "table of " + tables.front().told.name

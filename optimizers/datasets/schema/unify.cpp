@@ -16,7 +16,7 @@
 namespace starling::optimizers {
 namespace {
 
-using input_kind = input_name::kind;
+using reported_kind = input_name::kind;
 
 /// One input of a site with all that is reported of it.
 struct reported_input {
@@ -80,7 +80,7 @@ struct site_draft {
   [[nodiscard]] std::vector<std::string> words_in(const std::string& column) const {
     std::vector<std::string> words;
     for (const auto& one : inputs) {
-      if (one.name.what == input_kind::word && one.name.column == column) {
+      if (one.name.what == reported_kind::word && one.name.column == column) {
         words.push_back(one.name.word);
       }
     }
@@ -131,7 +131,7 @@ class schema_unifier {
     if (std::ranges::count(copies, copies.front()) != std::ssize(copies)) return std::nullopt;
     const auto& inputs = sites_.front().inputs;
     for (auto one = inputs.rbegin(); one != inputs.rend(); ++one) {
-      if (one->name.what == input_kind::word) return one->name.column;
+      if (one->name.what == reported_kind::word) return one->name.column;
     }
     return std::nullopt;
   }
@@ -161,7 +161,7 @@ class schema_unifier {
     std::map<std::string, bool> holds_numbers;  // by column, where it varies
     for (const auto& site : sites_) {
       for (const auto& one : site.inputs) {
-        holds_numbers[one.name.column] |= one.name.what == input_kind::number;
+        holds_numbers[one.name.column] |= one.name.what == reported_kind::number;
       }
     }
     for (auto& site : sites_) {
@@ -180,7 +180,7 @@ class schema_unifier {
     std::map<std::string, bool> is_binary;  // by column that holds numbers at some site
     for (const auto& site : sites_) {
       for (const auto& one : site.inputs) {
-        if (one.name.what != input_kind::number) continue;
+        if (one.name.what != reported_kind::number) continue;
         is_binary.try_emplace(one.name.column, true).first->second &=
             are_zeros_and_ones(one.mean, one.deviation);
       }
@@ -190,7 +190,7 @@ class schema_unifier {
       for (const auto& one : site.inputs) {
         const auto numbers = is_binary.find(one.name.column);
         const bool fits = numbers != is_binary.end() && numbers->second;
-        if (fits && one.name.what == input_kind::word) columns.insert(one.name.column);
+        if (fits && one.name.what == reported_kind::word) columns.insert(one.name.column);
       }
       for (const auto& column : columns) read_as_numbers(site, column);
     }
@@ -199,8 +199,8 @@ class schema_unifier {
   void read_as_numbers(site_draft& site, const std::string& column) {
     if (!are_booleans(site.words_in(column))) return;
     for (auto& one : site.inputs) {  // `agree` takes an input that is named twice for one
-      if (one.name.column != column || one.name.what != input_kind::word) continue;
-      one = {{column, is_missing(one.name.word) ? input_kind::missing : input_kind::number}};
+      if (one.name.column != column || one.name.what != reported_kind::word) continue;
+      one = {{column, is_missing(one.name.word) ? reported_kind::missing : reported_kind::number}};
     }
     remarks_.push_back(site.name + ": the truth values in '" + column + "' count as 1 and 0");
   }
@@ -218,7 +218,7 @@ class schema_unifier {
     std::map<std::string, std::map<std::size_t, std::vector<std::string*>>> columns;
     for (std::size_t s = 0; s < sites_.size(); ++s) {
       for (auto& one : sites_[s].inputs) {
-        if (one.name.what == input_kind::word)
+        if (one.name.what == reported_kind::word)
           columns[one.name.column][s].push_back(&one.name.word);
       }
     }

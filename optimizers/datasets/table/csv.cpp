@@ -49,6 +49,11 @@ result<found_table, table_fault> read_text(std::string bytes,
   auto values = read_values(decoded->text, *how, *choice);
   if (!values) return failure{values.error()};
   if (values->rows == 0) return failure{table_fault{0, "at least one row", "none"}};
+  if (values->rows == 1 && !decoded->names.empty()) {
+    return failure{table_fault{0,
+                               "a JSON object for each row, as pandas writes with orient='records'",
+                               "a single object"}};
+  }
   std::string way = decoded->format.empty() ? name_of(how->separator) : decoded->format;
   if (how->decimal == ',') way += ", decimal comma";
   if (decoded->encoding != "utf-8") way += ", " + decoded->encoding;

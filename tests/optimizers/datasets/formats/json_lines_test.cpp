@@ -36,6 +36,7 @@ TEST_CASE("an array of JSON objects is a table, too") {
   REQUIRE(read);
   CHECK(read->text == "1\n2\n");
   CHECK(looks_like_json(" [\n {\"a\": 1}]"));
+  CHECK(convert_json_lines("# export\n{\"a\": 1}\n// end", json_limits).value().text == "\n1\n");
   CHECK_FALSE(looks_like_json("[mm],[kg]\n1,2\n"));
   CHECK_FALSE(looks_like_json("{id},x\n1,2\n"));
 }

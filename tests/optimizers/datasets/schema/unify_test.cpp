@@ -79,7 +79,7 @@ TEST_CASE("a site with one class joins the others, with and without data.label")
     CHECK(each.train->class_names == std::vector<std::string>{"elm", "oak"});
   }
   const auto one = load_sites({elms, elms}, {.label = "kind"});
-  CHECK(one.error().expected.starts_with("at least two different labels in column 'kind'"));
+  CHECK(one.error().found.starts_with("all members together have only the class 'elm'"));
 }
 
 TEST_CASE("a last column with one value at all sites, or that one site alone has, is no label") {

@@ -12,7 +12,7 @@ using words = std::vector<std::string>;
 
 namespace {
 
-data_split examples(const std::string& text, dataset::csv options = {}) {
+data_split examples(const std::string& text, starling::dataset::csv options = {}) {
   const auto how = find_dialect(text, options);
   REQUIRE(how);
   const auto choice = choose_columns(how->names, options);
@@ -35,7 +35,7 @@ floats row(const data_split& data, float first) {
   return {};
 }
 
-constexpr auto unscaled = dataset::scaling::none;
+constexpr auto unscaled = starling::dataset::scaling::none;
 
 }  // namespace
 
@@ -126,7 +126,7 @@ TEST_CASE("table examples: a last row that adds up the others is none") {
     CHECK(examples_in(examples(rows + other)) == 7);
   }
   // Who says what every column is gets every row.
-  using use = dataset::column::use;
+  using use = starling::dataset::column::use;
   CHECK(examples_in(examples(rows + "22,48.5,Total\n", {.columns = {{"*", use::number}}})) == 7);
 }
 
@@ -141,8 +141,8 @@ TEST_CASE("table examples: real targets are scaled with the inputs") {
 }
 
 TEST_CASE("table examples: numbers in another unit count so many times, classes and words do not") {
-  dataset::csv options{.test_fraction = 0, .scale = unscaled};
-  options.columns = {{"height", dataset::column::use::number, 0.01F}};
+  starling::dataset::csv options{.test_fraction = 0, .scale = unscaled};
+  options.columns = {{"height", starling::dataset::column::use::number, 0.01F}};
   const auto data = examples("height,sex,y\n150,f,1\n200,m,2\n150,f,1\n200,m,2\n", options);
   CHECK(data.train->feature_names == words{"height", "sex=f", "sex=m"});
   CHECK(row(data, 1.5F) == floats{1.5F, 1, 0});
@@ -150,7 +150,8 @@ TEST_CASE("table examples: numbers in another unit count so many times, classes 
 }
 
 TEST_CASE("table examples: given scales count, whatever the rows hold") {
-  dataset::csv options{.test_fraction = 0, .regression = true, .scale = dataset::scaling::given};
+  starling::dataset::csv options{
+      .test_fraction = 0, .regression = true, .scale = starling::dataset::scaling::given};
   options.given = {{"age", 40, 10}, {"y", 1, 2}};
   const auto data = examples("age,b,y\n50,7,5\n30,8,1\n60,9,3\n20,7,7\n", options);
   CHECK(row(data, 1) == floats{1, 7});

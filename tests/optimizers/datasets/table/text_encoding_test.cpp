@@ -42,7 +42,7 @@ TEST_CASE("text encoding: what is no western letter needs a name") {
 TEST_CASE("text encoding: what is no text is named, and what to do") {
   const auto book = decode_text("PK\x03\x04 and more", "");
   REQUIRE_FALSE(book);
-  CHECK(book.error().expected == "a table as text: save it as CSV, gzipped or not");
+  CHECK(book.error().expected == "a table: save it as CSV, JSON Lines or .xlsx");
   CHECK(book.error().found == "a ZIP archive (.ods, .xlsb, or an .xlsx that is cut)");
 }
 
