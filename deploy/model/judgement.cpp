@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <nlohmann/json.hpp>
 #include <numeric>
-#include <optional>
 #include <vector>
 
 #include "actors/task/held_out.hpp"
@@ -128,8 +127,7 @@ judgement judge(const trained_model& model, const optimizers::dataset& examples)
     known.targets.push_back(examples.targets[i]);
   }
   out.left_out = examples.size() - known.size();
-  std::optional<optimizers::decision_threshold> threshold;
-  if (model.threshold) threshold = {model.threshold->positive, model.threshold->probability};
+  const auto& threshold = model.threshold;
   const auto deciding =
       threshold ? optimizers::with_threshold(model.network, *threshold) : model.network;
   out.figures =

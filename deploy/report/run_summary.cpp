@@ -11,6 +11,7 @@
 
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/figures/node_names.hpp"
+#include "deploy/report/held_out/precision_recall.hpp"
 #include "deploy/report/members/kept_out.hpp"
 
 namespace starling::deploy {
@@ -145,6 +146,13 @@ std::string agent_in_words(std::map<std::string, std::uint64_t> counted) {
   return text;
 }
 
+/// Empty where no class is the positive one.
+std::string positive_class_summary(const run_result& result) {
+  const auto& f = result.held_out;
+  if (!f || !has_positive_class(*f)) return "";
+  return "'" + printable(f->labels[f->positive].name) + "'   " + positive_class_line(*f);
+}
+
 }  // namespace
 
 std::string summary(const run_result& result, std::string_view diagnosis) {
@@ -179,6 +187,7 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
     line("accuracy", summary_text(measure::fraction, result.accuracy) +
                          (particles ? "" : beside_accuracy(result)));
   }
+  if (const auto own = positive_class_summary(result); !own.empty()) line("class", own);
   for (const auto& [name, value] : result.metrics) {
     line(printable(name), summary_text(measure::real, value));
   }

@@ -86,6 +86,8 @@ class Sites(unittest.TestCase):
             self.assertEqual(json.loads(judged.stdout)["held_out"]["classes"],
                              result["held_out"]["classes"])
         self.assertEqual(fleet.result("a")["held_out"]["positive"]["name"], "1")
+        self.assertRegex(self.command("run", "swarm.yaml").stdout,
+                         r"class +'1' +AUC 0\.[789]\d\d +average precision")
 
     def test_a_guest_is_told_that_its_column_is_in_another_unit(self):
         fleet = self.fleet()

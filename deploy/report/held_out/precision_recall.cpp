@@ -57,16 +57,11 @@ std::string precision_recall_figure(const held_out_figures& f) {
   if (!has_positive_class(f)) return "";
   line_plot plot;
   plot.name = "Precision by recall";
-  plot.x = {.at = {},
-            .names = {},
-            .step = 0.1,
-            .title = "recall",
-            .unit = measure::fraction,
-            .regular = false};
-  plot.y.unit = measure::fraction;
+  plot.x = {.at = {}, .names = {}, .step = 10, .title = "recall, %", .regular = false};
+  plot.y = {.unit = measure::fraction, .from_zero = true};
   auto& precision = plot.lines.emplace_back(series{"precision", "peer", {}});
   for (const auto& point : f.curve) {
-    plot.x.at.push_back(point.recall);
+    plot.x.at.push_back(100 * point.recall);
     plot.x.names.push_back("threshold " + describe(measure::real, point.threshold));
     precision.values.push_back(point.precision);
   }
