@@ -209,7 +209,8 @@ class hosts_on_paper {
   }
   void break_line(std::size_t a, std::size_t b) {
     if (a == b || !std::exchange(between(a, b).joined, false)) return;
-    for (const auto& [me, other] : {std::pair{a, b}, std::pair{b, a}}) {
+    for (const std::size_t me : {a, b}) {
+      const std::size_t other = me == a ? b : a;
       at(now, me, [=, this] { note(me, all_[me].others->lost(other, now)); });
       at(now + retry, me, [=, this] { connect(me, other); });
     }
