@@ -3,6 +3,7 @@
 #include <yaml-cpp/yaml.h>
 
 #include <algorithm>
+#include <set>
 
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/figures/node_names.hpp"
@@ -122,12 +123,28 @@ bool any(const run_result& r, const Figure& figure) {
                      [&](const round_report& x) { return figure(x) > 0; });
 }
 
+/// The names of the hosts that are seats for guests.
+std::set<std::string> seat_names(const report_input& input) {
+  std::set<std::string> seats;
+  try {
+    YAML::Node root = YAML::Load(input.configuration);
+    const YAML::Node hosts = root["hosts"]["list"];
+    for (const auto& host : hosts) {
+      const bool seat = host["peer"].as<std::string>("").starts_with("invited by ");
+      if (seat) seats.insert(host["name"].as<std::string>(""));
+    }
+  } catch (const YAML::Exception&) {
+    return {};  // the page shows the text as it is
+  }
+  return seats;
+}
+
 /// The figures that tell what came of the run.
 std::string figures_of(const report_input& input) {
   const run_result& r = input.result;
   if (!looked_for_least(input))
-    return learning_figures(r) + counted_figure(r) + held_out_figure(r.held_out.get()) +
-           personal_figure(r.personal);
+    return learning_figures(r) + counted_figure(r, seat_names(input)) +
+           held_out_figure(r.held_out.get()) + personal_figure(r.personal);
   const bool classified = any(r, [](const auto& x) { return x.accuracy; });
   return convergence_figure(input) + path_figure(input) + tour_figure(input) + diversity_figure(r) +
          (classified ? accuracy_figure(r) : "") + held_out_figure(r.held_out.get());

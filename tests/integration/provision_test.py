@@ -109,6 +109,25 @@ class Provision(unittest.TestCase):
         ended = json.loads(self.call("up", "hosts/fleet.yaml", "--yes", "--quiet", "--json", "-"))
         self.assertEqual([host["state"] for host in ended["hosts"]], ["succeeded"] * 2, ended)
 
+    def test_the_start_script_finds_inputs_in_its_folder_first_and_then_where_the_caller_is(self):
+        self.write()
+        self.call("provision", "swarm.yaml")
+        for name in ("my table.csv", "both", "hosts/a/both", "hosts/a/checkpoint", "state.key"):
+            (self.folder / name).touch()
+        (self.folder / "show").write_text('#!/bin/sh\nprintf "%s\\n" "$@" "$STARLING_DATA"\n')
+        (self.folder / "show").chmod(0o755)
+        done = subprocess.run(
+            ["hosts/a/start.sh", "--data", "my table.csv", "--resume=checkpoint", "--start-from",
+             "both", "--json", "state.key", "--set", "checkpoint.key=state.key"],
+            cwd=self.folder, text=True, capture_output=True, check=True,
+            env={**self.environment, "STARLING": "./show", "STARLING_DATA": "my table.csv"})
+        here = self.folder.resolve()
+        self.assertEqual(done.stdout.splitlines()[-10:], [
+            "--data", f"{here}/my table.csv", "--resume=checkpoint", "--start-from", "both",
+            "--json", "state.key", "--set", f"checkpoint.key={here}/state.key",
+            f"{here}/my table.csv"])
+        self.assertEqual(done.stderr, f"start.sh: takes {here}/hosts/a/both, not {here}/both\n")
+
     def test_bad_input_is_refused_and_nothing_is_written(self):
         self.write()
         for words, says in (

@@ -28,6 +28,7 @@ struct row {
   bool liar = false;
   double counted = 0;  ///< NaN: it was never heard.
   std::string label{};
+  bool seat = false;
 };
 
 /// Where the bars begin, behind the longest label.
@@ -40,12 +41,13 @@ double left_of_bars(const std::vector<row>& rows) {
   return std::min(left, 220.0);
 }
 
-std::vector<row> rows_of(const run_result& r) {
+std::vector<row> rows_of(const run_result& r, const std::set<std::string>& seats) {
   std::vector<row> rows;
   for (std::size_t i = 0; i < r.counted.mean.size(); ++i) {
     const messages::node_id id{static_cast<std::uint32_t>(i)};
     const bool liar = std::ranges::find(r.adversaries, id) != r.adversaries.end();
-    rows.push_back({i, liar, r.counted.mean[i].counted(), node_label(r, i)});
+    rows.push_back(
+        {i, liar, r.counted.mean[i].counted(), node_label(r, i), seats.contains(group_name(r, i))});
   }
   if (rows.size() <= rows_max) return rows;
   const auto rank = [](const row& x) {
@@ -87,7 +89,7 @@ std::string draw_row(const row& r, const counted_run& counted, const axis& scale
                      double bars_left, double top) {
   const double base = top + bar_height;
   const std::string figure = std::isnan(r.counted)
-                                 ? "not heard"
+                                 ? (r.seat ? "seat, no guest heard" : "not heard")
                                  : fixed(100 * r.counted, r.counted < 0.0995 ? 1 : 0) + " %";
   std::string out =
       "<g class=\"" + std::string(r.liar ? "adversary" : "peer") + "\"><title>" + escaped(r.label) +
@@ -136,9 +138,9 @@ std::string draw(const std::vector<row>& rows, const run_result& r) {
 
 }  // namespace
 
-std::string counted_figure(const run_result& result) {
+std::string counted_figure(const run_result& result, const std::set<std::string>& seats) {
   if (result.counted.mean.empty()) return "";
-  const std::vector<row> rows = rows_of(result);
+  const std::vector<row> rows = rows_of(result, seats);
   std::string sentence =
       "How much of what the honest nodes combined came from each node's proposals: 100 % is an "
       "equal share, 0 % is kept out.";

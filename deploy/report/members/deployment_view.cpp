@@ -112,8 +112,7 @@ void deployment_view::explain_bans(run_result& result) const {
       result.stopped_by == stop_reason::hosts_gone || result.stopped_by == stop_reason::quorum_lost;
   if (names.empty() || !(by_all || too_few)) return;
   result.stopped_by = stop_reason::banned;
-  result.detail = "this host is banned by " + names + "; there, `starling ban FILE " + result.host +
-                  " --lift` admits it again";
+  result.detail = "this host is banned by " + names + "; the reason is logged there";
 }
 
 }  // namespace starling::deploy

@@ -43,3 +43,12 @@ TEST_CASE("a host's report names the hosts and whose figures it shows, also when
   run.result = *again;
   CHECK(html_report(run) == page);
 }
+
+TEST_CASE("the report does not show a free seat as a member that was not heard") {
+  auto run = testing::sample_host_run();
+  run.result.counted.mean[0] = {};
+  CHECK(occurrences(html_report(run), ">not heard</text>") == 1);
+  run.configuration = "hosts: {list: [{name: north, peer: invited by south}, {name: south}]}";
+  CHECK(occurrences(html_report(run), ">not heard</text>") == 0);
+  CHECK(occurrences(html_report(run), ">seat, no guest heard</text>") == 1);
+}
