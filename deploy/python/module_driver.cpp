@@ -26,6 +26,7 @@
 #include "deploy/python/python_member_driver.hpp"
 #include "deploy/python/python_objective_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
+#include "deploy/report/held_out/held_out_json.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
 
 namespace starling::python {
@@ -101,6 +102,10 @@ py::dict dict_of(const run_result& r) {
   py::list rounds;
   for (const auto& one : r.per_round) rounds.append(dict_of(one));
   out["history"] = rounds;
+  if (r.held_out) {  // as run.json has it; the member begins with a comma
+    const auto object = '{' + deploy::held_out_member(r.held_out.get()).substr(1) + '}';
+    out["held_out"] = py::module_::import("json").attr("loads")(object)["held_out"];
+  }
   out["model"] = view_of(r.model);
   return out;
 }

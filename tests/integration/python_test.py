@@ -169,6 +169,24 @@ class Functions(unittest.TestCase):
             with self.assertRaisesRegex(RuntimeError, "content_hash"):
                 starling.load(report)
 
+    def test_class_weights_and_a_threshold_are_keywords(self) -> None:
+        with tempfile.TemporaryDirectory() as scratch:
+            table, file = pathlib.Path(scratch, "rare.csv"), pathlib.Path(scratch, "swarm.yaml")
+            table.write_text("x,label\n" + "".join(
+                f"{i % 7 + 4 * (i % 20 == 0)},{'ill' if i % 20 == 0 else 'well'}\n"
+                for i in range(400)), encoding="utf-8")
+            file.write_text("model: {kind: softmax}\ndata: {kind: csv, path: other.csv}\n",
+                            encoding="utf-8")
+
+            def found(**sections) -> int:
+                swarm = starling.Swarm(file, data={"path": table}, **sections)
+                figures = swarm.train(rounds=3, virtual_time=True).figures
+                return figures["held_out"]["classes"][0]["right"]
+
+            plain = found()
+            self.assertGreater(found(strategy={"class_weights": {"ill": 19}}), plain)
+            self.assertGreater(found(evaluation={"threshold": 0.05, "positive": "ill"}), plain)
+
     def test_rules_refuse_more_liars_than_they_withstand(self) -> None:
         with self.assertRaisesRegex(ValueError, "krum"):
             starling.aggregate(np.ones((4, 3)), rule="krum", byzantine=2)

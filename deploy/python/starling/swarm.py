@@ -110,7 +110,7 @@ class Swarm:
                                  f"{name}={{...}}, not {value!r}")
         if self._file is None:
             return json.dumps(described, default=os.fspath)
-        return json.dumps([f"{path}={json.dumps(value, default=os.fspath)}"
+        return json.dumps([f"{path}={_as_setting(value)}"
                            for path, value in _leaves(described, "")])
 
 
@@ -123,10 +123,17 @@ def join(ticket: str, client: ClientMaker | NumPyClient | None = None, **wishes:
     return _run("[]", None, made, dict(wishes, ticket=ticket))
 
 
+def _as_setting(value: Any) -> str:
+    """As after --set, where a text has no quotes."""
+    if isinstance(value, (str, os.PathLike)):
+        return str(os.fspath(value))
+    return json.dumps(value, default=os.fspath)
+
+
 def _leaves(described: Mapping[str, Any], path: str) -> list[tuple[str, Any]]:
     found: list[tuple[str, Any]] = []
     for name, value in described.items():
-        deeper = isinstance(value, Mapping)
+        deeper = isinstance(value, Mapping) and name != "class_weights"  # its keys are classes
         found += _leaves(value, f"{path}{name}.") if deeper else [(path + name, value)]
     return found
 
