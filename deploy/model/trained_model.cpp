@@ -157,7 +157,8 @@ result<trained_model, std::string> to_own_model(const safetensors_model& file,
   constexpr std::size_t features_max = std::size_t{1} << 26U;
   const auto stored = file.metadata.find("own_model");
   const bool named = stored != file.metadata.end();
-  const auto section = named ? nlohmann::json::parse(stored->second, nullptr, false) : "";
+  const auto section =
+      named ? nlohmann::json::parse(stored->second, nullptr, false) : nlohmann::json("");
   const auto features = number_said(file, "features");
   const auto outputs = number_said(file, "outputs");
   if (!make || !section.is_string() || features == 0 || features > features_max || outputs == 0 ||

@@ -8,6 +8,8 @@ if(TARGET starling)
     words_test.py ${program} ${source} TIMEOUT 300)
   starling_script_test("integration: a trained model predicts, and is compared with the truth"
     model_test.py ${program} ${source} TIMEOUT 300)
+  starling_script_test("integration: a saved model keeps its units and figures, and text stays text"
+    saved_model_test.py ${program} ${source} TIMEOUT 300)
   starling_script_test("integration: models as ONNX say the same elsewhere"
     onnx_test.py ${program} ${source})
   starling_script_test("integration: graphs, sentences and pictures are learned and asked"

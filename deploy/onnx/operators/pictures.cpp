@@ -187,11 +187,11 @@ onnx_tensor in_one_or_two_dimensions(const onnx_call& c) {
   if (c.reals(0).shape.size() != 3) return Operation(c);
   onnx_node node = c.node;
   for (auto& [name, attribute] : node.attributes) {
-    auto& sizes = attribute.wholes;
-    if (name == "pads" && sizes.size() == 2) {
-      sizes = {0, sizes[0], 0, sizes[1]};
+    auto& values = attribute.wholes;
+    if (name == "pads" && values.size() == 2) {
+      values = {0, values[0], 0, values[1]};
     } else if (name == "kernel_shape" || name == "strides" || name == "dilations") {
-      sizes.insert(sizes.begin(), 1);
+      values.insert(values.begin(), 1);
     }
   }
   std::vector<onnx_tensor> raised(c.inputs.size());
