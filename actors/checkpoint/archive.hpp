@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -125,7 +124,8 @@ class archive {
     auto index = static_cast<std::uint8_t>(x.index());
     one(index);
     if (index >= sizeof...(T)) return reject();
-    if (reading_) x = std::array{+[] { return std::variant<T...>(T{}); }...}[index]();
+    std::size_t i = 0;
+    if (reading_) ((i++ == index ? static_cast<void>(x.template emplace<T>()) : void()), ...);
     std::visit([this](auto& held) { (*this)(held); }, x);
   }
   template <class T>

@@ -98,6 +98,8 @@ void leaf::hear_start(const messages::start_round& s, time_point now, effects& o
   const auto parts = plan_->fragments();
   const bool fragment = parts.is_fragment(s.model, before);
   if (fragment && number_ != before) return;  // it lacks the others; the next call has them all
+  // A straggler may be called again before it ever sends an update.
+  if (telling_ == telling::working || telling_ == telling::conspired) write_down(out);
   renew(s.round);
   adopt(fragment ? parts.with(strategy_->parameters(), s.model, before) : s.model, before, out);
   if (s.round.value > plan_->options.rounds.max) return timers_.stop_all();

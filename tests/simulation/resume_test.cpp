@@ -187,6 +187,8 @@ TEST_CASE("resume: checkpoints do not wait for a straggler, and hold its last st
   CHECK_FALSE(written[3].states[0].empty());
   written[0].snapshot.clear();
   CHECK(run_checkpointed(o, &written[0]).result.stopped_by == stop_reason::rounds_done);
+  o.topology = topology::star{};  // here it is called again before it has ever answered
+  CHECK_FALSE(run_checkpointed(o).written.at(0).states[0].empty());
 }
 
 TEST_CASE("resume: a peer whose saved state is old adopts the others' model before it works") {
