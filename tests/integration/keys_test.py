@@ -75,6 +75,7 @@ class SealedCheckpoints(cli_test.Cli):
         for changed in (content[:-1], content + b"x", content[:-1] + bytes([content[-1] ^ 1])):
             state.write_bytes(changed)
             self.refused(*again, *sealed, says="state: it is cut or damaged")
+        state.unlink()  # else the run warns that it replaces a sealed file
         self.run_json("--set", "rounds.max=2", *keep)
         self.refused(*again, *sealed, says="state: it is not sealed")
 
