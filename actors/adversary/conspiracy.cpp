@@ -113,8 +113,13 @@ conspiracy::plot& conspiracy::plot_of(round_number r) {
     p.awaited[i] = !lost_[i] && furthest_[i] <= r;
     p.awaited_count += p.awaited[i] ? 1 : 0;
   }
-  const double share = plan_->options.rounds.quorum * static_cast<double>(honest);
-  p.enough = static_cast<std::size_t>(std::ceil(share - 1e-9));
+  const auto quorum_of = [this](std::size_t count) {
+    const double share = plan_->options.rounds.quorum * static_cast<double>(count);
+    return static_cast<std::size_t>(std::ceil(share - 1e-9));
+  };
+  p.enough = quorum_of(honest);
+  // The adversaries must speak before the honest alone close the round.
+  if (!p.liars.empty() && p.enough > 1 && p.enough == quorum_of(p.nodes)) --p.enough;
   return p;
 }
 

@@ -29,6 +29,7 @@ std::optional<std::string> name_if_held(const feature& one, const swarm_facts& f
 }
 
 std::string warning_about(const conflict& one) {
+  if (one.reason_names_setting) return one.reason;
   const bool several = one.setting.find(", ") != std::string::npos;
   return one.setting + (several ? " have" : " has") + " no effect with " + one.other + ": " +
          one.reason;

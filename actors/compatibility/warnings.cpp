@@ -38,6 +38,13 @@ bool root_has_no_metrics(facts f) {
   return here != hosts.end() && here->nodes == 0;
 }
 
+bool adversaries_answer_late(facts f) {
+  const auto& rounds = f.options.rounds;
+  const bool race = rounds.mode == round_mode::synchronous && rounds.quorum < 1;
+  if (!race || !f.run_known() || as_host.holds(f)) return false;
+  return !virtual_time.holds(f) || (hierarchy.holds(f) && f.run.eavesdropper);
+}
+
 void warn_of_rounds(warning_rows& rows) {
   rows.push_back(
       {{"rounds.staleness_max, rounds.staleness_exponent, aggregation.weights.staleness"},
@@ -269,6 +276,18 @@ void warn_of_defences(warning_rows& rows) {
 }
 
 void warn_of_operation(warning_rows& rows) {
+  rows.push_back({{"adversaries.count", [](facts f) { return f.options.adversaries.count > 0; }},
+                  {"synchronous rounds with rounds.quorum below 1, in one process: in real time, "
+                   "or in a hierarchy where the attack reads the honest updates",
+                   adversaries_answer_late},
+                  "adversaries.count may have no effect with rounds.quorum below 1: the "
+                  "adversaries tend to answer after the round has closed; use a star or a mesh on "
+                  "virtual time, or semi_synchronous rounds",
+                  {},
+                  [](facts, conflict& found) {
+                    found.reason_names_setting = true;
+                    return true;
+                  }});
   rows.push_back({{"checkpoint.path, checkpoint.key, checkpoint.passphrase"},
                   {"checkpoint.every: 0",
                    [](facts f) { return f.options.checkpoint.every == 0 && !f.own.resumed; }},

@@ -27,9 +27,15 @@ void participant::begin_to_beat(time_point now) {
 void participant::enter(round_number r) {
   plan_->live.gate->begun(r);
   renew(r);
-  number_ = r;
+  const auto before = std::exchange(number_, r);
   used_ = true;
-  if (incarnation_ == 0 && plan_->roster().crashes(id_, r)) {
+  // A tree may not call a node in the round of its crash: it crashes at its next call.
+  const bool skips_rounds =
+      plan_->graph->aggregators() > 0 && (asynchronous() || plan_->leaves_take_turns());
+  const bool due = std::ranges::any_of(plan_->options.faults.crashes, [&](const auto& crash) {
+    return crash.node == id_ && before < crash.round && crash.round < r;
+  });
+  if (incarnation_ == 0 && (plan_->roster().crashes(id_, r) || (skips_rounds && due))) {
     throw std::runtime_error("node " + std::to_string(id_.value) + " crashes in round " +
                              std::to_string(r.value) + ", as its faults ask");
   }

@@ -125,7 +125,15 @@ messages::duration round_roster::work(node_id node) const {
   const bool slow = node.value < faults.slow;
   const std::chrono::duration<double, std::micro> time =
       faults.work * (slow ? faults.slow_factor : 1.0);
-  return std::chrono::duration_cast<messages::duration>(time);
+  // Adversaries have the highest numbers and would lose every tie: a quorum would close each round
+  // without them, and any rule would seem to withstand them. So the highest numbers answer first.
+  const auto& o = *options_;
+  const bool race = o.adversaries.count > 0 && o.rounds.mode == round_mode::synchronous &&
+                    o.rounds.quorum < 1 && faults.work.count() > 0;
+  constexpr std::size_t places_max = 1000;
+  const auto place = race ? std::min(o.nodes - 1 - node.value, places_max) : 0;
+  return std::chrono::duration_cast<messages::duration>(time) +
+         std::chrono::microseconds(static_cast<std::int64_t>(place));
 }
 
 }  // namespace starling::actors

@@ -244,12 +244,16 @@ run_result run_actors(plan description, const run_settings& settings) {
   return result;
 }
 
-/// Asynchronous peers wait for nothing but their own work. If that took no virtual time, each would
-/// run all its rounds at once, before the first update of another arrives.
+/// Gives work some virtual time where the run needs it. Asynchronous peers would otherwise run all
+/// their rounds before the first update of another arrives, and adversaries could not answer before
+/// a quorum of the honest does.
 void let_work_take_time(plan& run) {
   auto& o = run.options;
-  const bool peers = run.graph->aggregators() == 0;
-  if (!peers || o.rounds.mode != round_mode::asynchronous || o.faults.work.count() > 0) return;
+  const bool peers_race =
+      o.rounds.mode == round_mode::asynchronous && run.graph->aggregators() == 0;
+  const bool adversaries_race =
+      o.rounds.mode == round_mode::synchronous && o.rounds.quorum < 1 && o.adversaries.count > 0;
+  if (o.faults.work.count() > 0 || (!peers_race && !adversaries_race)) return;
   o.faults.work = std::max<std::chrono::microseconds>(std::chrono::milliseconds(10),
                                                       o.emulate.latency + o.emulate.jitter);
   o.faults.slow = 0;  // as the warning about it says

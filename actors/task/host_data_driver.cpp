@@ -10,7 +10,6 @@
 #include "actors/host/guests/seat.hpp"
 #include "actors/task/learning.hpp"
 #include "actors/task/rare_classes.hpp"
-#include "aggregation/catalogue/attacks.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
 #include "optimizers/datasets/schema/own_examples.hpp"
 #include "optimizers/datasets/schema/own_table.hpp"
@@ -108,10 +107,6 @@ plan plan_without_data(const swarm_options& o) {
   if (!graph) throw invalid_swarm("topology", graph.error().why);
   out.graph = *std::move(graph);
   out.presence = std::make_shared<host_presence>(o.hosts.list.size());
-  if (o.adversaries.count > 0) {
-    auto attack = aggregation::make_attack(o.adversaries.how);
-    if (attack->eavesdrops()) out.eavesdropper = std::move(attack);
-  }
   return out;
 }
 

@@ -124,12 +124,7 @@ void whole_run::tell(run_news::kind what, const std::string& text) const {
 }
 
 void whole_run::check_combinations(const actors::plug_ins& own) {
-  auto context = context_of(options_, wishes_);
-  context.site_data = !ready_.data.members.empty();
-  const actors::swarm_facts facts(ready_.run, own, context);
-  actors::check_compatibility(facts);
-  for (const auto& text : actors::compatibility_warnings(facts))
-    tell(run_news::kind::warning, text);
+  actors::check_compatibility({ready_.run, own, context_of(options_, wishes_)});
   own_ = own;
 }
 
@@ -301,6 +296,10 @@ const report_input& whole_run::run(actors::run_settings settings) {
   began_ = true;
   settings.host = host_;
   tell(run_news::kind::warning, actors::resume_warning(ready_.run, settings));
+  context.site_data = !ready_.data.members.empty();
+  for (const auto& text : actors::compatibility_warnings({ready_.run, own_, context})) {
+    tell(run_news::kind::warning, text);
+  }
   if (checkpoints_.writes()) {
     auto counted = std::make_shared<actors::checkpoint_metrics>();
     if (metrics_) metrics_->show(counted);

@@ -163,3 +163,19 @@ TEST_CASE("a liar, a crash, a slow node, an absence and bad links at once") {
     }
   }
 }
+
+TEST_CASE("a quorum does not close every round before the adversaries have answered") {
+  const std::vector<std::pair<topology::options, attack::options>> cases{
+      {topology::star{}, attack::sign_flip{}},
+      {topology::star{}, attack::inner_product{}},
+      {topology::mesh{}, attack::sign_flip{}},
+      {topology::mesh{}, attack::inner_product{}},
+      {topology::hierarchical{}, attack::sign_flip{}}};
+  for (const auto& [who, how] : cases) {
+    auto o = ten_nodes(who);
+    o.rounds.max = 5;
+    o.rounds.quorum = 0.6;
+    o.adversaries = {1, how};
+    CHECK(on_virtual_time(o).counted.mean.back().share > 0.01);
+  }
+}

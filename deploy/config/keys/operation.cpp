@@ -82,11 +82,11 @@ void add_faults(std::vector<key>& all) {
   all.push_back(make_key("faults.absent", fraction<double>(),
                          "Fraction of the nodes that is away, drawn anew each round.",
                          [](auto& o) { return &o.faults.absent; }));
-  all.push_back(
-      make_key("faults.work", duration(std::chrono::microseconds(0)),
-               "How long the local work of a round is made to take. Asynchronous peers on virtual "
-               "time need some: with 0s they take 10ms, or the links' latency.",
-               [](auto& o) { return &o.faults.work; }));
+  all.push_back(make_key(
+      "faults.work", duration(std::chrono::microseconds(0)),
+      "How long the local work of a round is made to take. On virtual time, asynchronous peers and "
+      "adversaries that race a quorum need some: 0s then means 10ms, or the links' latency.",
+      [](auto& o) { return &o.faults.work; }));
   all.push_back(make_key("faults.slow", whole<std::size_t>(0, nodes_max),
                          "How many nodes, from number 0 on, are slow.",
                          [](auto& o) { return &o.faults.slow; }));
