@@ -26,9 +26,10 @@ endif()
 
 add_library(starling_build INTERFACE)
 target_compile_options(starling_build INTERFACE
-  -Wall -Wextra -Wconversion -Wshadow
-  # GCC takes a source file that a unity unit includes for a header.
-  $<$<AND:$<BOOL:${STARLING_UNITY}>,$<CXX_COMPILER_ID:GNU>>:-Wno-subobject-linkage>
+  -Wall -Wextra -Wconversion
+  # In a unity unit a file sees its neighbours' names, and GCC takes it for a header.
+  $<$<NOT:$<BOOL:${STARLING_UNITY}>>:-Wshadow>
+  $<$<AND:$<BOOL:${STARLING_UNITY}>,$<CXX_COMPILER_ID:GNU>>:-Wshadow=local -Wno-subobject-linkage>
   # GCC 12 reports std::string concatenation as overlapping copies (its bug 105651).
   $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>
   # To GCC a changed sign is no conversion.
