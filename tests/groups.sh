@@ -30,7 +30,7 @@ group devices 1 \
   'libclblast1 pocl-opencl-icd'
 group serve 3 \
   '^deploy/(serve|jobs|worker|sandbox|web|live|schedulers|systemd|monitoring|containers)/|/serve/' \
-  'curl chromium systemd clang-14 lld-14 python3-cryptography python3-yaml'
+  'curl chromium systemd clang-14 lld-14'
 group ssh 1 \
   '^deploy/(fleet|provision|cli/fleet)/|/fleet_test' \
   'openssh-client openssh-server iproute2'

@@ -28,6 +28,8 @@ if(TARGET starling)
     survival_test.py ${program} ${source})
   starling_script_test("integration: a restart loses no work, and what is too large is named"
     restart_test.py ${program})
+  starling_script_test("integration: hosts are killed and resumed, and their models evaluated"
+    main_job_test.py ${program} ${source} ${STARLING_TEST_DATA})
   starling_script_test("integration: a rule applies to a matrix in a file"
     aggregate_test.py ${program} ${source} TIMEOUT 300)
   starling_script_test("integration: an attack grid gives the same bytes again"
