@@ -127,6 +127,8 @@ courier_actor::behavior_type courier_actor::make_behavior() {
           }
           offered_.emplace(fresh_agreement_seed());
           send(caf::actor_cast<reception_handle>(found.reception), greeting(*offered_));
+          // A second greeting would replace the key that the answer to this one needs.
+          if (!pending_) return postpone_connecting();
         }
         try_later();
       },
@@ -166,6 +168,7 @@ void courier_actor::dismiss(const caf::strong_actor_ptr& who) {
 
 void courier_actor::begin() {
   attempts_ = 0;
+  retry_after_ = {};
   if (auto* own = counted()) own->connected = rejected_there_ ? 0 : 1;
   send(muster_, host_line{host_, true, false, record_guest()});
   if (notices_) tell(*notices_);
