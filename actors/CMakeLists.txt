@@ -95,6 +95,7 @@ starling_library(actors
     task/rare_classes.cpp
     task/server_plan.cpp
     topology/draw.cpp
+    topology/edge_limit.cpp
     topology/edge_list.cpp
     topology/edge_text.cpp
     topology/gossip.cpp

@@ -15,6 +15,7 @@
 #include "actors/task/optimizing.hpp"
 #include "actors/task/root_evaluation_driver.hpp"
 #include "actors/task/server_plan.hpp"
+#include "actors/topology/edge_limit.hpp"
 #include "aggregation/catalogue/attacks.hpp"
 #include "aggregation/catalogue/rules.hpp"
 
@@ -178,7 +179,7 @@ plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& c
     run.options.nodes = own.graph->nodes();
   } else {
     if (run.options.nodes == 0) throw invalid_swarm("swarm.nodes", "a swarm has at least 1 node");
-    auto made = make_topology(run.options.topology, run.options.nodes, run.options.seed);
+    auto made = make_runnable_topology(run.options.topology, run.options.nodes, run.options.seed);
     if (!made) throw invalid_swarm("topology", made.error().why);
     run.graph = *std::move(made);
   }

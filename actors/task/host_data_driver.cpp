@@ -10,6 +10,7 @@
 #include "actors/host/guests/seat.hpp"
 #include "actors/task/learning.hpp"
 #include "actors/task/rare_classes.hpp"
+#include "actors/topology/edge_limit.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
 #include "optimizers/datasets/schema/own_examples.hpp"
 #include "optimizers/datasets/schema/own_table.hpp"
@@ -103,7 +104,7 @@ bool hosts_have_own_data(const swarm_options& o) {
 plan plan_without_data(const swarm_options& o) {
   plan out;
   out.options = o;
-  auto graph = make_topology(o.topology, o.nodes, o.seed);
+  auto graph = make_runnable_topology(o.topology, o.nodes, o.seed);
   if (!graph) throw invalid_swarm("topology", graph.error().why);
   out.graph = *std::move(graph);
   out.presence = std::make_shared<host_presence>(o.hosts.list.size());
