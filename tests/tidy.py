@@ -23,6 +23,7 @@ CHECKER = ["clang-tidy-14", "--quiet", "--config-file=.clang-tidy", "--header-fi
              for word in ("-Xclang", "-analyzer-config", "-Xclang", "mode=shallow"))]
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache",
                      "starling-tidy")
+FIRMWARE = "deploy/firmware/"  # built by another toolchain
 PATTERNS = ["*.cpp", "*.hpp"]
 
 
@@ -61,9 +62,9 @@ def area_of(path):
 
 
 def options_for(paths, known):
-    """The options of these files together; a header has those of the sources in its area."""
+    """The options of these files together; a header has those of the nearest source file."""
     sources = [path for path in paths if path in known]
-    sources = sources or [path for path in known if area_of(path) == area_of(paths[0])]
+    sources = sources or [min(known, key=lambda path: -len(os.path.commonpath([path, paths[0]])))]
     options = list(known[sources[0]])
     for path in sources[1:]:
         options += [word for word in known[path] if word.startswith("-D") and word not in options]
@@ -126,10 +127,9 @@ def check(paths, lines, known):
 def main():
     build, commit = sys.argv[1:]
     known = compiler_options(build)
-    areas = {area_of(path) for path in known}
     lines = new_lines(commit)
     paths = sorted(path for path in lines
-                   if path in known or (path.endswith(".hpp") and area_of(path) in areas))
+                   if path in known or (path.endswith(".hpp") and not path.startswith(FIRMWARE)))
     for path in sorted(set(lines) - set(paths)):
         print(f"clang-tidy: {path} is not part of this build")
     # Each fuzz target and example is a program with an entry point of its own.
