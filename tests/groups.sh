@@ -28,22 +28,22 @@ group torch 2 \
 group devices 1 \
   '^(tests/)?(deploy/devices|optimizers/kernels)/' \
   'libclblast1 pocl-opencl-icd'
-group serve 3 \
+group serve 4 \
   '^deploy/(serve|jobs|worker|sandbox|web|live|schedulers|systemd|monitoring|containers)/|/serve/' \
   'curl chromium systemd clang-14 lld-14'
-group ssh 1 \
+group ssh 2 \
   '^deploy/(fleet|provision|cli/fleet)/|/fleet_test' \
   'openssh-client openssh-server iproute2'
-group network 4 \
+group network 7 \
   '^(transports|actors/host)/|/(nat|network|listening)_test|/emulated_network' \
   'iproute2 iptables nftables miniupnpd'
 group firmware 4 \
   'firmware|^(messages|transports/radio|optimizers/embedded|actors/(agent|gateway))/|/gateway/' \
   "${packages_firmware[*]} mosquitto libmosquitto1 python3-paho-mqtt python3-msgpack"
-group soak 8 \
+group soak 7 \
   '^(actors|aggregation|optimizers|transports|messages|deploy/(library|state)|tests)/' \
   ''
-group install 14 \
+group install 20 \
   '^(cmake/|CMake|README|deploy/[a-z]+\.sh|docs/guides/installing)|/install/|/fetch' \
   "mmdebstrap git ${packages_package[*]} ${packages_python[*]}" \
   -DSTARLING_PYTHON=ON

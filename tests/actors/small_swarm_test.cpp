@@ -7,6 +7,7 @@
 
 using namespace std::chrono_literals;
 using namespace small_swarm;
+using small_swarm::swarm;
 
 namespace {
 

@@ -70,6 +70,7 @@ TESTED_AT = {
     "actors/task/agents.cpp": "tests/integration/firmware_test.py",
     "actors/task/federated.cpp": "tests/simulation/federated_test.cpp",
     "actors/task/personal_models.cpp": "tests/simulation/federated_test.cpp",
+    "actors/task/rare_classes.cpp": "tests/simulation/rare_classes_test.cpp",
     "actors/task/server_plan.cpp": "tests/simulation/federated_test.cpp",
     "actors/task/learning.cpp": "tests/actors/swarm/prepare_test.cpp",
     "actors/task/optimizing.cpp": "tests/simulation/particles_test.cpp",

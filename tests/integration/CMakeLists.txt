@@ -42,9 +42,9 @@ if(TARGET starling)
     "integration: four processes that vote hold one model after each round, or none"
     vote_test.py ${program} TIMEOUT 300)
   starling_script_test("integration: hosts find out who is there and wait for nobody who is gone"
-    membership_test.py ${program} TIMEOUT 900 SERIAL)
+    membership_test.py ${program} GROUP soak TIMEOUT 900 SERIAL)
   starling_script_test("integration: hosts with nothing set go on without those who are gone"
-    absence_test.py ${program} SERIAL)
+    absence_test.py ${program} GROUP soak SERIAL)
   starling_script_test("integration: hosts learn from tables of their own, and no row leaves them"
     own_data_test.py ${program})
   starling_script_test("integration: what hosts log, export and show is true, also after a ban"
@@ -52,14 +52,14 @@ if(TARGET starling)
   starling_script_test("integration: sites whose tables differ in spelling and format train as one"
     sites_test.py ${program})
   starling_script_test("integration: guests join a running swarm with a ticket"
-    guests_test.py ${program} SERIAL)
+    guests_test.py ${program} GROUP soak SERIAL)
   starling_script_test(
     "integration: what a host listens with is looked at, and strangers stop nothing"
     listening_test.py ${program} GROUP network TIMEOUT 900 SERIAL)
   starling_script_test("integration: a sweep runs each combination and tells the best"
     sweep_test.py ${program} TIMEOUT 300)
   starling_script_test("integration: a fleet is started, watched and stopped on this host"
-    fleet_test.py here ${program})
+    fleet_test.py here ${program} GROUP ssh)
   starling_script_test("integration: a fleet is started, watched and stopped over SSH"
     fleet_test.py ssh ${program} GROUP ssh)
   starling_script_test(
@@ -150,7 +150,8 @@ set_tests_properties("integration: a project fetches Starling and gets the libra
 add_test(NAME "integration: each option is enough by itself"
   COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR} -DBUILD=${PROJECT_BINARY_DIR}
     -P ${CMAKE_CURRENT_SOURCE_DIR}/options_test.cmake)
-set_tests_properties("integration: each option is enough by itself" PROPERTIES TIMEOUT 1200)
+set_tests_properties("integration: each option is enough by itself" PROPERTIES
+  LABELS install TIMEOUT 1200)
 add_subdirectory(install)
 if(TARGET starling)
   add_subdirectory(firmware)

@@ -211,7 +211,7 @@ class Firmware(unittest.TestCase):
                 ({}, ["topology.kind=mesh", "swarm.nodes=2"], "a star or a hierarchy"),
                 ({}, ["data.side=28"], "at most 128 inputs"),
                 ({}, ["model.kind=mlp", "model.layers=[64,99,10]"], "at most 4096 parameters"),
-                ({}, ["strategy.kind=adam"], "need sgd"),
+                ({}, ["strategy.kind=adam"], "use strategy.kind: sgd"),
                 ({"top_k": 1025}, [], "at most 1024"),
                 ({"link": "lora"}, ["radio.megahertz=868.65"], "no sub-band"),
                 ({"data_rate": 5}, ["radio.region=us915"], "0 … 4"),

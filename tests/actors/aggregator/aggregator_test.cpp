@@ -14,6 +14,7 @@ using messages::model_snapshot;
 using messages::model_update;
 using messages::refusal;
 using messages::start_round;
+using small_swarm::swarm;
 
 namespace {
 

@@ -15,6 +15,7 @@ using messages::model_update;
 using messages::refusal;
 using messages::request_update;
 using messages::start_round;
+using small_swarm::swarm;
 
 namespace {
 

@@ -70,6 +70,7 @@ TEST_CASE("JSON Lines give the examples that the same rows give as CSV") {
   const table_schema schema{wanted.train->feature_names, 0, "kind", {"ash", "oak"}, wanted.scaling};
   CHECK(fit_table(lines, schema, {}).value().examples.inputs ==
         fit_table(csv, schema, {}).value().examples.inputs);
-  const auto texts = read_sentences(R"({"text": "a, b c", "label": "x"})", {.label = "label"});
+  const auto texts =
+      read_sentences(R"({"text": "a, b c", "label": "x"})", {.path = {}, .label = "label"});
   CHECK(texts.value().class_names == std::vector<std::string>{"x"});
 }

@@ -12,7 +12,7 @@ using words = std::vector<std::string>;
 
 namespace {
 
-data_split examples(const std::string& text, starling::dataset::csv options = {}) {
+data_split examples(const std::string& text, const starling::dataset::csv& options = {}) {
   const auto how = find_dialect(text, options);
   REQUIRE(how);
   const auto choice = choose_columns(how->names, options);
