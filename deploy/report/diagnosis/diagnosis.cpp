@@ -4,12 +4,14 @@
 #include <cmath>
 #include <functional>
 #include <iterator>
+#include <utility>
 #include <variant>
 
 #include "aggregation/catalogue/rules.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/report/diagnosis/imbalance.hpp"
 #include "deploy/report/figures/figures.hpp"
+#include "optimizers/gradient/update_rule.hpp"
 
 namespace starling::deploy {
 namespace {
@@ -149,6 +151,42 @@ std::vector<std::string> likeliest(const run_result& result, const swarm_options
   return advice;
 }
 
+/// The settings that trade accuracy for the recall of a class, as advice to change them.
+std::vector<std::string> class_preferences(const held_out_figures& f,
+                                           const swarm_options& options) {
+  std::vector<std::string> advice;
+  if (f.threshold > 0) advice.push_back("change " + with_value("evaluation.threshold", options));
+  const auto how = optimizers::local_optimizer(options.strategy);
+  if (how && optimizers::work_of(*how).class_weights.any()) {
+    advice.emplace_back("change strategy.class_weights");
+  }
+  return advice;
+}
+
+/// Guessing makes the recalls add up to 1, whichever class it prefers. Two standard errors more?
+bool recalls_beat_guessing(const held_out_figures& f) {
+  double classes = 0;
+  double recalls = 0;
+  double inverse_sizes = 0;
+  for (const auto& label : f.labels) {
+    if (label.examples == 0) continue;
+    ++classes;
+    recalls += static_cast<double>(label.right) / static_cast<double>(label.examples);
+    inverse_sizes += 1 / static_cast<double>(label.examples);
+  }
+  return classes > 1 && recalls > 1 + 2 * std::sqrt(inverse_sizes * (classes - 1)) / classes;
+}
+
+/// Whether the AUC of the positive class is two standard errors above the 0.5 of guessing.
+bool ranking_beats_guessing(const held_out_figures& f) {
+  if (f.positive >= f.labels.size()) return false;
+  const auto& label = f.labels[f.positive];
+  if (label.examples == 0 || label.examples >= f.examples) return false;
+  const auto all = static_cast<double>(f.examples);
+  const auto positives = static_cast<double>(label.examples);
+  return label.auc > 0.5 + 2 * std::sqrt((all + 1) / (12 * positives * (all - positives)));
+}
+
 }  // namespace
 
 std::string to_string(const diagnosis& what) {
@@ -192,6 +230,16 @@ diagnosis diagnose(const run_result& result, const swarm_options& options, const
   const auto examples = static_cast<double>(std::max<std::uint64_t>(blind.examples, 1));
   const double spread = blind.examples == 0 ? 0 : 2 * std::sqrt(chance * (1 - chance) / examples);
   if (result.accuracy > chance + spread) return {};
+  if (const auto& figures = result.held_out) {
+    auto preferences = class_preferences(*figures, options);
+    if (!preferences.empty() && recalls_beat_guessing(*figures)) return {};
+    if (!preferences.empty() && ranking_beats_guessing(*figures)) {
+      const auto& label = figures->labels[figures->positive];
+      return {"the model tells '" + printable(label.name) + "' apart at an AUC of " +
+                  fixed(label.auc, 2) + ", but its decisions are no better than guessing",
+              std::move(preferences)};
+    }
+  }
   return {"the model learned nothing: " + describe(measure::fraction, result.accuracy) +
               " is no better than always naming one class",
           likeliest(result, options, blind, losses)};

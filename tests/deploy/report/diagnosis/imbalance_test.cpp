@@ -50,3 +50,23 @@ TEST_CASE("a site that holds out one class only is not told that the model learn
   CHECK(to_string(deploy::diagnose(r, {}, {3, 20, 1, false, true})).find("so few") !=
         std::string::npos);
 }
+
+TEST_CASE("accuracy that a threshold gave up is not taken for learning nothing") {
+  const auto said = [](const swarm_options& o, std::uint64_t sick, std::uint64_t well, double auc) {
+    auto f = std::make_shared<held_out_figures>();
+    f->examples = 120;
+    f->labels = {{"sick", 30, sick, auc}, {"well", 90, well, auc}};
+    f->threshold = o.evaluation.threshold;
+    run_result r = deploy::testing::sample_run(10).result;
+    r.accuracy = static_cast<double>(sick + well) / 120;
+    r.held_out = f;
+    return to_string(deploy::diagnose(r, o, {2, 120, 0.75}));
+  };
+  swarm_options o;
+  o.evaluation.threshold = 0.25F;
+  CHECK(said(o, 29, 61, 0.95).empty());
+  CHECK(said(o, 30, 0, 0.95) ==
+        "the model tells 'sick' apart at an AUC of 0.95, but its decisions are no better than "
+        "guessing: change evaluation.threshold (0.25)");
+  CHECK(said(o, 15, 46, 0.52).starts_with("the model learned nothing"));
+}
