@@ -213,6 +213,31 @@ result<std::vector<held_out_split>, std::string> read_splits(const trained_model
   return splits;
 }
 
+/// Says so where a number is predicted in another unit than a table has it. `chosen`: the factors
+/// of the named site, or the default ones.
+void remark_on_target_unit(const trained_model& model, const examples_source& from,
+                           const column_factors& chosen, std::vector<std::string>& remarks) {
+  if (!model.schema.classes.empty()) return;
+  const auto& target = model.schema.label;
+  const auto of_target = [&target](column_factors factors) {
+    std::erase_if(factors, [&target](const auto& entry) { return entry.first != target; });
+    return factors;
+  };
+  unit_factors units{of_target(chosen)};
+  if (from.site.empty() && from.written.columns.empty()) {
+    for (const auto& [site, factors] : model.units.sites) units.sites[site] = of_target(factors);
+  }
+  const std::string lead = "'" + target + "' is predicted in the common unit of training";
+  if (units.differ_by_site()) {
+    remarks.push_back(lead + ": divide by a site's factor to get its own unit (" +
+                      describe_sites(units) + ")");
+  } else if (!units.common.empty()) {
+    remarks.push_back(lead + " (" + describe_factors(units.common) + "): divide by " +
+                      as_text(units.common.begin()->second) + " to get the unit of " +
+                      (from.site.empty() ? "the table" : "site " + from.site));
+  }
+}
+
 }  // namespace
 
 optimizers::dataset only_rows(const optimizers::dataset& all,
@@ -252,6 +277,7 @@ result<model_examples, std::string> read_examples(const trained_model& model,
                                           : read_model_table(model, from, *factors, splits);
   if (!read) return failure{to_string(read.error())};
   if (kind != file_kind::table || model.reads_sentences) as_learned(model, splits, *read);
+  remark_on_target_unit(model, from, *factors, read->remarks);
   read->held_out = find_held_out_rows(splits, read->examples);
   if (!record) read->warnings.push_back(record.error());
   std::ranges::move(input_warnings(model, read->examples, "--site NAME"),

@@ -290,6 +290,17 @@ class fitter {
   std::map<std::size_t, word_places> places_;  ///< By column.
 };
 
+/// A schema has no units to compare with, so each unit that cells have is pointed out.
+void remark_on_cell_units(const table_values& table, std::vector<std::string>& remarks) {
+  for (const auto& column : table.columns) {
+    if (column.words || column.unit.empty()) continue;
+    remarks.push_back(
+        "'" + column.name + "' is written in '" + column.unit +
+        "', which is ignored: the model does not record the unit of training. If "
+        "that was another one, convert the column or give its factor in data.columns");
+  }
+}
+
 }  // namespace
 
 result<fitted_table, data_error> fit_table(std::string bytes, const table_schema& schema,
@@ -329,6 +340,7 @@ result<fitted_table, data_error> fit_table(std::string bytes, const table_schema
   apply(schema.target, out.examples);
   if (plan.label) out.label = table->columns[*plan.label].name;
   out.remarks = fit.strangers();
+  remark_on_cell_units(*table, out.remarks);
   out.remarks.insert(out.remarks.end(), decoded->remarks.begin(), decoded->remarks.end());
   out.empty_rows = fit.empty_rows();
   return out;

@@ -73,6 +73,7 @@ class value_reader {
       if (boolean && state_[i].beyond_booleans) return failure{*boolean};
       auto& column = out_.columns[i];
       column.mixed = column.words && !column.chosen && state_[i].numbers > state_[i].others;
+      column.unit = state_[i].unit;
       if (!column.words && state_[i].factor != 1) multiply(i);
     }
     return std::move(out_);

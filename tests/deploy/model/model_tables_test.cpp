@@ -36,3 +36,24 @@ TEST_CASE("an ambiguous table is read with the decimal sign of training, a clear
   REQUIRE(clear);
   CHECK(clear->examples.inputs == read->examples.inputs);
 }
+
+TEST_CASE("a unit in the cells is named with its column") {
+  const support::scratch_folder folder;
+  const auto table = folder.write("a.csv", "age,size,other\n1,110 lb,3 m\n2,,4 m\n");
+  const auto read = read_examples(*to_trained_model(sample_file()), {.file = table.string()});
+  REQUIRE(read);
+  REQUIRE(read->remarks.size() == 1);
+  CHECK(read->remarks[0].starts_with("'size' is written in 'lb', which is ignored"));
+}
+
+TEST_CASE("a number that is predicted in another unit than the site's comes with the factor") {
+  const support::scratch_folder folder;
+  const auto table = folder.write("a.csv", "x,other\n1,2\n").string();
+  auto model = *to_trained_model(sample_regression());
+  model.units.sites = {{"a", {}}, {"b", {{"price", 0.5F}}}};
+  CHECK(read_examples(model, {.file = table, .site = "a"})->remarks.empty());
+  CHECK(read_examples(model, {.file = table, .site = "b"})->remarks.at(0) ==
+        "'price' is predicted in the common unit of training (price × 0.5): divide by 0.5 to get "
+        "the unit of site b");
+  CHECK(read_examples(model, {.file = table})->remarks.back().ends_with("b: price × 0.5)"));
+}
