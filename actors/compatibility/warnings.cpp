@@ -2,10 +2,14 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <string>
+#include <variant>
 #include <vector>
 
 #include "actors/compatibility/features.hpp"
 #include "aggregation/catalogue/rules.hpp"
+#include "optimizers/datasets/catalogue/load.hpp"
+#include "optimizers/datasets/schema/member_tables.hpp"
 
 namespace starling::actors {
 
@@ -43,6 +47,36 @@ bool adversaries_answer_late(facts f) {
   const bool race = rounds.mode == round_mode::synchronous && rounds.quorum < 1;
   if (!race || !f.run_known() || as_host.holds(f)) return false;
   return !virtual_time.holds(f) || (hierarchy.holds(f) && f.run.eavesdropper);
+}
+
+/// A host with data of its own evaluates only those.
+bool evaluates_several_sites(facts f) {
+  if (!f.context.site_data) return false;
+  const auto& hosts = f.options.hosts.list;
+  const auto* path = optimizers::path_of(f.options.data);
+  const bool by_host =
+      std::ranges::any_of(hosts, [](const auto& host) { return !host.data.empty(); }) ||
+      (path != nullptr && path->string().find(optimizers::host_mark) != std::string::npos);
+  return by_host ? hosts.size() > 1 && !as_host.holds(f) : f.options.nodes > 1;
+}
+
+void warn_of_data(warning_rows& rows) {
+  rows.push_back({{"data.given"},
+                  {"data.scale other than given",
+                   [](facts f) {
+                     const auto* table = std::get_if<dataset::csv>(&f.options.data);
+                     return table != nullptr && table->scale != dataset::scaling::given;
+                   }},
+                  "set data.scale: given to scale by these values"});
+  rows.push_back({{"evaluation.samples", [](facts f) { return f.options.evaluation.samples > 0; }},
+                  {"the files of several sites in one process", evaluates_several_sites},
+                  "evaluation.samples takes the first held-out rows, one site after the other, so "
+                  "the swarm's figures may leave out the later sites; set it to 0 to evaluate all",
+                  {},
+                  [](facts, conflict& found) {
+                    found.reason_names_setting = true;
+                    return true;
+                  }});
 }
 
 void warn_of_rounds(warning_rows& rows) {
@@ -337,6 +371,7 @@ std::span<const incompatibility> ineffective_combinations() {
     std::vector<incompatibility> rows;
     features::warn_of_rounds(rows);
     features::warn_of_evaluation(rows);
+    features::warn_of_data(rows);
     features::warn_of_strategies(rows);
     features::warn_of_optimizer_variants(rows);
     features::warn_of_rules(rows);

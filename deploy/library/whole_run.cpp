@@ -146,7 +146,7 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
           std::move(own.strategies),
           [this](const auto& text) { tell(run_news::kind::warning, text); });
     }
-    resume(own);
+    const auto recorded = resume(own);
     if (wishes_.start_from) {
       own.start = [from = *wishes_.start_from](const optimizers::model& learned) {
         auto read = read_parameters(from, learned);
@@ -158,6 +158,7 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
     if (wishes_.host) actors::plan_swarm(options_, own, context_of(options_, wishes_));
     actors::require_memory_for_nodes(options_);
     make_ready(own);
+    check_and_record_names(recorded);
     check_combinations(own);
     if (wishes_.start_from) {
       for (const auto& warning : warnings_on_start(*wishes_.start_from, ready_.data)) {
@@ -195,15 +196,16 @@ void whole_run::listen() {
   tell(run_news::kind::remark, "metrics on port " + std::to_string(metrics_->page().port()));
 }
 
-void whole_run::resume(actors::plug_ins& own) {
-  if (!wishes_.resume) return;
-  auto read = checkpoints_.read(*wishes_.resume);
+data_names whole_run::resume(actors::plug_ins& own) {
+  data_names recorded;
+  if (!wishes_.resume) return recorded;
+  auto read = checkpoints_.read(*wishes_.resume, &recorded);
   if (!read) {
     // A run that began with another reading of its data goes on with that, or its numbers would
     // change.
     for (auto& earlier : earlier_readings(options_)) {
       auto store = checkpoint_store::of(earlier.options);
-      auto as_begun = store ? store->read(*wishes_.resume) : read;
+      auto as_begun = store ? store->read(*wishes_.resume, &recorded) : read;
       if (!as_begun) continue;
       options_ = std::move(earlier.options);
       checkpoints_ = *std::move(store);
@@ -214,6 +216,17 @@ void whole_run::resume(actors::plug_ins& own) {
     if (!read) throw invalid_swarm("--resume", read.error());
   }
   own.resumed = std::make_shared<const actors::checkpoint>(*std::move(read));
+  return recorded;
+}
+
+void whole_run::check_and_record_names(const data_names& recorded) {
+  const auto& train = ready_.data.train;
+  if (!train) return;
+  data_names now{train->feature_names, train->class_names};
+  if (const auto why = difference_in_names(recorded, now); !why.empty()) {
+    throw invalid_swarm("--resume", why);
+  }
+  checkpoints_.record(std::move(now));
 }
 
 /// Where each host has data of its own, they agree on them before there is a run.

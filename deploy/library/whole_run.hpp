@@ -59,7 +59,9 @@ class whole_run {
  private:
   void check_combinations(const actors::plug_ins& own);
   void listen();
-  void resume(actors::plug_ins& own);
+  /// Returns the names that the checkpoint holds.
+  data_names resume(actors::plug_ins& own);
+  void check_and_record_names(const data_names& recorded);
   void describe(const actors::plug_ins& own);
   void make_ready(const actors::plug_ins& own);
   void join_hosts();

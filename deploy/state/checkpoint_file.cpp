@@ -1,8 +1,10 @@
 #include "deploy/state/checkpoint_file.hpp"
 
+#include <algorithm>
 #include <cstring>
 #include <nlohmann/json.hpp>
 #include <span>
+#include <utility>
 
 #include "deploy/report/figures/json_values.hpp"
 #include "messages/types/content_hash.hpp"
@@ -87,8 +89,40 @@ read_outcome states_of(const json& head, std::string_view body, unsigned version
   return body.empty() ? read_outcome(std::move(out)) : damaged();
 }
 
+/// Bytes that are not UTF-8, as a name in a table may have, become U+FFFD.
+std::string checkpoint_json_text(const json& value) {
+  return value.dump(-1, ' ', false, json::error_handler_t::replace);
+}
+
+/// False: `list` is there, and is no list of strings.
+bool take_recorded_names(const json& list, std::vector<std::string>& out) {
+  if (list.is_null()) return true;
+  if (!list.is_array()) return false;
+  for (const auto& name : list) {
+    if (!name.is_string()) return false;
+    out.push_back(name.get<std::string>());
+  }
+  return true;
+}
+
+/// Names are compared as they are written. `noun`: what one of them names.
+std::string first_changed_name(const std::string& noun, const std::vector<std::string>& recorded,
+                               const std::vector<std::string>& now) {
+  const auto name_at = [](const std::vector<std::string>& names, std::size_t i) {
+    if (names.empty()) return std::string("unnamed");
+    return i < names.size() ? checkpoint_json_text(names[i]) : std::string("missing");
+  };
+  const auto count = std::max(recorded.size(), now.size());
+  std::size_t at = 0;
+  while (at < count && name_at(recorded, at) == name_at(now, at)) ++at;
+  if (at == count) return {};
+  return noun + ' ' + std::to_string(at + 1) + " is " + name_at(recorded, at) +
+         " in the checkpoint and " + name_at(now, at) + " in the data";
+}
+
 /// The head, up to the first line end, and whose swarm it is.
-read_outcome read_parts(std::string_view bytes, unsigned version, const std::string& swarm) {
+read_outcome read_parts(std::string_view bytes, unsigned version, const std::string& swarm,
+                        data_names* recorded) {
   const bool first = version == 1;
   const auto end = bytes.find('\n');
   if (end == std::string_view::npos) return refused("it is no checkpoint");
@@ -101,19 +135,38 @@ read_outcome read_parts(std::string_view bytes, unsigned version, const std::str
     return refused("it is of another swarm, or its file has been changed since");
   }
   if (first && json_member(head, "hash") != hash_of(body)) return damaged();
+  data_names names;
+  if (!take_recorded_names(json_member(head, "inputs"), names.inputs) ||
+      !take_recorded_names(json_member(head, "classes"), names.classes)) {
+    return damaged();
+  }
+  if (recorded != nullptr) *recorded = std::move(names);
   return states_of(head, body, version);
 }
 
 }  // namespace
 
-std::string checkpoint_bytes(const actors::checkpoint& what, std::string_view swarm) {
+std::string difference_in_names(const data_names& recorded, const data_names& now) {
+  if (recorded.empty()) return {};
+  auto changed = first_changed_name("input", recorded.inputs, now.inputs);
+  if (changed.empty()) changed = first_changed_name("class", recorded.classes, now.classes);
+  if (changed.empty()) return {};
+  return changed +
+         "; resume with the same columns, in the same order, and the same classes, or start a new "
+         "run";
+}
+
+std::string checkpoint_bytes(const actors::checkpoint& what, std::string_view swarm,
+                             const data_names& names) {
   json head = {{"swarm", swarm}, {"round", what.round.value}, {"sizes", sizes_of(what.states)}};
   if (!what.memories.empty()) head["memories"] = sizes_of(what.memories);
   if (!what.extras.empty()) head["extras"] = sizes_of(what.extras);
   if (!what.progress.empty()) head["progress"] = what.progress.size();
   if (!what.snapshot.empty()) head["snapshot"] = what.snapshot.size();
   if (!what.host.empty()) head["host"] = what.host;
-  const auto line = head.dump() + '\n';
+  if (!names.inputs.empty()) head["inputs"] = names.inputs;
+  if (!names.classes.empty()) head["classes"] = names.classes;
+  const auto line = checkpoint_json_text(head) + '\n';
   std::vector<std::span<const std::byte>> body;
   for (const auto* all : {&what.states, &what.memories, &what.extras}) {
     body.insert(body.end(), all->begin(), all->end());
@@ -131,10 +184,13 @@ std::string checkpoint_bytes(const actors::checkpoint& what, std::string_view sw
   return out;
 }
 
-read_outcome read_checkpoint(std::string_view bytes, const swarm_names& swarm) {
+read_outcome read_checkpoint(std::string_view bytes, const swarm_names& swarm,
+                             data_names* recorded) {
   const bool second = bytes.starts_with(second_format);
   if (!second && !bytes.starts_with(begin)) {
-    if (!bytes.starts_with("starling checkpoint ")) return read_parts(bytes, 1, swarm.first);
+    if (!bytes.starts_with("starling checkpoint ")) {
+      return read_parts(bytes, 1, swarm.first, recorded);
+    }
     return refused("it is damaged, or of a later version of Starling");
   }
   bytes.remove_prefix(begin.size());
@@ -143,7 +199,7 @@ read_outcome read_checkpoint(std::string_view bytes, const swarm_names& swarm) {
   if (bytes.substr(0, hash_digits) != hash_of(hashed, second ? "" : begin) ||
       !hashed.starts_with('\n'))
     return damaged();
-  return read_parts(hashed.substr(1), second ? 2 : 3, swarm.now);
+  return read_parts(hashed.substr(1), second ? 2 : 3, swarm.now, recorded);
 }
 
 }  // namespace starling::deploy

@@ -2,6 +2,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "actors/plan/plan.hpp"
 #include "messages/types/result.hpp"
@@ -14,13 +15,27 @@ struct swarm_names {
   std::string first;  ///< As version 1 did.
 };
 
+/// What the model's inputs and classes are called, in order. Both empty: nothing is recorded.
+struct data_names {
+  std::vector<std::string> inputs{};
+  std::vector<std::string> classes{};
+
+  [[nodiscard]] bool empty() const { return inputs.empty() && classes.empty(); }
+};
+
+/// A sentence with the first difference; empty where there is none, or nothing is `recorded`.
+std::string difference_in_names(const data_names& recorded, const data_names& now);
+
 /// Version 3 of the format, see docs/reference/checkpoint.md: its name, a hash of all that follows,
 /// a line of JSON, and the parts that the line lists, one after the other.
-std::string checkpoint_bytes(const actors::checkpoint& what, std::string_view swarm);
+std::string checkpoint_bytes(const actors::checkpoint& what, std::string_view swarm,
+                             const data_names& names = {});
 
 /// Any bytes give a checkpoint, of version 1 to 3, or one sentence that says why not: of another
 /// swarm, cut, changed. Nothing is allocated for a length before its bytes are there.
+/// `recorded`, unless null, gets the names that the checkpoint holds.
 messages::result<actors::checkpoint, std::string> read_checkpoint(std::string_view bytes,
-                                                                  const swarm_names& swarm);
+                                                                  const swarm_names& swarm,
+                                                                  data_names* recorded = nullptr);
 
 }  // namespace starling::deploy

@@ -83,7 +83,7 @@ std::string checkpoint_store::keep_newer(messages::round_number start) const {
 }
 
 std::string checkpoint_store::write(const actors::checkpoint& what) const try {
-  auto bytes = checkpoint_bytes(what, swarm_.now);
+  auto bytes = checkpoint_bytes(what, swarm_.now, names_);
   if (key_) bytes = messages::seal_file(bytes, *key_, fresh_salt());
   if (!passphrase_.empty()) bytes = messages::with_salt(bytes, salt_);
   pending_file next(path_, pending_file::reader::expected);
@@ -94,7 +94,7 @@ std::string checkpoint_store::write(const actors::checkpoint& what) const try {
 }
 
 messages::result<actors::checkpoint, std::string> checkpoint_store::read(
-    const std::filesystem::path& from) const {
+    const std::filesystem::path& from, data_names* recorded) const {
   auto bytes = read_whole(from);
   if (!bytes) return failure{bytes.error()};
   const auto refused = [&from](const std::string& why) {
@@ -106,7 +106,7 @@ messages::result<actors::checkpoint, std::string> checkpoint_store::read(
   }
   auto content = unsealed(*std::move(bytes));
   if (!content) return refused(content.error());
-  auto read = read_checkpoint(*content, swarm_);
+  auto read = read_checkpoint(*content, swarm_, recorded);
   if (!read) return refused(read.error());
   return *std::move(read);
 }

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "actors/plan/plan.hpp"
 #include "deploy/state/checkpoint_file.hpp"
@@ -30,19 +31,24 @@ class checkpoint_store {
   /// alone. Returns a warning that says so, or nothing.
   [[nodiscard]] std::string keep_newer(messages::round_number start) const;
 
+  /// The names that `write` records from now on.
+  void record(data_names names) { names_ = std::move(names); }
+
   /// Whole or not at all, in place of the one before. Returns what is wrong, or nothing.
   [[nodiscard]] std::string write(const actors::checkpoint& what) const;
 
+  /// `recorded`, unless null, gets the names that the checkpoint holds.
   /// Errors: a sentence where the file cannot be read, is not sealed with this key, or is no
   ///         checkpoint of this swarm.
   [[nodiscard]] messages::result<actors::checkpoint, std::string> read(
-      const std::filesystem::path& from) const;
+      const std::filesystem::path& from, data_names* recorded = nullptr) const;
 
  private:
   [[nodiscard]] messages::result<std::string, std::string> unsealed(std::string file) const;
 
   std::filesystem::path path_;
   swarm_names swarm_;
+  data_names names_;
   bool writes_ = false;
   std::shared_ptr<const messages::file_key> key_;  ///< Null: in the clear.
   std::string passphrase_;                         ///< From which `key_` is made with `salt_`.

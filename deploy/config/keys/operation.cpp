@@ -108,9 +108,10 @@ std::vector<key> operation_keys() {
   all.push_back(make_key("evaluation.every", whole<std::uint64_t>(0, count_max),
                          "Rounds between two evaluations; 0: only after the last round.",
                          [](auto& o) { return &o.evaluation.every; }));
-  all.push_back(make_key("evaluation.samples", whole<std::size_t>(0, count_max),
-                         "How much of the test set to evaluate on; 0: all of it.",
-                         [](auto& o) { return &o.evaluation.samples; }));
+  all.push_back(
+      make_key("evaluation.samples", whole<std::size_t>(0, count_max),
+               "How many examples of the test set to evaluate on, from the first; 0: all.",
+               [](auto& o) { return &o.evaluation.samples; }));
   all.push_back(make_key("evaluation.threshold", real<float>({0, 1, false, true}),
                          "The positive class is predicted from this probability on, in the run's "
                          "accuracy and by the saved model; 0: the likeliest class is.",

@@ -149,3 +149,29 @@ TEST_CASE("compatibility: gossip with the default fanout is accepted for one and
     CHECK(actors::plan_swarm(o, {}, {}).graph->links({0}) == nodes - 1);
   }
 }
+
+TEST_CASE("compatibility: data.given and a sample of several sites' rows are warned of") {
+  auto o = ten_in(topology::mesh{});
+  actors::run_context context{.known = actors::run_context::stage::run};
+  const auto warnings = [&] {
+    const actors::plug_ins own;
+    const auto run = actors::plan_swarm(o, own, {});
+    std::string all;
+    for (const auto& one : actors::compatibility_warnings({run, own, context})) all += one;
+    return all;
+  };
+  o.data = dataset::csv{.path = "site-{node}.csv"};
+  o.evaluation.samples = 30;
+  CHECK(warnings() == "");
+  context.site_data = true;
+  check_mentions(warnings(), {"evaluation.samples takes the first", "set it to 0"});
+  o.evaluation.samples = 0;
+  CHECK(warnings() == "");
+
+  context.keys_set = [](std::string_view key) {
+    return std::vector<std::string>(key == "data.given" ? 1U : 0U, "data.given");
+  };
+  check_mentions(warnings(), {"data.given has no effect", "set data.scale: given"});
+  std::get<dataset::csv>(o.data).scale = dataset::scaling::given;
+  CHECK(warnings() == "");
+}

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <filesystem>
+#include <fstream>
 #include <functional>
 #include <limits>
 #include <string>
@@ -190,4 +191,31 @@ TEST_CASE("training: the library refuses what a swarm file refuses") {
   CHECK(key_of_refusal(with({.learning_rate = -1})) == "strategy.learning_rate");
   CHECK(key_of_refusal(with({.momentum = static_cast<float>(nan)})) == "strategy.momentum");
   CHECK(key_of_refusal(with({.work = {.batch = 0}})) == "strategy.batch");
+}
+
+TEST_CASE("training: a table with other columns or classes does not resume") {
+  const support::scratch_folder folder;
+  const auto& here = folder.path();
+  const auto on_table = [&here](const char* header, const char* second_class) {
+    std::ofstream table(here / "table.csv");
+    table << header << '\n';
+    for (int i = 0; i < 40; ++i) {
+      table << i % 7 << ".5," << i % 5 << ".25," << (i % 2 == 0 ? "ash" : second_class) << '\n';
+    }
+    return four()
+        .build()
+        .train(model::softmax{}, strategy::sgd{}, dataset::csv{.path = here / "table.csv"})
+        .max_rounds(4)
+        .virtual_time();
+  };
+  const auto whole = on_table("age,size,kind", "oak").run();
+  on_table("age,size,kind", "oak").max_rounds(2).checkpoint(here / "half").run();
+  CHECK(on_table("age,size,kind", "oak").resume(here / "half").run().model_hash ==
+        whole.model_hash);
+  CHECK_THROWS_WITH(
+      on_table("size,age,kind", "oak").resume(here / "half").run(),
+      doctest::Contains(R"(input 1 is "age" in the checkpoint and "size" in the data)"));
+  CHECK_THROWS_WITH(
+      on_table("age,size,kind", "elm").resume(here / "half").run(),
+      doctest::Contains(R"(class 2 is "oak" in the checkpoint and "elm" in the data)"));
 }
