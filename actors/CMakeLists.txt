@@ -152,3 +152,6 @@ starling_library(actors
 target_link_libraries(starling_actors PRIVATE $<BUILD_INTERFACE:starling_msgpack>)
 set_source_files_properties(metrics/swarm_metrics_driver.cpp PROPERTIES
   COMPILE_DEFINITIONS STARLING_VERSION="${PROJECT_VERSION}")
+
+starling_first_run_part(starling_actors adversary agent aggregator checkpoint compatibility control
+  gateway jury link metrics node plan resources round supervisor swarm task topology vote)

@@ -70,3 +70,6 @@ set_source_files_properties(
   kernels/nearest_mean.cpp kernels/rank_mean.cpp kernels/rows.cpp kernels/selection_network.cpp
   kernels/squared_distances.cpp kernels/subset_sums.cpp kernels/weighted_mean.cpp
   PROPERTIES COMPILE_OPTIONS -ffp-contract=off)
+
+starling_first_run_part(starling_aggregation attacks catalogue detection kernels reputation robust
+  gathering rule)

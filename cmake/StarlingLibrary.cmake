@@ -1,5 +1,6 @@
 # starling_quick_options(TARGET): with STARLING_QUICK, libraries with numerical loops are optimised
-# a little and the others hardly. Highway's kernels, where most of the time goes, get -O2.
+# a little and the others hardly. Highway's kernels, where most of the time goes, get -O2,
+# but no versions for processors older than AVX2.
 function(starling_quick_options target)
   if(NOT STARLING_QUICK)
     return()
@@ -13,7 +14,8 @@ function(starling_quick_options target)
   foreach(source IN LISTS sources)
     file(STRINGS ${source} kernel REGEX "hwy/foreach_target")
     if(kernel)
-      set_property(SOURCE ${source} APPEND PROPERTY COMPILE_FLAGS -O2)
+      set_source_files_properties(${source} PROPERTIES
+        COMPILE_FLAGS -O2 COMPILE_DEFINITIONS "HWY_BROKEN_TARGETS=(HWY_SSSE3|HWY_SSE4)")
     endif()
   endforeach()
 endfunction()
@@ -96,10 +98,15 @@ function(starling_library name)
     PUBLIC ${depends} PRIVATE $<BUILD_INTERFACE:starling_build>)
 endfunction()
 
-# starling_first_run_part(TARGET REGEX): moves the sources that match into TARGET_first, an object
-# library that is built like TARGET and whose objects are part of it. `starling run` needs those,
-# and the quick start shows its result before it builds the others.
-function(starling_first_run_part target regex)
+# starling_first_run_part(TARGET NAME…): moves the sources in these folders or files into
+# TARGET_first, an object library that is built like TARGET and whose objects are part of it. They
+# are what the quick start's swarm executes; see deploy/cli/first_run/README.md.
+function(starling_first_run_part target)
+  if(NOT STARLING_PROGRAM OR NOT STARLING_SHELLS)
+    return()
+  endif()
+  string(JOIN "|" names ${ARGN})
+  set(regex "^(/.*/)?(${names})(/[a-z0-9_/]+)?\\.cpp$")  # generated sources have absolute paths
   get_target_property(first ${target} SOURCES)
   set(rest ${first})
   list(FILTER first INCLUDE REGEX "${regex}")

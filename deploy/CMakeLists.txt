@@ -271,11 +271,9 @@ if(NOT STARLING_PROGRAM)
   return()
 endif()
 
-string(JOIN "|" run_needs
-  assets config devices extension files gateway library live model onnx process report state torch
-  web fleet/text_table serve/replication_driver words)
-starling_first_run_part(starling_deploy "^(${run_needs})[/.]|/(assets|presets)\\.cpp$")
-starling_first_run_part(starling_program "^cli/(flags/|process/|help/program_tree|run_command)")
+starling_first_run_part(starling_deploy
+  assets config extension files gateway/agent_lines_driver library model report state)
+starling_first_run_part(starling_program cli/flags cli/process cli/run_command)
 
 add_executable(starling cli/main.cpp)
 target_link_libraries(starling PRIVATE starling_build starling_program)

@@ -7,14 +7,23 @@ source deploy/packages.sh
 
 install_missing "${packages_build[@]}"
 configure_quick
-# The command `run` alone, so that the result comes early; the other commands follow it.
-build release starling_first_run
 report=(--report runs/quickstart)
 [[ " $* " != *" --report"* ]] || report=()
-build/release/bin/starling_first_run run examples/quickstart.yaml "${report[@]}" "$@"
+run=(run examples/quickstart.yaml "${report[@]}" "$@")
 
-say 'the run is done; now the other commands of build/release/bin/starling'
+# Only what this one swarm needs, so that the result comes early: see cli/first_run/README.md.
+if [ $# -eq 0 ] && [ ! -f build/release/bin/starling ]; then
+  build release starling_first_run
+  status=0
+  build/release/bin/starling_first_run "${run[@]}" || status=$?
+  case $status in
+    0) say 'the run is done; now the whole program, build/release/bin/starling' && run=() ;;
+    139) say 'this swarm file needs the whole program' ;;
+    *) exit $status ;;
+  esac
+fi
 build release starling
 if build/release/bin/starling version | grep -q 'quick build'; then
   say 'build/release/bin/starling is a quick build; deploy/build.sh builds the optimised one'
 fi
+[ ${#run[@]} -eq 0 ] || exec build/release/bin/starling "${run[@]}"

@@ -41,3 +41,5 @@ target_link_libraries(starling_messages
 # write the same bytes on every instruction set.
 set_source_files_properties(compression/half.cpp compression/quantise.cpp
   PROPERTIES COMPILE_OPTIONS -ffp-contract=off)
+
+starling_first_run_part(starling_messages types)

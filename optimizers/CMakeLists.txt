@@ -165,3 +165,6 @@ target_include_directories(starling_optimizers SYSTEM PRIVATE ${ARMADILLO_INCLUD
 
 # Square roots over whole vectors: errno, which nobody reads, would keep them scalar.
 set_source_files_properties(gradient/adam.cpp PROPERTIES COMPILE_OPTIONS -fno-math-errno)
+
+starling_first_run_part(starling_optimizers datasets embedded federated gradient imbalance kernels
+  layers machine models server stack objective particle search_space)

@@ -50,3 +50,5 @@ starling_library(transports
     nat/rendezvous_driver.cpp
   DEPENDS starling::messages
   SHELL_DEPENDS Threads::Threads OpenSSL::SSL miniupnpc natpmp ${CMAKE_DL_LIBS})
+
+starling_first_run_part(starling_transports emulation)

@@ -71,7 +71,8 @@ if(TARGET starling)
     network_test.py ${program} GROUP network SERIAL)
 
   add_test(NAME "integration: the quick start's first program runs a swarm"
-    COMMAND starling_first_run run ${source}/examples/quickstart.yaml --set rounds.max=2)
+    COMMAND starling_first_run run ${source}/examples/quickstart.yaml --set rounds.max=2
+      --report ${CMAKE_CURRENT_BINARY_DIR}/first_run)
 
   add_test(NAME "integration: hospitals learn more together than each alone"
     COMMAND ${PROJECT_SOURCE_DIR}/examples/hospitals/compare.py $<TARGET_FILE:starling>)

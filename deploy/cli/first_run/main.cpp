@@ -6,7 +6,6 @@
 #include <CLI/Formatter.hpp>
 
 #include "deploy/cli/flags/commands.hpp"
-#include "deploy/cli/help/program_tree.hpp"
 #include "deploy/cli/process/own_process.hpp"
 #include "deploy/cli/process/terminal_text.hpp"
 #include "optimizers/kernels/blas.hpp"
@@ -23,7 +22,6 @@ int main(int count, char** words) {
   app.require_subcommand(1);
   int status = exit_success;
   add_run(app, status);
-  accept_home_folder(app);
   try {
     app.parse(count, words);
   } catch (const CLI::ParseError& e) {

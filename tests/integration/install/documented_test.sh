@@ -37,7 +37,11 @@ case $name in
     OUTSIDE=$source
     before='tar --directory /outside --exclude ./build --exclude ./runs --exclude ./.git \
       --create . | tar --extract'
-    after='test -s runs/quickstart/report.html'
+    after='
+      test -s runs/quickstart/report.html
+      build/release/bin/starling version | grep "quick build"
+      build/release/bin/starling bench gossip --nodes 10 2>&1 | grep "warning.*quick build"
+      (cd build/release && cpack 2>&1 || true) | grep "This is a quick build"'
     ;;
   package)
     OUTSIDE=$build/packages
