@@ -51,7 +51,8 @@ class Federated(unittest.TestCase):
 
     def apart(self, sets: str) -> dict:
         self.fleet.start(more=flags(sets))
-        self.assertEqual(set(self.fleet.wait().values()), {0}, self.fleet.log("b")[-1500:])
+        self.assertEqual(set(self.fleet.wait().values()), {0},
+                         [self.fleet.log(name)[-500:] for name in self.fleet.names])
         return self.fleet.result("a")
 
     def provisioned(self, preset: str, *more: str) -> dict:

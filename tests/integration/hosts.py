@@ -1,5 +1,6 @@
 """Swarms that span processes: their files, keys, certificates, and the processes."""
 import contextlib
+import itertools
 import json
 import os
 import pathlib
@@ -19,12 +20,24 @@ def clean_environment():
     return {**kept, "OPENBLAS_CORETYPE": "HASWELL", "OPENBLAS_NUM_THREADS": "1"}
 
 
+def reserve(port):
+    """Whether the port is free. If so, no other test gets it while this process lives."""
+    lock = socket.socket(socket.AF_UNIX)
+    try:
+        lock.bind(f"\0starling-test-port-{port}")
+        for kind in socket.SOCK_STREAM, socket.SOCK_DGRAM:
+            with socket.socket(type=kind) as probe:
+                probe.bind(("", port))
+    except OSError:
+        lock.close()
+        return False
+    lock.detach()
+    return True
+
+
 def free_ports(count):
-    with contextlib.ExitStack() as stack:
-        taken = [stack.enter_context(socket.socket()) for _ in range(count)]
-        for one in taken:
-            one.bind(("127.0.0.1", 0))
-        return [one.getsockname()[1] for one in taken]
+    """Below the ephemeral range, where any outgoing connection could take one before its host."""
+    return list(itertools.islice(filter(reserve, range(20000, 32768)), count))
 
 
 class Authority:
