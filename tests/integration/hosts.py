@@ -36,8 +36,9 @@ def reserve(port):
 
 
 def free_ports(count):
-    """Below the ephemeral range, where any outgoing connection could take one before its host."""
-    return list(itertools.islice(filter(reserve, range(20000, 32768)), count))
+    """Below the ephemeral range, where any outgoing connection could take one before its host,
+    and apart, because a rendezvous also listens on the next ones."""
+    return list(itertools.islice(filter(reserve, range(20000, 32760, 8)), count))
 
 
 class Authority:
