@@ -3,14 +3,13 @@ if(NOT Python3_EXECUTABLE AND EXISTS /usr/bin/python3)
   set(Python3_EXECUTABLE /usr/bin/python3)  # not what a version manager puts before it
 endif()
 find_package(Python3 REQUIRED COMPONENTS Interpreter Development.Module)
-find_path(PYBIND11_INCLUDE_DIR pybind11/pybind11.h REQUIRED)
 
 set(package ${PROJECT_BINARY_DIR}/python/starling)
-Python3_add_library(starling_python MODULE WITH_SOABI
-  module_driver.cpp python_member_driver.cpp python_objective_driver.cpp)
+file(GLOB drivers CONFIGURE_DEPENDS *_driver.cpp */*_driver.cpp)
+Python3_add_library(starling_python MODULE ${drivers})
 set_target_properties(starling_python PROPERTIES
-  OUTPUT_NAME _native CXX_VISIBILITY_PRESET hidden LIBRARY_OUTPUT_DIRECTORY ${package})
-target_include_directories(starling_python SYSTEM PRIVATE ${PYBIND11_INCLUDE_DIR})
+  OUTPUT_NAME _native.abi3 CXX_VISIBILITY_PRESET hidden LIBRARY_OUTPUT_DIRECTORY ${package})
+target_compile_definitions(starling_python PRIVATE Py_LIMITED_API=0x030A0000)
 target_link_libraries(starling_python PRIVATE starling_build starling::deploy)
 # A wheel has the libraries beside it; by DT_RPATH they find each other, too.
 target_link_options(starling_python PRIVATE -Wl,--disable-new-dtags)

@@ -2,10 +2,11 @@
 
 #include <cmath>
 #include <limits>
+#include <stdexcept>
 #include <string>
 #include <utility>
 
-#include "deploy/python/arrays.hpp"
+#include "deploy/python/arrays_driver.hpp"
 
 namespace starling::python {
 
@@ -20,27 +21,22 @@ void trouble::rethrow() {
   if (first_) std::rethrow_exception(std::exchange(first_, nullptr));
 }
 
-python_member::python_member(py::object learner, messages::tensor start,
-                             std::shared_ptr<trouble> told)
-    : learner_(std::move(learner)), adopted_(std::move(start)), told_(std::move(told)) {}
-
-python_member::~python_member() {
-  const py::gil_scoped_acquire lock;
-  learner_ = py::object();
-}
+python_member::python_member(object learner, messages::tensor start, std::shared_ptr<trouble> told)
+    : learner_(share(std::move(learner))), adopted_(std::move(start)), told_(std::move(told)) {}
 
 optimizers::proposal python_member::propose(messages::round_number round) {
   optimizers::proposal out{.parameters = adopted_, .base = adopted_, .samples = {}};
-  const py::gil_scoped_acquire lock;
+  const gil_acquire gil;
   try {
-    const py::tuple found = learner_.attr("learn")(view_of(adopted_), round.value);
+    const auto found = learner_->attribute("learn")(view_of(adopted_), round.value);
     out.parameters = tensor_of(found[0]);
     if (out.parameters.size() != adopted_.size()) {
-      throw py::value_error("a member was given " + std::to_string(adopted_.size()) +
-                            " parameters and gives back " + std::to_string(out.parameters.size()));
+      throw std::invalid_argument("a member was given " + std::to_string(adopted_.size()) +
+                                  " parameters and gives back " +
+                                  std::to_string(out.parameters.size()));
     }
-    out.samples = messages::sample_count{found[1].cast<std::uint64_t>()};
-    const double loss = found[2].is_none() ? 0 : found[2].cast<double>();
+    out.samples = messages::sample_count{found[1].as_count()};
+    const double loss = found[2].is_none() ? 0 : found[2].as_double();
     out.score = std::isfinite(loss) ? loss : 0;
     worked_ += out.samples;
   } catch (...) {
@@ -56,11 +52,11 @@ void python_member::adopt(const messages::combination& heard, messages::round_nu
 
 optimizers::evaluation python_member::evaluate() const {
   constexpr double nothing = std::numeric_limits<double>::quiet_NaN();
-  const py::gil_scoped_acquire lock;
+  const gil_acquire gil;
   try {
-    const py::tuple said = learner_.attr("judge")(view_of(adopted_));
+    const auto said = learner_->attribute("judge")(view_of(adopted_));
     const auto number = [&](std::size_t i) {
-      return said[i].is_none() ? nothing : said[i].cast<double>();
+      return said[i].is_none() ? nothing : said[i].as_double();
     };
     return {.loss = number(0), .accuracy = number(1)};
   } catch (...) {

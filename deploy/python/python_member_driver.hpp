@@ -4,8 +4,7 @@
 #include <exception>
 #include <mutex>
 
-#include <pybind11/pybind11.h>
-
+#include "deploy/python/object_driver.hpp"
 #include "optimizers/strategy.hpp"
 
 namespace starling::python {
@@ -35,10 +34,7 @@ class trouble {
 class python_member final : public optimizers::strategy {
  public:
   /// `start`: what it begins with. Wants the interpreter's lock, as nothing else here does.
-  python_member(pybind11::object learner, messages::tensor start, std::shared_ptr<trouble> told);
-  ~python_member() override;
-  python_member(const python_member&) = delete;
-  python_member& operator=(const python_member&) = delete;
+  python_member(object learner, messages::tensor start, std::shared_ptr<trouble> told);
 
   optimizers::proposal propose(messages::round_number round) override;
   void adopt(const messages::combination& heard, messages::round_number round) override;
@@ -49,7 +45,7 @@ class python_member final : public optimizers::strategy {
   bool exchange(optimizers::state& s) override;
 
  private:
-  pybind11::object learner_;
+  shared_object learner_;
   messages::tensor adopted_;
   std::shared_ptr<trouble> told_;
   messages::sample_count worked_;

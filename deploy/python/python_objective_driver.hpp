@@ -1,7 +1,6 @@
 #pragma once
 
-#include <pybind11/pybind11.h>
-
+#include "deploy/python/object_driver.hpp"
 #include "deploy/python/python_member_driver.hpp"
 #include "optimizers/objective.hpp"
 
@@ -12,11 +11,8 @@ namespace starling::python {
 class python_objective final : public optimizers::objective {
  public:
   /// Wants the interpreter's lock, as nothing else here does.
-  python_objective(pybind11::object function, optimizers::search_space space, bool batched,
+  python_objective(object function, optimizers::search_space space, bool batched,
                    std::shared_ptr<trouble> told);
-  ~python_objective() override;
-  python_objective(const python_objective&) = delete;
-  python_objective& operator=(const python_objective&) = delete;
 
   [[nodiscard]] std::string_view name() const override { return "python"; }
   [[nodiscard]] const optimizers::search_space& space() const override { return space_; }
@@ -24,7 +20,7 @@ class python_objective final : public optimizers::objective {
   void evaluate_all(std::span<const double> points, std::span<double> values) const override;
 
  private:
-  pybind11::object function_;
+  shared_object function_;
   optimizers::search_space space_;
   bool batched_;
   std::shared_ptr<trouble> told_;

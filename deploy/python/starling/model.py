@@ -19,14 +19,14 @@ class Model:
 
         A file that cannot be checked gives a UserWarning.
         """
-        self._model = _native.SavedModel(os.fspath(path))
-        for message in self._model.warnings:
+        self._model = _native.load_model(os.fspath(path))
+        for message in self._model["warnings"]:
             warnings.warn(message, stacklevel=2)
 
     @property
     def parameters(self) -> Array:
         """All of them, flat."""
-        return self._model.parameters
+        return np.asarray(self._model["parameters"])
 
     def predict(self, examples: Any, site: str = "") -> list[str] | Array:
         """Of each row, as it was before unit factors and scaling, the class by name, or the number.
@@ -45,7 +45,7 @@ class Model:
         return np.asarray(said["probabilities"]).reshape(len(said["answers"]), -1)
 
     def _predict(self, examples: Any, site: str) -> dict[str, Any]:
-        said = self._model.predict(np.asarray(examples, dtype=np.float32), site)
+        said = _native.predict(self._model["handle"], np.asarray(examples, dtype=np.float32), site)
         for message in said["warnings"]:
             warnings.warn(message, stacklevel=3)
         return said

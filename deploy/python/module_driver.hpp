@@ -1,0 +1,15 @@
+#pragma once
+
+#include "deploy/python/object_driver.hpp"
+
+// The function tables of `starling._native`, each ended by an empty entry. starling/_native.pyi
+// has the signatures.
+
+namespace starling::python {
+
+PyMethodDef* run_functions();
+PyMethodDef* aggregation_functions();
+PyMethodDef* data_functions();
+PyMethodDef* model_functions();
+
+}  // namespace starling::python

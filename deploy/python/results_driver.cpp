@@ -1,0 +1,62 @@
+#include "deploy/python/results_driver.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "deploy/python/arrays_driver.hpp"
+#include "deploy/report/held_out/held_out_json.hpp"
+
+namespace starling::python {
+
+object dict_of(const round_report& r) {
+  auto out = object::dict();
+  out.set("round", r.round);
+  out.set("loss", r.loss);
+  out.set("accuracy", r.accuracy);
+  out.set("accuracy_min", r.accuracy_min);
+  out.set("accuracy_max", r.accuracy_max);
+  out.set("train_loss", r.train_loss);
+  out.set("accepted", r.accepted);
+  out.set("refused", total(r.refused));
+  out.set("nodes", r.live_nodes);
+  out.set("seconds", r.seconds);
+  out.set("bytes", r.bytes);
+  for (const auto& [name, value] : r.metrics) out.set(name, value);
+  return out;
+}
+
+object dict_of(const run_result& r) {
+  auto out = object::dict();
+  out.set("name", r.name);
+  out.set("nodes", r.nodes);
+  out.set("rounds", r.rounds);
+  out.set("stopped_by", std::string(to_string(r.stopped_by)));
+  out.set("succeeded", r.succeeded());
+  out.set("detail", r.detail);
+  out.set("loss", r.loss);
+  out.set("accuracy", r.accuracy);
+  out.set("accuracy_min", r.accuracy_min);
+  out.set("seconds", r.seconds);
+  out.set("bytes_sent", r.bytes_sent);
+  out.set("model_hash", r.model_hash);
+  out.set("trace_hash", r.trace_hash);
+  out.set("metrics", r.metrics);
+  std::vector<std::uint32_t> adversaries;
+  for (const auto node : r.adversaries) adversaries.push_back(node.value);
+  out.set("adversaries", adversaries);
+  std::vector<double> counted;
+  for (const auto& one : r.counted.mean) counted.push_back(one.counted());
+  out.set("counted", counted);
+  std::vector<object> rounds;
+  for (const auto& one : r.per_round) rounds.push_back(dict_of(one));
+  out.set("history", rounds);
+  if (r.held_out) {  // as run.json has it; the member begins with a comma
+    const auto json = '{' + deploy::held_out_member(r.held_out.get()).substr(1) + '}';
+    out.set("held_out", object::import("json").attribute("loads")(json).at("held_out"));
+  }
+  out.set("model", view_of(r.model));
+  return out;
+}
+
+}  // namespace starling::python
