@@ -108,6 +108,10 @@ courier_actor::behavior_type courier_actor::make_behavior() {
         tell(std::move(what));
         pump();
       },
+      [this](messages::call_frame& what) {
+        tell(std::move(what));
+        pump();
+      },
       [this](errand_under_way& what) { carry(what); },
       [this](const visitor& guest) {
         const messages::agreement_pair own(fresh_agreement_seed());
@@ -316,6 +320,9 @@ void courier_actor::open(frame came) {
   }
   if (auto* said = std::get_if<messages::posting>(&*what)) {
     return send(muster_, host_posted{host_, std::move(*said)});
+  }
+  if (auto* called = std::get_if<messages::call_frame>(&*what)) {
+    return send(muster_, host_called{host_, std::move(*called)});
   }
   if (auto* errand = std::get_if<messages::errand>(&*what)) return pass_on(std::move(*errand));
   send(muster_, host_said{host_, std::get<messages::host_status>(*what)});

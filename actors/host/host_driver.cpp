@@ -38,7 +38,7 @@ address listening_address(const plan& shared, const host_settings& settings) {
   return *parse_address(settings.listen.empty() ? listed : settings.listen);
 }
 
-muster_options muster_of(const plan& shared) {
+muster_options muster_of(const plan& shared, const host_settings& settings) {
   const auto& hosts = shared.options.hosts;
   muster_options o;
   for (std::size_t i = 0; i < hosts.list.size(); ++i) {
@@ -59,6 +59,7 @@ muster_options muster_of(const plan& shared) {
     }
   }
   o.quorum = shared.options.rounds.quorum;
+  o.absent = settings.absent;
   o.start_within = hosts.start_within;
   o.finish_within = hosts.finish_within;
   return o;
@@ -159,7 +160,7 @@ host_actors::host_actors(caf::actor_system& system, const std::shared_ptr<wiring
                          const supervisor_handle& supervisor,
                          std::shared_ptr<const host_settings> settings)
     : host_actors(system, wires, settings, [&](auto over) -> muster_handle {
-        return system.spawn<muster_actor>(muster_of(*wires->shared),
+        return system.spawn<muster_actor>(muster_of(*wires->shared, *settings),
                                           std::shared_ptr<const wiring>(wires), supervisor,
                                           std::move(over), *settings);
       }) {}

@@ -35,6 +35,11 @@ class host_actors {
   /// Only to exchange notices: there is no run, and `wires` needs no monitor.
   host_actors(caf::actor_system& system, const std::shared_ptr<wiring>& wires,
               std::shared_ptr<const host_settings> settings, notice_exchange what);
+  /// Spawns the actor that the couriers report to. It sets the promise when it gets `swarm_done`.
+  using muster_maker = std::function<muster_handle(std::shared_ptr<std::promise<farewell>>)>;
+  /// With another actor in the muster's place: there is no run, and `wires` needs no monitor.
+  host_actors(caf::actor_system& system, const std::shared_ptr<wiring>& wires,
+              std::shared_ptr<const host_settings> settings, const muster_maker& make_muster);
 
   /// Listens, and begins when the others are ready. Throws: runtime_error when the port is taken.
   void open();
@@ -50,10 +55,6 @@ class host_actors {
   void dismiss();
 
  private:
-  using muster_maker = std::function<muster_handle(std::shared_ptr<std::promise<farewell>>)>;
-  host_actors(caf::actor_system& system, const std::shared_ptr<wiring>& wires,
-              std::shared_ptr<const host_settings> settings, const muster_maker& make_muster);
-
   void listen(const transports::endpoint& at);
   void tell_shadow(const transports::endpoint& at) const;
   void open_membership();

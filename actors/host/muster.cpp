@@ -94,6 +94,10 @@ muster::effects muster::wake(time_point now) {
   return out;
 }
 
+bool muster::is_absent(std::size_t host) const {
+  return std::ranges::find(options_.absent, host) != options_.absent.end();
+}
+
 bool muster::enough() const {
   if (options_.leaf) return false;
   std::size_t here = options_.nodes[options_.here];
@@ -128,7 +132,7 @@ void muster::look(effects& out) {
   for (std::size_t i = 0; i < peers_.size(); ++i) {
     if (!options_.speaks_with[i]) continue;
     const auto& p = peers_[i];
-    all = all && (is_seat(i) || (p.connected && p.phase.has_value()));
+    all = all && (is_seat(i) || is_absent(i) || (p.connected && p.phase.has_value()));
     const bool done = p.phase == host_phase::finished || p.phase == host_phase::leaving;
     ended = ended && (done || !p.connected);
   }
@@ -162,7 +166,8 @@ void muster::tell(std::size_t host, effects& out) const {
 
 bool muster::leaves_ready() const {
   for (std::size_t i = 0; i < peers_.size(); ++i) {
-    if (options_.leaves[i] && !(peers_[i].connected && peers_[i].phase)) return false;
+    if (options_.leaves[i] && !is_absent(i) && !(peers_[i].connected && peers_[i].phase))
+      return false;
   }
   return true;
 }

@@ -20,6 +20,8 @@ struct muster_options {
   double quorum = 1;                   ///< Share of the nodes without which nothing begins.
   messages::duration start_within{};   ///< How long to wait for those who are missing.
   messages::duration finish_within{};  ///< How long a host that is done answers the others.
+  /// Hosts that were waited for before the run: it begins without waiting for them again.
+  std::vector<std::size_t> absent{};
 };
 
 /// Brings the hosts of a swarm to begin together and to end together.
@@ -59,6 +61,8 @@ class muster {
   [[nodiscard]] bool is_seat(std::size_t host) const {
     return host < options_.seats.size() && options_.seats[host];
   }
+
+  [[nodiscard]] bool is_absent(std::size_t host) const;
 
   struct peer {
     bool connected = false;

@@ -10,6 +10,7 @@
 
 #include "actors/host/postings/topics_driver.hpp"
 #include "actors/host/settings/host_counters.hpp"
+#include "actors/host/wire/announcement.hpp"
 
 namespace starling::actors {
 
@@ -94,6 +95,7 @@ muster_actor::behavior_type muster_actor::make_behavior() {
       [this](host_told_notices& said) { hear(std::move(said)); },
       [this](host_posted& said) { hear(std::move(said)); },
       [this](posting_wanted& what) { publish(std::move(what)); },
+      [this](const host_called&) { count(wires_->shared->between_hosts->misaddressed); },
       [this](wake_up) { wake(); },
   };
 }
@@ -124,7 +126,14 @@ void muster_actor::publish(posting_wanted what) {
 
 void muster_actor::hear(host_posted said) {
   auto& what = said.what;
+  if (const auto activity = activity_in(what)) {
+    if (activity == host_activity::run) return;
+    return send(caf::actor_cast<courier_handle>(wires_->hosts[said.host]),
+                announcement_of(host_activity::run));
+  }
   if (const auto why = board_.hear(what)) {
+    // The runtime's own postings arrive once from each host that passes them on.
+    if (*why == posting_refusal::repeated && what.topic.starts_with("starling/")) return;
     return count(wires_->shared->between_hosts->postings_refused[static_cast<std::size_t>(*why)]);
   }
   if (said_) {

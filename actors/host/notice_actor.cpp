@@ -38,6 +38,7 @@ notice_actor::behavior_type notice_actor::make_behavior() {
       [this](host_told_notices& said) { hear(std::move(said)); },
       [](const host_posted&) {},  // there is no run yet
       [](const posting_wanted&) {},
+      [](const host_called&) {},
       [this, deadline](wake_up) {  // one comes as soon as this host listens, too
         if (clock().now() < deadline) return;
         const auto tell_it = std::exchange(what_.done, nullptr);

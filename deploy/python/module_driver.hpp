@@ -11,5 +11,6 @@ PyMethodDef* run_functions();
 PyMethodDef* aggregation_functions();
 PyMethodDef* data_functions();
 PyMethodDef* model_functions();
+PyMethodDef* calls_functions();
 
 }  // namespace starling::python

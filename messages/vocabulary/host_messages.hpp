@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "messages/types/octets.hpp"
+#include "messages/vocabulary/call_messages.hpp"
 #include "messages/vocabulary/round_messages.hpp"
 
 namespace starling::messages {
@@ -190,7 +191,7 @@ struct errand {
 };
 
 /// All that hosts say to each other under seal.
-using dispatch =
-    std::variant<letter, host_status, outline, chunk, chunk_request, notices, posting, errand>;
+using dispatch = std::variant<letter, host_status, outline, chunk, chunk_request, notices, posting,
+                              errand, call_frame>;
 
 }  // namespace starling::messages

@@ -46,6 +46,7 @@ starling_fuzz(dispatch starling::actors)
 # GCC 12 takes a list inside a variant for uninitialised.
 target_compile_options(dispatch_fuzz PRIVATE
   $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+starling_fuzz(call starling::actors)
 starling_fuzz(edge_list starling::actors)
 starling_fuzz(evidence starling::actors)
 starling_fuzz(member_datagram starling::actors)

@@ -84,6 +84,11 @@ struct host_posted {
   std::size_t host = 0;
   messages::posting what;
 };
+/// To the muster: a frame of the call stream with another host.
+struct host_called {
+  std::size_t host = 0;
+  messages::call_frame frame;
+};
 /// To the muster: publish this to all other hosts.
 struct posting_wanted {
   std::string topic;
@@ -125,14 +130,13 @@ using remote_courier_handle =
     caf::typed_actor<caf::reacts_to<messages::greeting>, caf::reacts_to<messages::parcel>,
                      caf::reacts_to<messages::credit>>;
 /// Carries all that goes to one other host.
-using courier_handle =
-    caf::typed_actor<caf::reacts_to<messages::greeting>, caf::reacts_to<messages::parcel>,
-                     caf::reacts_to<messages::credit>, caf::reacts_to<messages::letter>,
-                     caf::reacts_to<tell_host>, caf::reacts_to<messages::notices>,
-                     caf::reacts_to<messages::posting>, caf::reacts_to<errand_under_way>,
-                     caf::reacts_to<visitor>, caf::reacts_to<host_found>,
-                     caf::reacts_to<reception_found>, caf::reacts_to<update_refused>,
-                     caf::reacts_to<check_ban>, caf::reacts_to<wake_up>>;
+using courier_handle = caf::typed_actor<
+    caf::reacts_to<messages::greeting>, caf::reacts_to<messages::parcel>,
+    caf::reacts_to<messages::credit>, caf::reacts_to<messages::letter>, caf::reacts_to<tell_host>,
+    caf::reacts_to<messages::notices>, caf::reacts_to<messages::posting>,
+    caf::reacts_to<errand_under_way>, caf::reacts_to<visitor>, caf::reacts_to<host_found>,
+    caf::reacts_to<reception_found>, caf::reacts_to<update_refused>, caf::reacts_to<check_ban>,
+    caf::reacts_to<messages::call_frame>, caf::reacts_to<wake_up>>;
 /// Stands for the courier of a host that is reached over a channel.
 using channel_handle =
     caf::typed_actor<caf::reacts_to<messages::greeting>, caf::reacts_to<messages::parcel>,
@@ -147,10 +151,12 @@ using relay_handle =
 /// What strangers reach.
 using reception_handle = caf::typed_actor<caf::reacts_to<messages::greeting>>;
 using connector_handle = caf::typed_actor<caf::reacts_to<connect_to>, caf::reacts_to<port_dialled>>;
-using muster_handle = caf::typed_actor<
-    caf::reacts_to<host_line>, caf::reacts_to<host_said>, caf::reacts_to<host_proposed>,
-    caf::reacts_to<round_passed>, caf::reacts_to<swarm_done>, caf::reacts_to<host_told_notices>,
-    caf::reacts_to<host_posted>, caf::reacts_to<posting_wanted>, caf::reacts_to<wake_up>>;
+using muster_handle =
+    caf::typed_actor<caf::reacts_to<host_line>, caf::reacts_to<host_said>,
+                     caf::reacts_to<host_proposed>, caf::reacts_to<round_passed>,
+                     caf::reacts_to<swarm_done>, caf::reacts_to<host_told_notices>,
+                     caf::reacts_to<host_posted>, caf::reacts_to<posting_wanted>,
+                     caf::reacts_to<host_called>, caf::reacts_to<wake_up>>;
 using membership_handle =
     caf::typed_actor<caf::reacts_to<membership_begins>, caf::reacts_to<datagram_heard>,
                      caf::reacts_to<wake_up>, caf::reacts_to<membership_ends>>;
@@ -159,6 +165,8 @@ using membership_handle =
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::messages::notices)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::messages::posting)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::messages::call_frame)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::host_called)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::errand_under_way)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::host_posted)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::posting_wanted)

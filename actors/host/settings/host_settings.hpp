@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "actors/host/bans/ban_list_driver.hpp"
 #include "actors/host/evidence/signed_update.hpp"
@@ -60,6 +61,8 @@ struct host_settings {
   std::shared_ptr<topics> said{};    ///< Who hears what other programs publish; null: nobody.
   /// What all hosts have said before the run, for those who come late; null: nothing.
   std::shared_ptr<const messages::notices> notices{};
+  /// Hosts that were waited for before the run and did not come: it begins without them.
+  std::vector<std::size_t> absent{};
 
   [[nodiscard]] bool tls() const { return !certificate.empty(); }
 };

@@ -26,6 +26,7 @@ constexpr std::uint16_t chunk_request_kind = 4;
 constexpr std::uint16_t notices_kind = 5;
 constexpr std::uint16_t posting_kind = 6;
 constexpr std::uint16_t errand_kind = 7;
+constexpr std::uint16_t call_kind = 8;
 constexpr std::uint16_t letter_kinds = 16;   // plus the index of the content
 constexpr std::uint16_t outline_kinds = 64;  // the same, of a letter whose tensor goes beside it
 
@@ -55,6 +56,7 @@ message_kind kind_of(const dispatch& what) {
   if (std::holds_alternative<messages::notices>(what)) return message_kind{notices_kind};
   if (std::holds_alternative<messages::posting>(what)) return message_kind{posting_kind};
   if (std::holds_alternative<messages::errand>(what)) return message_kind{errand_kind};
+  if (std::holds_alternative<messages::call_frame>(what)) return message_kind{call_kind};
   return message_kind{status_kind};
 }
 

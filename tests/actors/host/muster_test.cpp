@@ -245,6 +245,15 @@ TEST_CASE("whoever leaves says so and waits for nobody") {
 
 }  // namespace
 
+TEST_CASE("a host that was absent before the run is not waited for again") {
+  auto options = three(0, 0.6);
+  options.absent = {2};
+  muster first(options, {});
+  CHECK_FALSE(first.connected(1, {}).begin);
+  CHECK(first.heard(1, {host_phase::ready, false, {}}, {}).begin);
+  CHECK(first.connected(2, {}).tell.at(0).second.without_you);
+}
+
 TEST_CASE("nobody waits for a seat that is free, and whoever takes it begins late") {
   auto o = three(0);
   o.seats = {false, false, true};

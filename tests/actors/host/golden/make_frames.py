@@ -89,6 +89,11 @@ def errand():
     return choice(7, number(3), number(4), credit)
 
 
+def call_frame():
+    segment = array(number(1), number(9), number(4), number(70_000), binary(b"piece"))
+    return choice(8, number(1 << 40), number(77), number(300), number(2), number(1), segment)
+
+
 def sealed(kind, signed, sequence, payload):
     tag, root = own_session(HOST_A, HOST_B, SCALAR_A, SCALAR_B, 1, SWARM)
     return envelope(HOST_A, HOST_B, root, suite=1, kind=kind, signed=signed, session=tag,
@@ -108,6 +113,7 @@ def main():
         "vote": sealed(23, True, 5, vote()),
         "posting": sealed(6, False, 6, posting(HOST_A)),
         "errand": sealed(7, False, 7, errand()),
+        "call_frame": sealed(8, False, 8, call_frame()),
         # Too long for a page of digits: its hash stands for it.
         "chunk_hash": hashlib.blake2b(chunk(), digest_size=32).digest(),
     }

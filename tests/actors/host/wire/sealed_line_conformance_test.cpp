@@ -113,6 +113,10 @@ TEST_CASE("an outline and its chunk are made to the byte as other code makes the
   CHECK(hosts.sealed(signed_vote()) == expected["vote"]);
   CHECK(hosts.sealed(rain_from(*hosts.a)) == expected["posting"]);
   CHECK(hosts.sealed(messages::errand{3, 4, messages::credit{{1U << 20U}}}) == expected["errand"]);
+  const messages::call_segment segment{messages::call_kind::reply, 9, 4, 70'000,
+                                       shared({'p', 'i', 'e', 'c', 'e'})};
+  CHECK(hosts.sealed(messages::call_frame{1ULL << 40U, 77, 300, 2, messages::call_signal::data,
+                                          segment}) == expected["call_frame"]);
 }
 
 TEST_CASE("what other code sealed is opened, and means what it meant there") {
@@ -137,6 +141,7 @@ TEST_CASE("what other code sealed is opened, and means what it meant there") {
   const auto errand = std::get<messages::errand>(opened("errand"));
   CHECK(errand.to == 4);
   CHECK(std::get<messages::credit>(errand.what).bytes.value == 1U << 20U);
+  CHECK(std::get<messages::call_frame>(opened("call_frame")).segment.size == 70'000);
   const auto posting = std::get<messages::posting>(opened("posting"));
   CHECK(posting.topic == "weather");
   CHECK_FALSE(actors::posting_board(posting_terms()).hear(posting));

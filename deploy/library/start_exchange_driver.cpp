@@ -1,0 +1,58 @@
+#include "deploy/library/start_exchange_driver.hpp"
+
+#include <chrono>
+#include <future>
+#include <stdexcept>
+#include <utility>
+
+#include "actors/calls/runtime/endpoint_driver.hpp"
+#include "actors/calls/start_exchange.hpp"
+#include "actors/plan/plug_ins.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+actors::call_ending run_start_exchange(const actors::endpoint_place& place, actors::payload own,
+                                       const std::atomic<bool>& interrupt) {
+  auto promise = std::make_shared<std::promise<actors::call_ending>>();
+  auto ending = promise->get_future();
+  const actors::endpoint_driver endpoint(
+      place, std::make_shared<actors::start_exchange>(place.options(), std::move(own)),
+      actors::host_activity::start_exchange, [promise](actors::call_effects& effects) mutable {
+        if (effects.ended && promise) std::exchange(promise, nullptr)->set_value(*effects.ended);
+      });
+  while (ending.wait_for(std::chrono::milliseconds(20)) != std::future_status::ready) {
+    if (interrupt) return {"interrupted"};
+  }
+  return ending.get();
+}
+
+}  // namespace
+
+std::shared_ptr<const actors::host_settings> host_settings_for(const host_flags& host,
+                                                               actors::plan& run,
+                                                               const news_listener& on_news) {
+  auto settings = own_host(host, run, on_news);
+  if (settings) return *std::move(settings);
+  const auto& [flag, key, why] = settings.error();
+  throw invalid_swarm(flag.empty() ? key : flag, why);
+}
+
+agreed_start exchange_start(const swarm_options& options, host_flags host, actors::payload own,
+                            const std::atomic<bool>& interrupt, const news_listener& on_news) {
+  if (own.size() > actors::payload_max) {
+    throw std::invalid_argument("the initial parameters have " + std::to_string(own.size()) +
+                                " bytes (accepted: at most 2 GiB)");
+  }
+  host.evidence.clear();  // the run claims this folder
+  const auto run = std::make_shared<actors::plan>(actors::plan_without_data(options));
+  auto settings = host_settings_for(host, *run, on_news);
+  auto ending = run_start_exchange({run, std::move(settings)}, std::move(own), interrupt);
+  if (!ending.error.empty()) throw std::runtime_error(ending.error);
+  agreed_start agreed{std::move(ending.start), {}};
+  for (const auto number : ending.absent) agreed.absent.push_back(options.hosts.list[number].name);
+  return agreed;
+}
+
+}  // namespace starling::deploy
