@@ -3,6 +3,7 @@ import starling
 import torch
 from starling.pytorch import Member, loader
 
+torch.manual_seed(0)
 train, test = starling.load_data("digits", samples=10000, side=14)
 
 

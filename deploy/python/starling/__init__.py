@@ -1,4 +1,4 @@
-"""Swarm learning from Python: members that learn one model together, beside some that lie.
+"""Swarm learning from Python: members train one model together, even if some are Byzantine.
 
 >>> import starling
 >>> swarm = starling.Swarm(nodes=10, aggregation={"rule": "median"})
@@ -8,7 +8,8 @@ from starling.aggregation import aggregate
 from starling.client import Client, NumPyClient
 from starling.data import Examples, load_data
 from starling.model import Model, load
-from starling.swarm import Result, Swarm, join
+from starling.result import Result, RunFailed
+from starling.swarm import Swarm, join
 
-__all__ = ["Client", "Examples", "Model", "NumPyClient", "Result", "Swarm", "aggregate", "join",
-           "load", "load_data"]
+__all__ = ["Client", "Examples", "Model", "NumPyClient", "Result", "RunFailed", "Swarm",
+           "aggregate", "join", "load", "load_data"]

@@ -1,88 +1,92 @@
-"""What a program's own member looks like: the three methods of Flower's NumPyClient."""
+"""The base class of members that train in Python."""
 from __future__ import annotations
 
 import math
-from typing import Any, Mapping, Sequence
+from typing import Any, Mapping, Sequence, Union
 
 import numpy as np
 
 Array = np.ndarray[Any, Any]
 Config = Mapping[str, Any]
+Parameters = Union[Sequence[Array], Mapping[str, Array]]
 
 
 class NumPyClient:
-    """A member that learns from data of its own. Parameters are a list of arrays, float32.
+    """A member that trains on its own data. It has the methods of Flower's NumPyClient.
 
-    `config` holds the number of the round: ``{"round": 3}``.
+    Parameters are a list of arrays or a dict of arrays by name. `fit` and `evaluate` receive the
+    form, shapes and dtypes that `get_parameters` returned, and may change the arrays in place.
+
+    `config` has "round" (from 1), "node", and whatever `Swarm.train` was given as `config`.
+
+    Members run on several threads, but the methods of one member never run at the same time.
+
+    Attributes:
+        supports: The settings that the client applies itself; a swarm with any other is rejected.
+            With "fedprox", `fit` gets config["proximal_mu"] under `strategy.kind: fedprox`. With
+            "label_flip", an adversary's `fit` gets config["flip_labels"] = True under that attack.
     """
 
-    def get_parameters(self, config: Config) -> Sequence[Array]:
-        """What it begins with. All members begin with those of the first."""
-        raise NotImplementedError
+    supports: frozenset[str] = frozenset()
 
-    def fit(self, parameters: Sequence[Array], config: Config
-            ) -> tuple[Sequence[Array], int, Mapping[str, Any]]:
-        """Learns from there: better parameters, from how many examples, and figures of any kind.
+    def get_parameters(self, config: Config) -> Parameters:
+        """Returns the initial parameters. All members begin with those of the first.
 
-        A figure named "loss" is shown as the round's training loss.
+        A client may leave it out if `Swarm.train` is given `initial_parameters` or `start_from`.
+
+        Args:
+            config: Has "round", which is 0, and "node".
+
+        Returns:
+            A list of arrays, or a dict of arrays by name: floats, integers or booleans.
         """
-        raise NotImplementedError
+        raise NotImplementedError(f"{type(self).__name__} does not define get_parameters")
 
-    def evaluate(self, parameters: Sequence[Array], config: Config
-                 ) -> tuple[float, int, Mapping[str, Any]]:
-        """The loss on data that it held out, of how many examples, and perhaps "accuracy"."""
+    def fit(self, parameters: Any, config: Config) -> tuple[Parameters, int, Mapping[str, Any]]:
+        """Trains for one round.
+
+        Args:
+            parameters: The model to start from.
+            config: The round, the node and other settings.
+
+        Returns:
+            The new parameters, the number of training examples, which weights them, and metrics
+            by name. A metric appears in the history as "train_" and its name, so "loss" is the
+            round's training loss.
+        """
+        raise NotImplementedError(f"{type(self).__name__} does not define fit")
+
+    def evaluate(self, parameters: Any, config: Config) -> tuple[float, int, Mapping[str, Any]]:
+        """Evaluates a model on held-out data. By default a member has none.
+
+        Args:
+            parameters: The model to evaluate.
+            config: The round, the node and other settings.
+
+        Returns:
+            The mean loss, the number of examples, and metrics by name, such as "accuracy". The
+            swarm's figures are means weighted by examples; a member with 0 is left out.
+        """
         return math.nan, 0, {}
 
+    def save_state(self) -> bytes:
+        """Returns what a checkpoint should hold beside the parameters, such as optimizer state.
+
+        A client that has no such state can return b"". One that does not define this method gets
+        a warning when its run is resumed.
+        """
+        return b""
+
+    def load_state(self, data: bytes) -> None:
+        """Restores the state when a run is resumed. It is not called for an empty state.
+
+        Args:
+            data: What `save_state` returned. It comes from a file, so do not unpickle it.
+        """
+
     def to_client(self) -> NumPyClient:
-        """Itself: whoever comes from Flower need not take this call out."""
+        """Returns the client itself, so that code written for Flower can keep this call."""
         return self
 
 
 Client = NumPyClient
-
-
-class Shapes:
-    """Between a list of arrays and the one flat array that travels."""
-
-    def __init__(self, arrays: Sequence[Array]) -> None:
-        self._shapes = [np.shape(one) for one in arrays]
-        self._ends = np.cumsum([int(np.size(one)) for one in arrays]).tolist()
-
-    def flat(self, arrays: Sequence[Array]) -> Array:
-        """Raises ValueError where the shapes are others."""
-        shapes = [np.shape(one) for one in arrays]
-        if shapes != self._shapes:
-            raise ValueError(f"a member gives back arrays of {shapes}, not of {self._shapes}")
-        return flat(arrays)
-
-    def split(self, numbers: Array) -> list[Array]:
-        """Copies: what a member is given is its own to change."""
-        parts = np.split(np.array(numbers), self._ends[:-1])
-        return [part.reshape(shape) for part, shape in zip(parts, self._shapes)]
-
-
-def flat(arrays: Sequence[Array]) -> Array:
-    """All numbers, one after the other, as float32."""
-    return np.concatenate([np.asarray(one, dtype=np.float32).ravel() for one in arrays])
-
-
-class FlatMember:
-    """A client as the runtime speaks to it."""
-
-    def __init__(self, client: NumPyClient, shapes: Shapes) -> None:
-        self._client = client
-        self._shapes = shapes
-        self._round = 0
-
-    def learn(self, parameters: Array, number: int) -> tuple[Array, int, float | None]:
-        self._round = number
-        found, examples, figures = self._client.fit(
-            self._shapes.split(parameters), {"round": number})
-        loss = figures.get("loss")
-        return self._shapes.flat(found), int(examples), None if loss is None else float(loss)
-
-    def judge(self, parameters: Array) -> tuple[float, float | None]:
-        loss, _examples, figures = self._client.evaluate(
-            self._shapes.split(parameters), {"round": self._round})
-        accuracy = figures.get("accuracy")
-        return float(loss), None if accuracy is None else float(accuracy)

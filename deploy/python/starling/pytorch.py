@@ -1,89 +1,232 @@
 """A PyTorch module as a member of a swarm."""
 from __future__ import annotations
 
-from typing import Any, Callable, Iterable, Iterator, Mapping, Sequence
+import math
+import warnings
+from typing import Any, Callable, Iterable, Mapping, Sequence, Union
 
 import torch
 
+from starling._members.returns import named_tensors, require_names
+from starling._members.tensors import to_tensor
+from starling._torch import randomness, state_tree
+from starling._torch.accuracy import LossWatcher
+from starling._torch.batches import moved, require_reusable
+from starling._torch.means import Evaluation
+from starling._torch.module_state import ModuleState
+from starling._torch.task import Task
+from starling._torch.trainer import INTERVALS, Trainer, device_of
 from starling.client import Array, Config, NumPyClient
 from starling.data import Examples
+
+__all__ = ["Member", "loader"]
+
+Batches = Union[Iterable[Any], Callable[[], Iterable[Any]]]
 
 
 def loader(examples: Examples, part: int = 0, of: int = 1, batch: int = 32
            ) -> torch.utils.data.DataLoader[Any]:
-    """Batches of every so-many-th example, from number `part` on, shuffled anew each time."""
+    """Makes a DataLoader for one part of the examples, shuffled anew in each pass.
+
+    Args:
+        examples: Inputs and targets, as `starling.load_data` returns them.
+        part: Which part, from 0. It also seeds the shuffling.
+        of: The number of parts. A part has every `of`-th example.
+        batch: The number of examples in a batch.
+
+    Returns:
+        A loader of pairs of inputs and targets. It is empty if the part has no example.
+    """
     inputs, targets = (torch.from_numpy(one[part::of].copy()) for one in examples)
-    shuffled = torch.Generator().manual_seed(part)
-    return torch.utils.data.DataLoader(torch.utils.data.TensorDataset(inputs, targets),
-                                       batch_size=batch, shuffle=True, generator=shuffled)
+    return torch.utils.data.DataLoader(
+        torch.utils.data.TensorDataset(inputs, targets), batch_size=batch, shuffle=len(inputs) > 0,
+        generator=torch.Generator().manual_seed(part))
 
 
 class Member(NumPyClient):
-    """Learns with a module, its optimizer and a loader, as any training loop does.
+    """Trains a PyTorch module with an optimizer and a loader.
 
-    loader: pairs of inputs and labels; all of them are gone through `epochs` times a round.
-    test: the same, held out; without it nothing is evaluated.
-    loss: of what the module says and the labels; cross-entropy unless said.
+    Trainable parameters and finite floating-point buffers travel. Frozen parameters, integer and
+    boolean buffers and masks with infinities do not: all members begin with those of the first.
+    Tied parameters travel once. Batches are moved to the device that the module is on.
 
-    All that the module's `state_dict` has in floating-point numbers travels, running statistics
-    too.
+    It applies FedProx and, without `step`, label flipping. Checkpoints hold the state of the
+    optimizer, the scheduler and the loader's generator.
+
+    Args:
+        module: The model. Each member needs its own.
+        optimizer: An optimizer of the module's parameters.
+        loader: The training batches: a DataLoader, a list, or a function that returns an iterator.
+            A batch is a tuple of one or more inputs and then the targets, or a dict. A dict goes
+            into `forward` by name, as for Hugging Face models, or has a usual key for the input
+            ("input", "x", "image", ...); the targets are its "labels", "label", "target" or "y".
+        test: The held-out batches, in the same form. Without them the member does not evaluate.
+        loss: `loss(outputs, targets)`. Default: the loss that the module returns; else
+            cross-entropy for classes and mean squared error for numbers. A ValueError asks for a
+            loss where the task is not clear.
+        epochs: The number of passes through `loader` in each round.
+        step: `step(module, batch)` for any other batch or loss. It returns the loss, or the loss
+            and a dict of the batch's metrics, in which "examples" may give the batch's size.
+            Member calls `backward` and the optimizer. In evaluation `module.training` is False.
+        metrics: Functions `metric(outputs, targets)` by name, evaluated on all held-out examples
+            at once, or batch by batch if their shapes differ. "accuracy" is reported by itself
+            for classification.
+        scheduler: A learning-rate scheduler. ReduceLROnPlateau is given the training loss.
+        scheduler_interval: When the scheduler takes a step: "batch", "epoch" or "round".
+        share_all: Makes every floating-point entry of the `state_dict` travel. This is for frozen
+            parameters that change: a moving average, or layers that are unfrozen later.
+
+    Attributes:
+        module: The model.
+
+    Raises:
+        TypeError: An argument has the wrong type, or a loader can be iterated only once.
+        ValueError: The optimizer is of another module, or `step` is combined with `loss` or
+            `metrics`.
     """
 
-    def __init__(self, module: torch.nn.Module, optimizer: torch.optim.Optimizer,
-                 loader: Iterable[tuple[Any, Any]], test: Iterable[tuple[Any, Any]] | None = None,
-                 loss: Callable[[Any, Any], Any] | None = None, epochs: int = 1) -> None:
-        self.module = module
-        self._optimizer = optimizer
-        self._loader = loader
-        self._test = test
-        self._loss = loss or torch.nn.functional.cross_entropy
-        self._epochs = epochs
+    supports = frozenset(("fedprox", "label_flip"))
 
-    def _tensors(self) -> list[torch.Tensor]:
-        return [one for one in self.module.state_dict().values() if one.is_floating_point()]
+    def __init__(self, module: torch.nn.Module, optimizer: torch.optim.Optimizer,
+                 loader: Batches, test: Batches | None = None,
+                 loss: Callable[[Any, Any], Any] | None = None, epochs: int = 1, *,
+                 step: Callable[[Any, Any], Any] | None = None,
+                 metrics: Mapping[str, Callable[[Any, Any], Any]] | None = None,
+                 scheduler: Any = None, scheduler_interval: str = "epoch",
+                 share_all: bool = False) -> None:
+        _check_model(module, optimizer, scheduler)
+        _check_functions(loss, step, metrics or {})
+        require_reusable(loader, "loader")
+        if test is not None:
+            require_reusable(test, "the test loader")
+        if not hasattr(epochs, "__index__") or epochs < 0:
+            raise ValueError(f"epochs: expected a whole number, at least 0, found {epochs!r}")
+        if scheduler_interval not in INTERVALS:
+            raise ValueError(f"scheduler_interval: found {scheduler_interval!r} "
+                             f"(accepted: {', '.join(INTERVALS)})")
+        self.module = module
+        self._test, self._metrics, self._share_all = test, metrics or {}, share_all
+        self._task = Task(module, loss, step)
+        self._trainer = Trainer(module, self._task, optimizer, loader, int(epochs), scheduler,
+                                scheduler_interval)
+        self._state: ModuleState | None = None
+        self._seed: tuple[Any, ...] | None = None
+        self._alone = False
+        if step is not None:
+            self.supports = self.supports - {"label_flip"}
 
     def get_parameters(self, config: Config) -> Sequence[Array]:
-        return [one.detach().cpu().numpy() for one in self._tensors()]
+        """Returns the entries of the `state_dict` that travel, in its order."""
+        state = self._module_state()
+        return [one.array for one in state.read(state.shared).values()]
 
-    def _batches(self, loader: Iterable[tuple[Any, Any]]) -> Iterator[tuple[Any, Any]]:
-        """Where the module is."""
-        device = next(self.module.parameters()).device
-        return ((inputs.to(device), labels.to(device)) for inputs, labels in loader)
-
-    def _set(self, parameters: Sequence[Array]) -> None:
-        with torch.no_grad():
-            for mine, told in zip(self._tensors(), parameters):
-                mine.copy_(torch.from_numpy(told))
-
-    def fit(self, parameters: Sequence[Array], config: Config
+    def fit(self, parameters: Any, config: Config
             ) -> tuple[Sequence[Array], int, Mapping[str, Any]]:
-        self._set(parameters)
-        self.module.train()
-        total, examples = 0.0, 0
-        for _ in range(self._epochs):
-            for inputs, labels in self._batches(self._loader):
-                self._optimizer.zero_grad(set_to_none=True)
-                loss = self._loss(self.module(inputs), labels)
-                loss.backward()
-                self._optimizer.step()
-                total += loss.item() * len(labels)
-                examples += len(labels)
-        return (self.get_parameters(config), examples // max(1, self._epochs),
-                {"loss": total / max(1, examples)})
+        """Trains for `epochs` passes, starting from `parameters`. See `NumPyClient.fit`."""
+        if self._seed is None and "node" in config and self._module_state().frozen:
+            warnings.warn("this Member is used inside another client, so its frozen parameters "
+                          "are neither copied from the first member nor saved; pass "
+                          "share_all=True, or derive the client from Member", stacklevel=2)
+        self._load(parameters)
+        key = self._seed and (*self._seed, "fit", config.get("round"))
+        with randomness.seeded(key if self._alone else None):
+            examples, metrics = self._trainer.train(config, key and (*key, "loader"))
+        return self.get_parameters(config), examples, metrics
 
-    def evaluate(self, parameters: Sequence[Array], config: Config
-                 ) -> tuple[float, int, Mapping[str, Any]]:
+    def evaluate(self, parameters: Any, config: Config) -> tuple[float, int, Mapping[str, Any]]:
+        """Evaluates `parameters` on `test`. They may also be a result's, or a `state_dict`."""
         if self._test is None:
             return super().evaluate(parameters, config)
-        self._set(parameters)
+        self._load(parameters)
         self.module.eval()
-        total, right, examples = 0.0, 0, 0
-        with torch.no_grad():
-            for inputs, labels in self._batches(self._test):
-                said = self.module(inputs)
-                total += self._loss(said, labels).item() * len(labels)
-                if not labels.is_floating_point():
-                    right += int((said.argmax(-1) == labels).sum())
-                examples += len(labels)
-        figures = {} if labels.is_floating_point() else {"accuracy": right / examples}
-        return total / examples, examples, figures
+        evaluation, device = Evaluation(self._metrics), device_of(self.module)
+        key = self._seed and (*self._seed, "evaluate")
+        with torch.no_grad(), randomness.generators_kept(self._test), randomness.seeded(
+                key if self._alone else None):
+            for batch in randomness.one_pass(self._test, key and (*key, "loader")):
+                watcher = LossWatcher()
+                outcome = self._task.run(moved(batch, device), watcher=watcher)
+                if outcome is not None:
+                    evaluation.add(outcome, watcher.tally(outcome.scores, outcome.targets))
+            metrics = evaluation.result()
+        return metrics.pop("loss", math.nan), evaluation.means.examples, metrics
+
+    def save_state(self) -> bytes:
+        """Returns the state of the training, and the entries that do not travel.
+
+        Of more than 4 MiB of frozen parameters it holds only a hash.
+        """
+        state = self._module_state()
+        small, entries = state.frozen_are_small(), state.entries()
+        kept = state.local + (state.frozen if small else [])
+        return state_tree.encode({**self._trainer.state(),
+                                  "entries": {name: entries[name] for name in kept},
+                                  "frozen_hash": "" if small else state.frozen_hash()})
+
+    def load_state(self, data: bytes) -> None:
+        """Restores what `save_state` returned.
+
+        Raises:
+            ValueError: The state is damaged, or is of another model or optimizer.
+        """
+        state = self._module_state()
+        try:
+            saved = state_tree.decode(data)
+            if saved["frozen_hash"] and saved["frozen_hash"] != state.frozen_hash():
+                raise ValueError("it was saved with other frozen parameters: load the same file, "
+                                 "or call torch.manual_seed as before")
+            self._trainer.restore(saved)
+            state.write({name: to_tensor(one) for name, one in saved["entries"].items()})
+        except (ValueError, KeyError, TypeError, AttributeError, RuntimeError) as error:
+            raise ValueError(f"the saved state does not fit this member: {error}") from error
+
+    def _join_run(self, seed: tuple[int, ...], alone: bool, share_all: bool) -> ModuleState | None:
+        """Called before a run. `alone`: no other member works at the same time."""
+        # A subclass with its own get_parameters is an ordinary client, and decides what travels.
+        is_ordinary = type(self).get_parameters is not Member.get_parameters
+        self._seed, self._alone = seed, alone
+        self._state = ModuleState(self.module, self._trainer.optimizer,
+                                  self._share_all or share_all or is_ordinary)
+        return None if is_ordinary else self._state
+
+    def _module_state(self) -> ModuleState:
+        if self._state is None:
+            self._state = ModuleState(self.module, self._trainer.optimizer, self._share_all)
+        return self._state
+
+    def _load(self, parameters: Any) -> None:
+        state = self._module_state()
+        tensors = named_tensors(parameters, "parameters")
+        names = state.names if len(tensors) == len(state.names) else state.shared
+        if isinstance(parameters, Mapping):
+            require_names(tensors, names, "parameters")
+        elif len(tensors) == len(names):
+            tensors = dict(zip(names, tensors.values()))
+        else:
+            raise ValueError(f"parameters: expected {len(names)} arrays, found {len(tensors)}")
+        state.write(tensors)
+
+
+def _check_model(module: Any, optimizer: Any, scheduler: Any) -> None:
+    if not isinstance(module, torch.nn.Module):
+        raise TypeError(f"module: expected a torch.nn.Module, found {module!r:.60}")
+    if isinstance(optimizer, type) or not hasattr(optimizer, "param_groups"):
+        raise TypeError("optimizer: expected one such as torch.optim.SGD(module.parameters(), "
+                        f"lr=0.1), found {optimizer!r:.60}")
+    own = {id(one) for one in module.parameters()}
+    if not any(id(one) in own for group in optimizer.param_groups for one in group["params"]):
+        raise ValueError("the optimizer has none of the module's parameters, so the module would "
+                         "not learn: make it from this module's parameters()")
+    if scheduler is not None and getattr(scheduler, "optimizer", optimizer) is not optimizer:
+        raise ValueError("the scheduler is of another optimizer")
+
+
+def _check_functions(loss: Any, step: Any, metrics: Any) -> None:
+    if not isinstance(metrics, Mapping):
+        raise TypeError(f"metrics: expected a dict of functions by name, found {metrics!r:.60}")
+    given = {"loss": loss, "step": step, **{f"metrics[{k!r}]": one for k, one in metrics.items()}}
+    for name, function in given.items():
+        if function is not None and (isinstance(function, type) or not callable(function)):
+            raise TypeError(f"{name}: expected a function or an instance, found {function!r:.60}")
+    if step is not None and (loss is not None or metrics):
+        raise ValueError("step computes the loss and the metrics itself: omit loss and metrics")

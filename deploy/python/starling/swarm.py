@@ -1,52 +1,53 @@
 """A swarm: described by the sections of a swarm file, run in this process or as one host."""
 from __future__ import annotations
 
-import dataclasses
-import json
 import os
-import sys
-import warnings
 from typing import Any, Callable, Mapping, Sequence, Union
 
-import numpy as np
-
 from starling import _native
-from starling.client import Array, FlatMember, NumPyClient, Shapes, flat
+from starling import callbacks as _callbacks
+from starling._members import settings
+from starling._members.keywords import reject_unknown
+from starling._members.options import HOST_KEYWORDS, RUN_KEYWORDS, read_options
+from starling._members.run import Run
+from starling.client import Array, Config, NumPyClient, Parameters
+from starling.result import Result
+
+__all__ = ["Result", "Swarm", "join"]
 
 Path = Union[str, "os.PathLike[str]"]
-ClientMaker = Callable[[int], NumPyClient]
+ClientMaker = Callable[[Any], NumPyClient]
 Callback = Callable[[Mapping[str, Any]], None]
 
-
-@dataclasses.dataclass(frozen=True)
-class Result:
-    """What a run has come to. `figures` has all that is known of it, by name."""
-
-    loss: float
-    accuracy: float
-    parameters: list[Array]  #: The model, in the shapes that its members have.
-    history: list[dict[str, Any]]  #: One entry a round.
-    figures: dict[str, Any] = dataclasses.field(repr=False)
-
-    def frame(self) -> Any:
-        """The history as a pandas DataFrame, by round."""
-        import pandas  # type: ignore[import]  # pylint: disable=import-outside-toplevel
-
-        return pandas.DataFrame(self.history).set_index("round")
+_SWARM = ("file", *settings.SHORTCUTS, *settings.SECTIONS)
+_TRAIN = ("client", "rounds", *RUN_KEYWORDS, "host", *HOST_KEYWORDS)
+_MINIMISE = ("objective", "low", "high", "batched", "rounds", "on_round", "threads", "callbacks",
+             "progress")
+_JOIN = ("client", *RUN_KEYWORDS, *(name for name in HOST_KEYWORDS if name != "key"))
 
 
 class Swarm:
-    """A swarm file, or its sections as keywords, or both: then these have the last word.
+    """Describes a swarm by a swarm file, by its sections as keywords, or by both.
 
     >>> Swarm("swarm.yaml", rounds={"max": 5})                  # doctest: +SKIP
     >>> Swarm(nodes=10, topology={"kind": "ring"}, aggregation={"rule": "median"})
     Swarm(nodes=10, topology={'kind': 'ring'}, aggregation={'rule': 'median'})
 
-    `nodes`, `seed` and `name` may stand by themselves. All keys: docs/reference/swarm-file.md.
+    Args:
+        file: A swarm file. Keywords override its keys.
+        **sections: A dict for each section of docs/reference/swarm-file.md; `nodes`, `seed` and
+            `name` may stand alone. Values may be NumPy numbers, paths and `timedelta`s.
+
+    Raises:
+        TypeError: A keyword is not a section. The message suggests one.
     """
 
     def __init__(self, file: Path | None = None, **sections: Any) -> None:
-        self._file = None if file is None else os.fspath(file)
+        reject_unknown("Swarm", sections, _SWARM, dict.fromkeys(_TRAIN, "train"))
+        if not isinstance(file, (str, bytes, os.PathLike, type(None))):
+            raise TypeError(f"file: expected the path of a swarm file, found {file!r:.60}; "
+                            "everything else is a keyword, as in Swarm(nodes=10)")
+        self._file = None if file is None else os.path.expanduser(os.fsdecode(file))
         self._sections = sections
 
     def __repr__(self) -> str:
@@ -54,117 +55,137 @@ class Swarm:
         words += [f"{name}={value!r}" for name, value in self._sections.items()]
         return f"Swarm({', '.join(words)})"
 
-    def train(self, client: ClientMaker | None = None, *, rounds: int | None = None,
+    def train(self, client: ClientMaker | Sequence[NumPyClient] | None = None, *,
+              rounds: int | None = None,
               on_round: Callback | None = None, on_news: Callable[[str], None] | None = None,
               virtual_time: bool = False, threads: int = 0, report: Path | None = None,
               metrics: str | None = None, resume: Path | None = None,
               start_from: Path | None = None, host: str | None = None,
-              **as_host: Path) -> Result:
-        """Runs until the rounds are done; Ctrl-C ends it and raises KeyboardInterrupt.
+              callbacks: Sequence[_callbacks.Callback] = (), progress: bool | None = None,
+              initial_parameters: Parameters | None = None,
+              config: Config | Callable[[int], Config] | None = None,
+              run_config: Config | None = None, **as_host: Path) -> Result:
+        """Trains until the rounds are done.
 
-        client: makes the member of a node, ``client(0)`` to ``client(nodes - 1)``. Without it, all
-            learn what the sections `model`, `strategy` and `data` say. Where a file names a model,
-            clients learn that one, beside members in C++: as many parameters, in its order.
-        on_round: called with the figures of each round; what it raises ends the run.
-        virtual_time: one thread and a simulated clock; the same seed gives the same result.
-        report: a folder for report.html, the model and more.
-        metrics: HOST:PORT for Prometheus.
-        host: this process is that one of the swarm's `hosts`; with `key`, `listen`, `data`,
-            `certificate`, `tls_key` and `authority` as `starling node` has them.
-
-        Raises ValueError where the description is wrong, with the key and what is accepted.
+        An exception in a client or a callback ends the run and is raised here; so is Ctrl-C.
         A setting that has no effect gives a UserWarning before the first round.
+
+        Args:
+            client: A function that makes the member of a node, or a list with one member for each
+                node. The function is called for the nodes of this process, as `client(node)` or
+                as Flower's `client_fn(context)`. Without it, the nodes train what the sections
+                `model`, `strategy` and `data` say. If the swarm file names a model, clients train
+                that one, beside any members in C++: the same parameters, in the same order.
+            rounds: Overrides `rounds.max`.
+            on_round: Called with each round's entry of the history.
+            on_news: Called with each line that the `starling` command would print as a notice.
+            virtual_time: Uses one thread and a simulated clock, so that a seed decides the result.
+            threads: How many members work at the same time; 0: one for each core.
+            report: A folder for report.html, model.safetensors and the other files of a run.
+            metrics: "HOST:PORT" on which to serve metrics for Prometheus.
+            resume: A checkpoint to continue from; the section `checkpoint` writes them.
+            start_from: A run's folder or a safetensors file with the model to begin with.
+            host: Runs only the nodes of this one of the swarm's `hosts`.
+            callbacks: Instances of `starling.callbacks.Callback`.
+            progress: Whether to show a progress bar. Default: in terminals and notebooks.
+            initial_parameters: A list or dict of arrays, or a `state_dict`, to begin with.
+                Default: what the first client's `get_parameters` returns.
+            config: Entries for the `config` of `fit` and `evaluate`: a dict, or a function of the
+                round that returns one.
+            run_config: What a `client_fn` finds in `context.run_config`.
+            **as_host: With `host`: `key`, `listen`, `data`, `certificate`, `tls_key` and
+                `authority`, as `starling node` has them.
+
+        Returns:
+            The model, the last evaluation and the history.
+
+        Raises:
+            TypeError: A keyword is unknown, or a client has the wrong form.
+            ValueError: A setting is wrong or does not work with these members. The message names
+                the key and what is accepted.
+            RunFailed: The run ended before its work was done.
         """
-        wishes = dict(on_round=on_round, on_news=on_news, virtual_time=virtual_time,
-                      threads=threads, report=report, metrics=metrics, resume=resume,
-                      start_from=start_from, host=host, **as_host)
-        extra = {} if rounds is None else {"rounds": {"max": rounds}}
-        return _run(self._text(extra), self._file, client, wishes)
+        reject_unknown("train", as_host, _TRAIN, dict.fromkeys(_SWARM, "Swarm"))
+        if isinstance(as_host.get("data"), Mapping):
+            raise TypeError("data: the section `data` is a keyword of Swarm(); train takes only "
+                            "the path of a host's own data")
+        options = read_options(dict(
+            on_round=on_round, on_news=on_news, virtual_time=virtual_time, threads=threads,
+            report=report, metrics=metrics, resume=resume, start_from=start_from, host=host,
+            callbacks=callbacks, progress=progress, initial_parameters=initial_parameters,
+            config=config, run_config=run_config, **as_host), client is not None)
+        return Run(self._text(rounds), self._file or "", options).execute(client)
 
     def minimise(self, objective: Callable[[Array], Any], low: Sequence[float],
                  high: Sequence[float], *, batched: bool = False, rounds: int | None = None,
-                 on_round: Callback | None = None, threads: int = 0) -> Result:
-        """Looks for the least value of a function over the box from `low` to `high`.
+                 on_round: Callback | None = None, threads: int = 0,
+                 callbacks: Sequence[_callbacks.Callback] = (), progress: bool | None = None,
+                 **unknown: Any) -> Result:
+        """Searches for the minimum of a function within a box.
 
-        batched: the function is given n × d numbers, and gives back n values.
-        The section `strategy` names the optimizer; a particle swarm where it does not.
+        The section `strategy` names the optimizer; the default is a particle swarm.
+
+        Args:
+            objective: Takes a point, an array of d numbers, and returns its value.
+            low: The lower bound of each coordinate.
+            high: The upper bound of each coordinate.
+            batched: `objective` takes n × d numbers and returns n values.
+            rounds: Overrides `rounds.max`.
+            on_round: Called with each round's entry of the history.
+            threads: How many nodes work at the same time; 0: one for each core.
+            callbacks: Instances of `starling.callbacks.Callback`.
+            progress: Whether to show a progress bar. Default: in terminals and notebooks.
+            **unknown: Rejected, with a suggestion.
+
+        Returns:
+            The lowest value found as `loss`, and its point as `parameters[0]`.
+
+        Raises:
+            TypeError: A keyword is unknown.
+            ValueError: A setting or the box is wrong.
+            RunFailed: The run ended before its work was done.
         """
-        sections: dict[str, Any] = {} if rounds is None else {"rounds": {"max": rounds}}
-        if self._file is None and "strategy" not in self._sections:
-            sections["strategy"] = {"kind": "pso"}
-        bounds = ([float(x) for x in low], [float(x) for x in high])
-        wishes = dict(objective=objective, bounds=bounds, batched=batched, on_round=on_round,
-                      threads=threads)
-        return _run(self._text(sections), self._file, None, wishes)
+        reject_unknown("minimise", unknown, _MINIMISE, dict.fromkeys(_SWARM, "Swarm"))
+        options = read_options(dict(on_round=on_round, threads=threads, callbacks=callbacks,
+                                    progress=progress), False)
+        options.native.update(objective=objective, batched=bool(batched),
+                              bounds=([float(x) for x in low], [float(x) for x in high]))
+        chosen = self._file is not None or "strategy" in self._sections
+        text = self._text(rounds, {} if chosen else {"strategy": {"kind": "pso"}})
+        return Run(text, self._file or "", options).execute(None)
 
-    def _text(self, more: Mapping[str, Any]) -> str:
-        """A whole swarm file; or, beside one, a list of KEY=VALUE."""
-        described: dict[str, Any] = {}
-        for name, value in [*self._sections.items(), *more.items()]:
-            if name in ("nodes", "seed", "name"):
-                described.setdefault("swarm", {})[name] = value
-            elif isinstance(value, Mapping):
-                described.setdefault(name, {}).update(value)
-            else:
-                raise ValueError(f"{name}: a section's keys are wanted, as in "
-                                 f"{name}={{...}}, not {value!r}")
-        if self._file is None:
-            return json.dumps(described, default=os.fspath)
-        return json.dumps([f"{path}={_as_setting(value)}"
-                           for path, value in _leaves(described, "")])
+    def _describe(self, rounds: int | None = None, host: str | None = None,
+                  ticket: str | None = None) -> dict[str, Any]:
+        """Validates the swarm, and returns what callbacks get in `on_start`."""
+        native = read_options(dict(host=host, ticket=ticket), False).native
+        return dict(_native.describe("[]" if ticket else self._text(rounds), self._file or "",
+                                     native))
+
+    def _text(self, rounds: int | None, more: Mapping[str, Any] | None = None) -> str:
+        overrides = {**(more or {}), **({} if rounds is None else {"rounds": {"max": rounds}})}
+        return settings.to_text(self._sections, self._file is not None, overrides)
 
 
-def join(ticket: str, client: ClientMaker | NumPyClient | None = None, **wishes: Any) -> Result:
-    """Takes part in a running swarm with what `starling invite` has printed, until it is over.
+def join(ticket: str, client: ClientMaker | NumPyClient | None = None, **options: Any) -> Result:
+    """Takes part in a running swarm as a guest, until the run is over.
 
-    client: as in `Swarm.train`, or the member itself. Other words are those of `train`, too.
+    Args:
+        ticket: What `starling invite` has printed.
+        client: As in `Swarm.train`, or the member itself.
+        **options: The keywords of `Swarm.train`, except `rounds`, `host` and `key`, which the
+            ticket decides.
+
+    Returns:
+        The model, and the history of the rounds in which the guest took part.
+
+    Raises:
+        TypeError: A keyword is unknown.
+        RuntimeError: The ticket cannot be read.
+        RunFailed: The run ended before its work was done.
     """
-    made = (lambda _node: client) if isinstance(client, NumPyClient) else client
-    return _run("[]", None, made, dict(wishes, ticket=ticket))
-
-
-def _as_setting(value: Any) -> str:
-    """As after --set, where a text has no quotes."""
-    if isinstance(value, (str, os.PathLike)):
-        return str(os.fspath(value))
-    return json.dumps(value, default=os.fspath)
-
-
-def _leaves(described: Mapping[str, Any], path: str) -> list[tuple[str, Any]]:
-    found: list[tuple[str, Any]] = []
-    for name, value in described.items():
-        deeper = isinstance(value, Mapping) and name != "class_weights"  # its keys are classes
-        found += _leaves(value, f"{path}{name}.") if deeper else [(path + name, value)]
-    return found
-
-
-def _run(text: str, file: str | None, client: ClientMaker | None,
-         wishes: dict[str, Any]) -> Result:
-    shapes: Shapes | None = None
-    if client is not None:
-        make = client
-        first = make(0)
-        begun = [np.asarray(one) for one in first.get_parameters({"round": 0})]
-        shapes = own = Shapes(begun)
-        waiting = [first]  # until node 0 begins
-
-        def member(node: int) -> FlatMember:
-            return FlatMember(waiting.pop() if node == 0 and waiting else make(node), own)
-
-        shares = "ticket" in wishes or file is not None and _native.names_model(file)
-        wishes = dict(wishes, member=member, start=flat(begun), shares_model=shares)
-    caller = sys._getframe(2)  # pylint: disable=protected-access
-    place = caller.f_code.co_filename, caller.f_lineno
-
-    def warn(message: str) -> None:
-        """Called on a thread of the runtime, whose stack does not lead to the caller."""
-        warnings.warn_explicit(message, UserWarning, *place)
-
-    if client is not None and wishes.get("resume"):
-        warn("a checkpoint holds a client's parameters only: the resumed run starts without "
-             "whatever else the client keeps, such as optimizer state")
-    figures = _native.run(text, file or "", dict(wishes, on_warning=warn))
-    model = figures.pop("model")
-    return Result(loss=figures["loss"], accuracy=figures["accuracy"],
-                  parameters=shapes.split(model) if shapes and model.size else [np.array(model)],
-                  history=figures.pop("history"), figures=figures)
+    reject_unknown("join", options, _JOIN)
+    if not isinstance(ticket, str):
+        raise TypeError(f"ticket: expected what `starling invite` prints, found {ticket!r:.60}")
+    is_member = hasattr(client, "fit") and not isinstance(client, type)
+    checked = read_options({**options, "ticket": ticket.strip()}, client is not None)
+    return Run("[]", "", checked).execute((lambda node: client) if is_member else client)

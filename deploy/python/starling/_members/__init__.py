@@ -1,0 +1,1 @@
+"""How Python clients become members of a run. Nothing here is public."""

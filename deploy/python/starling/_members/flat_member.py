@@ -1,0 +1,132 @@
+"""A client as the runtime calls it: with one flat vector."""
+from __future__ import annotations
+
+import dataclasses
+import hashlib
+import json
+from typing import Any, Callable
+
+import numpy as np
+
+from starling._members import returns, tensor_format
+from starling._members.factory import defines
+from starling._members.layout import Layout, Memory
+from starling._members.module_hooks import ModuleHooks
+from starling._members.tensors import Tensor, to_tensor
+from starling._members.torch_threads import ThreadLimit
+from starling.client import Array, NumPyClient
+
+
+@dataclasses.dataclass
+class Shared:
+    """What all members of a process have in common."""
+
+    layout: Layout
+    by_name: bool
+    config: Callable[[int, int, bool], dict[str, Any]]  # of node, round, and whether it is for fit
+    threads: ThreadLimit
+    warn: Callable[[str], None]
+    # The round in which an integer array first came back as floats.
+    floats_since: dict[str, int] = dataclasses.field(default_factory=dict)
+
+
+class FlatMember:
+    """Its methods are called on the runtime's threads, one at a time."""
+
+    def __init__(self, client: NumPyClient, node: int, hooks: ModuleHooks | None,
+                 shared: Shared) -> None:
+        self.client, self.node, self.hooks = client, node, hooks
+        self.memory = Memory()
+        self._shared = shared
+
+    def fit(self, vector: Array, number: int) -> tuple[Array, int, dict[str, float]]:
+        shared, source = self._shared, f"fit of node {self.node}"
+        shared.threads.apply()
+        returned = self.client.fit(self._decode(vector, number - 1),
+                                   shared.config(self.node, number, True))
+        parameters, examples, metrics = returns.triple(returned, "parameters", source)
+        layout = shared.layout
+        tensors = returns.in_order(parameters, layout.names, layout.shapes, shared.by_name, source)
+        update = layout.encode(tensors, vector, self.memory)
+        for name in self.memory.floats:
+            shared.floats_since.setdefault(name, number)
+        self._warn_of_losses(update)
+        return update, examples, returns.numeric_metrics(metrics, "fit", shared.warn)
+
+    def evaluate(self, vector: Array, number: int) -> tuple[int, dict[str, float]]:
+        shared, source = self._shared, f"evaluate of node {self.node}"
+        if not defines(self.client, "evaluate"):
+            return 0, {}
+        shared.threads.apply()
+        returned = self.client.evaluate(self._decode(vector, number),
+                                        shared.config(self.node, number, False))
+        loss, examples, metrics = returns.triple(returned, "loss", source)
+        numbers = returns.numeric_metrics(metrics, "evaluate", shared.warn)
+        if loss is not None:
+            value = returns.as_number(loss)
+            if value is None:
+                raise TypeError(f"{source}: the loss must be one number, found {loss!r:.60}")
+            numbers["loss"] = value
+        return examples, numbers
+
+    def save_state(self) -> bytes:
+        self._shared.threads.apply()
+        own = self.client.save_state() if defines(self.client, "save_state") else b""
+        if not isinstance(own, (bytes, bytearray, memoryview)):
+            raise TypeError(f"save_state of node {self.node} must return bytes, "
+                            f"found {type(own).__name__}")
+        arrays = {"client": np.frombuffer(bytes(own), np.uint8),
+                  **{f"kept/{name}": one for name, one in self.memory.kept.items()},
+                  **{f"origin/{name}": one for name, one in self._shared.layout.origins().items()}}
+        notes = {"layout": self._layout_hash(), "changed": sorted(self.memory.changed),
+                 "floats": sorted(self.memory.floats)}
+        return tensor_format.encode({name: to_tensor(one) for name, one in arrays.items()},
+                                    {"member": json.dumps(notes)})
+
+    def load_state(self, data: bytes) -> None:
+        try:
+            tensors, metadata = tensor_format.decode(bytes(data))
+            notes = tensor_format.parse_json(metadata["member"], "its description")
+            if notes["layout"] != self._layout_hash():
+                raise ValueError("it is of a model with other names or shapes")
+            self.memory = Memory(_group(tensors, "kept/"), set(notes["changed"]),
+                                 set(notes["floats"]))
+            own = tensors["client"].array.tobytes()
+        except (ValueError, KeyError, TypeError) as error:
+            raise ValueError(f"resume: the state of node {self.node} cannot be used: {error}"
+                             ) from None
+        self._shared.layout.restore_origins(_group(tensors, "origin/"))
+        self._shared.floats_since.update(dict.fromkeys(self.memory.floats, 0))
+        if own and not defines(self.client, "load_state"):
+            raise TypeError(f"resume: the checkpoint holds a state of node {self.node}, but "
+                            f"{type(self.client).__name__} does not define load_state")
+        if own:
+            self.client.load_state(own)
+
+    def _decode(self, vector: Array, rounds_in_it: int) -> Any:
+        since = self._shared.floats_since.copy()
+        self.memory.floats.update(name for name in since if since[name] <= rounds_in_it)
+        tensors = self._shared.layout.decode(vector, self.memory)
+        arrays = {name: tensor.array for name, tensor in tensors.items()}
+        return arrays if self._shared.by_name else list(arrays.values())
+
+    def _warn_of_losses(self, update: Array) -> None:
+        """Warns of training that will not reach the other members."""
+        if not np.isfinite(update).all():
+            names = self._shared.layout.names_where(update, lambda part: ~np.isfinite(part))
+            self._shared.warn(f"fit of node {self.node} returned numbers that are not finite in "
+                              f"{returns.shortened(names)}; such an update is rejected")
+        changed = self.hooks.changed_frozen() if self.hooks else []
+        if changed:
+            self._shared.warn(f"{returns.shortened(changed)} were frozen at the start and do not "
+                              "travel, but they have changed since; pass share_all=True to Member")
+
+    def _layout_hash(self) -> str:
+        layout = self._shared.layout
+        text = json.dumps([layout.names, layout.shapes])
+        return hashlib.blake2b(text.encode(), digest_size=16).hexdigest()
+
+
+def _group(tensors: dict[str, Tensor], prefix: str) -> dict[str, Array]:
+    return {name.removeprefix(prefix): one.array.copy()
+            for name, one in tensors.items() if name.startswith(prefix)}

@@ -1,0 +1,195 @@
+"""The Python members of this process, from making them to the final model."""
+from __future__ import annotations
+
+import dataclasses
+from typing import Any, Callable, Mapping
+
+import numpy as np
+
+from starling._members import start as starts
+from starling._members.factory import Factory, defines
+from starling._members.flat_member import FlatMember, Shared
+from starling._members.layout import Layout, Memory
+from starling._members.matching import Source, has_fractions
+from starling._members.module_hooks import ModuleHooks
+from starling._members.returns import shortened
+from starling._members.tensor_file import hash_of_tensors
+from starling._members.tensors import Tensor
+from starling._members.torch_threads import ThreadLimit, usable_cores
+from starling.client import Array, NumPyClient
+
+SUPPORTED = ("fedprox", "label_flip")
+
+
+@dataclasses.dataclass(frozen=True)
+class Plan:
+    """What the members need to know about the run."""
+
+    info: Mapping[str, Any]  # from _native.describe
+    threads: int  # of the runtime; 0: one for each core
+    shares_model: bool  # members in C++ train the same vector
+    config: Any  # the user's: a mapping, a function of the round, or None
+    warn: Callable[[str], None]
+
+    def config_for(self, node: int, number: int, fitting: bool) -> dict[str, Any]:
+        own = self.config(number) if callable(self.config) else self.config
+        config = {**(own or {}), "round": number, "node": node}
+        if fitting and self.info["strategy"] == "fedprox":
+            config["proximal_mu"] = self.info["mu"]
+        if fitting and self.info["attack"] == "label_flip" and node in self.info["adversaries"]:
+            config["flip_labels"] = True
+        return config
+
+
+class LocalMembers:
+    """Makes the clients on the calling thread, in order, so that seeds have their usual effect."""
+
+    def __init__(self, factory: Factory, plan: Plan) -> None:
+        self._factory, self._plan = factory, plan
+        self.shares_model = plan.shares_model
+        self._clients = {node: factory(node) for node in plan.info["local_nodes"]}
+        cores = plan.info.get("cores") or usable_cores()
+        # Clients that take turns of their own accord, as Flower's do, say how many run at once.
+        limits = [getattr(one, "members_at_once", None) for one in self._clients.values()]
+        self._at_once = min(plan.threads or cores, len(limits), *filter(None, limits))
+        self.threads = ThreadLimit(self._at_once, cores)
+        self._hooks = {node: self._hooks_of(one, node) for node, one in self._clients.items()}
+        self._first = min(self._clients, default=-1)
+        self._members: dict[int, FlatMember] = {}
+        self._resumes = False
+        self._check_that_nothing_is_shared()
+
+    def agree_on_start(self, source: Source | None,
+                       exchange: Callable[[bytes], bytes | None] | None) -> None:
+        """`exchange` trades this host's payload for the first host's, as `exchange_start` does."""
+        hooks, warn = self._hooks.get(self._first), self._plan.warn
+        start = self._own_start(self._first, source) if self._clients else None
+        payload = starts.to_payload(start, hooks) if start and exchange else b""
+        agreed = exchange(payload) if exchange else None
+        if agreed and agreed != payload:
+            start = self._adopt(start, starts.from_payload(agreed), source)
+        elif agreed is None and hooks and hooks.frozen and self._plan.info["host"]:
+            warn("this host's frozen parameters cannot be compared with those of the others, "
+                 "which are running already: make sure that they are the same")
+        # A host without nodes that has heard no start still needs the names and shapes.
+        self._start = start or self._own_start(0, source)
+        for node, other in self._hooks.items():
+            if node != self._first:
+                self._align(other, node)
+        layout = Layout(self._start.shared, warn)
+        if layout.size == 0:
+            raise ValueError("the members have no parameters to train: all are empty or frozen")
+        self._shared = Shared(layout, self._start.by_name, self._plan.config_for, self.threads,
+                              warn)
+
+    def options(self) -> dict[str, Any]:
+        """Returns the members' options for `_native.run`."""
+        return {"member": self._member, "start": self._shared.layout.first_vector(),
+                "shares_model": self.shares_model, "supports": self._start.supports}
+
+    def prepare_to_resume(self) -> None:
+        self._resumes = True
+        if self._clients:  # the members' states have them; older checkpoints had no offsets
+            self._shared.layout.restore_origins({})
+        if not all(defines(client, "save_state") for client in self._clients.values()):
+            self._plan.warn("a checkpoint holds only the parameters of a client without save_state "
+                            "and load_state: the resumed run starts without whatever else the "
+                            "client keeps, such as optimizer state")
+
+    def final_model(self, vector: Array) -> dict[str, Tensor]:
+        """Returns the whole model. What does not travel is that of the first member."""
+        # Only members that the runtime has used have loaded their state from a checkpoint.
+        start, hooks = self._start, self._hooks.get(min(self._members, default=self._first))
+        self._warn_if_frozen_differ()
+        tensors = self._shared.layout.decode(vector, self._final_memory(vector))
+        unshared = hooks.read(hooks.frozen + hooks.local) if hooks else start.unshared
+        tensors.update({name: one.copy() for name, one in unshared.items()})
+        sources = {name: start.aliases.get(name, name) for name in start.names or tensors}
+        missing = [name for name, source in sources.items() if source not in tensors]
+        if missing:
+            self._plan.warn(f"this host has no member, so its model lacks the frozen parameters "
+                            f"{shortened(missing)}: load it with strict=False")
+        return {name: tensors[source] for name, source in sources.items() if source in tensors}
+
+    def _warn_if_frozen_differ(self) -> None:
+        used = [one.hooks for one in self._members.values() if one.hooks and self._resumes]
+        if len({hooks.frozen_hash() for hooks in used}) > 1:
+            self._plan.warn("some members had no state in the checkpoint, and have trained with "
+                            "other frozen parameters than the rest: make the modules as in the "
+                            "first run, with the same torch.manual_seed")
+
+    def _final_memory(self, vector: Array) -> Memory:
+        members = [self._members[node] for node in sorted(self._members)]
+        memory = Memory(members[0].memory.kept if members else {})
+        for member in members:
+            memory.changed |= member.memory.changed
+        memory.floats = set(self._shared.floats_since)
+        if not members:  # nobody here has seen whether integers come back as floats
+            memory.floats.update(self._shared.layout.names_where(
+                vector, lambda part: np.asarray(has_fractions(Tensor(part, "float32")))))
+        return memory
+
+    def _member(self, node: int) -> FlatMember:
+        """Called by the runtime, and again when it restarts a node."""
+        if node in self._members or node not in self._clients:
+            client = self._factory(node)
+            if client is not self._clients.get(node):
+                hooks = self._hooks_of(client, node)
+                self._align(hooks, node)
+                self._clients[node], self._hooks[node] = client, hooks
+        member = FlatMember(self._clients[node], node, self._hooks[node], self._shared)
+        self._members[node] = member
+        return member
+
+    def _hooks_of(self, client: NumPyClient, node: int) -> ModuleHooks | None:
+        join = getattr(client, "_join_run", None)
+        if join is None:
+            return None
+        hooks: ModuleHooks | None = join(seed=(self._plan.info["seed"], node),
+                                         alone=self._at_once <= 1,
+                                         share_all=self._plan.shares_model)
+        return hooks
+
+    def _own_start(self, node: int, source: Source | None) -> starts.Start:
+        clients = list(self._clients.values()) or [self._factory(node)]
+        hooks = self._hooks[node] if self._clients else self._hooks_of(clients[0], node)
+        start = starts.first_start(clients[0], node, hooks, {"round": 0, "node": node}, source,
+                                   self._plan.warn)
+        start.supports = [name for name in SUPPORTED
+                          if all(name in getattr(one, "supports", ()) for one in clients)]
+        return start
+
+    def _adopt(self, start: starts.Start | None, first: starts.Start, source: Source | None
+               ) -> starts.Start:
+        if start is None:
+            start, before = first, ""
+        else:
+            before = hash_of_tensors(start.shared) if source else ""
+            starts.adopt(start, self._hooks[self._first], first, self._plan.warn)
+        if source and before != hash_of_tensors(start.shared):
+            self._plan.warn(f"{source.label} has no effect on this host: all begin with the "
+                            "parameters of the first host that has a member")
+        return start
+
+    def _align(self, hooks: ModuleHooks | None, node: int) -> None:
+        first = self._hooks.get(self._first)
+        if hooks is None or first is None:
+            return
+        try:
+            hooks.copy_unshared_from(first)
+        except ValueError as error:
+            raise ValueError(f"the members of nodes {node} and {self._first} have different "
+                             f"models: {error}") from None
+
+    def _check_that_nothing_is_shared(self) -> None:
+        owners: dict[int, int] = {}
+        for node, hooks in self._hooks.items():
+            for address, what in (hooks.exclusive_objects() if hooks else {}).items():
+                if owners.setdefault(address, node) == node:
+                    continue
+                message = (f"the members of nodes {owners[address]} and {node} share {what}: make "
+                           "a new module and optimizer for each node")
+                if self._at_once > 1:
+                    raise ValueError(message)
+                self._plan.warn(message)  # they take turns, so only the optimizer's state mixes
+                return

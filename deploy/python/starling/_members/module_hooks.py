@@ -1,0 +1,49 @@
+"""What a run needs from a client that shares only a part of its model, as a PyTorch Member does."""
+from __future__ import annotations
+
+import abc
+from typing import Any, Mapping
+
+from starling._members.tensors import Tensor
+
+# Frozen parameters up to this size are sent to other hosts once, and are kept in checkpoints.
+# Larger ones are compared by their hash.
+FROZEN_BYTES_MAX = 4 << 20
+
+
+class ModuleHooks(abc.ABC):
+    """A model's entries by name. Each is in exactly one of shared, frozen, local and aliases."""
+
+    names: list[str]  # all of them, in order
+    shared: list[str]  # what get_parameters returns
+    frozen: list[str]  # parameters that are not trained
+    local: list[str]  # buffers that cannot be averaged
+    aliases: dict[str, str]  # a tied entry, and the first entry with the same memory
+
+    @abc.abstractmethod
+    def read(self, names: list[str]) -> dict[str, Tensor]:
+        """The result may share memory with the model."""
+
+    @abc.abstractmethod
+    def write(self, tensors: Mapping[str, Tensor]) -> None:
+        """Overwrites these entries."""
+
+    @abc.abstractmethod
+    def copy_unshared_from(self, first: Any) -> None:
+        """Takes over the frozen and local entries from the hooks of another member."""
+
+    @abc.abstractmethod
+    def frozen_are_small(self) -> bool:
+        """Whether they have at most FROZEN_BYTES_MAX."""
+
+    @abc.abstractmethod
+    def frozen_hash(self) -> str:
+        """Computed at most once while the frozen entries stay as they are."""
+
+    @abc.abstractmethod
+    def changed_frozen(self) -> list[str]:
+        """Cheaply finds frozen entries that were trained after all, since `write` or the copy."""
+
+    @abc.abstractmethod
+    def exclusive_objects(self) -> dict[int, str]:
+        """Describes, by address, what two members cannot use at the same time."""

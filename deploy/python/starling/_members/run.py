@@ -1,0 +1,142 @@
+"""One run, from the user's keywords to the result."""
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import pathlib
+import sys
+import warnings
+from typing import Any, Callable, Mapping
+
+import numpy as np
+
+from starling import _native, calls, progress
+from starling._members.factory import Factory
+from starling._members.local_members import LocalMembers, Plan
+from starling._members.options import Options
+from starling._members.start import source_of
+from starling._members.tensor_file import MODEL_NAME
+from starling.callbacks import Callback
+from starling.result import Result, RunFailed
+
+
+class Warner:
+    """Issues each warning once, for the user's line: actor threads have no stack that leads there.
+
+    Only the first few warnings of one kind are issued, because each node may have its own.
+    """
+
+    _KIND_LENGTH, _OF_A_KIND_MAX = 12, 20
+
+    def __init__(self) -> None:
+        frame = sys._getframe(1)
+        while frame.f_back and frame.f_globals.get("__name__", "").startswith("starling."):
+            frame = frame.f_back
+        self._place = frame.f_code.co_filename, frame.f_lineno
+        self._seen: dict[str, set[str]] = {}
+
+    def __call__(self, message: str) -> None:
+        seen = self._seen.setdefault(message[:self._KIND_LENGTH], set())
+        if message not in seen and len(seen) < self._OF_A_KIND_MAX:
+            seen.add(message)
+            warnings.warn_explicit(message, UserWarning, *self._place)
+
+
+@dataclasses.dataclass
+class Run:
+    """`text` and `file` are as `_native.run` takes them."""
+
+    text: str
+    file: str
+    options: Options
+    warn: Warner = dataclasses.field(default_factory=Warner)
+
+    def execute(self, client: Any) -> Result:
+        native = {**self.options.native, "on_warning": self.warn}
+        info = _native.describe(self.text, self.file, native)
+        members = None if client is None else self._prepare(client, info, native)
+        callbacks = list(self.options.callbacks)
+        wanted = progress.wanted() if self.options.progress is None else self.options.progress
+        if wanted and not any(isinstance(one, progress.ProgressBar) for one in callbacks):
+            callbacks.append(progress.ProgressBar())
+        listeners: list[Callable[..., None]] = [one.on_round for one in callbacks]
+        listeners += [self.options.on_round] if self.options.on_round else []
+        if listeners:
+            native["on_round"] = lambda figures: [listen(dict(figures)) for listen in listeners]
+        result = None
+        with contextlib.ExitStack() as stack:
+            def end(callback: Callback) -> None:
+                callback.on_end(result)
+
+            for callback in callbacks:
+                stack.callback(end, callback)
+                callback.on_start(info)
+            with members.threads if members else contextlib.nullcontext():
+                result = self._checked(self._run(native, members), members is not None)
+        return result
+
+    def _prepare(self, client: Any, info: Mapping[str, Any], native: dict[str, Any]
+                 ) -> LocalMembers:
+        options, shares = self.options, self._shares_model(info)
+        if shares and options.initial_parameters is not None:
+            self.warn("initial_parameters gives only the names and shapes: a model that the swarm "
+                      "file names begins as its seed or start_from says")
+        start_from = None if shares else native.pop("start_from", None)
+        source = source_of(options.initial_parameters, start_from, self.warn)
+        threads = 1 if native["virtual_time"] else native["threads"]
+        members = LocalMembers(Factory(client, info, options.run_config),
+                               Plan(info, threads, shares, options.config, self.warn))
+
+        def exchange(payload: bytes) -> bytes | None:
+            return calls.exchange_start(self.text, self.file, native, payload,
+                                        absent=native.setdefault("absent", []))
+
+        members.agree_on_start(source, exchange if "host" in native and not shares else None)
+        native.update(members.options(), started_from_model=start_from is not None)
+        if "resume" in native:
+            members.prepare_to_resume()
+        return members
+
+    def _shares_model(self, info: Mapping[str, Any]) -> bool:
+        """Whether the vector is that of a model in C++. A guest may also meet the default model."""
+        if "ticket" in self.options.native:
+            return info["names_model"] or any(key.startswith("data.") for key in info["keys_set"])
+        return bool(self.file and info["names_model"])
+
+    def _run(self, native: Mapping[str, Any], members: LocalMembers | None) -> Result:
+        partial: list[dict[str, Any]] = []
+        try:
+            figures = _native.run(self.text, self.file, {**native, "on_result": partial.append})
+        except BaseException:
+            if partial and members and "report" in native:
+                with contextlib.suppress(OSError, ValueError):  # the first fault is the one to show
+                    self._finish(partial[0], members)
+            raise
+        return self._finish(figures, members)
+
+    def _finish(self, figures: dict[str, Any], members: LocalMembers | None) -> Result:
+        vector, history = figures.pop("model"), figures.pop("history")
+        if members is None or not vector.size:
+            return Result(figures["loss"], figures["accuracy"], [np.array(vector)], history,
+                          figures)
+        model = members.final_model(vector)
+        result = Result(figures["loss"], figures["accuracy"],
+                        [one.array for one in model.values()], history, figures,
+                        {name: one.dtype for name, one in model.items()})
+        report = self.options.native.get("report")
+        if report and not members.shares_model and (history or figures["succeeded"]):
+            result.save(pathlib.Path(report, MODEL_NAME))
+        return result
+
+    def _checked(self, result: Result, has_members: bool) -> Result:
+        figures = result.figures
+        detail = f": {figures['detail']}" if figures["detail"] else ""
+        after = f"after {figures['rounds']} rounds ({figures['stopped_by']}){detail}"
+        if not figures["succeeded"]:
+            raise RunFailed(f"the run failed {after}", result)
+        if figures["stopped_by"] == "hosts_gone":
+            self.warn(f"the run ended early, {after}")
+        refused = sum(one["refused"] for one in result.history)
+        if has_members and refused and not any(one["accepted"] for one in result.history):
+            raise RunFailed(f"the run trained nothing: all {refused} updates were rejected", result)
+        return result

@@ -1,0 +1,146 @@
+"""Model files with the hashes of docs/reference/model-file.md."""
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import pathlib
+import secrets
+from typing import Iterable, Mapping, NamedTuple
+
+from starling._members import tensor_format
+from starling._members.tensors import Tensor
+
+MODEL_NAME = "model.safetensors"
+_HASHES = ("content_hash", "typed_hash", "metadata_hash")
+_NOT_IN_METADATA_HASH = ("content_hash", "metadata_hash", "model_hash", "format")
+_VERSION = "2"
+
+
+class TensorFile(NamedTuple):
+    """What a file holds. `ordered` says whether it recorded the order of its tensors."""
+
+    tensors: dict[str, Tensor]
+    metadata: dict[str, str]
+    warnings: list[str]
+    ordered: bool
+
+
+def hash_of_tensors(tensors: Mapping[str, Tensor]) -> str:
+    """Hashes a line `"NAME" F32 [3,2]` for each tensor, then the bytes of each."""
+    digest = hashlib.blake2b(digest_size=32)
+    for name, (array, dtype) in tensors.items():
+        shape = json.dumps(array.shape, separators=(",", ":"))
+        code = tensor_format.CODES.get(dtype, dtype)
+        digest.update(_utf8(f"{json.dumps(name, ensure_ascii=False)} {code} {shape}\n"))
+    for tensor in tensors.values():
+        digest.update(tensor_format.raw_bytes(tensor))
+    return digest.hexdigest()
+
+
+def write(path: pathlib.Path, tensors: Mapping[str, Tensor], metadata: Mapping[str, str]) -> None:
+    """Writes the file with its hashes. An earlier file stays whole until the new one is."""
+    singles, others = _by_hash(tensors)
+    notes = {**metadata, "metadata_version": _VERSION, "content_hash": hash_of_tensors(singles),
+             "tensor_order": json.dumps(list(tensors), separators=(",", ":"))}
+    if others:
+        notes["typed_hash"] = hash_of_tensors(others)
+    notes["metadata_hash"] = _hash_of_metadata(notes)
+    _replace(path, tensor_format.pieces(tensors, notes))
+
+
+def read(path: str | os.PathLike[str]) -> TensorFile:
+    """Reads a safetensors file, or the model of a run's folder, and checks its hashes.
+
+    Raises ValueError, with the path, if the file is missing, unreadable or damaged.
+    """
+    file = pathlib.Path(path).expanduser()
+    try:
+        if file.is_dir():
+            file /= MODEL_NAME
+        tensors, metadata = tensor_format.decode(_read_bytes(file))
+        ordered = _in_recorded_order(tensors, metadata)
+        warnings = _check_hashes(ordered or tensors, metadata)
+    except OSError as error:
+        raise ValueError(f"{file}: cannot be read: {error.strerror}") from error
+    except ValueError as error:
+        raise ValueError(f"{file}: {error}") from None
+    return TensorFile(ordered or tensors, metadata, [f"{file}: {text}" for text in warnings],
+                      ordered is not None)
+
+
+def _read_bytes(file: pathlib.Path) -> bytes:
+    size = file.stat().st_size
+    if not file.is_file():
+        raise ValueError("it is not a regular file")
+    if size > os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE"):
+        raise ValueError("it is larger than this machine's memory")
+    data = file.read_bytes()
+    if data[8:9] != b"{" and data.startswith((b"PK\x03\x04", b"\x80", b"\x93NUMPY")):
+        raise ValueError("it is a file of torch.save, pickle or NumPy (accepted: safetensors); "
+                         "load it yourself and pass the result as initial_parameters")
+    return data
+
+
+def _replace(path: pathlib.Path, pieces: Iterable[bytes | memoryview]) -> None:
+    pending = path.with_name(f".{path.name}.{secrets.token_hex(4)}.part")
+    try:
+        with open(pending, "xb") as file:
+            file.writelines(pieces)
+            file.flush()
+            os.fsync(file.fileno())
+        os.replace(pending, path)
+    finally:
+        pending.unlink(missing_ok=True)
+
+
+def _utf8(text: str) -> bytes:
+    return text.encode(errors="surrogatepass")
+
+
+def _by_hash(tensors: Mapping[str, Tensor]) -> tuple[dict[str, Tensor], dict[str, Tensor]]:
+    """Returns the tensors that content_hash covers, and those that typed_hash covers."""
+    return ({name: one for name, one in tensors.items() if one.dtype == "float32"},
+            {name: one for name, one in tensors.items() if one.dtype != "float32"})
+
+
+def _hash_of_metadata(metadata: Mapping[str, str]) -> str:
+    digest = hashlib.blake2b(digest_size=32)
+    for key in sorted(metadata.keys() - _NOT_IN_METADATA_HASH):
+        for text in _utf8(key), _utf8(metadata[key]):
+            digest.update(len(text).to_bytes(8, "little") + text)
+    return digest.hexdigest()
+
+
+def _in_recorded_order(tensors: Mapping[str, Tensor], metadata: Mapping[str, str]
+                       ) -> dict[str, Tensor] | None:
+    order = tensor_format.parse_json(metadata.get("tensor_order", "null"), "tensor_order")
+    if not isinstance(order, list) or sorted(map(str, order)) != sorted(tensors):
+        return None
+    return {str(name): tensors[str(name)] for name in order}
+
+
+def _check_hashes(tensors: Mapping[str, Tensor], metadata: Mapping[str, str]) -> list[str]:
+    """Returns warnings. Files of other programs have no hashes, and get none."""
+    if metadata.get("metadata_version", _VERSION) != _VERSION:
+        raise ValueError(f"its metadata_version is not {_VERSION}: it is damaged, or needs a "
+                         "newer Starling")
+    singles, others = _by_hash(tensors)
+    converted = "typed_hash" not in metadata and any(one.is_float for one in others.values())
+    found = {"metadata_hash": _hash_of_metadata(metadata)}
+    if "content_hash" in metadata and not converted:
+        found["content_hash"] = hash_of_tensors(singles)
+    if "typed_hash" in metadata:
+        found["typed_hash"] = hash_of_tensors(others)
+    for key, value in found.items():
+        if metadata.get(key, value) != value:
+            remove = ", ".join(one for one in _HASHES if one in metadata)
+            raise ValueError(f"the file is damaged or was edited: it does not match its {key}. "
+                             f"Copy it again; if the edit is intended, remove {remove} from its "
+                             "metadata")
+    if "content_hash" in metadata and converted:
+        return ["its tensors were converted, so they cannot be checked against its content_hash"]
+    if "metadata_version" in metadata:
+        return [f"it has no {key}, so damage could go unnoticed"
+                for key in ("content_hash", "metadata_hash") if key not in metadata]
+    return []

@@ -1,0 +1,1 @@
+"""The parts of `starling.pytorch`. Nothing here is public."""

@@ -1,0 +1,139 @@
+"""Sorts a module's `state_dict` into what travels and what does not."""
+from __future__ import annotations
+
+import hashlib
+from typing import Any, Mapping
+
+import torch
+
+from starling._members.layout import TRAVELLING_FLOAT_MAX
+from starling._members.module_hooks import FROZEN_BYTES_MAX, ModuleHooks
+from starling._members.returns import require_names, shortened
+from starling._members.tensor_file import hash_of_tensors
+from starling._members.tensors import Tensor, to_tensor, to_torch
+
+_SAMPLES = 61  # entries of each frozen tensor that are watched for changes
+
+
+class ModuleState(ModuleHooks):
+    """With `share_all`, every floating-point entry travels."""
+
+    def __init__(self, module: torch.nn.Module, optimizer: Any, share_all: bool) -> None:
+        self._module, self._optimizer = module, optimizer
+        entries = self.entries()
+        self.names = list(entries)
+        self.shared, self.frozen, self.local, self.aliases = [], [], [], {}
+        first_with: dict[Any, str] = {}
+        for name, tensor in entries.items():
+            _require_plain(name, tensor)
+            first = first_with.setdefault(_identity(tensor), name)
+            if share_all and tensor.is_floating_point():
+                self.shared.append(name)
+            elif first != name:
+                self.aliases[name] = first
+            elif isinstance(tensor, torch.nn.Parameter):
+                (self.shared if tensor.requires_grad else self.frozen).append(name)
+            else:
+                (self.shared if _can_be_averaged(tensor) else self.local).append(name)
+        self._hash: list[str] = []  # members with the same frozen parameters share this list
+        self._samples = self._sample_frozen()
+
+    def entries(self) -> dict[str, torch.Tensor]:
+        """Looked up each time, because a module may replace its buffers."""
+        return dict(self._module.state_dict(keep_vars=True))
+
+    def read(self, names: list[str]) -> dict[str, Tensor]:
+        entries = self.entries()
+        return {name: to_tensor(entries[name]) for name in names}
+
+    def write(self, tensors: Mapping[str, Tensor]) -> None:
+        entries = self.entries()
+        with torch.no_grad():
+            for name, tensor in tensors.items():
+                if entries[name].shape != tensor.array.shape:
+                    raise ValueError(f"{name!r} has the shape {tuple(entries[name].shape)}, but "
+                                     f"was given {tensor.array.shape}")
+                entries[name].copy_(_as_torch(tensor))
+        if any(name in tensors for name in self.frozen):
+            self._hash, self._samples = [], self._sample_frozen()
+
+    def copy_unshared_from(self, first: ModuleState) -> None:
+        own, theirs = self.entries(), first.entries()
+        require_names(own, theirs, "the state_dict")
+        differing = [name for name in own if own[name].shape != theirs[name].shape]
+        if differing:
+            raise ValueError(f"the shapes of {shortened(differing)} differ")
+        if self.shared != first.shared:
+            names = sorted(set(self.shared) ^ set(first.shared))
+            raise ValueError(f"{shortened(names)} are frozen or tied in only one of them"
+                             if names else "their parameters are in a different order")
+        with torch.no_grad():
+            for name in self.frozen + self.local:
+                if _identity(own[name]) != _identity(theirs[name]):
+                    own[name].copy_(theirs[name])
+        self._hash, self._samples = first._hash, self._sample_frozen()
+
+    def frozen_are_small(self) -> bool:
+        entries = self.entries()
+        return sum(entries[name].numel() * entries[name].element_size()
+                   for name in self.frozen) <= FROZEN_BYTES_MAX
+
+    def frozen_hash(self) -> str:
+        if not self._hash:
+            entries = self.entries()
+            each = [hash_of_tensors({name: to_tensor(entries[name])}) for name in self.frozen]
+            self._hash.append(hashlib.blake2b("".join(each).encode(), digest_size=32).hexdigest())
+        return self._hash[0]
+
+    def changed_frozen(self) -> list[str]:
+        return [name for name, sample in self._sample_frozen().items()
+                if sample != self._samples[name]]
+
+    def exclusive_objects(self) -> dict[int, str]:
+        entries = self.entries()
+        trained = [name for name in self.shared
+                   if entries[name].requires_grad and entries[name].numel()]
+        return {id(self._module): "one module", id(self._optimizer): "one optimizer",
+                **{entries[name].data_ptr(): f"the parameter {name!r}" for name in trained}}
+
+    def _sample_frozen(self) -> dict[str, bytes]:
+        entries = self.entries() if self.frozen else {}
+        samples = {}
+        for name in self.frozen:
+            tensor = entries[name].detach()
+            count = min(_SAMPLES, tensor.numel())
+            places = torch.arange(count, device=tensor.device) * tensor.numel() // max(1, count)
+            picked = tensor.reshape(-1)[places] if tensor.is_contiguous() else tensor.take(places)
+            samples[name] = to_tensor(picked).array.tobytes()
+        return samples
+
+
+def _as_torch(tensor: Tensor) -> torch.Tensor:
+    """Avoids a copy where PyTorch can use the array's memory."""
+    flags = tensor.array.flags
+    if flags.writeable and flags.c_contiguous and tensor.array.dtype.kind != "V":
+        return torch.from_numpy(tensor.array)
+    copy: torch.Tensor = to_torch(tensor)
+    return copy
+
+
+def _identity(tensor: torch.Tensor) -> Any:
+    if tensor.numel() == 0:
+        return id(tensor)
+    return tensor.device, tensor.data_ptr(), tensor.dtype, tensor.shape, tensor.stride()
+
+
+def _can_be_averaged(buffer: torch.Tensor) -> bool:
+    return buffer.is_floating_point() and bool(
+        (buffer.double().abs() <= TRAVELLING_FLOAT_MAX).all())
+
+
+def _require_plain(name: str, entry: Any) -> None:
+    if torch.nn.parameter.is_lazy(entry):
+        raise ValueError(f"{name!r} belongs to a lazy module: run one batch through it first")
+    if not isinstance(entry, torch.Tensor) or entry.layout != torch.strided or entry.is_quantized:
+        raise TypeError(f"the state_dict's entry {name!r} is not a dense tensor; a buffer can be "
+                        "left out of it with register_buffer(..., persistent=False)")
+    if entry.is_complex() and entry.requires_grad:
+        raise TypeError(f"the parameter {name!r} is complex (accepted: real floats); store it as "
+                        "pairs, and use torch.view_as_complex in forward")

@@ -1,0 +1,112 @@
+"""What a run returns, and what it raises if it fails."""
+from __future__ import annotations
+
+import dataclasses
+import importlib
+import os
+import pathlib
+import warnings
+from typing import Any, Iterable
+
+from starling._members import tensor_file, tensor_format
+from starling._members.tensors import Tensor, to_state_dict, to_tensor
+from starling.client import Array
+
+
+@dataclasses.dataclass(frozen=True)
+class Result:
+    """The model and the figures of a run.
+
+    Attributes:
+        loss: The last evaluation's loss; NaN if nothing was evaluated.
+        accuracy: The last evaluation's accuracy; NaN if the task has none.
+        parameters: The model, with the shapes and dtypes of the members' arrays. For PyTorch
+            members, one array for each entry of the `state_dict`; bfloat16 is given as float32.
+            Without Python members, one flat array.
+        history: A dict for each round: "round", "loss", "accuracy", "train_loss", the members' own
+            metrics, and more.
+        figures: Everything else by name, such as "rounds", "stopped_by", "metrics", "adversaries"
+            and "model_hash".
+    """
+
+    loss: float
+    accuracy: float
+    parameters: list[Array]
+    history: list[dict[str, Any]]
+    figures: dict[str, Any] = dataclasses.field(repr=False)
+    _dtypes: dict[str, str] = dataclasses.field(default_factory=dict, repr=False)  # by name
+
+    def arrays(self) -> dict[str, Array]:
+        """Returns `parameters` by name. The arrays of a list are named "0", "1" and so on."""
+        return {name: tensor.array for name, tensor in self._tensors().items()}
+
+    def state_dict(self, names: Iterable[str] | None = None) -> dict[str, Any]:
+        """Returns the model as PyTorch's `load_state_dict` takes it.
+
+        Args:
+            names: The names of the arrays, for clients whose parameters are a list; for example
+                `module.state_dict()`.
+
+        Returns:
+            Copies by name: tensors on the CPU, or NumPy arrays if PyTorch is not installed.
+
+        Raises:
+            ValueError: There are more or fewer names than arrays.
+        """
+        tensors = self._tensors()
+        keys = list(tensors if names is None else names)
+        if len(keys) != len(tensors):
+            raise ValueError(f"there are {len(keys)} names for {len(tensors)} arrays")
+        if set(keys) != set(tensors):
+            tensors = dict(zip(keys, tensors.values()))
+        return to_state_dict(tensors)
+
+    def save(self, path: str | os.PathLike[str]) -> None:
+        """Writes the members' model as a safetensors file, with hashes that reveal damage.
+
+        `Swarm.train(report=...)` writes the same file as model.safetensors.
+
+        Args:
+            path: The file. An earlier one is replaced only when the new one is complete.
+
+        Raises:
+            ValueError: The run had no Python members, or ended without a model.
+            OSError: The file cannot be written.
+        """
+        if not self._dtypes:
+            raise ValueError("only a model of Python members can be saved from its result; "
+                             "for other runs pass report=FOLDER to train")
+        tensors = self._tensors()
+        for name in [name for name, one in tensors.items() if one.dtype not in tensor_format.CODES]:
+            warnings.warn(f"{name!r} is not saved: safetensors has no {tensors.pop(name).dtype}",
+                          stacklevel=2)
+        metadata = {"format": "pt", "members": "python", "name": str(self.figures["name"]),
+                    "model_hash": str(self.figures["model_hash"])}
+        tensor_file.write(pathlib.Path(path).expanduser(), tensors, metadata)
+
+    def frame(self) -> Any:
+        """Returns the history as a pandas DataFrame, indexed by round."""
+        pandas = importlib.import_module("pandas")
+        return pandas.DataFrame(self.history or {"round": []}).set_index("round")
+
+    def _tensors(self) -> dict[str, Tensor]:
+        if not self._dtypes:
+            return {str(index): to_tensor(one) for index, one in enumerate(self.parameters)}
+        return {name: Tensor(array, dtype)
+                for (name, dtype), array in zip(self._dtypes.items(), self.parameters)}
+
+
+class RunFailed(RuntimeError):
+    """A run ended before its work was done, for example because too few members answered.
+
+    Attributes:
+        result: The rounds before the failure. `result.figures["stopped_by"]` names the cause.
+    """
+
+    def __init__(self, message: str, result: Result) -> None:
+        super().__init__(message)
+        self.result = result
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        """Lets the exception cross from a worker process to its parent."""
+        return type(self), (str(self), self.result)
