@@ -1,4 +1,7 @@
 cmake_minimum_required(VERSION 3.25)
+if(SKBUILD)  # before project() looks for a compiler
+  include(cmake/StarlingSystemPackages.cmake)
+endif()
 project(starling VERSION 0.1.0 LANGUAGES CXX
   DESCRIPTION "An actor-model distributed runtime for swarm learning")
 
@@ -9,7 +12,7 @@ option(STARLING_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(STARLING_EXAMPLES "Build the examples" ${PROJECT_IS_TOP_LEVEL})
 option(STARLING_INSTALL "Install what is built, and make packages of it" ${PROJECT_IS_TOP_LEVEL})
 option(STARLING_PICTURES "Read PNG and JPEG files, with libpng and TurboJPEG" ${STARLING_SHELLS})
-option(STARLING_PYTHON "Build the Python package, with pybind11" OFF)
+option(STARLING_PYTHON "Build the Python package" OFF)
 option(STARLING_TORCH "Build what runs TorchScript modules, with LibTorch" OFF)
 option(STARLING_FUZZ "Build the fuzz targets for libFuzzer, with clang; else they replay seeds" OFF)
 

@@ -47,9 +47,10 @@ if(TARGET starling_python)
   set(CPACK_DEBIAN_PYTHON_PACKAGE_NAME python3-starling)
   set(CPACK_DEBIAN_PYTHON_PACKAGE_SECTION python)
   set(CPACK_DEBIAN_PYTHON_PACKAGE_SHLIBDEPS ON)
-  set(CPACK_DEBIAN_PYTHON_PACKAGE_DEPENDS
-    "python3 (>= 3.11), python3 (<< 3.12), python3-numpy")
-  set(CPACK_DEBIAN_PYTHON_PACKAGE_SUGGESTS "python3-torch, python3-pandas")
+  set(CPACK_DEBIAN_PYTHON_PACKAGE_DEPENDS "python3 (>= 3.10), python3-numpy (>= 1:1.24)")
+  set(CPACK_DEBIAN_PYTHON_PACKAGE_SUGGESTS
+    "starling, python3-torch, python3-pandas, python3-sklearn")
+  set(CPACK_DEBIAN_PYTHON_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_LIST_DIR}/debian/python/prerm)
   set(CPACK_COMPONENT_PYTHON_DESCRIPTION "The Python package: members in Python and PyTorch.")
 endif()
 if(TARGET starling_torch)

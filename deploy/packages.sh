@@ -2,9 +2,10 @@
 # The Debian 12 packages that Starling needs, and the two steps every script here starts with.
 # Sourced by scripts here and in tests/; the caller is in the root of the repository.
 
-# What the program and the library are built with: all that quickstart.sh installs.
-packages_build=(
-  g++ cmake ninja-build ccache pkg-config
+# What the program and the library are built with: all that quickstart.sh installs. `pip install`
+# needs the first two lists, and brings CMake and Ninja itself.
+packages_compiler=(g++ pkg-config)
+packages_libraries=(
   libcaf-dev libarmadillo-dev libopenblas-dev libhwy-dev libsodium-dev libssl-dev zlib1g-dev
   libutf8proc-dev libexpat1-dev
   librust-blake3-dev  # has the sources in C
@@ -13,7 +14,8 @@ packages_build=(
   prometheus-cpp-dev libcli11-dev libyaml-cpp-dev nlohmann-json3-dev
   libsimdjson-dev libsqlite3-dev wabt
 )
-packages_python=(pybind11-dev python3-dev python3-numpy)  # of the Python package
+packages_build=("${packages_compiler[@]}" cmake ninja-build ccache "${packages_libraries[@]}")
+packages_python=(python3-dev python3-numpy python3-venv ca-certificates)  # of the Python package
 packages_firmware=(  # the images, and what runs them
   cmake ninja-build python3 dpkg-dev libsodium-dev
   gcc-arm-none-eabi libnewlib-arm-none-eabi libstdc++-arm-none-eabi-dev qemu-system-arm
@@ -25,24 +27,30 @@ packages_test=(
 )
 packages_package=(dpkg-dev file python3)
 packages_clang=(clang-14 clang-tidy-14 clang-format-14)
-packages_lint=(git python3 shellcheck flake8 mypy)  # and ESLint, which npm brings
+packages_lint=(git python3 shellcheck flake8)  # and ESLint from npm, mypy from PyPI
 
 # The program without tests and examples, which need more packages.
 options_program=(-DSTARLING_TESTS=OFF -DSTARLING_EXAMPLES=OFF)
 
 say() { printf '== %s\n' "$*" >&2; }
 
+# missing_packages PACKAGE…: prints those that are not installed, one a line.
+missing_packages() {
+  local package
+  for package in "$@"; do
+    [ "$(dpkg-query -W -f='${db:Status-Status}' "$package" 2>/dev/null)" = installed ] ||
+      echo "$package"
+  done
+}
+
 # install_missing PACKAGE…: asks apt for those that are not there, and for nothing otherwise.
 install_missing() {
-  local package missing=() as_root=()
+  local missing=() as_root=()
   if ! command -v apt-get >/dev/null; then
     say "no apt-get here: these scripts are for Debian 12; it needs $*"
     return 1
   fi
-  for package in "$@"; do
-    [ "$(dpkg-query -W -f='${db:Status-Status}' "$package" 2>/dev/null)" = installed ] ||
-      missing+=("$package")
-  done
+  mapfile -t missing < <(missing_packages "$@")
   [ ${#missing[@]} -gt 0 ] || return 0
   if [ "$(id -u)" -ne 0 ]; then
     if ! command -v sudo >/dev/null; then

@@ -17,10 +17,14 @@ group() {
   group_options[$1]=${5:-}
 }
 
-group python 2 \
-  '^(deploy/(python|library|config)|examples/python|actors/task)/|/python_test' \
-  "${packages_python[*]} python3-torch python3-nbconvert python3-ipykernel python3-matplotlib" \
-  -DSTARLING_PYTHON=ON
+python_paths='^(deploy/(python|library|config)|examples/(python|flower)|actors/(task|calls))/'
+python_paths+='|^tests/python/|^README|^docs/guides/(python|flower)'
+group python 3 "$python_paths" \
+  "$(echo python3-{pytest,pandas,sklearn,torch,nbconvert,ipykernel,matplotlib})"
+group pytorch 6 "$python_paths" ''
+group wheel 7 \
+  '^(pyproject|cmake/|CMake|deploy/(python/|(environment|packages)\.sh)|tests/python/wheel/)' \
+  git
 group torch 2 \
   '^(deploy/torch|optimizers/(models|gradient))/|/torch_test' \
   'libtorch-dev python3-torch' \
@@ -43,7 +47,6 @@ group firmware 4 \
 group soak 7 \
   '^(actors|aggregation|optimizers|transports|messages|deploy/(library|state)|tests)/' \
   ''
-group install 20 \
-  '^(cmake/|CMake|README|deploy/[a-z]+\.sh|docs/guides/installing)|/install/|/fetch' \
-  "mmdebstrap git ${packages_package[*]} ${packages_python[*]}" \
-  -DSTARLING_PYTHON=ON
+group install 23 \
+  '^(cmake/|CMake|pyproject|README|deploy/[a-z]+\.sh|docs/guides/installing)|/install/|/fetch' \
+  "mmdebstrap git ${packages_package[*]}"

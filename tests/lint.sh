@@ -13,7 +13,9 @@ command -v npm >/dev/null || install_missing npm
 
 mapfile -t changed < <(changed_files "$since" | grep -E '\.[ch]pp$' | grep -v must_not_compile)
 mapfile -t python < <(git ls-files '*.py' tests/benchmarks/compare)
-mapfile -t python_source < <(printf '%s\n' "${python[@]}" | grep -v ^tests/)
+typed='^deploy/python/'
+mapfile -t python_typed < <(git ls-files '*.py' '*.pyi' | grep "$typed")
+mapfile -t python_other < <(git ls-files '*.py' | grep -v -e ^tests/ -e "$typed")
 mapfile -t shell < <(git ls-files '*.sh' .ci/run)
 mapfile -t script < <(git ls-files '*.js' '*.mjs')
 
@@ -35,12 +37,32 @@ tidy() {
   cmake --preset tidy -DSTARLING_TESTS=ON -DSTARLING_EXAMPLES=ON -DSTARLING_PYTHON=ON \
     -DSTARLING_TORCH=$torch >&2 && tests/tidy.py build/tidy "$since"
 }
-export MYPYPATH=deploy/python  # where the package is
+# The newest mypy, with the types of the newest NumPy, Flower and PyTorch.
+check_types() {
+  local environment
+  environment=$(deploy/environment.sh tests/python/requirements/pytorch.txt) &&
+    "$environment/bin/mypy" --config-file tests/python/mypy.ini "$@"
+}
+# A Flower app is a project of its own, whose modules may have the names of another app's.
+check_types_by_project() {
+  local project file status=0 rest=("$@") own others
+  for project in $(git ls-files '*/pyproject.toml' ':!tests'); do
+    own=() others=()
+    for file in "${rest[@]}"; do
+      if [[ $file == "${project%/*}"/* ]]; then own+=("$file"); else others+=("$file"); fi
+    done
+    rest=("${others[@]}")
+    [ ${#own[@]} -eq 0 ] ||
+      MYPYPATH=${project%/*} check_types --explicit-package-bases "${own[@]}" || status=1
+  done
+  check_types "${rest[@]}" && return $status
+}
 say "C++ that changed since $(git log -1 --format='%h, %s' "$since")"
 lint clang-format 'clang-format-14 --dry-run -Werror' "${changed[@]}"
 lint shellcheck 'shellcheck --external-sources' "${shell[@]}"
 lint flake8 'flake8 --max-line-length=100 --extend-ignore=E731' "${python[@]}"
-lint 'mypy, on source alone' 'mypy --check-untyped-defs' "${python_source[@]}"
+lint 'mypy --strict, on the package' 'check_types --strict' "${python_typed[@]}"
+lint 'mypy, on other source' check_types_by_project "${python_other[@]}"
 lint eslint 'npm exec --yes --package eslint@9 -- eslint --config tests/eslint.config.mjs' \
   "${script[@]}"
 lint clang-tidy tidy "${changed[@]}"

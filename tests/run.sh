@@ -15,8 +15,8 @@ source deploy/packages.sh
 source tests/groups.sh
 
 presets=() chosen=() full=''
-packages=("${packages_build[@]}" "${packages_test[@]}")
-options=(-DSTARLING_TESTS=ON -DSTARLING_EXAMPLES=ON -DSTARLING_QUICK=OFF)
+packages=("${packages_build[@]}" "${packages_python[@]}" "${packages_test[@]}")
+options=(-DSTARLING_TESTS=ON -DSTARLING_EXAMPLES=ON -DSTARLING_PYTHON=ON -DSTARLING_QUICK=OFF)
 while [ $# -gt 0 ]; do
   case $1 in
     --full) full=yes ;;

@@ -2,7 +2,7 @@
 if(NOT Python3_EXECUTABLE AND EXISTS /usr/bin/python3)
   set(Python3_EXECUTABLE /usr/bin/python3)  # not what a version manager puts before it
 endif()
-find_package(Python3 REQUIRED COMPONENTS Interpreter Development.Module)
+find_package(Python3 3.10 REQUIRED COMPONENTS Interpreter Development.Module)
 
 set(package ${PROJECT_BINARY_DIR}/python/starling)
 file(GLOB drivers CONFIGURE_DEPENDS *_driver.cpp */*_driver.cpp)
@@ -11,20 +11,48 @@ set_target_properties(starling_python PROPERTIES
   OUTPUT_NAME _native.abi3 CXX_VISIBILITY_PRESET hidden LIBRARY_OUTPUT_DIRECTORY ${package})
 target_compile_definitions(starling_python PRIVATE Py_LIMITED_API=0x030A0000)
 target_link_libraries(starling_python PRIVATE starling_build starling::deploy)
-# A wheel has the libraries beside it; by DT_RPATH they find each other, too.
-target_link_options(starling_python PRIVATE -Wl,--disable-new-dtags)
-set_target_properties(starling_python PROPERTIES BUILD_RPATH "$ORIGIN/libs")
 
-file(GLOB sources CONFIGURE_DEPENDS starling/*.py starling/*.pyi starling/py.typed)
+# The module has a hidden copy of OpenBLAS, and calls its own functions whatever else the process
+# has loaded: see blas/README.md. Every other target keeps the shared library.
+find_library(OPENBLAS_ARCHIVE libopenblas.a HINTS ${OPENBLAS_LIBRARY_DIRS} REQUIRED)
+find_library(GFORTRAN_LIBRARY NAMES libgfortran.so.5 gfortran REQUIRED)  # for its LAPACK
+get_target_property(shared_blas PkgConfig::OPENBLAS INTERFACE_LINK_LIBRARIES)
+set(is_module $<STREQUAL:$<TARGET_PROPERTY:NAME>,starling_python>)
+set_property(TARGET PkgConfig::OPENBLAS PROPERTY INTERFACE_LINK_LIBRARIES
+  "$<IF:${is_module},${OPENBLAS_ARCHIVE};${GFORTRAN_LIBRARY},${shared_blas}>")
+target_link_options(starling_python PRIVATE LINKER:--as-needed
+  LINKER:--exclude-libs,libopenblas.a LINKER:--wrap=getenv LINKER:-Bsymbolic-functions
+  LINKER:--version-script=${CMAKE_CURRENT_SOURCE_DIR}/exports.map)
+
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/starling
+  starling/*.py starling/*.pyi starling/py.typed)
+list(TRANSFORM sources PREPEND ${package}/ OUTPUT_VARIABLE copies)
 foreach(source IN LISTS sources)
-  cmake_path(GET source FILENAME name)
-  configure_file(${source} ${package}/${name} COPYONLY)
+  add_custom_command(OUTPUT ${package}/${source} DEPENDS starling/${source} VERBATIM
+    COMMAND ${CMAKE_COMMAND} -E copy ${CMAKE_CURRENT_SOURCE_DIR}/starling/${source}
+      ${package}/${source})
 endforeach()
+add_custom_target(starling_python_sources DEPENDS ${copies})
+add_dependencies(starling_python starling_python_sources)
 
+set(only_sources FILES_MATCHING PATTERN *.py PATTERN *.pyi PATTERN py.typed
+  PATTERN __pycache__ EXCLUDE PATTERN .* EXCLUDE)
 if(STARLING_INSTALL)
   set(modules lib/python3/dist-packages)
   install(TARGETS starling_python LIBRARY DESTINATION ${modules}/starling COMPONENT python)
-  install(DIRECTORY starling DESTINATION ${modules} COMPONENT python)
+  install(DIRECTORY starling DESTINATION ${modules} COMPONENT python ${only_sources})
   install(FILES ${PROJECT_SOURCE_DIR}/LICENSE COMPONENT python
     DESTINATION share/doc/python3-starling RENAME copyright)
+  install(FILES /usr/share/doc/libopenblas0-pthread/copyright OPTIONAL COMPONENT python
+    DESTINATION share/doc/python3-starling RENAME copyright.openblas)
+endif()
+
+# The contents of a wheel, for pyproject.toml and make_wheel.py.
+if(TARGET starling)
+  set(wheel COMPONENT wheel EXCLUDE_FROM_ALL)
+  install(TARGETS starling_python LIBRARY DESTINATION starling ${wheel})
+  install(TARGETS starling RUNTIME DESTINATION starling/bin ${wheel})
+  if(NOT SKBUILD)  # which adds the sources itself, or links to them
+    install(DIRECTORY starling DESTINATION . ${wheel} ${only_sources})
+  endif()
 endif()

@@ -79,20 +79,6 @@ if(TARGET starling)
   set_tests_properties("integration: hospitals learn more together than each alone"
     PROPERTIES TIMEOUT 60 ENVIRONMENT "OPENBLAS_CORETYPE=HASWELL;OPENBLAS_NUM_THREADS=1")
 
-  if(TARGET starling_python)
-    add_test(NAME "integration: members in Python and PyTorch learn beside liars"
-      COMMAND $<TARGET_FILE:Python3::Interpreter> ${CMAKE_CURRENT_SOURCE_DIR}/python_test.py
-        ${PROJECT_BINARY_DIR}/python ${PROJECT_SOURCE_DIR} $<TARGET_FILE:starling>)
-    set_tests_properties("integration: members in Python and PyTorch learn beside liars"
-      PROPERTIES LABELS python TIMEOUT 600 ENVIRONMENT "OPENBLAS_CORETYPE=HASWELL")
-    add_test(NAME "integration: the notebook runs"
-      COMMAND $<TARGET_FILE:Python3::Interpreter> -m nbconvert --execute --to html
-        --output-dir ${PROJECT_BINARY_DIR}/notebook
-        ${PROJECT_SOURCE_DIR}/examples/python/rules.ipynb)
-    set_tests_properties("integration: the notebook runs" PROPERTIES LABELS python
-      TIMEOUT 600 ENVIRONMENT "PYTHONPATH=${PROJECT_BINARY_DIR}/python;OPENBLAS_CORETYPE=HASWELL")
-  endif()
-
   if(TARGET starling_torch)
     starling_script_test("integration: TorchScript modules learn in a swarm"
       torch_test.py ${program} GROUP torch TIMEOUT 300)

@@ -19,7 +19,14 @@ add_test(NAME "install: from a package to a program of one's own"
 if(TARGET starling_python)
   add_test(NAME "install: from a package to Python"
     COMMAND ${document} python ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
-  set(python "install: from a package to Python")
+  add_test(NAME "install: from the wheel to a trained model in a minute, with no compiler"
+    COMMAND ${document} wheel ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
+  set(python "install: from a package to Python"
+    "install: from the wheel to a trained model in a minute, with no compiler")
+  add_test(NAME "install: pip names what is missing, and then installs from a clone"
+    COMMAND ${document} pip ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
+  set_tests_properties("install: pip names what is missing, and then installs from a clone"
+    PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 3000)
 endif()
 set_tests_properties("install: from a package to a first result"
   "install: from a package to a program of one's own" ${python} PROPERTIES

@@ -2,7 +2,7 @@
 # What the documents tell a newcomer to type, typed as it stands there into a Debian 12 with nothing
 # installed. The block of commands follows the line <!-- run: NAME -->; where several documents
 # have it, they agree.
-# Usage: documented_test.sh clone|package|library|python SOURCE_FOLDER BUILD_FOLDER
+# Usage: documented_test.sh clone|package|library|python|wheel|pip SOURCE_FOLDER BUILD_FOLDER
 # Exit status 77: this machine cannot make such a Debian. Where CI is set that is a failure.
 set -euo pipefail
 name=$1 source=$2 build=$3
@@ -32,6 +32,19 @@ for document in "${documents[@]}"; do
 done
 [ -n "$script" ] || { echo "no document has commands after <!-- run: $name -->" && exit 1; }
 
+# download PACKAGE…: from PyPI into a new OUTSIDE, where the pip of the bare Debian finds them.
+download() {
+  OUTSIDE=$build/bare/$name-files
+  rm -rf "$OUTSIDE"
+  "$source/deploy/environment.sh" "$source/deploy/python/wheel_tools.txt" >/dev/null
+  "$source/build/environments/wheel_tools/bin/pip" download --quiet --dest "$OUTSIDE" "$@"
+}
+with_pip='
+  apt update
+  apt install --no-install-recommends python3-venv
+  export PIP_NO_INDEX=1 PIP_FIND_LINKS=/outside'
+
+# shellcheck disable=SC2016 # these are expanded in the bare Debian
 case $name in
   clone)
     OUTSIDE=$source
@@ -66,16 +79,41 @@ case $name in
   python)
     OUTSIDE=$build/packages
     before='cp /outside/*.deb .'
-    # Then the wheel, without the packages that it would have to do without elsewhere.
     after='
-      apt install python3-venv
-      apt-mark manual python3-numpy
+      (python3 -m starling version 2>&1 || true) | grep "installed without the program"
+      apt install ./starling_*.deb
+      python3 -m starling version | grep -w optimised
       apt remove python3-starling
-      apt autoremove
-      python3 -m venv --system-site-packages own
-      own/bin/pip install --no-index /outside/starling-*.whl
-      own/bin/python -c "import starling, sys; assert sys.prefix in starling.__file__
-print(starling.Swarm(nodes=4, rounds={\"max\": 2}).train().accuracy)"'
+      test ! -e /usr/lib/python3/dist-packages/starling'
+    ;;
+  wheel)
+    download numpy
+    cp "$build"/packages/*.whl "$OUTSIDE"
+    before="$with_pip"'
+      cp /outside/starling-*.whl .
+      [ -z "$(command -v cc c++ gcc; find /usr/lib -name "libopenblas*" -o -name "libcaf*")" ]
+      SECONDS=0'
+    after='
+      echo "from the wheel to a trained model: $SECONDS s"
+      [ $SECONDS -lt 60 ]'
+    ;;
+  pip)
+    download numpy scikit-build-core cmake ninja
+    tar --directory "$source" --exclude ./build --exclude ./runs --exclude ./.git \
+      --create --file "$OUTSIDE/source.tar" .
+    # At the same path as here, ccache knows every file at once. The first attempt must fail, with
+    # a command that installs all that is missing.
+    before="$with_pip
+      mkdir -p ${source@Q} && cd ${source@Q}"'
+      tar --extract --file /outside/source.tar
+      apt install ccache
+      python3 -m venv /root/first
+      if /root/first/bin/pip install . >/root/first.log 2>&1; then exit 1; fi
+      eval "$(grep -x " *apt-get install .* g++ .*libcaf-dev.* python3-dev" /root/first.log)"'
+    after='
+      cd /
+      starling version | grep -w optimised
+      python -c "import starling; assert starling.Swarm(nodes=4).train(rounds=5).accuracy > 0.5"'
     ;;
 esac
 export OUTSIDE

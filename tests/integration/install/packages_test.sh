@@ -33,6 +33,12 @@ done
 for file in python3-starling_*.deb starling-torch_*.deb; do
   [ ! -f "$file" ] || files "$file" >>others
 done
+if [ -d ../python ]; then
+  dpkg-deb --field python3-starling_*.deb Depends | grep -q 'python3-numpy.*libcaf-core'
+  diff <(sed -n 's,^lib/python3/dist-packages/starling/,,p' others | sort) \
+    <({ find "${wheel%/*}/starling" -name '*.py' -printf '%P\n'
+      printf '%s\n' _native.abi3.so _native.pyi py.typed; } | sort)
+fi
 sort program development others >both
 tar --list --file starling-*.tar.gz | grep -v '/$' | sed 's,^[^/]*/,,' | sort | diff both -
 cmake --install .. --prefix "$PWD/prefix" >/dev/null
