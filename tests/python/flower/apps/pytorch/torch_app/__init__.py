@@ -1,0 +1,1 @@
+"""An app in the shape of a PyTorch quick start, on generated pictures."""
