@@ -43,6 +43,7 @@ deploy::predictions saved_model::predict(std::vector<float> examples,
   deploy::preprocess_inputs(model_.schema, by_input, all);
   auto predicted = deploy::predict(model_, all);
   predicted.warnings = deploy::input_warnings(model_, all, "the argument 'site'");
+  predicted.remarks = deploy::remarks_on_array_units(model_, site, *factors);
   return predicted;
 }
 

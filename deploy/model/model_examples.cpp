@@ -108,6 +108,13 @@ void as_learned(const trained_model& model, const std::vector<held_out_split>& s
   }
 }
 
+void remark_on_default_site(const trained_model& model, const examples_source& from,
+                            const column_factors& factors, std::vector<std::string>& remarks) {
+  if (model.units.differ_by_site() && from.site.empty() && from.written.columns.empty()) {
+    remarks.push_back("no site is named: read with " + describe_factors(factors));
+  }
+}
+
 result<model_examples, data_error> read_arrays(const trained_model& model,
                                                const examples_source& from, file_kind kind,
                                                const column_factors& factors) {
@@ -153,9 +160,7 @@ result<model_examples, data_error> read_arrays(const trained_model& model,
       of_truth != factors.end() && model.schema.classes.empty()) {
     for (float& y : out.examples.targets) y *= of_truth->second;
   }
-  if (model.units.differ_by_site() && from.site.empty() && from.written.columns.empty()) {
-    out.remarks.push_back("no site is named: read with " + describe_factors(factors));
-  }
+  remark_on_default_site(model, from, factors, out.remarks);
   for (std::size_t i = 0; !by_input->empty() && i < out.examples.inputs.size(); ++i) {
     out.examples.inputs[i] *= (*by_input)[i % features];
   }
@@ -265,13 +270,22 @@ std::vector<std::string> input_warnings(const trained_model& model,
   return warnings;
 }
 
+std::vector<std::string> remarks_on_array_units(const trained_model& model, const std::string& site,
+                                                const column_factors& factors) {
+  const examples_source from{.file = {}, .site = site};
+  std::vector<std::string> remarks;
+  remark_on_default_site(model, from, factors, remarks);
+  remark_on_target_unit(model, from, factors, remarks);
+  return remarks;
+}
+
 result<model_examples, std::string> read_examples(const trained_model& model,
                                                   const examples_source& from) {
   const auto factors = choose_factors(model.units, model.schema, from.site, from.written.columns);
   if (!factors) return failure{factors.error()};
   auto record = read_splits(model);
   const auto splits = record ? *record : std::vector<held_out_split>();
-  const auto kind = from.file == "-" ? file_kind::table : kind_of(from.file);
+  const auto kind = from.table || from.file == "-" ? file_kind::table : kind_of(from.file);
   auto read = kind == file_kind::pictures ? read_picture_files(model, from)
               : kind != file_kind::table  ? read_arrays(model, from, kind, *factors)
                                           : read_model_table(model, from, *factors, splits);

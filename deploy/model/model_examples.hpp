@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "deploy/model/inputs/held_out_rows.hpp"
@@ -22,6 +23,8 @@ struct examples_source {
   /// How the table is written, where that is ambiguous; its `columns` override unit factors.
   starling::dataset::csv written{};
   std::string site{};  ///< Whose unit factors apply; empty: see `fit_table_of_any_site`.
+  /// The bytes of a table that is in memory; `file` then only names it in messages.
+  std::optional<std::string_view> table{};
 };
 
 /// Examples as the model learned them, one for each row of the file, in its order.
@@ -42,6 +45,10 @@ optimizers::dataset only_rows(const optimizers::dataset& all, const std::vector<
 std::vector<std::string> input_warnings(const trained_model& model,
                                         const optimizers::dataset& examples,
                                         const std::string& how_to_name_site);
+
+/// What `read_examples` remarks on the units of an array that is read with `factors`.
+std::vector<std::string> remarks_on_array_units(const trained_model& model, const std::string& site,
+                                                const column_factors& factors);
 
 /// Errors: one sentence with the file, the place, what was expected there and what was found.
 messages::result<model_examples, std::string> read_examples(const trained_model& model,

@@ -142,7 +142,8 @@ result<model_examples, data_error> read_model_table(const trained_model& model,
                               .found = found,
                               .unit = data_error::place::line}};
   };
-  auto bytes = read_bytes(from.file);
+  auto bytes = from.table ? result<std::string, data_error>(std::string(*from.table))
+                          : read_bytes(from.file);
   if (!bytes) return reject(bytes.error().expected, bytes.error().found);
   if (const char* other = other_than_table(*bytes)) return reject("a table", other);
   const auto read = [&](std::string text) {

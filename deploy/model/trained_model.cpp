@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <nlohmann/json.hpp>
 #include <stdexcept>
+#include <string_view>
 #include <system_error>
 #include <utility>
 
@@ -35,6 +36,21 @@ constexpr const char* other_shape =
 
 constexpr const char* other_stack =
     "its tensors are not those of the layers that its metadata names in 'stack'";
+
+// starling/model.py recognises this message by its first words.
+constexpr const char* of_python_members =
+    "it holds the parameters of Python members, without their model: in Python, load "
+    "starling.load(PATH).state_dict() into that model";
+
+/// Reads only the header, since such a file may have dtypes that `from_safetensors` rejects.
+bool is_of_python_members(std::string_view bytes) {
+  if (!has_safetensors_header(bytes)) return false;
+  std::size_t size = 0;
+  for (std::size_t i = 8; i-- > 0;) size = size << 8U | static_cast<unsigned char>(bytes[i]);
+  const auto header = nlohmann::json::parse(bytes.substr(8, size), nullptr, false);
+  const nlohmann::json::json_pointer members("/__metadata__/members");
+  return header.is_object() && header.contains(members) && header[members] == "python";
+}
 
 const parameter_block* find_block(const safetensors_model& file, const std::string& name) {
   const auto found =
@@ -94,6 +110,7 @@ result<safetensors_model, std::string> read_model_file(const std::filesystem::pa
   const auto bytes = read_whole(file_name);
   if (!bytes) return failure{bytes.error()};
   auto file = from_safetensors(*bytes);
+  if (!file && is_of_python_members(*bytes)) return failure{name + ": " + of_python_members};
   if (!file) {
     return failure{name + (has_safetensors_header(*bytes) ? ": " : ": is no safetensors file: ") +
                    file.error()};
@@ -263,6 +280,10 @@ result<trained_model, std::string> to_library_model(const safetensors_model& fil
 result<trained_model, std::string> to_trained_model(const safetensors_model& file,
                                                     const std::filesystem::path& folder,
                                                     const model_factory& own) {
+  if (const auto members = file.metadata.find("members");
+      members != file.metadata.end() && members->second == "python") {
+    return failure{std::string(of_python_members)};
+  }
   if (!file.parameters.all_finite()) {
     return failure{std::string("the model holds numbers that are not finite: its run diverged")};
   }

@@ -37,13 +37,19 @@ object aggregate(const object& arguments) {
   auto rule = aggregation::make_rule(read.options.aggregation);
   if (!rule) throw std::invalid_argument(rule.error());
   aggregation::round_context context;
-  context.byzantine = arguments[2].as_count();
+  context.byzantine = read.options.aggregation.byzantine_ratio > 0
+                          ? aggregation::byzantine_max(read.options.aggregation, updates.shape()[0])
+                          : arguments[2].as_count();
   context.seed = read.options.seed;
   if (const auto trusted = arguments[3]; !trusted.is_none()) {
     context.trusted = messages::node_id{static_cast<std::uint32_t>(trusted.as_count())};
   }
   if (const auto why = aggregation::refuse_illegal(**rule, updates.shape()[0], context.byzantine)) {
     throw std::invalid_argument(*why);
+  }
+  if ((*rule)->needs_trusted() && !context.trusted) {
+    throw std::invalid_argument(
+        "this rule compares the updates with a trusted one: pass its row number as 'trusted'");
   }
   const auto threads = arguments[4].as_count();
   const auto combined = [&] {
@@ -53,7 +59,7 @@ object aggregate(const object& arguments) {
     return (*rule)->combine(rows_of(updates), context);
   }();
   if (!combined) {
-    throw std::invalid_argument("the rule cannot do without rows that are not finite: " +
+    throw std::invalid_argument("the rule cannot combine the rows that are finite: " +
                                 std::string(to_string(combined.error())));
   }
   return tuple_of(view_of(combined->parameters), combined->weights);

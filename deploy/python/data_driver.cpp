@@ -25,7 +25,10 @@ object arrays_of(const optimizers::dataset& examples) {
 
 object load_data(const object& arguments) {
   const auto read = read_options(arguments[0].as_text(), "");
-  const auto data = optimizers::load(read.options.data, read.options.seed);
+  const auto data = [&read] {
+    const gil_release unlocked;
+    return optimizers::load(read.options.data, read.options.seed);
+  }();
   if (!data) throw std::invalid_argument(optimizers::to_string(data.error()));
   return tuple_of(arrays_of(*data->train), data->test ? arrays_of(*data->test) : object());
 }

@@ -1,11 +1,13 @@
 // Saved models and their predictions.
 
 #include <memory>
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "deploy/library/saved_model.hpp"
+#include "deploy/model/model_examples.hpp"
 #include "deploy/python/arrays_driver.hpp"
 #include "deploy/python/module_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
@@ -23,32 +25,82 @@ std::vector<std::string> printable_texts(std::vector<std::string> texts) {
 
 object load_model(const object& arguments) {
   auto model = std::make_unique<saved_model>(arguments[0].as_text());
+  const auto& details = model->details();
   auto loaded = object::dict();
   loaded.set("warnings", printable_texts(model->warnings()));
+  loaded.set("remarks", printable_texts(details.remarks));
   loaded.set("inputs", model->inputs());
-  loaded.set("parameters", view_of(model->details().parameters));
+  loaded.set("input_names", details.schema.inputs);
+  loaded.set("reads_sentences", details.reads_sentences);
+  loaded.set("parameters", view_of(details.parameters));
   loaded.set("handle", to_capsule(std::move(model), model_capsule));
   return loaded;
 }
 
+/// Calls `compute` without the GIL, and returns its predictions as a dict.
+template <class Compute>
+object predictions_of(const Compute& compute) {
+  const deploy::predictions predicted = [&compute] {
+    const gil_release unlocked;
+    return compute();
+  }();
+  auto result = object::dict();
+  result.set("classes", predicted.classes);
+  result.set("warnings", printable_texts(predicted.warnings));
+  result.set("remarks", printable_texts(predicted.remarks));
+  result.set("answers", array_of<float>(predicted.answers, {predicted.answers.size()}));
+  result.set("probabilities",
+             array_of<float>(predicted.probabilities, {predicted.probabilities.size()}));
+  return result;
+}
+
+/// The steps of `starling predict`.
+deploy::predictions predict_source(const deploy::trained_model& model,
+                                   const deploy::examples_source& from) {
+  auto read = deploy::read_examples(model, from);
+  if (!read) throw std::invalid_argument(deploy::printable(read.error()));
+  auto predicted = deploy::predict(model, read->examples);
+  predicted.warnings = std::move(read->warnings);
+  predicted.remarks = std::move(read->remarks);
+  return predicted;
+}
+
+/// Arguments: model, array, site.
 object predict(const object& arguments) {
   const auto& model = from_capsule<saved_model>(arguments[0], model_capsule);
   const contiguous_array<float> examples(arguments[1]);
   const auto values = examples.values();
-  const auto predicted = model.predict({values.begin(), values.end()}, arguments[2].as_text());
-  auto result = object::dict();
-  result.set("classes", predicted.classes);
-  result.set("warnings", printable_texts(predicted.warnings));
-  result.set("answers", view_of(messages::tensor(std::span(predicted.answers))));
-  result.set("probabilities", view_of(messages::tensor(std::span(predicted.probabilities))));
-  return result;
+  const auto site = arguments[2].as_text();
+  return predictions_of([&] { return model.predict({values.begin(), values.end()}, site); });
+}
+
+/// Arguments: model, path, site.
+object predict_file(const object& arguments) {
+  const auto& model = from_capsule<saved_model>(arguments[0], model_capsule).details();
+  const deploy::examples_source from{.file = arguments[1].as_text(),
+                                     .site = arguments[2].as_text()};
+  return predictions_of([&] { return predict_source(model, from); });
+}
+
+/// Arguments: model, table, site. The table is JSON Lines, or CSV for a model of sentences.
+object predict_table(const object& arguments) {
+  const auto& model = from_capsule<saved_model>(arguments[0], model_capsule).details();
+  const auto table = arguments[1];
+  const auto bytes = table.as_bytes();
+  deploy::examples_source from{.file = "examples", .site = arguments[2].as_text()};
+  from.table.emplace(reinterpret_cast<const char*>(bytes.data()), bytes.size());
+  if (model.reads_sentences) from.written.separator = ',';
+  return predictions_of([&] { return predict_source(model, from); });
 }
 
 }  // namespace
 
 PyMethodDef* model_functions() {
-  static PyMethodDef functions[] = {
-      function_entry<load_model>("load_model"), function_entry<predict>("predict"), {}};
+  static PyMethodDef functions[] = {function_entry<load_model>("load_model"),
+                                    function_entry<predict>("predict"),
+                                    function_entry<predict_file>("predict_file"),
+                                    function_entry<predict_table>("predict_table"),
+                                    {}};
   return functions;
 }
 

@@ -1,32 +1,49 @@
-"""Data as a swarm file would have them, as arrays."""
+"""The data sets of a swarm file, as arrays."""
 from __future__ import annotations
 
-import json
-import os
 from typing import Any, NamedTuple
 
 from starling import _native
+from starling._members.settings import to_text
+from starling._section import keywords_of
 from starling.client import Array
 
 
 class Examples(NamedTuple):
-    """n examples."""
+    """Examples and their targets.
 
-    inputs: Array  #: n × the shape of an example, float32.
-    targets: Array  #: n classes, int64; or n numbers, float32.
+    Attributes:
+        inputs: float32, with one example at each index of the first axis.
+        targets: A class number (int64) or a real number (float32) for each example.
+    """
+
+    inputs: Array
+    targets: Array
 
 
 def load_data(kind: str = "digits", seed: int = 7, **section: Any
               ) -> tuple[Examples, Examples]:
-    """What to learn from and what is held out, by the keys of the section `data`.
+    """Loads a data set, split and scaled as in a run.
 
-    >>> train, test = load_data(samples=100, side=8)
-    >>> train.inputs.shape, test.targets.shape
-    ((80, 8, 8), (20,))
+    Args:
+        kind: A value of `data.kind`, such as "digits", "csv" or "npz".
+        seed: Decides which examples are held out, and draws the digits.
+        **section: Other keys of the section `data`, such as `path` or `test_fraction`.
 
-    Raises ValueError with the place in the file, and what was expected there.
+    Returns:
+        The training examples and the held-out ones.
+
+    Raises:
+        TypeError: A keyword is unknown. The exception is also a ValueError.
+        ValueError: A value is not accepted, or a file cannot be read. The message has the place
+            and what was expected there.
+
+    Example:
+        >>> train, test = load_data(samples=100, side=8)
+        >>> train.inputs.shape, test.targets.shape
+        ((80, 8, 8), (20,))
     """
-    text = json.dumps({"swarm": {"seed": seed}, "data": {"kind": kind, **section}},
-                      default=os.fspath)
-    train, test = _native.load_data(text)
+    text = to_text({"seed": seed, "data": {"kind": kind, **section}}, beside_file=False)
+    with keywords_of("load_data", ("kind", "seed"), "data", section, ("partition",)):
+        train, test = _native.load_data(text)
     return Examples(*train), Examples(*(test or [one[:0] for one in train]))
