@@ -1,0 +1,196 @@
+"""scikit-learn estimators as members."""
+import numpy as np
+import pandas as pd
+import pytest
+import scipy.sparse
+import threadpoolctl
+from sklearn import ensemble, linear_model as linear, pipeline
+from sklearn.metrics import log_loss, mean_squared_error
+from sklearn.neural_network import MLPClassifier, MLPRegressor
+
+import starling
+from starling.sklearn import Member
+
+pytestmark = pytest.mark.filterwarnings("error::UserWarning")
+
+CLASSES = ["ash", "elm", "oak"]
+RANDOM = np.random.default_rng(0)
+X = pd.DataFrame(RANDOM.normal(size=(600, 3)), columns=["width", "length", "age"])
+KIND = np.array(CLASSES)[X.to_numpy().argmax(axis=1)]
+HEIGHT = X.to_numpy() @ [1.0, -2.0, 0.5] + 10
+TEST = slice(450, None)
+
+
+@pytest.fixture(autouse=True, scope="module")
+def one_blas_thread():
+    """More only wait for each other on such small arrays."""
+    with threadpoolctl.threadpool_limits(1):
+        yield
+
+
+def classifier(estimator, node, inputs=X, **keywords):
+    """Each of three sites lacks one class."""
+    rows = [i for i in range(node, 450, 3) if KIND[i] != CLASSES[node]]
+    train = inputs.iloc[rows] if hasattr(inputs, "iloc") else inputs[rows]
+    return Member(estimator, train, KIND[rows], (inputs[TEST], KIND[TEST]), classes=CLASSES,
+                  **keywords)
+
+
+def regressor(estimator, node, y=HEIGHT, **keywords):
+    return Member(estimator, X[node:450:3], y[node:450:3], (X[TEST], y[TEST]), **keywords)
+
+
+def train(member, rounds=6, sections=None, **keywords):
+    swarm = starling.Swarm(nodes=3, topology={"kind": "mesh"}, **sections or {})
+    return swarm.train(member, rounds=rounds, virtual_time=True, **keywords)
+
+
+@pytest.mark.parametrize("estimator", [
+    linear.LogisticRegression(max_iter=3), linear.LogisticRegression(class_weight="balanced"),
+    linear.SGDClassifier(loss="log_loss"), linear.SGDClassifier(), linear.Perceptron(),
+    MLPClassifier((8,), learning_rate_init=0.03, batch_size=20),
+], ids=repr)
+def test_classifiers_learn_classes_that_a_site_lacks(estimator):
+    result = train(lambda node: classifier(estimator, node))
+    fitted = classifier(estimator, 0).fitted(result)
+    best_of_one_site = max(np.mean(KIND[TEST] != absent) for absent in CLASSES)
+    assert result.accuracy > best_of_one_site
+    assert fitted.score(X[TEST], KIND[TEST]) == pytest.approx(result.accuracy)
+    assert fitted.get_params() == estimator.get_params()
+    assert not hasattr(estimator, "classes_")
+    if hasattr(fitted, "predict_proba"):
+        loss = log_loss(KIND[TEST], fitted.predict_proba(X[TEST]))
+        assert result.loss == pytest.approx(loss, rel=1e-4)
+
+
+@pytest.mark.parametrize("estimator, keywords", [
+    (linear.SGDRegressor(), {"epochs": 3}), (linear.Lasso(0.01), {}),
+    (linear.ElasticNet(0.01), {}), (linear.HuberRegressor(), {}), (linear.PoissonRegressor(), {}),
+    (linear.MultiTaskLasso(0.01), {"y": np.c_[HEIGHT, -HEIGHT]}),
+    (MLPRegressor(hidden_layer_sizes=(8,), solver="sgd", batch_size=10), {"epochs": 2}),
+], ids=repr)
+def test_regressors_have_a_squared_error_and_no_accuracy(estimator, keywords):
+    result = train(lambda node: regressor(estimator, node, **keywords))
+    fitted = regressor(estimator, 0, **keywords).fitted(result)
+    error = mean_squared_error(keywords.get("y", HEIGHT)[TEST], fitted.predict(X[TEST]))
+    assert result.loss == pytest.approx(error, rel=1e-3, abs=1e-9)
+    assert result.loss < 0.1 * HEIGHT.var()
+    assert np.isnan(result.accuracy)
+
+
+def test_a_closed_form_solver_gives_the_mean_of_the_local_fits_and_says_so():
+    ridge = linear.Ridge(50)
+    local = [linear.Ridge(50).fit(X[node:450:3], HEIGHT[node:450:3]).coef_ for node in range(3)]
+    fitted = regressor(ridge, 0).fitted(train(lambda node: regressor(ridge, node), rounds=1))
+    np.testing.assert_allclose(fitted.coef_, np.mean(local, axis=0), rtol=1e-6)
+    with pytest.warns(UserWarning, match="Ridge cannot continue.*rounds=1"):
+        train(lambda node: regressor(ridge, node), rounds=2)
+
+
+def test_column_order_and_sparse_storage_change_nothing(tmp_path):
+    estimator = linear.LogisticRegression(max_iter=3)
+
+    def weights(inputs_of):
+        result = train(lambda node: classifier(estimator, node, inputs_of(node)), rounds=2)
+        return classifier(estimator, 0, inputs_of(0)).fitted(result).coef_
+
+    expected = weights(lambda node: X.to_numpy())
+    for inputs_of in (lambda node: X[np.roll(X.columns, node)],
+                      lambda node: scipy.sparse.csr_matrix(X.to_numpy())):
+        np.testing.assert_allclose(weights(inputs_of), expected, atol=1e-5)
+
+
+def test_the_saved_model_becomes_an_estimator_of_the_same_columns(tmp_path):
+    estimator = linear.SGDClassifier()
+    result = train(lambda node: classifier(estimator, node), rounds=1, report=tmp_path)
+    member, saved = classifier(estimator, 0), starling.load(tmp_path)
+    np.testing.assert_array_equal(member.fitted(saved).coef_, member.fitted(result).coef_)
+    with pytest.raises(ValueError, match=r"coef\[days\].*same estimator, columns and classes"):
+        classifier(estimator, 0, X.rename(columns={"age": "days"})).fitted(saved)
+
+
+def test_sites_with_other_columns_end_the_run():
+    with pytest.raises(ValueError, match=r"coef\[(age|days)\]"):
+        train(lambda node: classifier(linear.Perceptron(), node,
+                                      X.rename(columns={"age": "days"} if node else {})))
+
+
+def test_two_classes_and_a_site_with_one_class_or_no_rows():
+    y = KIND == "oak"
+    rows = [np.flatnonzero(~y[:450])[:50], np.arange(450), np.arange(0)]
+    result = train(lambda node: Member(linear.LogisticRegression(max_iter=3), X.iloc[rows[node]],
+                                       y[rows[node]], (X[TEST], y[TEST]), classes=[True, False]))
+    assert result.accuracy > 1 - y[TEST].mean()
+
+
+@pytest.mark.parametrize("estimator", [
+    linear.SGDClassifier(), MLPClassifier((4,), batch_size=20),
+    MLPClassifier((4,), batch_size=20, solver="sgd", learning_rate="invscaling"),
+], ids=repr)
+def test_a_resumed_run_equals_an_uninterrupted_one(tmp_path, estimator):
+    def member(node):
+        return classifier(estimator, node)
+
+    sections = {"checkpoint": {"every": 2, "path": tmp_path / "state"}}
+    train(member, 2, sections)
+    resumed = train(member, 4, sections, resume=tmp_path / "state").arrays()
+    for name, array in train(member, 4).arrays().items():
+        np.testing.assert_array_equal(resumed[name], array)
+
+
+def test_a_damaged_state_is_rejected_and_changes_nothing():
+    member = classifier(MLPClassifier((4,)), 0)
+    state = member.save_state()
+    for damaged in (b"", state[:-1], state + state, np.float64("nan").tobytes() + state[8:]):
+        with pytest.raises(ValueError, match="checkpoint"):
+            member.load_state(damaged)
+    assert member.save_state() == state
+
+
+def test_label_flipping_reverses_the_classes():
+    member = Member(linear.LogisticRegression(), X, KIND, classes=CLASSES)
+    flipped = member.fit(member.get_parameters({}), {"round": 1, "flip_labels": True})[0]
+    assert member.fitted(flipped).score(X, np.array(CLASSES)[2 - X.to_numpy().argmax(1)]) > 0.9
+    attack = {"adversaries": {"count": 1, "attack": "label_flip"}}
+    losses = [train(lambda node: classifier(linear.LogisticRegression(), node), 1, sections).loss
+              for sections in ({}, attack)]
+    assert losses[1] > losses[0]
+
+
+@pytest.mark.parametrize("sections, name", [
+    ({"adversaries": {"count": 1, "attack": "label_flip"}}, "label_flip"),
+    ({"strategy": {"kind": "fedprox"}}, "fedprox"),
+])
+def test_what_a_regressor_cannot_apply_is_rejected(sections, name):
+    with pytest.raises(ValueError, match=name):
+        train(lambda node: regressor(linear.SGDRegressor(), node), 1, sections)
+
+
+@pytest.mark.parametrize("estimator, error, message", [
+    (ensemble.RandomForestClassifier(), TypeError, "accepted: .*LogisticRegression"),
+    (linear.LogisticRegressionCV(), TypeError, "LogisticRegressionCV cannot"),
+    (pipeline.make_pipeline(linear.Perceptron()), TypeError, "last step"),
+    (linear.Perceptron, TypeError, "instance"),
+    (linear.LogisticRegression(solver="liblinear"), ValueError, "'lbfgs'"),
+    (MLPClassifier(solver="lbfgs"), ValueError, "'adam'"),
+    (MLPClassifier(early_stopping=True), ValueError, "early_stopping"),
+    (linear.SGDClassifier(average=True), ValueError, "average"),
+], ids=lambda value: type(value).__name__)
+def test_unsupported_estimators_are_rejected(estimator, error, message):
+    with pytest.raises(error, match=message):
+        Member(estimator, X, KIND, classes=CLASSES)
+
+
+@pytest.mark.parametrize("changes, message", [
+    ({"classes": None}, "classes of all sites"),
+    ({"classes": ["ash", "elm"]}, r"y\[\d+\] is 'oak'"),
+    ({"y": KIND[1:]}, "600 rows, y has 599"),
+    ({"X": X.assign(age=np.nan)}, "NaN"),
+    ({"X": X.assign(age="old")}, "old"),
+    ({"test": (X[["age", "width"]], KIND)}, r"test: .*\['length'\]"),
+    ({"test": (X.to_numpy()[:, :2], KIND)}, "test: .*shapes"),
+    ({"epochs": 2}, "max_iter"), ({"epochs": 0}, "at least 1"),
+])
+def test_data_that_do_not_fit_are_rejected(changes, message):
+    with pytest.raises(ValueError, match=message):
+        Member(linear.LogisticRegression(), **{"X": X, "y": KIND, "classes": CLASSES, **changes})
