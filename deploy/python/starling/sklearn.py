@@ -5,7 +5,6 @@ import contextlib
 import copy
 import importlib
 import math
-import numbers
 import threading
 import warnings
 from typing import TYPE_CHECKING, Any, Iterable, Iterator, Mapping
@@ -61,7 +60,7 @@ class Member(NumPyClient):
     def __init__(self, estimator: Any, X: Any, y: Any, test: tuple[Any, Any] | None = None, *,
                  classes: Iterable[Any] | None = None, epochs: int = 1) -> None:
         self._training: Training = _estimators.training_of(estimator)
-        if not isinstance(epochs, numbers.Integral) or epochs < 1:
+        if not isinstance(epochs, (int, np.integer)) or epochs < 1:
             raise ValueError(f"epochs: expected a whole number of at least 1, found {epochs!r}")
         if epochs != 1 and self._training is not Training.PARTIAL_FIT:
             raise ValueError(f"epochs: has no effect on {type(estimator).__name__}, which has no "
