@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "actors/adversary/adversary.hpp"
+#include "actors/external/work_tracker.hpp"
 #include "actors/jury/jury.hpp"
 #include "actors/plan/round_roster.hpp"
 
@@ -20,6 +21,18 @@ contribution contribution_of(const whisper& heard) {
   const auto& u = heard.what;
   const auto weight = static_cast<double>(std::max<std::uint64_t>(u.samples.value, 1));
   return {heard.from, u.parameters, u.samples, weight, u.score.value()};
+}
+
+/// `awaited`: by node.
+template <class Flags>
+bool any_awaited_working(const plan& run, const Flags& awaited) {
+  if (!any_working(run)) return false;
+  // Whoever is awaited may itself be waiting for one that works.
+  if (run.options.rounds.quorum >= 1) return true;
+  for (std::uint32_t i = 0; i < awaited.size(); ++i) {
+    if (awaited[i] && is_working(run, {i})) return true;
+  }
+  return false;
 }
 
 }  // namespace
@@ -133,6 +146,9 @@ void conspiracy::settle(time_point now, std::vector<instruction>& out) {
   auto newest = floor_;
   for (auto& [round, p] : plots_) {
     const bool complete = p.awaited_count == 0 || p.overheard.size() >= p.enough;
+    if (p.due && now >= *p.due && any_awaited_working(*plan_, p.awaited)) {
+      p.due = now + plan_->options.rounds.deadline / 4;
+    }
     p.spoken = p.spoken || complete || (p.due && now >= *p.due);
     if (p.spoken) speak(p, out);
     if (complete) newest = round;

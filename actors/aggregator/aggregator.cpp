@@ -4,6 +4,9 @@
 #include <cmath>
 #include <limits>
 
+#include "actors/external/external_members_driver.hpp"
+#include "actors/external/work_tracker.hpp"
+
 namespace starling::actors {
 
 using messages::node_id;
@@ -249,11 +252,17 @@ void aggregator::publish(messages::combination combined, std::size_t accepted, e
 
 void aggregator::call_again(time_point now, effects& out) {
   round_.asked(now);
-  for (node_id child : round_.missing()) call(child, now, out);
+  for (node_id child : round_.missing()) {
+    if (!is_working(*plan_, child)) call(child, now, out);
+  }
 }
 
 void aggregator::overdue(time_point now, effects& out) {
-  round_.extend(now);
+  if (any_working(*plan_)) {
+    round_.postpone(now);
+  } else {
+    round_.extend(now);
+  }
   if (round_.deadlines_missed() < plan_->deadlines_missed_max()) {
     return call_again(now, out);
   }
@@ -286,6 +295,7 @@ void aggregator::report(std::size_t accepted, double score, effects& out, std::s
   save_into(r);
   if (!parent_ && plan_->evaluated(number_) && !model_.empty()) {
     r.model = plan_->model_in(model_);
+    if (plan_->external) plan_->external->evaluate_all(*plan_, r.model, number_);
     if (plan_->best_wins()) {
       r.evaluated = accepted > 0;
       r.loss = score;

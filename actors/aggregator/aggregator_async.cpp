@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/aggregator/aggregator.hpp"
+#include "actors/external/work_tracker.hpp"
 
 namespace starling::actors {
 
@@ -124,11 +125,17 @@ void aggregator::hear_buffered(node_id from, const messages::model_update& u, ti
 void aggregator::call_overdue(time_point now, effects& out) {
   const auto& options = plan_->options.rounds;
   if (options.deadline.count() == 0) return;
+  if (any_working(*plan_)) heard_at_ = now;
   if (now - heard_at_ >= options.deadline * static_cast<int>(plan_->deadlines_missed_max())) {
     return lose_quorum(out);
   }
   for (std::size_t i = 0; i < calls_.size(); ++i) {
-    if (calls_[i].due <= now) call(children_[i], now, out);
+    if (calls_[i].due > now) continue;
+    if (is_working(*plan_, children_[i])) {
+      calls_[i].due = now + options.deadline;
+    } else {
+      call(children_[i], now, out);
+    }
   }
 }
 

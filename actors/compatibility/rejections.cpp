@@ -5,6 +5,7 @@
 #include <memory>
 #include <vector>
 
+#include "actors/compatibility/external.hpp"
 #include "actors/compatibility/features.hpp"
 #include "aggregation/catalogue/attacks.hpp"
 
@@ -183,12 +184,16 @@ void reject_attacks(rejection_rows& rows) {
         [](facts f) {
           const auto poison =
               f.own.attack ? f.own.poison : aggregation::poison_of(f.options.adversaries.how);
-          return f.runs_adversary() && (poison.flip_labels || poison.trigger > 0);
+          const bool by_clients =
+              f.own.clients_flip_labels && !f.own.attack &&
+              std::holds_alternative<attack::label_flip>(f.options.adversaries.how);
+          return f.runs_adversary() && !by_clients && (poison.flip_labels || poison.trigger > 0);
         }},
        {"objective.kind other than none, strategy.kind: process or the program's own clients",
         [](facts f) { return !f.learns || f.external; }},
        "it poisons a node's training data, which Starling does not hand out here",
-       "poison the data in the client, or use an attack on updates such as sign_flip"});
+       "poison the data in the client, or use an attack on updates such as sign_flip; a Python "
+       "client that obeys config[\"flip_labels\"] adds \"label_flip\" to its supports"});
   rows.push_back({{"adversaries.attack: false_best",
                    [](facts f) {
                      return f.options.adversaries.count > 0 && !f.own.attack &&
@@ -328,6 +333,7 @@ void reject_operation(rejection_rows& rows) {
 std::span<const incompatibility> rejected_combinations() {
   static const auto table = [] {
     std::vector<incompatibility> rows;
+    features::reject_with_clients(rows);
     features::reject_rounds(rows);
     features::reject_particles(rows);
     features::reject_defences(rows);

@@ -6,6 +6,7 @@
 #include <variant>
 #include <vector>
 
+#include "actors/compatibility/external.hpp"
 #include "actors/compatibility/features.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
@@ -144,15 +145,7 @@ void warn_of_evaluation(warning_rows& rows) {
 
 void warn_of_strategies(warning_rows& rows) {
   using shape = decltype(strategy::rate_schedule::shape);
-  rows.push_back({{"strategy.*"},
-                  {"the program's own clients, learners or optimizer",
-                   [](facts f) {
-                     const bool chosen_by_key =
-                         f.strategy_is<strategy::process>() || f.options.own.contains("strategy");
-                     return !chosen_by_key &&
-                            (f.own.strategies || f.own.learner || f.own.population);
-                   }},
-                  "they decide themselves how they train"});
+  warn_with_clients(rows);
   rows.push_back({{"objective.*"}, own_strategies, "they decide themselves what they minimise"});
   rows.push_back({{"strategy.batch, strategy.local_epochs, strategy.micro_batches, strategy.clip, "
                    "strategy.trainable, strategy.device"},

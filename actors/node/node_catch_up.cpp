@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/external/work_tracker.hpp"
 #include "actors/node/node.hpp"
 
 namespace starling::actors {
@@ -13,7 +14,9 @@ using messages::time_point;
 void node::repair(time_point now, effects& out) {
   round_.asked(now);
   asked_ = true;
-  for (node_id peer : round_.missing()) send(peer, messages::request_update{number_}, out);
+  for (node_id peer : round_.missing()) {
+    if (!is_working(*plan_, peer)) send(peer, messages::request_update{number_}, out);
+  }
 }
 
 /// Those who answered since the last deadline and are not ahead are on their way: waiting for them
@@ -26,7 +29,10 @@ void node::overdue(time_point now, effects& out) {
   std::size_t past = 0;
   for (node_id peer : missing) {
     const auto furthest = alive_.furthest_of(peer);
-    if (!furthest) continue;
+    if (!furthest) {
+      if (is_working(*plan_, peer) && !early_.any_of(peer)) ++coming;
+      continue;
+    }
     const bool ahead = *furthest > number_ && early_.any_of(peer);
     if (furthest->value > number_.value + 1) {
       ++past;
@@ -38,7 +44,12 @@ void node::overdue(time_point now, effects& out) {
   const bool hopeful = round_.answered() + coming >= needed;
   asked_ = true;
   alive_.clear();
-  round_.extend(now, !hopeful);
+  const bool postponed = any_working(*plan_);
+  if (postponed) {
+    round_.postpone(now);
+  } else {
+    round_.extend(now, !hopeful);
+  }
   // The time that hosts need to notice that one is gone is granted once, not for each miss.
   const auto passed_max = round::deadlines_per_miss * plan_->options.rounds.deadlines_missed_max +
                           plan_->deadlines_missed_max();
@@ -57,8 +68,9 @@ void node::overdue(time_point now, effects& out) {
     report_quorum_lost(out);
     return close(now, out);
   }
-  const bool told = telling_ == telling::told && plan_->roster().drawn(id_, number_);
+  const bool told = !postponed && telling_ == telling::told && plan_->roster().drawn(id_, number_);
   for (node_id peer : missing) {
+    if (is_working(*plan_, peer)) continue;  // it would answer each request with its whole update
     send(peer, messages::request_update{number_}, out);
     if (told) send(peer, mine_, out);
   }
@@ -107,7 +119,7 @@ void node::catch_up(time_point now, effects& out) {
     return;
   }
   // Where nobody has anything to say all are away or have lost their state: someone must begin.
-  const bool forsaken = waited && std::exchange(silent_, true);
+  const bool forsaken = waited && std::exchange(silent_, true) && !any_working(*plan_);
   const bool patient = state_ == state::listening && !waited;
   const auto r = latest_with(number_.value + 1, [&](std::size_t senders) {
     return patient ? round_.needed(senders - 1) : 1;

@@ -1,5 +1,6 @@
 // A node of a swarm that votes: no round begins before all before it have one model.
 
+#include "actors/external/work_tracker.hpp"
 #include "actors/node/node.hpp"
 
 namespace starling::actors {
@@ -56,6 +57,7 @@ void node::confer(time_point now, effects& out) {
   take_decision(out);
   if (!timers_.due(timer::give_up, now)) return;
   if (plan_->presence && plan_->presence->held()) return await_quorum(now);  // others may come back
+  if (any_working(*plan_)) return await_quorum(now);
   report_quorum_lost(out);
   timers_.stop(timer::give_up);
 }
@@ -119,7 +121,7 @@ void node::catch_up_with_decisions(time_point now, effects& out) {
     return take_decision(out);
   }
   if (!listening) return;
-  const bool forsaken = waited && std::exchange(silent_, true);
+  const bool forsaken = waited && std::exchange(silent_, true) && !any_working(*plan_);
   if (reached.value > 0 || forsaken) begin(round_number{adopted_.value + 1}, now, out);
 }
 

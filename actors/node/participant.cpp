@@ -6,6 +6,8 @@
 #include <string>
 #include <utility>
 
+#include "actors/external/external_members_driver.hpp"
+
 namespace starling::actors {
 
 using messages::node_id;
@@ -176,11 +178,12 @@ member_report participant::made_report(member_report::kind what) {
 
 void participant::judge_own(member_report& r) const {
   constexpr std::size_t particles_max = 16;
-  const auto judged = strategy_->evaluate();
+  r.model = plan_->model_in(strategy_->parameters());
+  const auto judged =
+      plan_->external ? plan_->external->evaluate(id_, r.model, number_) : strategy_->evaluate();
   r.evaluated = true;
   r.loss = judged.loss;
   r.accuracy = judged.accuracy;
-  r.model = plan_->model_in(strategy_->parameters());
   if (!plan_->objective || plan_->options.nodes > positions_nodes_max) return;
   r.positions.resize(particles_max * plan_->dimension);
   r.positions.resize(strategy_->positions(r.positions) * plan_->dimension);

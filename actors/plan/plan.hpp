@@ -68,8 +68,10 @@ struct live_plan {
   bool movable = false;  ///< Particles may go from node to node.
 };
 
+class external_members;
 struct host_counters;
 class stand_in;
+class work_tracker;
 
 /// What every member of one run knows. Immutable while it runs, but for what is live, the counters
 /// and the trace.
@@ -123,6 +125,10 @@ struct plan {
   std::vector<std::shared_ptr<stand_in>> agents{};
   /// The positions in the model of running statistics (batch normalisation), ascending.
   std::vector<std::size_t> running_statistics{};
+  /// The Python clients or programs that train in this process; null where there are none.
+  std::shared_ptr<external_members> external{};
+  /// Which nodes are working; null where deadlines pass regardless. Set when the run begins.
+  std::shared_ptr<work_tracker> work{};
 
   [[nodiscard]] optimizers::fragments fragments() const {
     return {options.exchange.fragments, dimension};

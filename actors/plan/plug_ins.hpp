@@ -92,6 +92,10 @@ struct plug_ins {
   /// Whether `learner` or `strategies` stand for clients in another language. These train on their
   /// own data, and their `adopt` does nothing but store the model.
   bool external_clients = false;
+  bool clients_apply_fedprox = false;  ///< They add the proximal term to their loss themselves.
+  bool clients_flip_labels = false;    ///< Those that are adversaries flip their labels themselves.
+  /// With `strategies`: the parameters that all of them start from; empty: unknown.
+  messages::tensor initial{};
 };
 
 }  // namespace starling::actors

@@ -44,6 +44,9 @@ struct round_options {
   /// asynchronous, star: each answer is a round and its sender goes on at once; the changes of
   /// `buffer` members make a server step, in which staleness is counted (Nguyen et al. 2022).
   bool fedbuff = false;
+  /// The swarm file sets `deadline`, if only to its default. Otherwise the default deadline does
+  /// not pass while an external member is working.
+  bool deadline_given = false;
 };
 
 /// What a combination does to the model.

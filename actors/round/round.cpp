@@ -171,6 +171,10 @@ void round::asked(time_point now) {
 void round::extend(time_point now, bool missed) {
   ++deadlines_passed_;
   if (missed || deadlines_passed_ % deadlines_per_miss == 0) ++deadlines_missed_;
+  postpone(now);
+}
+
+void round::postpone(time_point now) {
   asked(now);
   overdue_at_ = after(now, policy_->deadline);
 }

@@ -71,6 +71,8 @@ class round {
   /// After `overdue`: grants another deadline. A wait for those who are known to be alive
   /// counts as missed only every tenth time.
   void extend(messages::time_point now, bool missed = true);
+  /// After `overdue`: grants another deadline, and does not count the one that has passed.
+  void postpone(messages::time_point now);
   [[nodiscard]] std::size_t deadlines_missed() const { return deadlines_missed_; }
   /// Missed or not.
   [[nodiscard]] std::size_t deadlines_passed() const { return deadlines_passed_; }

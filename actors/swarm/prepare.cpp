@@ -9,6 +9,7 @@
 #include "actors/checkpoint/resume.hpp"
 #include "actors/compatibility/rule_limits.hpp"
 #include "actors/compatibility/table.hpp"
+#include "actors/external/external_members_driver.hpp"
 #include "actors/jury/suspicion.hpp"
 #include "actors/plan/round_roster.hpp"
 #include "actors/task/learning.hpp"
@@ -200,11 +201,16 @@ prepared prepare(swarm_options options, plug_ins own) {
   auto& run = out.run;
   const swarm_facts facts(run, own, context);
   run.books = empty_books(run);
+  if (facts.external) {
+    run.external = std::make_shared<external_members>(run.options);
+    run.external->wrap_factories(own);
+  }
   if (own.strategies) {
     run.strategies = own.strategies;
+    run.initial = own.initial;
     run.precision.reset();
     run.evaluate = own.evaluate;
-    if (facts.nodes_evaluate_for_root()) let_nodes_evaluate(run, facts.external);
+    if (!facts.external && facts.nodes_evaluate_for_root()) let_nodes_evaluate(run);
   } else if (facts.searches) {
     add_searchers(out, own);
   } else {

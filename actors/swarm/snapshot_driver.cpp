@@ -13,6 +13,7 @@
 
 #include "actors/adversary/conspiracy_actor.hpp"
 #include "actors/checkpoint/archive.hpp"
+#include "actors/external/external_members_driver.hpp"
 #include "actors/link/link_actor.hpp"
 #include "actors/node/member_actor.hpp"
 #include "actors/plan/plug_ins.hpp"
@@ -249,6 +250,7 @@ std::optional<std::vector<std::byte>> take_snapshot(const virtual_swarm& swarm) 
   auto messages = walk.pending();
   if (!messages) return std::nullopt;
   a(*messages);
+  if (run.external) a(*run.external);
   return a.take();
 }
 
@@ -262,6 +264,7 @@ void restore_snapshot(const virtual_swarm& swarm, const checkpoint& from) {
   walk.exchange_actors();
   std::vector<pending_message> messages;
   a(messages);
+  if (run.external && !a.complete()) a(*run.external);  // earlier versions end before it
   if (a.complete()) walk.deliver(std::move(messages));
   if (!a.complete()) throw invalid_swarm("--resume", "its snapshot is of another swarm");
 }

@@ -13,6 +13,8 @@
 #include <caf/send.hpp>
 
 #include "actors/adversary/conspiracy_actor.hpp"
+#include "actors/external/external_members_driver.hpp"
+#include "actors/external/work_signal_driver.hpp"
 #include "actors/host/host_driver.hpp"
 #include "actors/host/postings/topics_driver.hpp"
 #include "actors/host/settings/host_counters.hpp"
@@ -46,9 +48,24 @@ transports::link_factory emulated_links(const swarm_options& options) {
   };
 }
 
+std::size_t threads_of(const run_settings& settings) {
+  return settings.threads > 0 ? settings.threads : optimizers::usable_cores();
+}
+
+/// An external member blocks its actor's thread during a call, and while it waits for its turn.
+/// The actors that keep a host's connections alive must still find a thread.
+std::size_t scheduler_threads(const run_settings& settings, const plan& run) {
+  if (!run.external || !settings.host) return threads_of(settings);
+  constexpr std::size_t blocked_nodes_max = 4096;
+  constexpr std::size_t root_monitor_and_supervisor = 3;
+  return threads_of(settings) + std::min(run.nodes_here(), blocked_nodes_max) +
+         root_monitor_and_supervisor;
+}
+
 class configuration : public caf::actor_system_config {
  public:
-  configuration(const run_settings& settings, const swarm_options& options) {
+  configuration(const run_settings& settings, const plan& run) {
+    const auto& options = run.options;
     if (settings.host) configure_host(*this, options.hosts, *settings.host);
     if (settings.virtual_time) {
       set("scheduler.policy", caf::atom("testing"));
@@ -57,12 +74,11 @@ class configuration : public caf::actor_system_config {
     // Work sharing, not stealing: CAF's stealing walks the victim's whole queue, which takes for
     // ever with 100,000 actors in it, and an idle worker sleeps up to 10 ms before it looks again.
     set("scheduler.policy", caf::atom("sharing"));
-    const std::size_t cores = optimizers::usable_cores();
     // Asynchronous nodes wait for nobody: each must let others have a turn, or it does all its
     // rounds before the next has begun.
     if (options.rounds.mode == round_mode::asynchronous)
       set("scheduler.max-throughput", std::size_t{4});
-    set("scheduler.max-threads", settings.threads > 0 ? settings.threads : cores);
+    set("scheduler.max-threads", scheduler_threads(settings, run));
   }
 };
 
@@ -84,6 +100,13 @@ void run_really(const run_settings& settings, const std::future<run_result>& don
 void take_down(caf::actor_system& system, const wiring& wires, const supervisor_handle& supervisor,
                bool virtual_time) {
   caf::anon_send_exit(supervisor, caf::exit_reason::user_shutdown);
+  if (!virtual_time) {
+    // The supervisor may still be making a member, which it then enters in the directory.
+    for (std::uint32_t i = 0; i < wires.shared->graph->members(); ++i) {
+      caf::anon_send_exit(wires.members->find({i}), caf::exit_reason::user_shutdown);
+    }
+    caf::scoped_actor(system)->wait_for(supervisor);
+  }
   for (const auto& member : wires.members->release()) {
     caf::anon_send_exit(member, caf::exit_reason::user_shutdown);
   }
@@ -181,7 +204,7 @@ run_result run_actors(plan description, const run_settings& settings) {
   const auto wall_start = steady_clock::now();
   std::optional<virtual_run> simulated;
   if (settings.virtual_time) simulated.emplace(description, settings);
-  configuration config(settings, description.options);
+  configuration config(settings, description);
   caf::actor_system system(config);
   const auto shared = started_plan(std::move(description), settings, system.clock().now());
 
@@ -285,7 +308,13 @@ run_result run_in_process(plan description, const run_settings& settings) {
   const auto threads = description.options.aggregation.threads;
   if (threads > 1) description.workers = std::make_shared<thread_workers>(threads);
   share_threads(description, settings.threads);
-  auto result = run_actors(std::move(description), settings);  // nobody writes to the books now
+  auto with_topics = settings;
+  work_signal signal(description, with_topics);
+  if (description.external) {
+    description.external->begin(settings.virtual_time ? 1 : threads_of(settings), description.work);
+  }
+  auto result = run_actors(std::move(description), with_topics);
+  // Nobody writes to the books now.
   if (personal && !result.model.empty()) result.personal = personal(result.model);
   if (books) result.reputation = mean_reputations(*books, result.adversaries);
   return result;

@@ -119,9 +119,8 @@ void check_state(const plan& run) {
                                                        : nullptr;
   if (key == nullptr) return;
   optimizers::state s;
-  // A program always can; it is not started for a node that may live on another host.
-  const bool program = std::holds_alternative<strategy::process>(o.strategy);
-  if (!program && !run.strategies(node_id{0})->exchange(s)) {
+  // An external member always can; it is not started for a node that may live on another host.
+  if (!run.external && !run.strategies(node_id{0})->exchange(s)) {
     throw invalid_swarm(key, "this strategy cannot write down its state; those of Starling can");
   }
   const auto rule = run.live.rules->at(round_number{1})->make();

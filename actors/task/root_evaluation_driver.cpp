@@ -22,22 +22,19 @@ struct lent_strategy {
   std::mutex mutex;
   std::unique_ptr<optimizers::strategy> strategy;
   round_number proposed{};
-  round_number adopted{};
   bool adopted_early = false;  ///< The model of round `proposed`.
   /// Of an evaluation for the root. The node crashes with it, and is restarted; the root does not.
   std::exception_ptr failure;
 
   /// None where it is busy or broken.
-  std::optional<optimizers::evaluation> evaluate(const tensor& model, bool stateless) {
+  std::optional<optimizers::evaluation> evaluate(const tensor& model) {
     const std::unique_lock lock(mutex, std::try_to_lock);
     if (!lock || failure) return std::nullopt;
     try {
-      const tensor own = strategy->parameters();
-      if (own.size() != model.size()) return std::nullopt;
+      if (strategy->parameters().size() != model.size()) return std::nullopt;
       optimizers::go_on_from(*strategy, model, proposed);
       const auto result = strategy->evaluate();
-      if (stateless) optimizers::go_on_from(*strategy, own, adopted);
-      adopted_early = !stateless;
+      adopted_early = true;
       return result;
     } catch (...) {
       failure = std::current_exception();
@@ -60,7 +57,6 @@ class lending_node final : public optimizers::strategy {
   }
   void adopt(const messages::combination& heard, round_number round) override {
     const std::lock_guard lock(lent_->mutex);
-    lent_->adopted = round;
     if (std::exchange(lent_->adopted_early, false) && round == lent_->proposed) return;
     lent_->strategy->adopt(heard, round);
   }
@@ -102,7 +98,7 @@ struct lent_strategies {
 
 }  // namespace
 
-void let_nodes_evaluate(plan& run, bool stateless) {
+void let_nodes_evaluate(plan& run) {
   const auto all = std::make_shared<lent_strategies>();
   const auto honest = run.options.nodes - run.options.adversaries.count;
   all->by_node.resize(honest);
@@ -115,12 +111,12 @@ void let_nodes_evaluate(plan& run, bool stateless) {
     all->by_node[id.value] = lent;
     return std::make_unique<lending_node>(std::move(lent));
   };
-  run.evaluate = [all, stateless](const tensor& model) -> optimizers::evaluation {
+  run.evaluate = [all](const tensor& model) -> optimizers::evaluation {
     optimizers::evaluation sum;
     double count = 0;
     for (const auto& node : all->now()) {
       const auto lent = node.lock();
-      const auto one = lent ? lent->evaluate(model, stateless) : std::nullopt;
+      const auto one = lent ? lent->evaluate(model) : std::nullopt;
       if (!one) continue;
       sum.loss += one->loss;
       sum.accuracy += one->accuracy;

@@ -231,6 +231,7 @@ messages::result<swarm_file, config_error> read_swarm_document(
   if (!wrong && overrides.empty()) wrong = alone.missing(name);
   if (!wrong && !overrides.empty()) wrong = apply_overrides(all, overrides, file);
   if (wrong) return messages::failure{*wrong};
+  file.options.rounds.deadline_given = file.positions.contains("rounds.deadline");
   return file;
 }
 
@@ -256,7 +257,13 @@ messages::result<swarm_file, config_error> read_swarm_file(
 
 std::string to_yaml(const swarm_options& options) {
   std::vector<const key*> all;
-  for (const key& one : keys()) all.push_back(&one);
+  // Written out, the default deadline would no longer wait for a program that is working.
+  const bool waits = std::holds_alternative<strategy::process>(options.strategy) &&
+                     !options.rounds.deadline_given &&
+                     options.rounds.deadline == round_options{}.deadline;
+  for (const key& one : keys()) {
+    if (!waits || one.path != "rounds.deadline") all.push_back(&one);
+  }
   return to_yaml(options, all);
 }
 

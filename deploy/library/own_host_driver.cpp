@@ -173,6 +173,9 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
   settings->listen = flags.listen;
   settings->attest = flags.attest;
   settings->said = flags.said;
+  for (std::size_t i = 0; i < hosts.list.size(); ++i) {
+    if (std::ranges::count(flags.absent, hosts.list[i].name) > 0) settings->absent.push_back(i);
+  }
   settings->bans = ban_list_of(flags, hosts);
   if (settings->bans) {
     if (auto why = settings->bans->read(); !why.empty()) {

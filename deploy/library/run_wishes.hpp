@@ -50,6 +50,8 @@ struct host_flags {
   std::shared_ptr<topics> said{};  ///< What programs on the hosts publish; null: nobody listens.
   /// The file of banned peers where `hosts.bans` names none. It is only read; empty: there is none.
   std::filesystem::path bans{};
+  /// Hosts that were waited for before the run and did not come: it begins without them.
+  std::vector<std::string> absent{};
 };
 
 /// What is asked of a run beside its figures.

@@ -10,6 +10,7 @@
 
 #include "actors/checkpoint/resume.hpp"
 #include "actors/compatibility/table.hpp"
+#include "actors/external/external_members_driver.hpp"
 #include "actors/host/settings/host_counters.hpp"
 #include "actors/metrics/checkpoint_metrics_driver.hpp"
 #include "actors/metrics/host_metrics_driver.hpp"
@@ -21,6 +22,7 @@
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/extension/extensions.hpp"
+#include "deploy/extension/start_model.hpp"
 #include "deploy/gateway/agent_lines_driver.hpp"
 #include "deploy/library/model_record.hpp"
 #include "deploy/library/own_host_driver.hpp"
@@ -147,13 +149,7 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
           [this](const auto& text) { tell(run_news::kind::warning, text); });
     }
     const auto recorded = resume(own);
-    if (wishes_.start_from) {
-      own.start = [from = *wishes_.start_from](const optimizers::model& learned) {
-        auto read = read_parameters(from, learned);
-        if (!read) throw invalid_swarm("--start-from", read.error());
-        return *std::move(read);
-      };
-    }
+    if (wishes_.start_from) start_from_model(*wishes_.start_from, options_, own);
     // A host is rejected before it waits for the others.
     if (wishes_.host) actors::plan_swarm(options_, own, context_of(options_, wishes_));
     actors::require_memory_for_nodes(options_);
@@ -313,6 +309,9 @@ const report_input& whole_run::run(actors::run_settings settings) {
   for (const auto& text : actors::compatibility_warnings({ready_.run, own_, context})) {
     tell(run_news::kind::warning, text);
   }
+  const auto external = ready_.run.external;
+  const auto warn = [this](const std::string& text) { tell(run_news::kind::warning, text); };
+  if (external) external->on_warning(warn);
   if (checkpoints_.writes()) {
     auto counted = std::make_shared<actors::checkpoint_metrics>();
     if (metrics_) metrics_->show(counted);
@@ -349,8 +348,8 @@ const report_input& whole_run::run(actors::run_settings settings) {
     hash.add(result.model.bytes());
     result.model_hash = hash.hex();
   }
-  input_.diagnosis =
-      to_string(diagnose(input_.result, options_, guessing_of(ready_.data, options_)));
+  const auto found = diagnose(input_.result, options_, guessing_of(ready_.data, options_));
+  input_.diagnosis = to_string(external ? for_external_members(found) : found);
   return input_;
 }
 

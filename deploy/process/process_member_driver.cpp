@@ -8,6 +8,7 @@
 #include <cstring>
 #include <iostream>
 #include <limits>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 #include <string_view>
@@ -37,6 +38,24 @@ double number_in(const json& said, const char* key) {
   const auto found = said.find(key);
   return found != said.end() && found->is_number() ? found->get<double>()
                                                    : std::numeric_limits<double>::quiet_NaN();
+}
+
+/// "loss", "accuracy" and the numbers in the object "metrics".
+std::map<std::string, double> metrics_in_answer(const json& said) {
+  std::map<std::string, double> metrics;
+  if (const auto named = said.find("metrics"); named != said.end() && named->is_object()) {
+    for (const auto& [name, value] : named->items()) {
+      if (value.is_number()) metrics[name] = value.get<double>();
+    }
+  }
+  for (const char* name : {"loss", "accuracy"}) {
+    if (const double value = number_in(said, name); !std::isnan(value)) metrics[name] = value;
+  }
+  return metrics;
+}
+
+bool is_example_count(double examples) {
+  return examples >= 0 && examples <= 1e15;
 }
 
 }  // namespace
@@ -170,10 +189,10 @@ optimizers::proposal process_member::propose(messages::round_number round) {
     with_->refuse(std::to_string(adopted_.size()) + " parameters, as it was given");
   }
   const double examples = number_in(found.said, "examples");
-  if (!(examples >= 0) || examples > 1e15)
-    with_->refuse("\"examples\", how many it has learned from");
+  if (!is_example_count(examples)) with_->refuse("\"examples\", how many it has learned from");
   const messages::sample_count samples{static_cast<std::uint64_t>(examples)};
   worked_ += samples;
+  last_fit_ = {samples, metrics_in_answer(found.said)};
   const double loss = number_in(found.said, "loss");
   return {.parameters = std::move(found.parameters),
           .base = adopted_,
@@ -185,9 +204,12 @@ void process_member::adopt(const messages::combination& heard, messages::round_n
   adopted_ = heard.parameters;
 }
 
-optimizers::evaluation process_member::evaluate() const {
-  const auto judged = with_->ask({{"do", "judge"}}, adopted_);
-  return {.loss = number_in(judged.said, "loss"), .accuracy = number_in(judged.said, "accuracy")};
+optimizers::measurement process_member::measure(const messages::tensor& model,
+                                                messages::round_number /*round*/) const {
+  const auto answer = with_->ask({{"do", "judge"}}, model).said;
+  const double examples = answer.contains("examples") ? number_in(answer, "examples") : 1;
+  if (!is_example_count(examples)) with_->refuse("\"examples\", how many it has evaluated on");
+  return {{static_cast<std::uint64_t>(examples)}, metrics_in_answer(answer)};
 }
 
 bool process_member::exchange(optimizers::state& s) {

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "deploy/process/child_driver.hpp"
+#include "optimizers/external_member.hpp"
 #include "optimizers/options.hpp"
-#include "optimizers/strategy.hpp"
 
 namespace starling::deploy {
 
@@ -26,7 +26,7 @@ struct process_place {
 /// All throw std::runtime_error where the program ends, is silent for too long or says something
 /// else: the node has crashed then, and a supervisor starts it anew.
 /// Thread safety: none; one node calls it.
-class process_member final : public optimizers::strategy {
+class process_member final : public optimizers::external_member {
  public:
   /// Starts it and has its first parameters.
   process_member(const starling::strategy::process& how, const process_place& where);
@@ -36,7 +36,9 @@ class process_member final : public optimizers::strategy {
 
   optimizers::proposal propose(messages::round_number round) override;
   void adopt(const messages::combination& heard, messages::round_number round) override;
-  [[nodiscard]] optimizers::evaluation evaluate() const override;
+  [[nodiscard]] optimizers::measurement measure(const messages::tensor& model,
+                                                messages::round_number round) const override;
+  [[nodiscard]] optimizers::measurement last_fit() const override { return last_fit_; }
   [[nodiscard]] messages::tensor parameters() const override { return adopted_; }
   [[nodiscard]] messages::sample_count worked() const override { return worked_; }
   /// Its parameters and, if `saves`, what the program answers to "save" or is to "restore".
@@ -50,6 +52,7 @@ class process_member final : public optimizers::strategy {
   std::unique_ptr<talk> with_;
   messages::tensor adopted_;
   messages::sample_count worked_;
+  optimizers::measurement last_fit_;
   bool saves_ = false;
 };
 

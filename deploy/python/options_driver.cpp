@@ -36,13 +36,18 @@ std::string message_of(deploy::config_error error) {
 
 deploy::host_flags host_flags_of(const object& arguments) {
   const auto text = [&](const char* name) { return arguments.at(name).as_text(); };
+  std::vector<std::string> absent;
+  if (arguments.has("absent")) {
+    for (const auto& name : arguments.at("absent").as_vector()) absent.push_back(name.as_text());
+  }
   return {.name = text("host"),
           .key = text("key"),
           .data = text("data"),
           .listen = text("listen"),
           .certificate = text("certificate"),
           .tls_key = text("tls_key"),
-          .authority = text("authority")};
+          .authority = text("authority"),
+          .absent = std::move(absent)};
 }
 
 }  // namespace starling::python

@@ -160,7 +160,7 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
                     (result.nodes == 1 ? " node" : " nodes") + ", seed " +
                     std::to_string(result.seed) + "\n";
   const auto line = [&](std::string label, const std::string& value) {
-    label.resize(13, ' ');
+    label.resize(std::max<std::size_t>(13, label.size() + 1), ' ');
     out += "  " + label + value + "\n";
   };
   const bool told = !result.detail.empty() && diagnosis.empty();

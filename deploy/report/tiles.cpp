@@ -86,6 +86,7 @@ std::string how_good(const run_result& r) {
     return tile("Typical error", describe(measure::real, r.held_out->rmse),
                 "root mean square, in the target's unit");
   }
+  if (std::isnan(r.accuracy) && !std::isnan(r.loss) && !r.held_out) return "";
   if (!r.host.empty()) return accuracy_on_host(r);
   const bool pooled = r.held_out && r.held_out->members.size() > 1;
   return tile("Accuracy", describe(measure::fraction, r.accuracy), "honest nodes, mean") +

@@ -4,7 +4,9 @@
 #include <vector>
 
 // What pairs_test.cpp tries. Every key of the swarm file is here or in pair_parameters.hpp.
-// Settings are KEY=VALUE as after --set, separated by "; ".
+// Settings are KEY=VALUE as after --set, separated by "; ". One is no key: `clients` has Python's
+// plug-ins train, with a model of their own (`plain`, or `supporting` FedProx and label flipping)
+// or that of the file (`on_model`).
 
 namespace pair_matrix {
 
@@ -81,6 +83,9 @@ inline const std::vector<feature> features{
     {"fednova", "strategy.kind=fednova"},
     {"sharded", "strategy.sharded=true", "strategy.kind=adam; strategy.local_steps=1"},
     {"clients", "strategy.kind=process; strategy.command=[client]"},
+    {"python", "clients=plain"},
+    {"supporting_python", "clients=supporting"},
+    {"python_on_model", "clients=on_model"},
     {"particles", "strategy.kind=pso; strategy.particles=3", "objective.kind=function"},
     {"descent", "objective.kind=function"},
     {"cosine", "strategy.schedule=cosine"},

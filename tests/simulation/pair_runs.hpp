@@ -23,6 +23,7 @@
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/gateway/agent_lines_driver.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
+#include "tests/simulation/pair_client.hpp"
 #include "tests/simulation/pair_features.hpp"
 #include "tests/support/places.hpp"
 
@@ -93,6 +94,7 @@ inline std::string as_flags(const settings& all) {
 inline std::optional<swarm_options> options_of(const settings& all) {
   std::vector<deploy::override_value> overrides;
   for (auto [key, value] : all) {
+    if (key == "clients") continue;
     if (key.ends_with(".path")) value = (support::source_folder() / value).string();
     overrides.push_back(deploy::parse_set(std::string(key).append("=").append(value)).value());
   }
@@ -102,48 +104,29 @@ inline std::optional<swarm_options> options_of(const settings& all) {
   return std::nullopt;
 }
 
-/// Stands in for a `process` or Python client, which would cost a process each: it has data of its
-/// own, a point towards which it moves the model.
-class client final : public optimizers::strategy {
- public:
-  explicit client(messages::node_id node) : model_(std::vector<float>(8)) {
-    messages::random_source random(node.value);
-    for (std::size_t i = 0; i < model_.size(); ++i) {
-      target_.push_back(static_cast<float>(random.uniform(0.5, 2)));
-    }
-  }
-  optimizers::proposal propose(messages::round_number /*round*/) override {
-    messages::tensor next = model_;
-    const auto values = next.mutate();
-    for (std::size_t i = 0; i < values.size(); ++i) values[i] += 0.3F * (target_[i] - values[i]);
-    return {std::move(next), model_, {10}, evaluate().loss};
-  }
-  void adopt(const messages::combination& heard, messages::round_number /*round*/) override {
-    model_ = heard.parameters;
-  }
-  [[nodiscard]] optimizers::evaluation evaluate() const override {
-    double loss = 0;
-    for (std::size_t i = 0; i < target_.size(); ++i) {
-      const double error = model_.values()[i] - target_[i];
-      loss += error * error;
-    }
-    return {loss, 1 / (1 + loss)};
-  }
-  [[nodiscard]] messages::tensor parameters() const override { return model_; }
-  bool exchange(optimizers::state& s) override {
-    s.exchange(model_.mutate());
-    return true;
-  }
+inline void add_clients(actors::plug_ins& own, const swarm_options& o, bool supporting) {
+  const auto* fedprox = std::get_if<strategy::fedprox>(&o.strategy);
+  const bool flips = supporting && std::holds_alternative<attack::label_flip>(o.adversaries.how);
+  own.clients_apply_fedprox = own.clients_flip_labels = supporting;
+  own.strategies = [mu = fedprox != nullptr ? static_cast<float>(fedprox->mu) : 0.0F,
+                    honest = o.nodes - (flips ? o.adversaries.count : 0)](messages::node_id node) {
+    return std::make_unique<client>(node, messages::tensor(8), mu, node.value >= honest);
+  };
+}
 
- private:
-  messages::tensor model_;
-  std::vector<float> target_;
-};
-
-inline actors::plug_ins plug_ins_of(const swarm_options& o) {
+inline actors::plug_ins plug_ins_of(const swarm_options& o, const settings& all) {
   actors::plug_ins own;
-  if (std::holds_alternative<strategy::process>(o.strategy)) {
-    own.strategies = [](messages::node_id node) { return std::make_unique<client>(node); };
+  const std::string clients = all.contains("clients") ? all.at("clients") : "";
+  own.external_clients = !clients.empty();
+  if (clients == "on_model") {
+    own.learner = [](const optimizers::learning_task& task, const auto& learner) {
+      return std::make_unique<client>(learner.node, task.start, 0.0F, false);
+    };
+  } else if (own.external_clients) {
+    own.initial = messages::tensor(8);
+  }
+  if (!own.initial.empty() || std::holds_alternative<strategy::process>(o.strategy)) {
+    add_clients(own, o, clients == "supporting");
   } else if (deploy::keys_set(o, "data.kind").empty()) {
     // Drawing the digits would take longer than the run.
     const auto& digits = std::get<dataset::digits>(o.data);
@@ -169,6 +152,7 @@ struct outcome {
   std::string rejection{};
   std::set<std::string> without_effect{};  ///< The keys that the table warns of.
   swarm_options options{};
+  actors::plug_ins own{};
   run_result result{};
   std::vector<actors::checkpoint> checkpoints{};
 };
@@ -187,7 +171,7 @@ inline outcome run_settings(const settings& all, bool with_checkpoints) {
   if (!options) return out;
   out.options = *std::move(options);
   if (with_checkpoints) out.options.checkpoint.every = checkpoint_every;
-  const auto own = plug_ins_of(out.options);
+  const auto& own = out.own = plug_ins_of(out.options, all);
   actors::run_context context;
   context.keys_set = [&](std::string_view keys) { return deploy::keys_set(out.options, keys); };
   try {
@@ -211,7 +195,7 @@ inline outcome run_settings(const settings& all, bool with_checkpoints) {
 
 /// The run that goes on from a checkpoint which the first had written when it was killed.
 inline run_result resumed(const outcome& first, const actors::checkpoint& last) {
-  auto own = plug_ins_of(first.options);
+  auto own = first.own;
   own.resumed = std::make_shared<const actors::checkpoint>(last);
   std::vector<actors::checkpoint> later;
   return run_plan(actors::prepare(first.options, own).run, later);

@@ -35,7 +35,7 @@ std::array<std::string, 2> free_addresses() {
   return addresses;
 }
 
-std::array<run_result, 2> run_on_two_hosts(swarm_options o) {
+std::array<run_result, 2> run_on_two_hosts(swarm_options o, const actors::plug_ins& own) {
   const support::scratch_folder folder;
   for (const auto& address : free_addresses()) {
     const bool first = o.hosts.list.empty();
@@ -48,7 +48,6 @@ std::array<run_result, 2> run_on_two_hosts(swarm_options o) {
     REQUIRE(deploy::write_key_files(folder.path() / o.hosts.list.back().name, seeds, false) == "");
   }
   o.rounds.deadline = std::chrono::minutes(1);  // a loaded machine must not cut a round short
-  const auto own = plug_ins_of(o);
   const auto start = [&](const std::string& name) {
     return std::async(std::launch::async, [&, name] {
       return training(o, own, {})
@@ -78,20 +77,21 @@ TEST_CASE("pairs on two hosts end with the bits of one process") {
        {"star,clients,median", "mesh,clients,nesterov", "star,sample,scaffold",
         "star,compression,krum", "star,adamw,fragments", "star,particles,retire",
         "mesh,vote,sign_flip", "mesh,foolsgold,batch_norm", "mesh,overlap,yogi",
-        "mesh,personal,label_flip", "mesh,by_loss,non_iid", "hierarchy,centered,fedprox"}) {
+        "mesh,personal,label_flip", "mesh,by_loss,non_iid", "hierarchy,centered,fedprox",
+        "hierarchy,supporting_python,fedprox", "star,python,yogi"}) {
     pair_case one;
     for (const auto& name : split(names, ",")) one.push_back(&feature_named(name));
     if (!selected(one)) continue;
     INFO(name_of(one));
     const auto options = options_of(*settings_of(one)).value();
-    const auto alone = training(options, plug_ins_of(options), {})
-                           .virtual_time()
-                           .on_news([](const run_news&) {})
-                           .run();
-    const auto hosts = run_on_two_hosts(options);
+    const auto own = plug_ins_of(options, *settings_of(one));
+    const auto alone =
+        training(options, own, {}).virtual_time().on_news([](const run_news&) {}).run();
+    const auto hosts = run_on_two_hosts(options, own);
     for (const auto& host : hosts) {
       CHECK_MESSAGE(host.stopped_by == stop_reason::rounds_done, host.detail);
       CHECK(std::isfinite(host.loss));
+      CHECK(host.metrics.size() == alone.metrics.size());
     }
     CHECK(hosts[0].model_hash == alone.model_hash);
   }

@@ -31,6 +31,11 @@ std::string check_metrics(const outcome& run) {
   if (!std::isfinite(r.loss)) return "no loss is reported";
   const bool has_accuracy = !std::holds_alternative<objective::function>(run.options.objective);
   if (has_accuracy && !std::isfinite(r.accuracy)) return "no accuracy is reported";
+  const bool external =
+      run.own.external_clients || std::holds_alternative<strategy::process>(run.options.strategy);
+  if (external && !(r.metrics.contains("distance") && r.metrics.contains("train_speed"))) {
+    return "the members' own metrics are missing";
+  }
   return {};
 }
 
@@ -81,7 +86,8 @@ std::string check_resuming(const settings& all) {
   if (!run.options.radio.agents.empty()) return {};  // firmware keeps its state to itself
   const auto rest = resumed(run, run.checkpoints.front());
   const bool same = rest.succeeded() && rest.rounds == run.result.rounds &&
-                    final_models(rest) == final_models(run.result);
+                    final_models(rest) == final_models(run.result) &&
+                    rest.metrics == run.result.metrics;
   return same ? "" : "the resumed run ends with other bits";
 }
 
@@ -181,5 +187,6 @@ TEST_CASE("pairs: every key of the swarm file has an entry") {
     CHECK_MESSAGE(listed.erase(key.path) == 1, key.path,
                   " needs an entry in pair_features.hpp or pair_parameters.hpp");
   }
+  listed.erase("clients");
   for (const auto& key : listed) FAIL_CHECK(key, " is no key");
 }

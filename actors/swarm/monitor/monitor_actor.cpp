@@ -61,7 +61,7 @@ void monitor_actor::publish(const std::vector<round_report>& closed) {
     done_.reset();
   }
   const auto next = progress_.next_deadline();
-  if (next && !armed_) {
+  if (next && armed_ != next) {
     armed_ = next;
     delayed_send(monitor_handle(this), *next - clock().now(), wake_up{});
   }

@@ -4,6 +4,8 @@
 #include <cmath>
 #include <limits>
 
+#include "actors/external/work_tracker.hpp"
+
 namespace starling::actors {
 
 using messages::node_id;
@@ -116,6 +118,10 @@ void progress::interrupt() {
 
 std::vector<round_report> progress::wake(time_point now) {
   if (over() || !give_up_at_ || now < *give_up_at_) return {};
+  if (any_working(*plan_)) {
+    give_up_at_ = now + plan_->options.rounds.deadline;
+    return {};
+  }
   std::vector<round_report> closed;
   while (!open_.empty() && !over()) close_front(now, closed);
   if (!over()) stopped_by_ = stop_reason::rounds_done;
@@ -306,6 +312,7 @@ void progress::close_front(time_point now, std::vector<round_report>& closed) {
     report.evaluations = r.worked;
   }
   judge(report, r);
+  if (plan_->external) add_external_metrics(report, r);
   if (report.round <= reported_before_) {
     if (!r.verdicts.empty()) check_patience(report);
     return stopped_by_.reset();

@@ -100,6 +100,8 @@ class progress {
   void close_front(messages::time_point now, std::vector<round_report>& closed);
   void judge(round_report& report, open_round& r);
   void judge_models(round_report& report, open_round& r);
+  /// Takes over what Python clients or programs have measured.
+  void add_external_metrics(round_report& report, const open_round& r);
   void note_positions(round_report& report, const open_round& r);
   /// The best of them, where particles look for the least value.
   void judge_points(round_report& report, const open_round& r);

@@ -44,7 +44,9 @@ void progress::judge_models(round_report& report, open_round& r) {
   if (report.loss_min > report.loss_max) report.loss_min = report.loss_max = unknown_figure;
   result_.model = mean_of(models);
   const bool one = models.size() == 1 || result_.model.same_storage(models.front());
-  if (one) {
+  // External members evaluate on different data, and some on none.
+  const bool by_library = plan_->external && plan_->evaluate && !tree();
+  if (one && !by_library) {
     report.loss = r.verdicts.front().loss;
     report.accuracy = r.verdicts.front().accuracy;
   } else if (plan_->evaluate) {

@@ -195,6 +195,14 @@ std::string to_string(const diagnosis& what) {
   return text;
 }
 
+diagnosis for_external_members(diagnosis found) {
+  for (auto& advice : found.advice) {
+    const auto at = advice.find("strategy.learning_rate");
+    if (at != std::string::npos) advice = advice.substr(0, at) + "learning rate in the members";
+  }
+  return found;
+}
+
 guessing guessing_of(const optimizers::data_split& data, const swarm_options& options) {
   if (!data.test || data.test->classes < 2 || data.test->size() == 0) return {};
   std::vector<std::uint64_t> counts(data.test->classes);

@@ -39,4 +39,7 @@ guessing guessing_of(const optimizers::data_split& data, const swarm_options& op
 /// Judges models that are learned, not particles.
 diagnosis diagnose(const run_result& result, const swarm_options& options, const guessing& blind);
 
+/// The same for Python clients and programs, which do not read `strategy.learning_rate`.
+diagnosis for_external_members(diagnosis found);
+
 }  // namespace starling::deploy

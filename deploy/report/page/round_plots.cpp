@@ -1,6 +1,7 @@
 #include "deploy/report/page/round_plots.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <limits>
 #include <set>
 
@@ -81,14 +82,18 @@ std::string accuracy_figure(const run_result& r) {
                       draw(plot));
 }
 
-/// One figure for each of the program's own metrics, up to a dozen.
+/// One figure for each of the program's own metrics, up to a dozen; of the rest the last value.
 std::string own_figures(const run_result& r) {
   constexpr std::size_t shown_max = 12;
   const auto parts = buckets(r, line_points_max);
   std::string out;
+  std::string rest;
   std::size_t shown = 0;
   for (const auto& [name, last] : r.metrics) {
-    if (++shown > shown_max) break;
+    if (++shown > shown_max) {
+      rest += "<li>" + escaped(name) + ": " + escaped(describe(measure::real, last)) + "</li>";
+      continue;
+    }
     line_plot plot;
     plot.name = name + " over rounds";
     plot.x = along_rounds(r, parts);
@@ -101,11 +106,14 @@ std::string own_figures(const run_result& r) {
     out +=
         figure_block(name, "Of the honest nodes' mean." + shared("point", parts), "", draw(plot));
   }
-  return out;
+  if (rest.empty()) return out;
+  return out + figure_block("Further metrics", "Their last values; rounds.csv has all rounds.", "",
+                            "<ul>" + rest + "</ul>");
 }
 
 std::string learning_figures(const run_result& result) {
-  const bool numbers = result.held_out && result.held_out->labels.empty();
+  const bool numbers = result.held_out ? result.held_out->labels.empty()
+                                       : std::isnan(result.accuracy) && !std::isnan(result.loss);
   return (numbers ? "" : accuracy_figure(result)) + loss_figure(result) + own_figures(result);
 }
 

@@ -117,6 +117,32 @@ TEST_CASE("compatibility: data poisoning is rejected where the adversary has its
   check_mentions(rejection_of(o, own, context), {"adversaries.attack | "});
 }
 
+TEST_CASE("compatibility: Python clients get only the strategies and attacks that they support") {
+  actors::plug_ins own;
+  own.external_clients = true;
+  own.strategies = [](messages::node_id) { return nullptr; };
+  auto o = ten_in(topology::mesh{});
+  o.strategy = strategy::fedprox{};
+  check_mentions(rejection_of(o, own), {"strategy.kind | ", "fedprox", "supports"});
+  own.clients_apply_fedprox = true;
+  CHECK(rejection_of(o, own) == "");
+
+  o.adversaries = {1, attack::label_flip{}};
+  check_mentions(rejection_of(o, own), {"adversaries.attack | ", "label_flip", "supports"});
+  own.clients_flip_labels = true;
+  CHECK(rejection_of(o, own) == "");
+  o.adversaries = {1, attack::backdoor{}};
+  check_mentions(rejection_of(o, own), {"adversaries.attack | "});
+
+  o.adversaries = {};
+  for (const auto& kind : std::initializer_list<strategy::options>{
+           strategy::adam{}, strategy::scaffold{}, strategy::fednova{}, strategy::pso{},
+           strategy::process{}}) {
+    o.strategy = kind;
+    check_mentions(rejection_of(o, own), {"strategy.kind | "});
+  }
+}
+
 TEST_CASE("compatibility: what depends on the task or the run is checked once these are known") {
   using stage = actors::run_context::stage;
   auto o = ten_in(topology::mesh{});

@@ -44,13 +44,13 @@ struct evaluating_nodes {
     tensor model_ = model_of_one(0);
   };
 
-  explicit evaluating_nodes(bool stateless) {
+  evaluating_nodes() {
     run.options.nodes = 4;
     run.options.adversaries.count = 1;
     run.strategies = [this](messages::node_id id) {
       return std::make_unique<node>(*this, id.value);
     };
-    actors::let_nodes_evaluate(run, stateless);
+    actors::let_nodes_evaluate(run);
     for (std::uint32_t i = 0; i < 4; ++i) nodes.push_back(run.strategies({i}));
   }
 
@@ -63,18 +63,17 @@ struct evaluating_nodes {
 
 }  // namespace
 
-TEST_CASE("the root's metrics are the means over the honest nodes, which keep their models") {
-  evaluating_nodes swarm(true);
+TEST_CASE("the root's metrics are the means over the honest nodes") {
+  evaluating_nodes swarm;
   const auto result = swarm.run.evaluate(model_of_one(10));
   CHECK(result.loss == 11);
   CHECK(result.accuracy == 0.25);
-  CHECK(swarm.nodes[0]->parameters() == model_of_one(0));
   swarm.nodes.clear();
   CHECK(std::isnan(swarm.run.evaluate(model_of_one(10)).loss));
 }
 
 TEST_CASE("a strategy with state adopts a model once, although it evaluates it for the root") {
-  evaluating_nodes swarm(false);
+  evaluating_nodes swarm;
   for (const auto& node : swarm.nodes) node->propose({1});
   CHECK(swarm.run.evaluate(model_of_one(10)).loss == 11);
   for (const auto& node : swarm.nodes) node->adopt({model_of_one(10), {}}, {1});
@@ -83,7 +82,7 @@ TEST_CASE("a strategy with state adopts a model once, although it evaluates it f
 }
 
 TEST_CASE("the root does not wait for a node that is training") {
-  evaluating_nodes swarm(true);
+  evaluating_nodes swarm;
   double loss = 0;
   swarm.while_training = [&] {
     loss = std::async(std::launch::async, swarm.run.evaluate, model_of_one(10)).get().loss;
@@ -93,7 +92,7 @@ TEST_CASE("the root does not wait for a node that is training") {
 }
 
 TEST_CASE("an evaluation that throws ends the node, not the root") {
-  evaluating_nodes swarm(true);
+  evaluating_nodes swarm;
   swarm.broken = 2;
   CHECK(swarm.run.evaluate(model_of_one(10)).loss == 10.5);
   CHECK_THROWS_AS(swarm.nodes[2]->propose({1}), std::domain_error);

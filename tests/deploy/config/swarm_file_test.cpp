@@ -50,6 +50,7 @@ links:       {kind: in_process, emulate: {loss: 0.01, latency: 5ms, bandwidth: 5
   CHECK(std::get<starling::topology::gossip>(o.topology).fanout == 2);
   CHECK(o.rounds.quorum == 0.8);
   CHECK(o.rounds.deadline == std::chrono::seconds(2));
+  CHECK(o.rounds.deadline_given);
   CHECK(std::get<starling::partition::dirichlet>(o.partition).alpha == 0.5);
   CHECK(std::get<starling::rule::trimmed_mean>(o.aggregation.rule).byzantine_max == 2);
   CHECK(std::get<starling::attack::sign_flip>(o.adversaries.how).scale == 4);

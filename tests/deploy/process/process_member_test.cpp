@@ -1,5 +1,6 @@
 #include <doctest/doctest.h>
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -64,6 +65,21 @@ TEST_CASE("a program learns from what it is given") {
   CHECK(one.evaluate().loss == 5);
   CHECK(one.evaluate().accuracy != one.evaluate().accuracy);  // it has said none
   CHECK(one.worked().value == 5);
+}
+
+TEST_CASE("a program may report examples and metrics of its own") {
+  auto one = member(
+      "  if asked['do'] == 'learn':\n"
+      "    say({'parameters': 2, 'examples': 5, 'metrics': {'norm': 3, 'note': 'x'}}, numbers)\n"
+      "  else:\n"
+      "    say({'loss': numbers[0], 'examples': numbers[1], 'metrics': {'auc': 0.75}})\n");
+  (void)one.propose({1});
+  CHECK(one.last_fit().examples.value == 5);
+  CHECK(one.last_fit().metrics == std::map<std::string, double>{{"norm", 3}});
+  const auto measured = one.measure(messages::tensor(std::vector<float>{2, 40}), {1});
+  CHECK(measured.examples.value == 40);
+  CHECK(measured.metrics == std::map<std::string, double>{{"auc", 0.75}, {"loss", 2}});
+  CHECK_THROWS((void)one.measure(messages::tensor(std::vector<float>{2, -1}), {1}));
 }
 
 TEST_CASE("a program that does not keep to what is agreed is told of") {

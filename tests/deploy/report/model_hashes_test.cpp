@@ -2,6 +2,9 @@
 
 #include <doctest/doctest.h>
 
+#include "deploy/report/run_directory.hpp"
+#include "tests/support/places.hpp"
+
 using namespace starling;
 using namespace starling::deploy;
 
@@ -82,4 +85,13 @@ TEST_CASE("a model without a hash is accepted with a warning, one of a later ver
   auto file = hashed_model();
   file.metadata["metadata_version"] = "3";
   CHECK(verdict_on(file).ends_with("needs a newer Starling"));
+}
+
+TEST_CASE("a stored model file of metadata version 2 loads without a warning") {
+  const auto path = support::source_folder() / "tests/deploy/report/samples/version2.safetensors";
+  const auto file = from_safetensors(read_whole(path).value());
+  REQUIRE(file);
+  CHECK(file->warnings.empty());
+  CHECK(file->parameters.size() == 4);
+  CHECK(file->metadata.at("inputs") == R"(["width"])");
 }

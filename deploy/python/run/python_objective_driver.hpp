@@ -1,7 +1,7 @@
 #pragma once
 
 #include "deploy/python/object_driver.hpp"
-#include "deploy/python/python_member_driver.hpp"
+#include "deploy/python/run/run_errors_driver.hpp"
 #include "optimizers/objective.hpp"
 
 namespace starling::python {

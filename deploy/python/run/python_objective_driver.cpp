@@ -1,4 +1,4 @@
-#include "deploy/python/python_objective_driver.hpp"
+#include "deploy/python/run/python_objective_driver.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -26,8 +26,8 @@ double python_objective::evaluate(std::span<const double> point) const {
 void python_objective::evaluate_all(std::span<const double> points,
                                     std::span<double> values) const {
   std::ranges::fill(values, std::numeric_limits<double>::infinity());
+  const trouble::call running(*told_);
   if (told_->flag()) return;
-  const gil_acquire gil;
   try {
     const auto all = array_of(points, {values.size(), dimension()});
     if (!batched_) {

@@ -1,0 +1,77 @@
+#include "actors/compatibility/external.hpp"
+
+#include <string>
+
+#include "actors/compatibility/features.hpp"
+
+namespace starling::actors::features {
+
+namespace {
+
+constexpr feature python_clients{"Python clients", [](facts f) { return f.own.external_clients; }};
+
+/// Leaves out the two keys that the clients read.
+bool keep_unread_keys(facts f, conflict& found) {
+  if (!f.strategy_is<strategy::fedprox>() || !f.own.clients_apply_fedprox) return true;
+  found.setting.clear();
+  for (const auto& key : f.context.keys_set("strategy.*")) {
+    if (key == "strategy.kind" || key == "strategy.mu") continue;
+    found.setting += (found.setting.empty() ? "" : ", ") + key;
+  }
+  found.key = found.setting.substr(0, found.setting.find(','));
+  return !found.setting.empty();
+}
+
+}  // namespace
+
+void reject_with_clients(std::vector<incompatibility>& rows) {
+  rows.push_back(
+      {{"strategy.kind: fedprox", [](facts f) { return f.strategy_is<strategy::fedprox>(); }},
+       {"Python clients that do not declare support for it",
+        [](facts f) { return f.own.external_clients && !f.own.clients_apply_fedprox; }},
+       "the proximal term is part of the client's loss",
+       "use starling.pytorch.Member, or apply config[\"proximal_mu\"] in fit and add \"fedprox\" "
+       "to the client's supports"});
+  // Where the file names a model, members in C++ may train it too, with the file's optimizer.
+  rows.push_back({{"strategy.kind: adam or adamw",
+                   [](facts f) {
+                     return f.strategy_is<strategy::adam>() || f.strategy_is<strategy::adamw>();
+                   }},
+                  {"Python clients with a model of their own",
+                   [](facts f) { return f.own.external_clients && f.own.strategies; }},
+                  "a client brings its optimizer",
+                  "remove strategy.kind and choose the optimizer in the client, or use "
+                  "server.kind: adam"});
+  rows.push_back({{"strategy.kind: process or a swarm optimizer",
+                   [](facts f) {
+                     return f.strategy_is<strategy::process>() ||
+                            strategy::as<strategy::swarm>(f.options.strategy).has_value();
+                   }},
+                  python_clients,
+                  "the clients do the training",
+                  "remove strategy.kind, or run the swarm without clients"});
+  rows.push_back({searching, python_clients, "the clients would never be called",
+                  "remove objective.kind, or run the swarm without clients"});
+  rows.push_back({trainable, python_clients, "all parameters that a client returns travel",
+                  "remove it, and freeze parameters in the client"});
+}
+
+void warn_with_clients(std::vector<incompatibility>& rows) {
+  rows.push_back({{"strategy.*"},
+                  {"the program's own clients, learners or optimizer",
+                   [](facts f) {
+                     const bool chosen_by_key =
+                         f.strategy_is<strategy::process>() || f.options.own.contains("strategy");
+                     return !chosen_by_key &&
+                            (f.own.strategies || f.own.learner || f.own.population);
+                   }},
+                  "they decide themselves how they train",
+                  {},
+                  keep_unread_keys});
+  rows.push_back({{"data.partition.*"},
+                  {"Python clients that train the file's model, in one process",
+                   [](facts f) { return f.own.external_clients && f.learns && !as_host.holds(f); }},
+                  "each client brings its own examples"});
+}
+
+}  // namespace starling::actors::features

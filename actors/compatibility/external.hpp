@@ -1,0 +1,13 @@
+#pragma once
+
+#include <vector>
+
+#include "actors/compatibility/table.hpp"
+
+/// The rows of the compatibility table that concern clients and learners of the program's own.
+namespace starling::actors::features {
+
+void reject_with_clients(std::vector<incompatibility>& rows);
+void warn_with_clients(std::vector<incompatibility>& rows);
+
+}  // namespace starling::actors::features

@@ -1,0 +1,92 @@
+#include "deploy/python/run/describe_driver.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <numeric>
+#include <variant>
+#include <vector>
+
+#include "actors/plan/plug_ins.hpp"
+#include "deploy/config/key.hpp"
+#include "optimizers/machine/cores_driver.hpp"
+
+namespace starling::python {
+
+namespace {
+
+std::vector<std::size_t> node_range(std::size_t first, std::size_t count) {
+  std::vector<std::size_t> nodes(count);
+  std::iota(nodes.begin(), nodes.end(), first);
+  return nodes;
+}
+
+std::vector<std::size_t> local_nodes(const swarm_options& options, const std::string& name) {
+  if (name.empty()) return node_range(0, options.nodes);
+  const auto& hosts = options.hosts.list;
+  if (hosts.empty())
+    throw invalid_swarm("hosts.list", "there is no host '" + name + "': it is empty");
+  std::size_t total = 0;
+  std::string names;
+  for (const auto& host : hosts) {
+    total += host.nodes;
+    names += (names.empty() ? "" : ", ") + host.name;
+  }
+  if (total != options.nodes) {
+    throw invalid_swarm("hosts.list", "the hosts have " + std::to_string(total) +
+                                          " nodes, and swarm.nodes is " +
+                                          std::to_string(options.nodes));
+  }
+  std::size_t first = 0;
+  for (const auto& host : hosts) {
+    if (host.name == name) return node_range(first, host.nodes);
+    first += host.nodes;
+  }
+  throw invalid_swarm("--as", "no host '" + name + "' (accepted: " + names + ")");
+}
+
+std::vector<std::size_t> adversaries_of(const swarm_options& options) {
+  const auto count = options.adversaries.count;
+  if (count < options.nodes) return node_range(options.nodes - count, count);
+  throw invalid_swarm("adversaries.count",
+                      "of " + std::to_string(options.nodes) + " nodes at least one must be honest");
+}
+
+std::string value_of_key(const swarm_options& options, const char* path) {
+  return deploy::find_key(path)->write(options).value_or("");
+}
+
+}  // namespace
+
+bool has_model_section(const deploy::swarm_file& file) {
+  return file.positions.contains("model") || file.positions.contains("model.kind");
+}
+
+object description_of(const deploy::swarm_file& file, const std::string& host) {
+  const auto& options = file.options;
+  const auto* fedprox = std::get_if<strategy::fedprox>(&options.strategy);
+  std::vector<std::string> keys_set;
+  for (const auto& [path, position] : file.positions) {
+    if (deploy::find_key(path) != nullptr) keys_set.push_back(path);
+  }
+  std::vector<std::string> hosts;
+  for (const auto& one : options.hosts.list) hosts.push_back(one.name);
+
+  auto out = object::dict();
+  out.set("nodes", options.nodes);
+  out.set("local_nodes", local_nodes(options, host));
+  out.set("adversaries", adversaries_of(options));
+  out.set("rounds", options.rounds.max);
+  out.set("seed", options.seed);
+  out.set("names_model", has_model_section(file));
+  out.set("strategy", value_of_key(options, "strategy.kind"));
+  out.set("mu", fedprox != nullptr ? static_cast<double>(fedprox->mu) : 0.0);
+  out.set("attack", value_of_key(options, "adversaries.attack"));
+  out.set("checkpoints", options.checkpoint.every > 0);
+  out.set("keys_set", keys_set);
+  out.set("hosts", hosts);
+  out.set("host", host);
+  out.set("cores", optimizers::usable_cores());
+  return out;
+}
+
+}  // namespace starling::python

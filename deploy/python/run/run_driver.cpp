@@ -1,0 +1,165 @@
+// Runs a swarm for Python.
+
+#include <memory>
+#include <stdexcept>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "deploy/library/guest_seat_driver.hpp"
+#include "deploy/library/training.hpp"
+#include "deploy/python/arrays_driver.hpp"
+#include "deploy/python/module_driver.hpp"
+#include "deploy/python/options_driver.hpp"
+#include "deploy/python/results_driver.hpp"
+#include "deploy/python/run/describe_driver.hpp"
+#include "deploy/python/run/python_member_driver.hpp"
+#include "deploy/python/run/python_objective_driver.hpp"
+#include "deploy/python/run/run_thread_driver.hpp"
+
+namespace starling::python {
+
+namespace {
+
+std::vector<double> numbers_of(const object& source) {
+  const contiguous_array<double> numbers(source);
+  return {numbers.values().begin(), numbers.values().end()};
+}
+
+bool supports(const object& options, std::string_view feature) {
+  if (!options.has("supports")) return false;
+  for (const auto& name : options.at("supports").as_vector()) {
+    if (name.as_text() == feature) return true;
+  }
+  return false;
+}
+
+void add_members(actors::plug_ins& own, const object& options,
+                 const std::shared_ptr<trouble>& errors) {
+  const auto context = std::make_shared<member_context>();
+  context->make = share(options.at("member"));
+  context->on_warning = share(options.at("on_warning"));
+  context->errors = errors;
+  own.external_clients = true;
+  own.clients_apply_fedprox = supports(options, "fedprox");
+  own.clients_flip_labels = supports(options, "label_flip");
+  const auto start = tensor_of(options.at("start"));
+  if (!options.at("shares_model").as_bool()) {
+    own.initial = start;
+    own.strategies = [context, start](messages::node_id node) {
+      return std::make_unique<python_member>(context, node, start);
+    };
+    return;
+  }
+  own.learner = [context](const optimizers::learning_task& task,
+                          const optimizers::learner_options& learner) {
+    return std::make_unique<python_member>(context, learner.node, task.start);
+  };
+}
+
+/// Members and objectives of the program's own.
+actors::plug_ins plug_ins_of(const object& options, const std::shared_ptr<trouble>& told) {
+  actors::plug_ins own;
+  if (options.has("objective")) {
+    const auto bounds = options.at("bounds");
+    own.objective = std::make_shared<python_objective>(
+        options.at("objective"),
+        optimizers::search_space{numbers_of(bounds[0]), numbers_of(bounds[1])},
+        options.at("batched").as_bool(), told);
+  }
+  if (options.has("member")) add_members(own, options, told);
+  return own;
+}
+
+/// Calls a Python callback from any thread, unless the run is ending; what it raises ends the run.
+template <class MakeArgument>
+void notify(const object& callback, trouble& told, const MakeArgument& make_argument) {
+  const gil_acquire gil;
+  try {
+    if (!callback.is_none() && !told.flag()) callback(make_argument());
+  } catch (...) {
+    told.keep();
+  }
+}
+
+void set_up(training& t, const object& options, const std::shared_ptr<trouble>& told) {
+  t.stop_when(told->flag()).virtual_time(options.at("virtual_time").as_bool());
+  if (options.has("threads")) t.threads(options.at("threads").as_count());
+  if (options.has("report")) t.report(options.at("report").as_text());
+  if (options.has("metrics")) t.metrics(options.at("metrics").as_text());
+  if (options.has("resume")) t.resume(options.at("resume").as_text());
+  if (options.has("start_from") && !options.at("started_from_model").as_bool()) {
+    t.start_from(options.at("start_from").as_text());
+  }
+  if (options.has("on_round")) {
+    t.on_round([told, callback = share(options.at("on_round"))](const round_report& report) {
+      notify(*callback, *told, [&] { return dict_of(report); });
+    });
+  }
+  t.on_news([told, on_news = share(options.at("on_news")),
+             on_warning = share(options.at("on_warning"))](const run_news& news) {
+    const auto text = [&] { return to_python(news.text); };
+    notify(*on_news, *told, text);
+    if (news.what == run_news::kind::warning) notify(*on_warning, *told, text);
+  });
+}
+
+/// The arguments (text, file, options) of `run` and `describe`.
+struct run_arguments {
+  explicit run_arguments(const object& arguments)
+      : options(arguments[2]),
+        seat(options.has("ticket")
+                 ? std::make_shared<deploy::guest_seat>(options.at("ticket").as_text())
+                 : nullptr),
+        file(read_options(arguments[0].as_text(),
+                          seat ? seat->swarm_file().string() : arguments[1].as_text())),
+        host(seat ? seat->host(host_flags_of(options)) : host_flags_of(options)) {}
+
+  [[noreturn]] void reject(const invalid_swarm& error) const {
+    throw std::invalid_argument(message_of(deploy::error_at(file, error.key(), error.what())));
+  }
+
+  object options;
+  std::shared_ptr<deploy::guest_seat> seat;
+  deploy::swarm_file file;
+  deploy::host_flags host;
+};
+
+object run(const object& arguments) {
+  const run_arguments given(arguments);
+  const auto told = std::make_shared<trouble>();
+  try {
+    training t(given.file.options, plug_ins_of(given.options, told), {});
+    set_up(t, given.options, told);
+    if (given.seat || given.options.has("host")) t.as_host(given.host.name, given.host);
+    auto whole = [t = std::move(t), seat = given.seat]() mutable { return t.run(); };
+    return dict_of(run_on_thread(std::move(whole), *told, given.options.at("on_result")));
+  } catch (const invalid_swarm& error) {
+    given.reject(error);
+  }
+}
+
+object describe(const object& arguments) {
+  const run_arguments given(arguments);
+  try {
+    return description_of(given.file, given.host.name);
+  } catch (const invalid_swarm& error) {
+    given.reject(error);
+  }
+}
+
+object names_model(const object& arguments) {
+  return to_python(has_model_section(read_options("[]", arguments[0].as_text())));
+}
+
+}  // namespace
+
+PyMethodDef* run_functions() {
+  static PyMethodDef functions[] = {function_entry<run>("run"),
+                                    function_entry<describe>("describe"),
+                                    function_entry<names_model>("names_model"),
+                                    {}};
+  return functions;
+}
+
+}  // namespace starling::python
