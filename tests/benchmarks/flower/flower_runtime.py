@@ -33,7 +33,8 @@ def isolate():
 def simulate(folder, nodes, cpus, overrides, scratch):
     os.environ.update(FLWR_TELEMETRY_ENABLED="0", FLWR_DISABLE_UPDATE_CHECK="1", FLWR_HOME=scratch,
                       RAY_USAGE_STATS_ENABLED="0", RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER="0",
-                      RAY_ENABLE_UV_RUN_RUNTIME_ENV="0", RAY_TMPDIR=scratch)
+                      RAY_ENABLE_UV_RUN_RUNTIME_ENV="0", RAY_TMPDIR=scratch,
+                      RAY_worker_niceness="0")  # by default its clients yield to all other work
     from flwr.app import Context, RecordDict
     from flwr.common.config import get_fused_config_from_dir, get_project_config
     from flwr.simulation.run_simulation import _run_simulation

@@ -105,18 +105,19 @@ def row(title, runs, key, target):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--repetitions", type=int, default=3)
+    parser.add_argument("--repetitions", type=int, help="default: 3 for the rate, 2 for the rest")
     parser.add_argument("--flower-actors", type=int, default=CORES, choices=range(1, CORES + 1),
                         help="Ray actors, which share the cores (default: one for each core)")
     parser.add_argument("--tiny", action="store_true", help="only shows that it works")
     options = parser.parse_args()
     nodes, size, rounds, cnn_nodes, examples = (4, 100, 2, 2, 32) if options.tiny else (
-        100, 100_000, 7, 10, 1024)
+        100, 100_000, 6, 10, 1024)
     repetitions, actors = 1 if options.tiny else options.repetitions, options.flower_actors
     trivial = nodes, {"Flower": actors, "Starling": 1}, {"size": size, "num-server-rounds": rounds}
-    timed = in_turns(repetitions, *trivial)
-    memory = in_turns(min(repetitions, 2), *trivial, watch_memory=True)
-    cnn = in_turns(repetitions, cnn_nodes, {"Flower": actors, "Starling": CORES},
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # the first runs also fill Python's caches
+    memory = in_turns(repetitions or 2, *trivial, watch_memory=True)
+    timed = in_turns(repetitions or 3, *trivial)
+    cnn = in_turns(repetitions or 2, cnn_nodes, {"Flower": actors, "Starling": CORES},
                    {"task": "cnn", "size": examples, "num-server-rounds": min(rounds, 4)})
     versions = ", ".join(f"{name} {importlib.metadata.version(name)}"
                          for name in ("flwr", "ray", "torch", "numpy"))

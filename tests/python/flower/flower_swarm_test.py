@@ -55,6 +55,11 @@ def test_rounds_and_the_first_model_can_be_overridden(tmp_path):
     assert result.parameters[0] == pytest.approx([10, 10]) and math.isnan(result.loss)
 
 
+def test_a_file_that_sets_the_default_number_of_rounds_still_decides(tmp_path):
+    app = write_app(tmp_path, ADDING_CLIENT, averaging_server())
+    assert len(flower.train(app, Swarm(nodes=1, rounds={"max": 100})).history) == 100
+
+
 def test_the_server_app_gives_keys_and_configs_and_then_stops(tmp_path, caplog):
     app = write_app(tmp_path, """
         @client.train()
@@ -167,7 +172,7 @@ def test_an_app_that_needs_its_server_is_rejected(tmp_path, body, message):
 
 
 @pytest.mark.parametrize("returned, error, message", [
-    ("1 / 0", ZeroDivisionError, "division"),
+    ("1 / 0", ZeroDivisionError, "division"), ("exit(0)", RuntimeError, "called exit"),
     ("Message(Error(1, 'no data'), reply_to=message)", RuntimeError, "failed in train: no data"),
     ("reply(message, [np.zeros(3)])", ValueError, r"\(3,\) instead of \(2,\)")])
 def test_a_failing_client_ends_the_run(tmp_path, returned, error, message):

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import argparse
+import contextlib
 import logging
 import math
 import pathlib
@@ -9,6 +10,7 @@ import signal
 import sys
 import time
 import traceback
+import warnings
 from typing import Any, Mapping, Sequence
 
 from starling import flower, progress
@@ -126,10 +128,13 @@ def _train(arguments: argparse.Namespace, settings: Mapping[str, str],
         _log.info("the model was not saved; --report DIR does that")
 
 
+def _is_own_file(filename: str) -> bool:
+    return pathlib.Path(__file__).resolve().parents[1] in pathlib.Path(filename).resolve().parents
+
+
 def _is_own(error: BaseException) -> bool:
     """Whether Starling raised it to its caller, so that a traceback would show nothing useful."""
-    package = pathlib.Path(__file__).resolve().parents[1]
-    return all(package in pathlib.Path(frame.filename).resolve().parents
+    return all(_is_own_file(frame.filename) or frame.filename == contextlib.__file__
                for frame in traceback.extract_tb(error.__traceback__))
 
 
@@ -161,6 +166,15 @@ def _set_up_process() -> None:
     _log.addHandler(handler)
     _log.setLevel(logging.INFO)
     _log.propagate = False
+    show_others = warnings.showwarning
+
+    def show(message: Any, category: type[Warning], filename: str, *more: Any) -> None:
+        if _is_own_file(filename):
+            _log.warning("warning: %s", message)
+        else:
+            show_others(message, category, filename, *more)
+
+    setattr(warnings, "showwarning", show)
     for number in signal.SIGTERM, signal.SIGHUP:
         if signal.getsignal(number) is signal.SIG_DFL:
             signal.signal(number, signal.default_int_handler)

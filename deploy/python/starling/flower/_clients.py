@@ -43,7 +43,11 @@ class Clients:
             context = self._context(node, request)
             state = self._states.get(node)
             context.state = copy.deepcopy(state) if state else RecordDict()
-            reply = self._app(message, context)
+            try:
+                reply = self._app(message, context)
+            except SystemExit as request_to_exit:
+                raise RuntimeError(f"the ClientApp called exit({request_to_exit.code!r})"
+                                   ) from request_to_exit
             if not isinstance(reply, Message):
                 raise TypeError(f"the ClientApp returned a {type(reply).__name__} for "
                                 f"{request.message_type}, not a Message")
@@ -65,7 +69,7 @@ class Clients:
         else:
             try:
                 return self.call(node, request, message)
-            except (Exception, SystemExit) as error:
+            except Exception as error:
                 code = ErrorCode.CLIENT_APP_RAISED_EXCEPTION
                 reason = f"{type(error).__name__}: {error}"
                 self._log_failure(node, request, error)

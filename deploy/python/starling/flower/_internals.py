@@ -25,6 +25,7 @@ RunStopped: type[BaseException] = _find("RunNotRunningException", "flwr.supercor
                                         "flwr.common.typing")
 ErrorCode = _find("ErrorCode", "flwr.common.constant")
 SERVER_NODE_ID: int = _find("SUPERLINK_NODE_ID", "flwr.common.constant")
+DEFAULT_TTL: float = _find("DEFAULT_TTL", "flwr.app", "flwr.common")
 _LEGACY_RECORDS = "flwr.compat.common.recorddict_compat", "flwr.common.recorddict_compat"
 _fit_records = _find("fitins_to_recorddict", *_LEGACY_RECORDS)
 _evaluate_records = _find("evaluateins_to_recorddict", *_LEGACY_RECORDS)

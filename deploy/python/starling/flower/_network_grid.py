@@ -7,12 +7,12 @@ import threading
 import time
 from typing import Iterable
 
-from flwr.app import DEFAULT_TTL, Message
+from flwr.app import Message
 
 from starling.calls import Reply
 from starling.flower import _messages
 from starling.flower._grid import BaseGrid
-from starling.flower._internals import SERVER_NODE_ID, ErrorCode
+from starling.flower._internals import DEFAULT_TTL, SERVER_NODE_ID, ErrorCode
 from starling.flower._messages import FIRST_NODE_ID, Request
 from starling.flower._outcomes import Outcomes, failure_of
 from starling.flower._project import Project

@@ -147,7 +147,8 @@ def _supernodes(document: Any, path: pathlib.Path) -> int | None:
         return None
     count = _find(federations.get(default), "options.num-supernodes")
     if count is not None and (type(count) is not int or count < 1):
-        raise ValueError(f"{path}: options.num-supernodes is {count!r}; expected 1 or more")
+        raise ValueError(f"{path}: options.num-supernodes is {count!r}; expected a whole number, "
+                         "1 or more")
     return count
 
 

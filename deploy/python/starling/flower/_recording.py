@@ -32,7 +32,7 @@ class Recording:
     """The messages of the first round, by node, and what else the ServerApp has shown."""
 
     train: dict[int, Packet] = dataclasses.field(default_factory=dict)
-    evaluate: dict[int, Packet] | None = None  #: None: stopped before it could send any.
+    evaluate: dict[int, Packet] | None = None  #: None: unknown. Empty: it sends none.
     rounds: int | None = None
     strategies: list[str] = dataclasses.field(default_factory=list)  #: Wrappers come first.
     weighted_by: str | None = None
@@ -101,6 +101,9 @@ def record(project: Project, clients: Clients, local_nodes: Sequence[int]) -> Re
             app(grid, grid.server_context())
     except (_Recorded, _internals.RunStopped):
         pass
+    except SystemExit as request:
+        if request.code:
+            raise
     finally:
         grid.stop("the first round is recorded")
     if not grid.recording.train:
@@ -117,8 +120,9 @@ def _record_strategy(recorder: _RecordingGrid, strategy: Any, grid: Any, initial
     _select_all_nodes(strategy, recording)
     recording.train = recorder.file(
         strategy.configure_train(1, initial_arrays, train_config or ConfigRecord(), grid))
-    recording.evaluate = recorder.file(
-        strategy.configure_evaluate(1, initial_arrays, evaluate_config or ConfigRecord(), grid))
+    with contextlib.suppress(Exception):  # it may rely on an aggregation that has not happened
+        recording.evaluate = recorder.file(
+            strategy.configure_evaluate(1, initial_arrays, evaluate_config or ConfigRecord(), grid))
     raise _Recorded
 
 
@@ -132,14 +136,15 @@ def _record_legacy_server(recorder: _RecordingGrid, server: Any, num_rounds: int
     parameters = _internals.initial_parameters(server)
     recording.train = recorder.file(_internals.legacy_messages(
         strategy.configure_fit(server_round=1, parameters=parameters, client_manager=manager)))
-    recording.evaluate = recorder.file(_internals.legacy_messages(
-        strategy.configure_evaluate(server_round=1, parameters=parameters, client_manager=manager)))
+    with contextlib.suppress(Exception):  # as above
+        recording.evaluate = recorder.file(_internals.legacy_messages(strategy.configure_evaluate(
+            server_round=1, parameters=parameters, client_manager=manager)))
     raise _Recorded
 
 
 def _select_all_nodes(strategy: Any, recording: Recording) -> None:
     """The swarm decides who takes part, so the strategy must neither sample nor wait."""
-    while strategy is not None:
+    while hasattr(strategy, "configure_evaluate"):
         recording.strategies.append(type(strategy).__name__)
         settings = vars(strategy)
         recording.weighted_by = settings.get("weighted_by_key", recording.weighted_by)

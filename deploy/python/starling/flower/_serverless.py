@@ -65,5 +65,11 @@ def _explain(recording: Recording, session: Session, rounds: int, info: Mapping[
     if any("DifferentialPrivacy" in name or "DPFedAvg" in name for name in recording.strategies):
         warn("the ServerApp's aggregation adds the noise of differential privacy, and it does not "
              "run: this model is NOT differentially private")
+    if len(recording.train) < info["nodes"]:
+        _log.warning("the ServerApp's first train messages go to %d of %d nodes; the others get "
+                     "the same content", len(recording.train), info["nodes"])
+    if recording.evaluate is None:
+        _log.warning("the ServerApp's evaluate messages are unknown; they get the content of its "
+                     "train messages")
     if session.evaluate is None:
         _log.warning("the ServerApp asks no node to evaluate, so the run has no loss or accuracy")

@@ -6,10 +6,10 @@ import re
 import time
 from typing import Any, Mapping
 
-from flwr.app import DEFAULT_TTL, Array, ArrayRecord, ConfigRecord, Message, RecordDict
+from flwr.app import Array, ArrayRecord, ConfigRecord, Message, RecordDict
 
 from starling.flower import _codec, _messages
-from starling.flower._internals import LEGACY_EVALUATE, LEGACY_TRAIN
+from starling.flower._internals import DEFAULT_TTL, LEGACY_EVALUATE, LEGACY_TRAIN
 from starling.flower._messages import Request
 
 _ROUND_KEY = re.compile(r"((server|current|curr|cur|global|fl)[-_]?)?"

@@ -77,12 +77,10 @@ class Workers:
             name = f"worker{index}" if index else "server"
             key = str(folder / f"{name}.key")
             hosts.append({"name": name, "address": f"shm:///{prefix}-{index}", "nodes": nodes,
-                          "peer": calls.make_key(key),
-                          "role": "contributor" if index else "coordinator"})
+                          "peer": calls.make_key(key)})
             options.append({"file": str(folder / "hosts.yaml"), "host": name, "key": key})
-        (folder / "hosts.yaml").write_text(json.dumps({
-            "swarm": {"nodes": self._nodes}, "topology": {"kind": "star"},
-            "hosts": {"list": hosts}}))
+        (folder / "hosts.yaml").write_text(json.dumps({"swarm": {"nodes": self._nodes},
+                                                       "hosts": {"list": hosts}}))
         return options
 
     def _start(self, network_options: dict[str, Any]) -> None:
