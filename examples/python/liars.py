@@ -11,7 +11,7 @@ def member(node):
     net = torch.nn.Sequential(torch.nn.Flatten(), torch.nn.Linear(196, 32), torch.nn.ReLU(),
                               torch.nn.Linear(32, 10))
     optimizer = torch.optim.SGD(net.parameters(), lr=0.5)
-    return Member(net, optimizer, loader(train, part=node, of=10), loader(test))
+    return Member(net, optimizer, loader(train, part=node, of=10), loader(test, batch=500))
 
 
 lies = {"count": 2, "attack": "sign_flip", "scale": 5}

@@ -8,7 +8,7 @@ from starling import _native
 from starling import callbacks as _callbacks
 from starling._members import settings
 from starling._members.keywords import reject_unknown
-from starling._members.options import HOST_KEYWORDS, RUN_KEYWORDS, read_options
+from starling._members.options import HOST_KEYWORDS, RUN_KEYWORDS, read_bounds, read_options
 from starling._members.run import Run
 from starling.client import Array, Config, NumPyClient, Parameters
 from starling.result import Result
@@ -36,7 +36,8 @@ class Swarm:
     Args:
         file: A swarm file. Keywords override its keys.
         **sections: A dict for each section of docs/reference/swarm-file.md; `nodes`, `seed` and
-            `name` may stand alone. Values may be NumPy numbers, paths and `timedelta`s.
+            `name` may stand alone. Values may be NumPy numbers, paths and `timedelta`s; None
+            leaves a key unset.
 
     Raises:
         TypeError: A keyword is not a section. The message suggests one.
@@ -148,8 +149,10 @@ class Swarm:
         reject_unknown("minimise", unknown, _MINIMISE, dict.fromkeys(_SWARM, "Swarm"))
         options = read_options(dict(on_round=on_round, threads=threads, callbacks=callbacks,
                                     progress=progress), False)
+        if not callable(objective):
+            raise TypeError(f"objective: expected a function, found {objective!r:.60}")
         options.native.update(objective=objective, batched=bool(batched),
-                              bounds=([float(x) for x in low], [float(x) for x in high]))
+                              bounds=read_bounds(low, high))
         chosen = self._file is not None or "strategy" in self._sections
         text = self._text(rounds, {} if chosen else {"strategy": {"kind": "pso"}})
         return Run(text, self._file or "", options).execute(None)

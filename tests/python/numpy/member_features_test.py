@@ -73,7 +73,7 @@ def test_resuming_warns_of_a_client_without_state_and_rejects_another_model(tmp_
     with pytest.warns(UserWarning, match="without save_state"):
         resumed = swarm.train(Counter, rounds=3, resume=tmp_path / "c")
         assert resumed.parameters[0] == pytest.approx([3])
-        with pytest.raises(ValueError, match="other names or shapes"):
+        with pytest.raises(ValueError, match="other names, shapes"):
             swarm.train(client_with(get_parameters=lambda *_: {"v": np.zeros(1)}), rounds=4,
                         resume=tmp_path / "c")
 
@@ -107,6 +107,19 @@ def test_hosts_make_their_own_members_and_begin_with_the_first(tmp_path, nodes, 
         assert arrays["ids"].tolist() == [2 ** 50 + first]
     owners = [name for name, count in zip("abc", nodes) for _ in range(count)]
     assert sorted(made) == [(name, node) for node, name in enumerate(owners)]
+
+
+def test_hosts_resume_with_the_state_of_their_members(tmp_path):
+    def train(name, swarm, keywords):
+        path = tmp_path / f"{name}.checkpoint"
+        swarm = starling.Swarm(tmp_path / "swarm.yaml", checkpoint={"every": 1, "path": path})
+        swarm.train(Descent, rounds=2, **keywords)
+        return swarm.train(lambda node: Descent(node, seed=5), rounds=4, resume=path, **keywords)
+
+    whole = mesh(2).train(Descent, rounds=4).arrays()
+    for future in run_hosts(tmp_path, train):
+        for name, array in future.result().arrays().items():
+            np.testing.assert_array_equal(array, whole[name], name)
 
 
 def test_the_first_hosts_start_from_reaches_the_others(tmp_path):

@@ -154,7 +154,8 @@ def test_keywords_mean_the_same_beside_a_file_as_without(tmp_path):
         data={"kind": "csv", "path": table, "label": "label", "columns": np.array(["x"])},
         model={"kind": "mlp", "layers": ("auto", np.int32(4), "auto")},
         strategy={"learning_rate": np.float32(0.1)}, topology={"pull": np.True_},
-        rounds={"deadline": datetime.timedelta(seconds=90)}, faults={"work": "1ms"})
+        rounds={"deadline": datetime.timedelta(seconds=90)}, faults={"work": "1ms"},
+        seed=None, evaluation={"positive": None})
     results = [starling.Swarm(one, **sections).train(
         rounds=np.int64(2), threads=np.int64(1), virtual_time=True, report=tmp_path / "run")
         for one in (None, file)]
@@ -215,6 +216,12 @@ def test_particles_find_the_minimum():
         lambda points: (points ** 2).sum(axis=1), [-5, -5], [5, 5], batched=True, rounds=60)
     assert result.loss < 1e-4
     assert result.parameters[0].shape == (2,)
+
+
+@pytest.mark.parametrize("low, high", [([0, 0], [1]), ([], []), ([1], [0]), ([0], [np.inf])])
+def test_a_wrong_box_is_rejected(low, high):
+    with pytest.raises(ValueError, match="low.*high"):
+        mesh().minimise(sum, low, high)
 
 
 def test_a_plain_function_is_minimised_on_many_threads():

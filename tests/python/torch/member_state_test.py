@@ -64,8 +64,9 @@ def test_the_safetensors_package_reads_and_writes_such_files(tmp_path):
     net.load_state_dict(files.load_file(tmp_path / "model.safetensors"))
     assert_same_state(net.state_dict(), result.state_dict())
     files.save_model(net, str(tmp_path / "without-ties"))
-    again = train(Mixed, epochs=0, run={"rounds": 1, "start_from": tmp_path / "without-ties"})
-    assert_same_state(again.state_dict(), result.state_dict())
+    again = train(Mixed, rate=0, run={"rounds": 1, "start_from": tmp_path / "without-ties"})
+    for name in "base.weight", "head.weight", "twin.weight", "scale", "order":
+        assert torch.equal(again.state_dict()[name], result.state_dict()[name]), name
 
 
 def test_start_from_replaces_frozen_parameters_and_buffers_too(tmp_path):

@@ -202,7 +202,8 @@ def test_a_member_without_examples_is_left_out():
         return [result.accuracy, *result.parameters[0].ravel()]
 
     # Its unchanged model weighs as one example in 257.
-    assert accuracy_and_weights(3) == pytest.approx(accuracy_and_weights(2), abs=0.01)
+    with pytest.warns(UserWarning, match="node 2 has trained on 0 examples"):
+        assert accuracy_and_weights(3) == pytest.approx(accuracy_and_weights(2), abs=0.01)
 
 
 def test_wrong_arguments_are_named():

@@ -2,7 +2,6 @@
 from __future__ import annotations
 
 import dataclasses
-import hashlib
 import json
 from typing import Any, Callable
 
@@ -51,6 +50,8 @@ class FlatMember:
         for name in self.memory.floats:
             shared.floats_since.setdefault(name, number)
         self._warn_of_losses(update)
+        if examples == 0:
+            shared.warn(f"{source} has trained on 0 examples")
         return update, examples, returns.numeric_metrics(metrics, "fit", shared.warn)
 
     def evaluate(self, vector: Array, number: int) -> tuple[int, dict[str, float]]:
@@ -78,7 +79,7 @@ class FlatMember:
         arrays = {"client": np.frombuffer(bytes(own), np.uint8),
                   **{f"kept/{name}": one for name, one in self.memory.kept.items()},
                   **{f"origin/{name}": one for name, one in self._shared.layout.origins().items()}}
-        notes = {"layout": self._layout_hash(), "changed": sorted(self.memory.changed),
+        notes = {"layout": self._shared.layout.digest, "changed": sorted(self.memory.changed),
                  "floats": sorted(self.memory.floats)}
         return tensor_format.encode({name: to_tensor(one) for name, one in arrays.items()},
                                     {"member": json.dumps(notes)})
@@ -87,8 +88,8 @@ class FlatMember:
         try:
             tensors, metadata = tensor_format.decode(bytes(data))
             notes = tensor_format.parse_json(metadata["member"], "its description")
-            if notes["layout"] != self._layout_hash():
-                raise ValueError("it is of a model with other names or shapes")
+            if notes["layout"] != self._shared.layout.digest:
+                raise ValueError("it is of a model with other names, shapes or infinite entries")
             self.memory = Memory(_group(tensors, "kept/"), set(notes["changed"]),
                                  set(notes["floats"]))
             own = tensors["client"].array.tobytes()
@@ -120,11 +121,6 @@ class FlatMember:
         if changed:
             self._shared.warn(f"{returns.shortened(changed)} were frozen at the start and do not "
                               "travel, but they have changed since; pass share_all=True to Member")
-
-    def _layout_hash(self) -> str:
-        layout = self._shared.layout
-        text = json.dumps([layout.names, layout.shapes])
-        return hashlib.blake2b(text.encode(), digest_size=16).hexdigest()
 
 
 def _group(tensors: dict[str, Tensor], prefix: str) -> dict[str, Array]:

@@ -2,6 +2,9 @@
 from __future__ import annotations
 
 import dataclasses
+import functools
+import hashlib
+import json
 from typing import Callable, Mapping
 
 import numpy as np
@@ -43,13 +46,13 @@ class _FloatSlot:
     def __init__(self, name: str, start: Tensor) -> None:
         self.name, self.start = name, start
         mask = stays_local(start)
-        self._local = mask if mask.any() else None
+        self.local = mask if mask.any() else None
         self._first = np.empty(start.array.shape, np.float32)
         self._copy(start.array, self._first)
 
     def encode(self, value: Tensor, out: Array, memory: Memory) -> None:
         self._copy(value.array, out)
-        if self._local is not None:
+        if self.local is not None:
             memory.kept[self.name] = self.start.with_values(value.array).array
         if self.name not in memory.changed and not np.array_equal(out, self._first):
             memory.changed.add(self.name)
@@ -57,15 +60,15 @@ class _FloatSlot:
     def decode(self, part: Array, memory: Memory) -> Tensor:
         untouched = self.name not in memory.changed and self._is_start(part)
         tensor = self.start.copy() if untouched else self.start.with_values(part)
-        if self._local is not None:
-            np.copyto(tensor.array, memory.kept.get(self.name, self.start.array), where=self._local)
+        if self.local is not None:
+            np.copyto(tensor.array, memory.kept.get(self.name, self.start.array), where=self.local)
         return tensor
 
     def _copy(self, values: Array, out: Array) -> None:
         with np.errstate(over="ignore"):
             out[...] = values
-        if self._local is not None:
-            out[self._local] = 0
+        if self.local is not None:
+            out[self.local] = 0
 
     def _is_start(self, part: Array) -> bool:
         return bool(np.allclose(part, self._first, rtol=_AVERAGING_ERROR, atol=0))
@@ -146,6 +149,15 @@ class Layout:
     def names_where(self, vector: Array, test: Callable[[Array], Array]) -> list[str]:
         """Returns the names of the arrays in whose part of `vector` any entry passes `test`."""
         return [name for name, part in zip(self.names, self._parts(vector)) if test(part).any()]
+
+    @functools.cached_property
+    def digest(self) -> str:
+        """Equal for layouts under which a vector has the same meaning, origins aside."""
+        digest = hashlib.blake2b(json.dumps([self.names, self.shapes]).encode(), digest_size=16)
+        for slot in self._slots:
+            if isinstance(slot, _FloatSlot) and slot.local is not None:
+                digest.update(ascii(slot.name).encode() + slot.local.tobytes())
+        return digest.hexdigest()
 
     def origins(self) -> dict[str, Array]:
         """Returns what large integers are offsets from. A checkpoint needs it."""

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import dataclasses
+import math
 import numbers
 import os
 from typing import Any, Callable, Mapping
@@ -43,6 +44,19 @@ def read_options(keywords: Mapping[str, Any], has_client: bool) -> Options:
     return Options(native, given.get("on_round"), _callbacks(given.get("callbacks", ())),
                    given.get("progress"), given.get("initial_parameters"), given.get("config"),
                    given.get("run_config", {}))
+
+
+def read_bounds(low: Any, high: Any) -> tuple[list[float], list[float]]:
+    """Checks the box of `minimise`."""
+    lower, upper = [float(x) for x in low], [float(x) for x in high]
+    if not lower or len(lower) != len(upper):
+        raise ValueError(f"low has {len(lower)} numbers and high has {len(upper)}: expected one "
+                         "for each coordinate in both")
+    for index, (a, b) in enumerate(zip(lower, upper)):
+        if not (math.isfinite(a) and math.isfinite(b) and a <= b):
+            raise ValueError(f"coordinate {index}: expected finite bounds with low <= high, "
+                             f"found {a} and {b}")
+    return lower, upper
 
 
 def _check_types(given: Mapping[str, Any]) -> None:

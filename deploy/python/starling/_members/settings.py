@@ -15,7 +15,10 @@ SECTIONS = ("swarm", "topology", "rounds", "coordination", "objective", "model",
 
 
 def plain(value: Any, key: str = "a setting") -> Any:
-    """Returns `value` in the types of JSON. `key` names it in the TypeError for other types."""
+    """Returns `value` in the types of JSON, without the keys whose value is None.
+
+    `key` names it in the TypeError for other types.
+    """
     if isinstance(value, np.timedelta64):
         value = value.astype("timedelta64[us]").item()
     if isinstance(value, datetime.timedelta):
@@ -27,7 +30,8 @@ def plain(value: Any, key: str = "a setting") -> Any:
     if isinstance(value, os.PathLike):
         return os.fsdecode(value)
     if isinstance(value, Mapping):
-        return {str(name): plain(one, f"{key}.{name}") for name, one in value.items()}
+        return {str(name): plain(one, f"{key}.{name}") for name, one in value.items()
+                if one is not None}
     if value is None or isinstance(value, (str, int, float)):
         return value
     if isinstance(value, (list, tuple, range)) or hasattr(value, "tolist"):
@@ -41,6 +45,8 @@ def to_text(sections: Mapping[str, Any], beside_file: bool,
     """Returns a whole swarm file or, beside a file, a JSON list of KEY=VALUE."""
     described: dict[str, Any] = {}
     for name, value in [*sections.items(), *(overrides or {}).items()]:
+        if value is None:
+            continue
         if name in SHORTCUTS:
             described.setdefault("swarm", {})[name] = plain(value, name)
         elif isinstance(value, Mapping):
