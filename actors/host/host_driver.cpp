@@ -73,16 +73,21 @@ std::size_t connections_max() {
   return std::min(most, descriptors.rlim_cur / 2);
 }
 
-transports::channel_options channel_options_of(const host_settings& settings, const plan& shared) {
+transports::channel_options channel_options_of(const std::shared_ptr<const host_settings>& owner,
+                                               const plan& shared) {
+  const auto& settings = *owner;
   const auto& hosts = shared.options.hosts;
   transports::channel_options o;
   // The keys belong to the identity, and live as long.
   o.identity = {settings.self, &settings.self->keys};
-  o.on_path = [list = hosts.list, tell = settings.on_news, counters = shared.between_hosts](
+  // A channel may outlive the run, and must not keep the program's callback alive that long.
+  o.on_path = [list = hosts.list, weak = std::weak_ptr(owner), counters = shared.between_hosts](
                   const transports::endpoint& to, transports::nat_path path) {
     count(counters->paths[static_cast<std::size_t>(path)]);
+    const auto alive = weak.lock();
+    if (!alive || !alive->on_news) return;
     for (const auto& host : list) {
-      if (tell && to.path.ends_with(host.peer)) tell(host.name, to_string(path));
+      if (to.path.ends_with(host.peer)) alive->on_news(host.name, to_string(path));
     }
   };
   o.silence_max = hosts.silence_max;
@@ -183,8 +188,8 @@ host_actors::host_actors(caf::actor_system& system, const std::shared_ptr<wiring
   over_ = over->get_future();
   const std::shared_ptr<const wiring> wired = wires;
   muster_ = make_muster(std::move(over));
-  connector_ = system.spawn<connector_driver>(
-      settings_->tls(), channel_options_of(*settings_, shared), wires->shared);
+  connector_ = system.spawn<connector_driver>(settings_->tls(),
+                                              channel_options_of(settings_, shared), wires->shared);
   wires->hosts.resize(shared.options.hosts.list.size());
   for (std::size_t i = 0; i < wires->hosts.size(); ++i) {
     if (!shared.home->speaks_with(i)) continue;
@@ -271,7 +276,7 @@ void host_actors::listen(const transports::endpoint& at) {
     caf::logger::set_current_actor_system(nullptr);
     return events_of(stands, std::move(gate));
   };
-  const auto options = channel_options_of(*settings_, *wires_->shared);
+  const auto options = channel_options_of(settings_, *wires_->shared);
   auto listening = transports::listen(at, accept, options);
   // A channel over which hosts have just agreed on their data may hold the port a moment longer.
   for (int i = 0; i < listen_again_max && is_in_use(listening); ++i) {

@@ -13,7 +13,7 @@ import threading
 import pytest
 from hosts import Authority, Relay, free_ports
 
-from starling import calls
+from starling import Swarm, calls
 from starling.calls import Network
 
 HOST_SCRIPT = pathlib.Path(__file__).with_name("calls_host.py")
@@ -187,9 +187,9 @@ class Hosts:
     def start(self, name, repeats=1):
         return self.script("start", file=self.file, options=self.options(name), repeats=repeats)
 
-    def node(self, name, *more):
+    def node(self, name):
         return self.spawn(os.environ["STARLING_PROGRAM"], "node", self.file, "--as", name,
-                          "--key", f"{name}.key", *more)
+                          "--key", f"{name}.key")
 
 
 @pytest.fixture(name="hosts")
@@ -312,9 +312,9 @@ def test_the_start_exchange_goes_on_without_an_absent_host_if_the_quorum_allows(
 
 
 def test_a_host_of_the_command_takes_no_part_in_the_start_exchange_and_runs_afterwards(hosts):
-    hosts.write({"a": 1, "b": 1}, topology={"kind": "mesh"}, rounds={"max": 2},
+    hosts.write({"a": 1, "b": 1}, "udp://", topology={"kind": "mesh"}, rounds={"max": 2},
                 strategy={"kind": "pso"}, objective={"kind": "function"}, timing={"ban_after": 1})
     first = hosts.node("a")
     assert calls.exchange_start("[]", hosts.file, hosts.options("b"), b"b") is None
-    output_of(hosts.node("b"))
+    assert len(Swarm(hosts.file).train(progress=False, **hosts.options("b")).history) == 2
     output_of(first)
