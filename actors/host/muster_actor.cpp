@@ -8,6 +8,7 @@
 
 #include <caf/send.hpp>
 
+#include "actors/external/work_tracker.hpp"
 #include "actors/host/postings/topics_driver.hpp"
 #include "actors/host/settings/host_counters.hpp"
 #include "actors/host/wire/announcement.hpp"
@@ -166,6 +167,9 @@ void muster_actor::wake() {
   const auto now = clock().now();
   if (armed_ && now >= *armed_) armed_.reset();
   note(others_.wake(now));
+  // A host that is done keeps answering while a member of another is still working.
+  const bool due = core_->now() == muster::state::finishing && now >= *core_->next_deadline();
+  if (due && any_working(*wires_->shared)) carry_out(core_->finish(false, now));
   carry_out(core_->wake(now));
 }
 
