@@ -7,16 +7,27 @@ starling_library(actors
     aggregator/aggregator_rewind.cpp
     aggregator/update_buffer.cpp
     aggregator/aggregator_checkpoint.cpp
+    calls/call_coordinator.cpp
+    calls/call_endpoint.cpp
+    calls/call_server.cpp
+    calls/call_stream.cpp
+    calls/message_assembly.cpp
+    calls/start_exchange.cpp
+    calls/start_table.cpp
     checkpoint/archive.cpp
     checkpoint/resume.cpp
     checkpoint/save_schedule.cpp
     checkpoint/saved_states.cpp
+    external/work_tracker.cpp
+    external/metric_names.cpp
+    external/metric_records.cpp
     gateway/agent_dialogue.cpp
     compatibility/rejections.cpp
     compatibility/rule_limits.cpp
     compatibility/swarm_facts.cpp
     compatibility/table.cpp
     compatibility/warnings.cpp
+    compatibility/external.cpp
     gateway/stand_in.cpp
     plan/population_schedule.cpp
     control/run_control.cpp
@@ -84,6 +95,7 @@ starling_library(actors
     swarm/monitor/progress.cpp
     swarm/monitor/progress_checkpoint.cpp
     swarm/monitor/progress_verdicts.cpp
+    swarm/monitor/progress_external.cpp
     task/agents.cpp
     task/crowd.cpp
     task/federated.cpp
@@ -110,6 +122,11 @@ starling_library(actors
     vote/council.cpp
     vote/motion.cpp
   SHELLS
+    calls/runtime/endpoint_actor.cpp
+    calls/runtime/endpoint_driver.cpp
+    calls/runtime/handler_actor.cpp
+    external/work_signal_driver.cpp
+    external/external_members_driver.cpp
     host/postings/topics_driver.cpp
     host/bans/ban_list_driver.cpp
     host/bans/guest_log_driver.cpp

@@ -11,6 +11,7 @@ starling_library(deploy
     attack/results_json.cpp
     attack/scores.cpp
     attack/tables.cpp
+    calls/network_settings.cpp
     config/combinations.cpp
     config/config_error.cpp
     config/document.cpp
@@ -34,6 +35,7 @@ starling_library(deploy
     config/value.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/assets/assets.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/config/presets.cpp
+    extension/start_model.cpp
     fleet/fleet_course.cpp
     fleet/fleet_file.cpp
     fleet/fleet_plan.cpp
@@ -145,6 +147,7 @@ starling_library(deploy
     words/zsh_completion.cpp
   SHELLS
     attack/cell_runs_driver.cpp
+    calls/network_driver.cpp
     devices/cuda_driver.cpp
     devices/opencl_driver.cpp
     gateway/agent_lines_driver.cpp
@@ -182,6 +185,7 @@ starling_library(deploy
     library/swarm_builder.cpp
     library/training.cpp
     library/whole_run.cpp
+    library/start_exchange_driver.cpp
     state/key_file_driver.cpp
     files/output_directory_driver.cpp
     files/passing_folder_driver.cpp

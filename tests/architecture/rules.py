@@ -58,7 +58,9 @@ EXCEPTIONS = {
 TESTED_AT = {
     "actors/aggregator/aggregator_async.cpp": "tests/actors/aggregator/aggregator_test.cpp",
     **{f"actors/compatibility/{unit}.cpp": "tests/actors/compatibility/table_test.cpp"
-       for unit in ("rejections", "rule_limits", "swarm_facts", "warnings")},
+       for unit in ("external", "rejections", "rule_limits", "swarm_facts", "warnings")},
+    "actors/swarm/monitor/progress_external.cpp":
+        "tests/actors/external/external_members_driver_test.cpp",
     "actors/aggregator/aggregator_rewind.cpp": "tests/actors/aggregator/root_restart_test.cpp",
     **{f"actors/{unit}_checkpoint.cpp": "tests/simulation/resume_test.cpp"
        for unit in ("aggregator/aggregator", "node/node", "swarm/monitor/progress")},
