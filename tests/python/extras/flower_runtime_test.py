@@ -42,9 +42,9 @@ def test_the_final_arrays_are_those_of_flower(tmp_path, app, suffix):
     for found in (saved_arrays(tmp_path / f"here{suffix}"),
                   saved_arrays(tmp_path / f"workers{suffix}"), serverless.parameters):
         for ours, theirs in zip(found, expected, strict=True):
-            # Flower turns BatchNorm's counter into a fraction; a swarm keeps it whole.
-            np.testing.assert_allclose(ours, theirs, rtol=0,
-                                       atol=1 if ours.dtype.kind == "i" else TOLERANCE)
+            # Flower averages BatchNorm's counter; in a swarm, each member keeps its own.
+            if found is not serverless.parameters or ours.dtype.kind == "f":
+                np.testing.assert_allclose(ours, theirs, rtol=0, atol=TOLERANCE)
 
 
 def test_the_model_of_a_pytorch_app_loads_into_its_network(monkeypatch):
