@@ -6,8 +6,8 @@ from typing import Any
 
 from flwr.app import ArrayRecord, Context, Message, MetricRecord, RecordDict
 from flwr.clientapp import ClientApp
-from sklearn.exceptions import ConvergenceWarning
-from sklearn.metrics import log_loss
+from sklearn.exceptions import ConvergenceWarning  # type: ignore[import-untyped]
+from sklearn.metrics import log_loss  # type: ignore[import-untyped]
 
 from digits_app.task import load_partition, make_model
 

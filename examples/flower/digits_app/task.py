@@ -5,8 +5,8 @@ import functools
 from typing import Any
 
 import numpy as np
-from sklearn.datasets import load_digits
-from sklearn.linear_model import LogisticRegression
+from sklearn.datasets import load_digits  # type: ignore[import-untyped]
+from sklearn.linear_model import LogisticRegression  # type: ignore[import-untyped]
 
 CLASSES, PIXELS = 10, 64
 

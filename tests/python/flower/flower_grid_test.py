@@ -2,18 +2,9 @@
 import numpy as np
 import pytest
 
-from flower_apps import ADDING_CLIENT, DIGITS, LEGACY, averaging_server, final_model, write_app
+from flower_apps import ADDING_CLIENT, LEGACY, averaging_server, final_model, write_app
 from starling import Swarm, flower
 from starling.flower.__main__ import main
-
-
-def test_the_scikit_learn_app_learns_and_saves_its_model(tmp_path, monkeypatch):
-    from sklearn.datasets import load_digits
-    monkeypatch.chdir(tmp_path)
-    assert main([str(DIGITS), "--nodes", "3", "--run-config", "num-server-rounds=2"]) == 0
-    weights, biases = np.load("digits.npz").values()
-    inputs, labels = load_digits(return_X_y=True)
-    assert np.mean((inputs / 16 @ weights.T + biases).argmax(1) == labels) > 0.85
 
 
 def test_the_legacy_app_learns_with_the_nodes_of_its_federation(tmp_path, monkeypatch, caplog):

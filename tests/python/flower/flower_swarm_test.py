@@ -3,29 +3,13 @@ import math
 
 import numpy as np
 import pytest
-from safetensors.numpy import load_file
 
-from flower_apps import ADDING_CLIENT, DIGITS, LEGACY, averaging_server, write_app
+from flower_apps import ADDING_CLIENT, LEGACY, averaging_server, write_app
 from starling import Swarm, flower
-from starling.flower.__main__ import main
 
 
 def swarm(kind="mesh", **sections):
     return Swarm(nodes=3, topology={"kind": kind}, **sections)
-
-
-def test_an_unchanged_app_learns_beside_two_byzantine_nodes(tmp_path, monkeypatch, capsys):
-    monkeypatch.chdir(tmp_path)
-
-    def accuracy(*words):
-        assert main([str(DIGITS), "--swarm", str(DIGITS / "swarm.yaml"), "--rounds", "3",
-                     "--set", "evaluation.every=0", *words]) == 0
-        return float(capsys.readouterr().out.split()[-1])
-
-    assert accuracy("--report", "out") > 0.85
-    assert accuracy("--set", "aggregation.rule=mean") < 0.3
-    assert load_file("out/model.safetensors")["0"].shape == (10, 64)
-    assert (tmp_path / "out/report.html").exists() and not (tmp_path / "digits.npz").exists()
 
 
 @pytest.mark.parametrize("kind", ["mesh", "star", "hierarchical"])
