@@ -11,6 +11,7 @@ set_target_properties(starling_python PROPERTIES
   OUTPUT_NAME _native.abi3 CXX_VISIBILITY_PRESET hidden LIBRARY_OUTPUT_DIRECTORY ${package})
 target_compile_definitions(starling_python PRIVATE Py_LIMITED_API=0x030A0000)
 target_link_libraries(starling_python PRIVATE starling_build starling::deploy)
+starling_units(starling_python)
 
 # The module has a hidden copy of OpenBLAS, and calls its own functions whatever else the process
 # has loaded: see blas/README.md. Every other target keeps the shared library.

@@ -5,7 +5,8 @@ endif()
 
 set(package ${PROJECT_BINARY_DIR}/python)
 set(variables PYTHONPATH=${package} STARLING_PROGRAM=$<TARGET_FILE:starling>
-  OPENBLAS_CORETYPE=HASWELL)
+  OPENBLAS_CORETYPE=HASWELL
+  PYTHONDONTWRITEBYTECODE=)  # uv compiles nothing: the first import does, for all later ones
 
 set(python_debian /usr/bin/python3)
 set(group_debian python)

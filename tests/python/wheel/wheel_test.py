@@ -12,7 +12,8 @@ import hosts
 from installation import SOURCE, Installation, find_interpreter, run
 
 VERSIONS = ["3.10", "3.11", "3.12", "3.13", "3.14"]
-SYSTEM_LIBRARY = re.compile(r"/(ld-linux[\w-]*|libc|libm|libstdc\+\+|libgcc_s|libz)\.so")
+SYSTEM_LIBRARY = re.compile(
+    r"/(ld-linux[\w-]*|lib(c|m|dl|rt|pthread|z)|libstdc\+\+|libgcc_s)\.so")
 
 
 @pytest.fixture(scope="module")
@@ -61,7 +62,7 @@ def test_commands_that_start_the_program_again_work(installed):
              "data": {"kind": "digits", "samples": 200}}
     (installed.folder / "swarm.yaml").write_text(json.dumps(swarm), encoding="utf-8")
     runs = installed.run("starling", "sweep", "swarm.yaml", "--over", "swarm.seed=1,2")
-    assert "swarm.seed" in runs
+    assert sorted(line.split()[0] for line in runs.splitlines()) == ["1", "2", "seed"]
 
     swarm["hosts"] = {"list": [{"name": name, "address": f"127.0.0.1:{port}", "nodes": 1}
                                for name, port in zip("ab", ports)]}
