@@ -51,11 +51,10 @@ object aggregate(const object& arguments) {
     throw std::invalid_argument(
         "this rule compares the updates with a trusted one: pass its row number as 'trusted'");
   }
-  const auto threads = arguments[4].as_count();
+  const actors::thread_workers workers(arguments[4].as_count());
+  context.threads = &workers;
   const auto combined = [&] {
     const gil_release unlocked;
-    const actors::thread_workers workers(threads);
-    context.threads = &workers;
     return (*rule)->combine(rows_of(updates), context);
   }();
   if (!combined) {

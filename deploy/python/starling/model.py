@@ -204,6 +204,9 @@ class Model:
         array = _inputs.as_float32(examples, "examples without column names")
         if array.shape == (0,):
             return self._predict_nothing(site)
+        is_flat = array.ndim == 1 and array.size > inputs and array.size % inputs == 0
+        if is_flat:
+            array = array.reshape(-1, inputs)
         is_single = array.shape == (inputs,) or (
             array.size == inputs and not self.input_names and _is_picture(array.shape))
         if not is_single and (array.ndim == 0 or math.prod(array.shape[1:]) != inputs):
@@ -218,6 +221,9 @@ class Model:
             raise ValueError(f"examples[{place}]: expected a finite 32-bit float, or NaN for a "
                              "missing value")
         found = _native.predict(self._handle(), array, site)
+        if is_flat and inputs > 1:
+            found["warnings"].append(f"a flat array of {array.size} numbers is read as "
+                                     f"{len(array)} rows of {inputs} inputs; reshape it to say so")
         empty = np.flatnonzero(np.isnan(array).reshape(-1, inputs).all(axis=1))
         if empty.size:
             found["warnings"].append(f"{empty.size} of the rows have no input at all, first row "

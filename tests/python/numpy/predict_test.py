@@ -130,7 +130,7 @@ def test_what_the_command_remarks_on_is_a_warning(mixed, numeric):
     ([{"length": 4, "width": 30}, [4, 30]], r"examples\[1\]"),
     ({}, "no column"),
     (np.ones((4, 3)), r"2 inputs \(length, width\).*\(4, 3\)"),
-    (np.ones((2, 1)), "2 inputs"), (np.ones(4), "2 inputs"), (np.ones((0, 3)), "2 inputs"),
+    (np.ones((2, 1)), "2 inputs"), (np.ones(5), "2 inputs"), (np.ones((0, 3)), "2 inputs"),
     (pd.DataFrame(np.ones((4, 3))), "2 inputs"), (None, "2 inputs"),
     ([[4, 30], [4, 1e300]], r"examples\[1, 1\]"),
     ([[4, "wide"]], "real numbers"), (np.ones((1, 2), complex), "complex"),
@@ -138,6 +138,12 @@ def test_what_the_command_remarks_on_is_a_warning(mixed, numeric):
 def test_examples_that_do_not_fit_are_rejected(numeric, examples, message):
     with pytest.raises(ValueError, match=message):
         starling.load(numeric).predict(examples)
+
+
+def test_a_flat_array_is_read_as_rows_with_a_warning(numeric):
+    model, rows = starling.load(numeric), np.array([[4, 30], [8, 31]])
+    with pytest.warns(UserWarning, match="read as 2 rows of 2 inputs"):
+        assert model.predict(rows.ravel()) == model.predict(rows)
 
 
 ROWS = np.array([[4, 30], [8, np.nan], [np.nan, 32]])
