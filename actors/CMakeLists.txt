@@ -171,4 +171,4 @@ set_source_files_properties(metrics/swarm_metrics_driver.cpp PROPERTIES
   COMPILE_DEFINITIONS STARLING_VERSION="${PROJECT_VERSION}")
 
 starling_first_run_part(starling_actors adversary agent aggregator checkpoint compatibility control
-  gateway jury link metrics node plan resources round supervisor swarm task topology vote)
+  external gateway jury link metrics node plan resources round supervisor swarm task topology vote)

@@ -30,7 +30,7 @@ void reject_with_clients(std::vector<incompatibility>& rows) {
        {"Python clients that do not declare support for it",
         [](facts f) { return f.own.external_clients && !f.own.clients_apply_fedprox; }},
        "the proximal term is part of the client's loss",
-       "use starling.pytorch.Member, or apply config[\"proximal_mu\"] in fit and add \"fedprox\" "
+       "use the Member for PyTorch, or apply config[\"proximal_mu\"] in fit and add \"fedprox\" "
        "to the client's supports"});
   // Where the file names a model, members in C++ may train it too, with the file's optimizer.
   rows.push_back({{"strategy.kind: adam or adamw",

@@ -10,6 +10,7 @@ import random
 import shutil
 import subprocess
 import sys
+from typing import Any
 
 import starling
 
@@ -46,9 +47,9 @@ def run_host(name, output):
         peft.LoraConfig(task_type="CAUSAL_LM", r=4, target_modules=["c_attn"], fan_in_fan_out=True))
     adapters = [one for one in model.parameters() if one.requires_grad]
     collate = transformers.DataCollatorForLanguageModeling(tokenizer, mlm=False)
-    train, test = (torch.utils.data.DataLoader([tokenizer(note) for note in notes], batch_size=4,
-                                               collate_fn=collate)
-                   for notes in field_notes(HOSTS.index(name)))
+    parts: list[Any] = [list(map(tokenizer, notes)) for notes in field_notes(HOSTS.index(name))]
+    train, test = (torch.utils.data.DataLoader(part, batch_size=4, collate_fn=collate)
+                   for part in parts)
     member = Member(model, torch.optim.AdamW(adapters, lr=0.01), train, test)
     before, _, _ = member.evaluate(member.get_parameters({}), {})
 

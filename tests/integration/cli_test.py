@@ -548,6 +548,8 @@ class Documents(Cli):
 
     def texts(self):
         for path in (self.source / "README.md", *(self.source / "docs/guides").glob("*.md")):
+            if path.name == "flower.md":
+                continue  # its command is `python -m starling.flower`: see tests/python/flower
             text = path.read_text("utf-8")
             # What is marked so is run by the test that the mark names.
             yield path.name, re.sub(r"<!-- run: .*?```sh\n.*?```", "", text, flags=re.S)

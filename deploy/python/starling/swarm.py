@@ -56,7 +56,7 @@ class Swarm:
         words += [f"{name}={value!r}" for name, value in self._sections.items()]
         return f"Swarm({', '.join(words)})"
 
-    def train(self, client: ClientMaker | Sequence[NumPyClient] | None = None, *,
+    def train(self, client: ClientMaker | Sequence[NumPyClient] | NumPyClient | None = None, *,
               rounds: int | None = None,
               on_round: Callback | None = None, on_news: Callable[[str], None] | None = None,
               virtual_time: bool = False, threads: int = 0, report: Path | None = None,
@@ -72,8 +72,9 @@ class Swarm:
         A setting that has no effect gives a UserWarning before the first round.
 
         Args:
-            client: A function that makes the member of a node, or a list with one member for each
-                node. The function is called for the nodes of this process, as `client(node)` or
+            client: A function that makes the member of a node, a list with one member for each
+                node, or the member itself if this process has one node.
+                The function is called for the nodes of this process, as `client(node)` or
                 as Flower's `client_fn(context)`. Without it, the nodes train what the sections
                 `model`, `strategy` and `data` say. If the swarm file names a model, clients train
                 that one, beside any members in C++: the same parameters, in the same order.

@@ -1,6 +1,4 @@
 """How the runtime waits for clients, ends them, and saves their state."""
-import hashlib
-import json
 import os
 import signal
 import subprocess
@@ -13,6 +11,7 @@ import numpy as np
 import pytest
 import starling
 from hosts import Fleet, free_ports
+from old_checkpoints import remove_client_states
 
 
 class Momentum(starling.NumPyClient):
@@ -91,25 +90,11 @@ def test_a_resumed_run_ends_with_the_same_bits(tmp_path, kind, sections):
     assert [one["node"] for one in rest.history] == [one["node"] for one in whole.history[3:]]
 
 
-def remove_client_states(path):
-    """Leaves each member's round, one parameter and count, as docs/reference/checkpoint.md says."""
-    version, _hash, head, states = path.read_bytes().split(b"\n", 3)
-    head = json.loads(head)
-    body = b""
-    for size in head["sizes"]:
-        body += states[:19] + b"\0"
-        states = states[size:]
-    head["sizes"] = [20] * len(head["sizes"])
-    rest = b"\n" + json.dumps(head).encode() + b"\n" + body + states
-    digest = hashlib.blake2b(version + b"\n" + rest, digest_size=32).hexdigest()
-    path.write_bytes(version + b"\n" + digest.encode() + rest)
-
-
 def test_a_checkpoint_without_client_states_resumes_with_a_warning(tmp_path):
     path = tmp_path / "checkpoint"
     saving = swarm(checkpoint={"every": 1, "path": path})
     saving.train(Momentum, rounds=1)
-    remove_client_states(path)
+    remove_client_states(path, parameters=1)
     with pytest.warns(UserWarning, match="parameters only"):
         rest = saving.train(Momentum, rounds=2, resume=path)
     assert rest.parameters[0] == pytest.approx(0.15 + 0.1 * 1.35)

@@ -118,8 +118,10 @@ def test_sites_with_other_columns_end_the_run():
 def test_two_classes_and_a_site_with_one_class_or_no_rows():
     y = KIND == "oak"
     rows = [np.flatnonzero(~y[:450])[:50], np.arange(450), np.arange(0)]
-    result = train(lambda node: Member(linear.LogisticRegression(max_iter=3), X.iloc[rows[node]],
-                                       y[rows[node]], (X[TEST], y[TEST]), classes=[True, False]))
+    with pytest.warns(UserWarning, match="node 2 has trained on 0 examples"):
+        result = train(lambda node: Member(
+            linear.LogisticRegression(max_iter=3), X.iloc[rows[node]], y[rows[node]],
+            (X[TEST], y[TEST]), classes=[True, False]))
     assert result.accuracy > 1 - y[TEST].mean()
 
 

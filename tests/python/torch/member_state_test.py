@@ -9,6 +9,7 @@ import pytest
 import starling
 import torch
 from members import SOURCE, client_with, mesh, run_hosts
+from old_checkpoints import remove_client_states
 from starling._members import tensor_file
 from starling._members.tensors import to_state_dict
 from starling.pytorch import Member, loader
@@ -41,6 +42,21 @@ def assert_same_state(found, expected):
     assert list(found) == list(expected)
     for name, tensor in expected.items():
         assert found[name].dtype == tensor.dtype and torch.equal(found[name], tensor), name
+
+
+def test_an_old_checkpoint_with_frozen_parameters_in_its_vector_resumes(tmp_path):
+    def make():
+        return nn.Sequential(nn.Linear(4, 4).requires_grad_(False), nn.Linear(4, 2))
+
+    path = tmp_path / "checkpoint"
+    saving = mesh(checkpoint={"every": 1, "path": path})
+    whole = train(make, share_all=True, run={"rounds": 4})
+    train(make, swarm=saving, share_all=True, run={"rounds": 2})
+    remove_client_states(path, parameters=30)
+    with pytest.warns(UserWarning, match="parameters only"):
+        train(make, swarm=saving, run={"rounds": 3, "resume": path})
+    rest = train(make, swarm=saving, run={"rounds": 4, "resume": path})
+    assert_same_state(rest.state_dict(), whole.state_dict())
 
 
 def test_the_result_and_the_file_go_into_load_state_dict(tmp_path):

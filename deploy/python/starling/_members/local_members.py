@@ -7,7 +7,7 @@ from typing import Any, Callable, Mapping
 import numpy as np
 
 from starling._members import start as starts
-from starling._members.factory import Factory, defines
+from starling._members.factory import defines
 from starling._members.flat_member import FlatMember, Shared
 from starling._members.layout import Layout, Memory
 from starling._members.matching import Source, has_fractions
@@ -30,6 +30,7 @@ class Plan:
     shares_model: bool  # members in C++ train the same vector
     config: Any  # the user's: a mapping, a function of the round, or None
     warn: Callable[[str], None]
+    share_all: bool = False  # every floating-point entry of a module travels
 
     def config_for(self, node: int, number: int, fitting: bool) -> dict[str, Any]:
         own = self.config(number) if callable(self.config) else self.config
@@ -44,7 +45,7 @@ class Plan:
 class LocalMembers:
     """Makes the clients on the calling thread, in order, so that seeds have their usual effect."""
 
-    def __init__(self, factory: Factory, plan: Plan) -> None:
+    def __init__(self, factory: Callable[[int], NumPyClient], plan: Plan) -> None:
         self._factory, self._plan = factory, plan
         self.shares_model = plan.shares_model
         self._clients = {node: factory(node) for node in plan.info["local_nodes"]}
@@ -95,6 +96,15 @@ class LocalMembers:
             self._plan.warn("a checkpoint holds only the parameters of a client without save_state "
                             "and load_state: the resumed run starts without whatever else the "
                             "client keeps, such as optimizer state")
+
+    def sharing_all(self) -> LocalMembers | None:
+        """Returns the same clients with all their floats in the vector; None if they are now."""
+        if self._members or len(self._start.names) <= len(self._start.shared):
+            return None
+        unused = dict(self._clients)
+        return LocalMembers(lambda node: unused.pop(node) if node in unused
+                            else self._factory(node),
+                            dataclasses.replace(self._plan, share_all=True))
 
     def final_model(self, vector: Array) -> dict[str, Tensor]:
         """Returns the whole model. What does not travel is that of the first member."""
@@ -147,7 +157,7 @@ class LocalMembers:
             return None
         hooks: ModuleHooks | None = join(seed=(self._plan.info["seed"], node),
                                          alone=self._at_once <= 1,
-                                         share_all=self._plan.shares_model)
+                                         share_all=self.shares_model or self._plan.share_all)
         return hooks
 
     def _own_start(self, node: int, source: Source | None) -> starts.Start:

@@ -54,7 +54,9 @@ class Run:
     def execute(self, client: Any) -> Result:
         native = {**self.options.native, "on_warning": self.warn}
         info = _native.describe(self.text, self.file, native)
-        members = None if client is None else self._prepare(client, info, native)
+        members = None if client is None else self._make_members(client, info)
+        if members:
+            self._prepare(members, native)
         callbacks = list(self.options.callbacks)
         wanted = progress.wanted() if self.options.progress is None else self.options.progress
         if wanted and not any(isinstance(one, progress.ProgressBar) for one in callbacks):
@@ -72,20 +74,22 @@ class Run:
                 stack.callback(end, callback)
                 callback.on_start(info)
             with members.threads if members else contextlib.nullcontext():
-                result = self._checked(self._run(native, members), members is not None)
+                result = self._checked(self._run_or_migrate(native, members), members is not None)
         return result
 
-    def _prepare(self, client: Any, info: Mapping[str, Any], native: dict[str, Any]
-                 ) -> LocalMembers:
-        options, shares = self.options, self._shares_model(info)
+    def _make_members(self, client: Any, info: Mapping[str, Any]) -> LocalMembers:
+        options = self.options
+        threads = 1 if options.native["virtual_time"] else options.native["threads"]
+        plan = Plan(info, threads, self._shares_model(info), options.config, self.warn)
+        return LocalMembers(Factory(client, info, options.run_config), plan)
+
+    def _prepare(self, members: LocalMembers, native: dict[str, Any]) -> None:
+        options, shares = self.options, members.shares_model
         if shares and options.initial_parameters is not None:
             self.warn("initial_parameters gives only the names and shapes: a model that the swarm "
                       "file names begins as its seed or start_from says")
         start_from = None if shares else native.pop("start_from", None)
         source = source_of(options.initial_parameters, start_from, self.warn)
-        threads = 1 if native["virtual_time"] else native["threads"]
-        members = LocalMembers(Factory(client, info, options.run_config),
-                               Plan(info, threads, shares, options.config, self.warn))
 
         def exchange(payload: bytes) -> bytes | None:
             return calls.exchange_start(self.text, self.file, native, payload,
@@ -95,13 +99,24 @@ class Run:
         native.update(members.options(), started_from_model=start_from is not None)
         if "resume" in native:
             members.prepare_to_resume()
-        return members
 
     def _shares_model(self, info: Mapping[str, Any]) -> bool:
         """Whether the vector is that of a model in C++. A guest may also meet the default model."""
         if "ticket" in self.options.native:
             return info["names_model"] or any(key.startswith("data.") for key in info["keys_set"])
         return bool(self.file and info["names_model"])
+
+    def _run_or_migrate(self, native: dict[str, Any], members: LocalMembers | None) -> Result:
+        """Checkpoints up to version 2 have frozen and tied parameters in their vector, too."""
+        try:
+            return self._run(native, members)
+        except ValueError as error:
+            has_other_size = "resume" in native and "of another swarm" in str(error)
+            members = members.sharing_all() if members and has_other_size else None
+            if members is None:
+                raise
+        self._prepare(members, native)
+        return self._run(native, members)
 
     def _run(self, native: Mapping[str, Any], members: LocalMembers | None) -> Result:
         partial: list[dict[str, Any]] = []
