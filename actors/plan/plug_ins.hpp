@@ -96,6 +96,9 @@ struct plug_ins {
   bool clients_flip_labels = false;    ///< Those that are adversaries flip their labels themselves.
   /// With `strategies`: the parameters that all of them start from; empty: unknown.
   messages::tensor initial{};
+  /// With `strategies`: the parts of the parameters that are measured and not trained, as batch
+  /// normalisation's are, in ascending order. Server steps and direction-based rules skip them.
+  std::vector<optimizers::parameter_block> running_statistics{};
 };
 
 }  // namespace starling::actors

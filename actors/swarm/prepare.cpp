@@ -141,10 +141,10 @@ void add_rules(plan& run, const plug_ins& own) {
   run.live.rules = std::make_shared<rule_schedule>(*std::move(first));
 }
 
-void note_running_statistics(prepared& out) {
-  if (!out.learned || out.run.objective) return;
-  for (const auto& block : out.learned->layout()) {
-    for (std::size_t i = 0; block.observed && i < block.size(); ++i) {
+void note_running_statistics(prepared& out, const plug_ins& own) {
+  if (out.run.objective) return;
+  for (const auto& block : running_statistics_of(out, own)) {
+    for (std::size_t i = 0; i < block.size(); ++i) {
       out.run.running_statistics.push_back(block.offset + i);
     }
   }
@@ -217,7 +217,7 @@ prepared prepare(swarm_options options, plug_ins own) {
     add_learners(out, own);
   }
   add_server_step(out, own);
-  note_running_statistics(out);
+  note_running_statistics(out, own);
   if (own.metrics) {
     run.metrics = [metrics = own.metrics, learned = out.learned,
                    held_out = out.data.test](const messages::tensor& model) {

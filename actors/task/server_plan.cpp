@@ -105,12 +105,19 @@ strategy::gradient unsharded_part(const strategy::gradient& how) {
   return own;
 }
 
+std::vector<optimizers::parameter_block> running_statistics_of(const prepared& out,
+                                                               const plug_ins& own) {
+  if (!out.learned) return own.running_statistics;
+  auto blocks = out.learned->layout();
+  std::erase_if(blocks, [](const auto& block) { return !block.observed; });
+  return blocks;
+}
+
 void add_server_step(prepared& out, const plug_ins& own) {
   auto& run = out.run;
   auto step = chosen_step(run.options, own);
   if (!step) return;
-  auto spared = out.learned ? out.learned->layout() : std::vector<optimizers::parameter_block>();
-  std::erase_if(spared, [](const auto& block) { return !block.observed; });
+  auto spared = running_statistics_of(out, own);
   if (run.has_variate) spared.push_back({"variate", run.dimension / 2, {run.dimension / 2}});
   if (!spared.empty())
     step = std::make_shared<partial_step>(step, std::move(spared), run.fragments());

@@ -11,6 +11,10 @@ namespace starling::actors {
 /// Throws: invalid_swarm.
 void add_server_step(prepared& out, const plug_ins& own);
 
+/// The parts of the model that are measured and not trained.
+std::vector<optimizers::parameter_block> running_statistics_of(const prepared& out,
+                                                               const plug_ins& own);
+
 /// Of `strategy.sharded`: what whoever combines does. None where it is off.
 std::optional<strategy::adamw> sharded_optimizer(const strategy::gradient& how);
 /// … and what is left to each member: one step of length 1 against its gradient.

@@ -34,6 +34,16 @@ bool supports(const object& options, std::string_view feature) {
   return false;
 }
 
+/// The option "statistics" lists the offset and the size of each.
+std::vector<optimizers::parameter_block> running_statistics_of(const object& options) {
+  std::vector<optimizers::parameter_block> blocks;
+  if (!options.has("statistics")) return blocks;
+  for (const auto& part : options.at("statistics").as_vector()) {
+    blocks.push_back({"statistics", part[0].as_count(), {part[1].as_count()}, true});
+  }
+  return blocks;
+}
+
 void add_members(actors::plug_ins& own, const object& options,
                  const std::shared_ptr<trouble>& errors) {
   const auto context = std::make_shared<member_context>();
@@ -46,6 +56,7 @@ void add_members(actors::plug_ins& own, const object& options,
   const auto start = tensor_of(options.at("start"));
   if (!options.at("shares_model").as_bool()) {
     own.initial = start;
+    own.running_statistics = running_statistics_of(options);
     own.strategies = [context, start](messages::node_id node) {
       return std::make_unique<python_member>(context, node, start);
     };

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import csv
+import datetime
 import io
 import json
 import sys
@@ -56,6 +57,9 @@ def labelled_columns(table: Any) -> list[tuple[Any, Any]] | None:
         is_row = len(table) > 0 and all(isinstance(label, str) for label in table.index)
         return [(label, [value]) for label, value in table.items()] if is_row else None
     if isinstance(table, Mapping):
+        if table and all(isinstance(one, Mapping) for one in table.values()):  # DataFrame.to_dict()
+            rows = dict.fromkeys(row for column in table.values() for row in column)
+            return [(label, [column.get(row) for row in rows]) for label, column in table.items()]
         if all(isinstance(one, (str, bytes)) or np.ndim(one) == 0 for one in table.values()):
             return [(label, [value]) for label, value in table.items()]
         return list(table.items())
@@ -131,7 +135,15 @@ def _cells_of(label: Any, values: Any) -> list[str]:
             or not hasattr(values, "__iter__"):
         raise ValueError(f"examples[{label!r}]: expected a sequence with one value for each row, "
                          f"found {type(values).__name__} of shape {np.shape(values)}")
-    return [_cell(one) for one in values]
+    return [_cell(one) for one in _without_midnight(list(values))]
+
+
+def _without_midnight(values: list[Any]) -> list[Any]:
+    """pandas writes a column of timestamps that are all at midnight as dates."""
+    if all(_is_missing(one) or (isinstance(one, datetime.datetime)
+                                and one.timetz() == datetime.time()) for one in values):
+        return [None if _is_missing(one) else one.date() for one in values]
+    return values
 
 
 def _cell(value: Any) -> str:

@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import contextlib
 import copy
+import hashlib
 import importlib
 import math
 import threading
@@ -25,6 +26,7 @@ _sklearn: Any = importlib.import_module("sklearn")
 _sparse: Any = importlib.import_module("scipy.sparse")
 
 _PROBABILITY_MIN = 1e-15
+_MARKER_LENGTH_MAX = 80
 _WARNINGS_LOCK = threading.RLock()  # scikit-learn changes the warning filters, which threads share
 
 
@@ -69,6 +71,7 @@ class Member(NumPyClient):
             raise ValueError(f"test: expected a pair (X, y), found {type(test).__name__}")
         self._epochs = epochs
         self._classes = _sorted_classes(estimator, classes)
+        self._class_marker = _marker_of(self._classes)
         self.supports = frozenset(() if self._classes is None else ("label_flip",))
         self._columns = _column_names(X)
         self._train = self._examples(X, y, "X, y")
@@ -99,8 +102,12 @@ class Member(NumPyClient):
         return estimator
 
     def get_parameters(self, config: Config) -> dict[str, Array]:
-        """Returns the weights by name. With a DataFrame, each column has its own: "coef[age]"."""
-        arrays = _estimators.weights(self._estimator)
+        """Returns the weights by name. With a DataFrame, each column has its own: "coef[age]".
+
+        A classifier adds an empty array whose name lists its classes, so that sites with other
+        classes are rejected.
+        """
+        arrays = {**_estimators.weights(self._estimator), **self._class_marker}
         if not self._columns:
             return arrays
         first = next(iter(arrays))
@@ -228,7 +235,8 @@ class Member(NumPyClient):
             raise ValueError(f"the shape of {name!r} is {expected.get(name)} at this site and "
                              f"{found.get(name)} in the swarm's weights: all sites need the same "
                              "estimator, columns and classes")
-        arrays = {name: np.asarray(one) for name, one in parameters.items()}
+        arrays = {name: np.asarray(one) for name, one in parameters.items()
+                  if name not in self._class_marker}
         if self._columns:
             first = next(iter(expected)).partition("[")[0]
             arrays[first] = np.stack([arrays.pop(f"{first}[{one}]") for one in self._columns], -1)
@@ -254,6 +262,16 @@ def _sorted_classes(estimator: Any, classes: Iterable[Any] | None) -> Array | No
         raise ValueError(f"classes: {name} needs the classes of all sites together, two or more, "
                          f"as in classes=['ash', 'elm', 'oak']; found {classes!r}")
     return unique
+
+
+def _marker_of(classes: Array | None) -> dict[str, Array]:
+    if classes is None:
+        return {}
+    labels = classes.astype(np.float64) if classes.dtype.kind in "biuf" else classes  # True is 1
+    text = ", ".join(str(label).removesuffix(".0") for label in labels.tolist())
+    if len(text) > _MARKER_LENGTH_MAX:
+        text = hashlib.blake2b(ascii(text).encode(), digest_size=8).hexdigest()
+    return {f"classes[{text}]": np.zeros(0)}
 
 
 def _column_names(X: Any) -> list[str]:

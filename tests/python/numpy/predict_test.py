@@ -241,3 +241,11 @@ def test_a_run_of_python_members_has_arrays_but_cannot_predict(tmp_path, dtype):
     np.save(tmp_path / "rows.npy", np.ones((1, 2)))
     with pytest.raises(AssertionError, match="Python members.*state_dict"):
         program("predict", tmp_path / "run", tmp_path / "rows.npy")
+
+
+def test_dates_give_the_same_answers_in_every_container(tmp_path):
+    frame = pd.DataFrame({"day": pd.to_datetime(["2020-01-01", "2020-01-02"] * 50),
+                          "kind": ["ash", "oak"] * 50})
+    model, rows = starling.load(train_on(tmp_path, frame)), frame[["day"]][:2]
+    for examples in rows.to_dict("records"), rows.to_dict("list"), rows.to_dict():
+        np.testing.assert_array_equal(model.probabilities(examples), model.probabilities(rows))

@@ -132,3 +132,20 @@ def test_ctrl_c_ends_a_search_of_ten_nodes():
                           timeout=120, check=False)
     assert done.stdout == "3\n"
     assert done.returncode == -signal.SIGINT and "KeyboardInterrupt" in done.stderr
+
+
+@pytest.mark.parametrize("names", [None, ("w", "n.running_mean", "n.running_var", "n.batches")])
+def test_server_momentum_skips_running_statistics(names):
+    class Client(starling.NumPyClient):
+        def get_parameters(self, config):
+            arrays = [np.zeros(3), np.zeros(2), np.ones(2), np.array(0)]
+            return dict(zip(names, arrays)) if names else arrays
+
+        def fit(self, parameters, config):
+            for key in names[:3] if names else range(3):
+                parameters[key][...] = 0.1
+            return parameters, 1, {}
+
+    weights, mean, variance, _ = swarm("star", server={"kind": "momentum"}).train(
+        lambda node: Client(), rounds=2).parameters
+    assert [*mean, *variance] == pytest.approx([0.1] * 4) and weights[0] > 0.15

@@ -196,3 +196,12 @@ def test_unsupported_estimators_are_rejected(estimator, error, message):
 def test_data_that_do_not_fit_are_rejected(changes, message):
     with pytest.raises(ValueError, match=message):
         Member(linear.LogisticRegression(), **{"X": X, "y": KIND, "classes": CLASSES, **changes})
+
+
+def test_sites_that_name_other_classes_are_rejected():
+    def member(node):
+        kinds = np.where((KIND == "elm") & (node == 1), "yew", KIND)
+        return Member(linear.LogisticRegression(max_iter=3), X, kinds, classes=set(kinds))
+
+    with pytest.raises(ValueError, match=r"classes\[.*yew.*same estimator, columns and classes"):
+        train(member)

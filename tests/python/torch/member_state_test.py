@@ -273,3 +273,15 @@ def test_a_module_joins_a_running_swarm_with_a_ticket(request):
     result = starling.join(hosts.invite("a").stdout, guest, on_news=news.append)
     assert len(result.history) > 3 and result.accuracy > 0.6, news
     assert set(hosts.fleet.wait("a", "b", "c").values()) == {0}
+
+
+@pytest.mark.parametrize("kind", ["momentum", "nesterov", "adam"])
+def test_a_server_optimizer_leaves_running_statistics_to_the_mean(kind):
+    def make():
+        return nn.Sequential(nn.BatchNorm1d(4), nn.Linear(4, 2))
+
+    plain, stepped = (train(make, swarm=mesh(server={"kind": one}), run={"rounds": 3}).arrays()
+                      for one in ("plain", kind))
+    for name in "0.running_mean", "0.running_var":  # of the inputs, whatever the weights are
+        assert stepped[name] == pytest.approx(plain[name], abs=1e-6)
+    assert stepped["1.weight"] != pytest.approx(plain["1.weight"], abs=1e-3)

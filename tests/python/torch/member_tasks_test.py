@@ -124,7 +124,7 @@ def test_ignored_labels_do_not_count():
     for loss in nn.CrossEntropyLoss(ignore_index=7), functools.partial(
             functional.cross_entropy, ignore_index=7):
         loss, examples, metrics = evaluate(test, loss=loss)
-        assert (examples, metrics) == (4, {"accuracy": 2 / 3}) and math.isfinite(loss)
+        assert (examples, metrics) == (3, {"accuracy": 2 / 3}) and math.isfinite(loss)
 
 
 def test_batches_are_weighted_and_metrics_see_all_examples():
@@ -218,3 +218,24 @@ def test_wrong_arguments_are_named():
             ((net, optimizer, []), {"scheduler_interval": "step"}, "accepted: batch")]:
         with pytest.raises((TypeError, ValueError), match=message):
             Member(*arguments, **keywords)
+
+
+@pytest.mark.parametrize("reduction", ["mean", "sum"])
+def test_padding_does_not_count_in_any_batch_or_member(reduction):
+    tokens = torch.ones(2, 10, dtype=torch.long)
+    labels = torch.tensor([[1] * 10, [2] + [-100] * 9])
+
+    class Scores(torch.nn.Embedding):
+        def forward(self, inputs):
+            return super().forward(inputs).transpose(1, 2)
+
+    def make(rows):
+        net = Scores(3, 3, _weight=5 * torch.eye(3))
+        batches = [(tokens[row:row + 1], labels[row:row + 1]) for row in rows]
+        return Member(net, torch.optim.SGD(net.parameters(), 0), batches, batches,
+                      loss=torch.nn.CrossEntropyLoss(reduction=reduction))
+
+    pooled = torch.nn.functional.cross_entropy(make([]).module(tokens), labels).item()
+    for members in [make([0]), make([1])], [make([0, 1]), make([0, 1])]:
+        result = mesh(2).train(members, rounds=1)
+        assert (result.loss, result.accuracy) == pytest.approx((pooled, 10 / 11))

@@ -67,6 +67,8 @@ class FlatMember:
             value = returns.as_number(loss)
             if value is None:
                 raise TypeError(f"{source}: the loss must be one number, found {loss!r:.60}")
+            if examples and np.isnan(value):
+                shared.warn(f"{source} returned a loss of NaN; the model may have diverged")
             numbers["loss"] = value
         return examples, numbers
 

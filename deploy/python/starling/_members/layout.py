@@ -150,6 +150,11 @@ class Layout:
         """Returns the names of the arrays in whose part of `vector` any entry passes `test`."""
         return [name for name, part in zip(self.names, self._parts(vector)) if test(part).any()]
 
+    def ranges_of(self, names: set[str]) -> list[tuple[int, int]]:
+        """Returns the offset and the size in the vector of each of these arrays."""
+        parts = zip(self.names, self._ends, self._ends[1:])
+        return [(begin, end - begin) for name, begin, end in parts if name in names]
+
     @functools.cached_property
     def digest(self) -> str:
         """Equal for layouts under which a vector has the same meaning, origins aside."""

@@ -13,6 +13,7 @@ from starling._members.layout import Layout, Memory
 from starling._members.matching import Source, has_fractions
 from starling._members.module_hooks import ModuleHooks
 from starling._members.returns import shortened
+from starling._members.statistics import running_statistics
 from starling._members.tensor_file import hash_of_tensors
 from starling._members.tensors import Tensor
 from starling._members.torch_threads import ThreadLimit, usable_cores
@@ -85,8 +86,10 @@ class LocalMembers:
 
     def options(self) -> dict[str, Any]:
         """Returns the members' options for `_native.run`."""
-        return {"member": self._member, "start": self._shared.layout.first_vector(),
-                "shares_model": self.shares_model, "supports": self._start.supports}
+        layout, start = self._shared.layout, self._start
+        return {"member": self._member, "start": layout.first_vector(),
+                "statistics": layout.ranges_of(running_statistics(start.shared, start.buffers)),
+                "shares_model": self.shares_model, "supports": start.supports}
 
     def prepare_to_resume(self) -> None:
         self._resumes = True

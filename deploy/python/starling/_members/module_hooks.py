@@ -16,6 +16,7 @@ class ModuleHooks(abc.ABC):
 
     names: list[str]  # all of them, in order
     shared: list[str]  # what get_parameters returns
+    buffers: list[str]  # those of `shared` that are not parameters
     frozen: list[str]  # parameters that are not trained
     local: list[str]  # buffers that cannot be averaged
     aliases: dict[str, str]  # a tied entry, and the first entry with the same memory

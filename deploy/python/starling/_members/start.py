@@ -29,6 +29,7 @@ class Start:
     aliases: dict[str, str] = dataclasses.field(default_factory=dict)
     unshared: dict[str, Tensor] = dataclasses.field(default_factory=dict)  # as a host sent them
     frozen_hash: str = ""  # of frozen parameters that are too large to send
+    buffers: list[str] = dataclasses.field(default_factory=list)  # shared, but not trained
 
 
 def source_of(initial_parameters: Any, start_from: str | None, warn: Warn) -> Source | None:
@@ -54,7 +55,8 @@ def first_start(client: NumPyClient, node: int, hooks: ModuleHooks | None, confi
                 source: Source | None, warn: Warn) -> Start:
     """Returns the client's parameters, or those of `source` in the client's form."""
     if hooks is not None:
-        start = Start(_copies(hooks.read(hooks.shared)), names=hooks.names, aliases=hooks.aliases)
+        start = Start(_copies(hooks.read(hooks.shared)), names=hooks.names, aliases=hooks.aliases,
+                      buffers=hooks.buffers)
     else:
         parameters = client.get_parameters(config) if defines(client, "get_parameters") else []
         tensors = named_tensors(parameters, f"get_parameters of node {node}")
@@ -87,7 +89,8 @@ def to_payload(start: Start, hooks: ModuleHooks | None) -> bytes:
         frozen_hash = "" if small else hooks.frozen_hash()
     unshared = {name: one for name, one in unshared.items() if one.dtype in tensor_format.CODES}
     notes = {"shared": list(start.shared), "by_name": start.by_name, "supports": start.supports,
-             "names": start.names, "aliases": start.aliases, "frozen_hash": frozen_hash}
+             "names": start.names, "aliases": start.aliases, "frozen_hash": frozen_hash,
+             "buffers": start.buffers}
     return tensor_format.encode({**start.shared, **unshared}, {"start": json.dumps(notes)})
 
 
@@ -100,7 +103,7 @@ def from_payload(payload: bytes) -> Start:
         return Start(shared, bool(notes["by_name"]), [str(one) for one in notes["supports"]],
                      [str(one) for one in notes["names"]],
                      {str(a): str(b) for a, b in notes["aliases"].items()},
-                     tensors, str(notes["frozen_hash"]))
+                     tensors, str(notes["frozen_hash"]), [str(one) for one in notes["buffers"]])
     except (ValueError, KeyError, TypeError, AttributeError) as error:
         raise ValueError(f"the first host's initial parameters cannot be read: {error}") from None
 

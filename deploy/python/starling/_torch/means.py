@@ -47,7 +47,10 @@ class Evaluation:
     def add(self, outcome: Outcome, tally: Tally | None) -> None:
         if tally is not None and tally.total == 0:
             return
-        self.means.add(outcome.metrics, outcome.examples)
+        # A classification loss is a mean over the labels that count: padding does not.
+        weight = outcome.examples if tally is None else tally.total
+        scale = outcome.examples / weight if outcome.is_summed else 1
+        self.means.add({**outcome.metrics, "loss": outcome.metrics["loss"] * scale}, weight)
         self._tallies.append(tally)
         if not self._metrics:
             return

@@ -35,6 +35,8 @@ class ModuleState(ModuleHooks):
                 (self.shared if tensor.requires_grad else self.frozen).append(name)
             else:
                 (self.shared if _can_be_averaged(tensor) else self.local).append(name)
+        self.buffers = [name for name in self.shared
+                        if not isinstance(entries[name], torch.nn.Parameter)]
         self._hash: list[str] = []  # members with the same frozen parameters share this list
         self._samples = self._sample_frozen()
 

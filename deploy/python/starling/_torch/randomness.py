@@ -5,7 +5,7 @@ import contextlib
 import hashlib
 import itertools
 import threading
-from typing import Any, Iterator
+from typing import Any, Iterator, cast
 
 import torch
 
@@ -31,10 +31,8 @@ def one_pass(loader: Any, key: tuple[Any, ...] | None) -> Iterator[Any]:
     """Returns the batches of a loader, or of a function that makes one."""
     if callable(loader) and not hasattr(loader, "__iter__"):
         loader = loader()
-    batches: Iterator[Any]
     if key is None or not isinstance(loader, torch.utils.data.DataLoader):
-        batches = iter(loader)
-        return batches
+        return cast(Iterator[Any], iter(loader))
     # A DataLoader has drawn its order by the time that it yields the first batch.
     with _SHUFFLING, seeded(key):
         batches = iter(loader)

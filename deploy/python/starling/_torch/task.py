@@ -21,6 +21,7 @@ class Outcome(NamedTuple):
     metrics: dict[str, Any]
     scores: torch.Tensor | None = None
     targets: Any = None
+    is_summed: bool = False  # the loss function adds up, and `metrics` has its sum per example
 
 
 class Task:
@@ -55,7 +56,7 @@ class Task:
         examples = _count(targets, examples_in(batch))
         summed = self._option_of_loss("reduction", "mean") == "sum"
         mean = loss.item() / examples if summed else loss.item()
-        return Outcome(loss, examples, {"loss": mean}, scores, targets)
+        return Outcome(loss, examples, {"loss": mean}, scores, targets, summed)
 
     def _forward(self, call: Call, flip: bool, watcher: ContextManager[Any]) -> tuple[Any, Any]:
         forward = functools.partial(self._module, *call.args, **call.kwargs)

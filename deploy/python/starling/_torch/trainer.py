@@ -32,6 +32,9 @@ class Trainer:
               ) -> tuple[int, dict[str, Any]]:
         """Returns the examples of one epoch and the metrics. `key` seeds the shuffling."""
         self._mu, self._flip = float(config.get("proximal_mu", 0)), bool(config.get("flip_labels"))
+        if self._mu and isinstance(self.optimizer, torch.optim.SparseAdam):
+            raise ValueError("strategy.kind: fedprox does not work with SparseAdam, because the "
+                             "proximal term has a dense gradient: use Adam, without sparse=True")
         self._anchors = [(one, one.detach().clone()) for one in self._module.parameters()
                          if self._mu and one.requires_grad]
         self._module.train()

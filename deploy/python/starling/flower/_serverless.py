@@ -55,6 +55,9 @@ def _explain(recording: Recording, session: Session, rounds: int, info: Mapping[
     _log.info("%d nodes train for %d rounds without a server. From the ServerApp: %d arrays with "
               "%d parameters, and the train config %.300s", info["nodes"], rounds, len(arrays),
               sum(array.size for array in arrays.values()), session.train.config())
+    if info["strategy"] == "fedprox" and session.train.has_proximal_mu():
+        _log.warning("strategy.mu, which is %g, replaces the proximal-mu of that config",
+                     info["mu"])
     names = f" ({' around '.join(recording.strategies)})" if recording.strategies else ""
     unused = [f"its aggregation{names}",
               *["its sampling of nodes (see rounds.sample)"] * recording.samples_nodes,
