@@ -21,8 +21,8 @@ python_paths='^(deploy/(python|library|config)|examples/(python|flower)|actors/(
 python_paths+='|^tests/python/|^README|^docs/guides/(python|flower)'
 group python 3 "$python_paths" \
   "$(echo python3-{pytest,pandas,sklearn,torch,nbconvert,ipykernel,matplotlib})"
-group pytorch 6 "$python_paths" ''
-group wheel 7 \
+group pytorch 5 "$python_paths" ''
+group wheel 17 \
   '^(pyproject|cmake/|CMake|deploy/(python/|(environment|packages)\.sh)|tests/python/wheel/)' \
   git
 group torch 2 \
@@ -47,6 +47,6 @@ group firmware 4 \
 group soak 7 \
   '^(actors|aggregation|optimizers|transports|messages|deploy/(library|state)|tests)/' \
   ''
-group install 23 \
+group install 28 \
   '^(cmake/|CMake|pyproject|README|deploy/[a-z]+\.sh|docs/guides/installing)|/install/|/fetch' \
-  "mmdebstrap git ${packages_package[*]}"
+  "mmdebstrap git libtorch-dev ${packages_package[*]}"

@@ -1,4 +1,4 @@
-"""Installing from the sources. ccache has what the release build compiled."""
+"""Installing from the sources. pip clones into a new folder, so it compiles everything."""
 import os
 import subprocess
 import sys
