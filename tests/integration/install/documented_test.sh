@@ -101,8 +101,7 @@ case $name in
     download numpy scikit-build-core cmake ninja
     tar --directory "$source" --exclude ./build --exclude ./runs --exclude ./.git \
       --create --file "$OUTSIDE/source.tar" .
-    # At the same path as here, ccache knows every file at once. The first attempt must fail, with
-    # a command that installs all that is missing.
+    # The first attempt must fail, with a command that installs all that is missing.
     before="$with_pip
       mkdir -p ${source@Q} && cd ${source@Q}"'
       tar --extract --file /outside/source.tar
