@@ -52,9 +52,9 @@ function(starling_units target)
         string(REGEX REPLACE "^transports/.*$" transports folder ${folder})
         string(REGEX REPLACE "^deploy/(state|fleet|model|library)$" deploy/run folder ${folder})
         string(REGEX REPLACE "^deploy/(attack|config)$" deploy/config folder ${folder})
-        string(REGEX REPLACE "^deploy/(web|jobs|live|serve|worker|sandbox|schedulers)$" deploy/serve
+        string(REGEX REPLACE "^deploy/(web|jobs|live|serve|worker|sandbox|schedulers)$" deploy/server
           folder ${folder})
-        string(REGEX REPLACE "^deploy/(onnx|words)$" deploy/words folder ${folder})
+        string(REGEX REPLACE "^deploy/(onnx|words)$" deploy/cli/texts folder ${folder})
         string(REGEX REPLACE "^optimizers/(layers|models|gradient|federated|server)$"
           optimizers/learning folder ${folder})
       endif()

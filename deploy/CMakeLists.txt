@@ -3,15 +3,15 @@ include(config/presets.cmake)
 
 starling_library(deploy
   CORES
-    attack/cell_log.cpp
-    attack/cell_results.cpp
-    attack/grid.cpp
-    attack/grid_file.cpp
-    attack/heat_map.cpp
-    attack/results_json.cpp
-    attack/scores.cpp
-    attack/tables.cpp
-    calls/network_settings.cpp
+    experiments/attack/cell_log.cpp
+    experiments/attack/cell_results.cpp
+    experiments/attack/grid.cpp
+    experiments/attack/grid_file.cpp
+    experiments/attack/heat_map.cpp
+    experiments/attack/results_json.cpp
+    experiments/attack/scores.cpp
+    experiments/attack/tables.cpp
+    library/calls/network_settings.cpp
     config/combinations.cpp
     config/config_error.cpp
     config/document.cpp
@@ -35,7 +35,7 @@ starling_library(deploy
     config/value.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/assets/assets.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/config/presets.cpp
-    extension/start_model.cpp
+    library/extension/start_model.cpp
     fleet/fleet_course.cpp
     fleet/fleet_file.cpp
     fleet/fleet_plan.cpp
@@ -52,8 +52,8 @@ starling_library(deploy
     jobs/queue/queue_views.cpp
     jobs/queue/queue_workers.cpp
     jobs/result_check.cpp
-    live/live_page.cpp
-    live/swarm_view.cpp
+    server/live/live_page.cpp
+    server/live/swarm_view.cpp
     model/generation.cpp
     model/inputs/held_out_rows.cpp
     model/inputs/input_range.cpp
@@ -83,10 +83,10 @@ starling_library(deploy
     onnx/operators/pictures.cpp
     onnx/operators/products.cpp
     onnx/operators/shapes.cpp
-    provision/host_names.cpp
-    provision/hosts_text.cpp
-    provision/start_script.cpp
-    provision/tar_archive.cpp
+    fleet/provision/host_names.cpp
+    fleet/provision/hosts_text.cpp
+    fleet/provision/start_script.cpp
+    fleet/provision/tar_archive.cpp
     report/audit_lines.cpp
     report/diagnosis/diagnosis.cpp
     report/diagnosis/imbalance.cpp
@@ -125,29 +125,29 @@ starling_library(deploy
     report/run_json.cpp
     report/run_summary.cpp
     report/safetensors.cpp
-    schedulers/manifests.cpp
-    state/checkpoint_file.cpp
-    state/checkpoint_news.cpp
-    state/finished_run.cpp
-    state/first_data.cpp
-    state/reputation_file.cpp
-    state/swarm_identity.cpp
-    state/ticket.cpp
-    sweep/sweep_page.cpp
-    sweep/sweep_results.cpp
-    sweep/variations.cpp
+    fleet/schedulers/manifests.cpp
+    library/state/checkpoint_file.cpp
+    library/state/checkpoint_news.cpp
+    library/state/finished_run.cpp
+    library/state/first_data.cpp
+    library/state/reputation_file.cpp
+    library/state/swarm_identity.cpp
+    library/state/ticket.cpp
+    experiments/sweep/sweep_page.cpp
+    experiments/sweep/sweep_results.cpp
+    experiments/sweep/variations.cpp
     web/multipart.cpp
     web/web_guard.cpp
     web/web_json.cpp
-    words/bash_completion.cpp
-    words/command_tree.cpp
-    words/fish_completion.cpp
-    words/manual.cpp
-    words/nearest.cpp
-    words/zsh_completion.cpp
+    cli/texts/bash_completion.cpp
+    cli/texts/command_tree.cpp
+    cli/texts/fish_completion.cpp
+    cli/texts/manual.cpp
+    config/suggestions/nearest.cpp
+    cli/texts/zsh_completion.cpp
   SHELLS
-    attack/cell_runs_driver.cpp
-    calls/network_driver.cpp
+    experiments/attack/cell_runs_driver.cpp
+    library/calls/network_driver.cpp
     devices/cuda_driver.cpp
     devices/opencl_driver.cpp
     gateway/agent_lines_driver.cpp
@@ -156,27 +156,27 @@ starling_library(deploy
     jobs/job_client_driver.cpp
     jobs/queue/database_driver.cpp
     library/own_host_driver.cpp
-    extension/extension.cpp
-    extension/extensions.cpp
-    extension/installed_model.cpp
-    live/live_site_driver.cpp
+    library/extension/extension.cpp
+    library/extension/extensions.cpp
+    library/extension/installed_model.cpp
+    server/live/live_site_driver.cpp
     process/bounded_child_driver.cpp
     process/child_driver.cpp
     process/process_member_driver.cpp
-    sandbox/cell_driver.cpp
-    sandbox/sandbox_driver.cpp
-    sandbox/wabt_driver.cpp
-    serve/job_desk_driver.cpp
-    serve/replication_driver.cpp
-    serve/training_desk_driver.cpp
-    serve/training_record.cpp
+    jobs/sandbox/cell_driver.cpp
+    jobs/sandbox/sandbox_driver.cpp
+    jobs/sandbox/wabt_driver.cpp
+    server/job_desk_driver.cpp
+    server/replication_driver.cpp
+    server/training_desk_driver.cpp
+    server/training_record.cpp
     torch/torch_door_driver.cpp
     fleet/fleet_driver.cpp
     fleet/node_watch_driver.cpp
     fleet/status/scrape_driver.cpp
-    provision/certificate_driver.cpp
-    provision/provision_driver.cpp
-    state/checkpoint_store_driver.cpp
+    fleet/provision/certificate_driver.cpp
+    fleet/provision/provision_driver.cpp
+    library/state/checkpoint_store_driver.cpp
     files/descriptor_driver.cpp
     library/described_swarm.cpp
     library/guest_seat_driver.cpp
@@ -186,47 +186,47 @@ starling_library(deploy
     library/training.cpp
     library/whole_run.cpp
     library/start_exchange_driver.cpp
-    state/key_file_driver.cpp
+    library/state/key_file_driver.cpp
     files/output_directory_driver.cpp
     files/passing_folder_driver.cpp
     files/output_place_driver.cpp
     files/pending_file_driver.cpp
-    sweep/sweep_runs_driver.cpp
+    experiments/sweep/sweep_runs_driver.cpp
     web/web_client_driver.cpp
     web/web_line_driver.cpp
     web/web_server_driver.cpp
-    worker/task_runner_driver.cpp
-    worker/worker_driver.cpp
+    jobs/worker/task_runner_driver.cpp
+    jobs/worker/worker_driver.cpp
   DEPENDS starling::actors yaml-cpp $<BUILD_INTERFACE:nlohmann_json::nlohmann_json> crypto simdjson
   SHELL_DEPENDS sqlite3 wabt)
 # Its headers are no C++20 to g++ 12.
-set_source_files_properties(sandbox/wabt_driver.cpp PROPERTIES COMPILE_OPTIONS -std=c++17)
+set_source_files_properties(jobs/sandbox/wabt_driver.cpp PROPERTIES COMPILE_OPTIONS -std=c++17)
 if(NOT STARLING_SHELLS)
   return()
 endif()
 
 # All commands: starling::program(), of which the program `starling` is one use.
 add_library(starling_program STATIC
-  bench/bare_actors.cpp
-  bench/bench.cpp
-  bench/bench_actors.cpp
-  bench/bench_aggregation.cpp
-  bench/bench_compress.cpp
-  bench/bench_envelope.cpp
-  bench/bench_fedavg.cpp
-  bench/bench_federated.cpp
-  bench/bench_membership.cpp
-  bench/bench_models.cpp
-  bench/bench_optimize.cpp
-  bench/bench_train.cpp
-  bench/firmware/bench_firmware.cpp
-  bench/link/bench_certificate.cpp
-  bench/link/bench_link.cpp
-  bench/link/exchange.cpp
-  bench/link/host_pair.cpp
-  bench/link/paired_host.cpp
-  bench/link/raw_socket.cpp
-  bench/membership/simulated_swarm.cpp
+  experiments/bench/bare_actors.cpp
+  experiments/bench/bench.cpp
+  experiments/bench/bench_actors.cpp
+  experiments/bench/bench_aggregation.cpp
+  experiments/bench/bench_compress.cpp
+  experiments/bench/bench_envelope.cpp
+  experiments/bench/bench_fedavg.cpp
+  experiments/bench/bench_federated.cpp
+  experiments/bench/bench_membership.cpp
+  experiments/bench/bench_models.cpp
+  experiments/bench/bench_optimize.cpp
+  experiments/bench/bench_train.cpp
+  experiments/bench/firmware/bench_firmware.cpp
+  experiments/bench/link/bench_certificate.cpp
+  experiments/bench/link/bench_link.cpp
+  experiments/bench/link/exchange.cpp
+  experiments/bench/link/host_pair.cpp
+  experiments/bench/link/paired_host.cpp
+  experiments/bench/link/raw_socket.cpp
+  experiments/bench/membership/simulated_swarm.cpp
   cli/aggregate_command.cpp
   cli/attack_command.cpp
   cli/bench_command.cpp
@@ -276,7 +276,7 @@ if(NOT STARLING_PROGRAM)
 endif()
 
 starling_first_run_part(starling_deploy
-  assets config extension files gateway/agent_lines_driver library model report state)
+  assets config files gateway/agent_lines_driver library model report)
 starling_first_run_part(starling_program cli/flags cli/process cli/run_command)
 
 add_executable(starling cli/main.cpp)

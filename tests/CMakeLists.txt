@@ -32,7 +32,7 @@ target_link_libraries(messages_tests PRIVATE
   starling_msgpack nlohmann_json::nlohmann_json hwy::hwy)
 if(TARGET actors_tests)  # members on a virtual clock, which the benchmark measures
   target_sources(actors_tests PRIVATE
-    ${PROJECT_SOURCE_DIR}/deploy/bench/membership/simulated_swarm.cpp)
+    ${PROJECT_SOURCE_DIR}/deploy/experiments/bench/membership/simulated_swarm.cpp)
 endif()
 if(STARLING_SHELLS)
   add_subdirectory(conformance/channels)

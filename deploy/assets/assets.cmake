@@ -1,7 +1,7 @@
 # Embeds text files, for `asset`.
 set(cases "")
-foreach(path IN ITEMS containers/Containerfile jobs/queue/schema.sql live/page.css live/page.html
-    live/page.js live/openapi.yaml sandbox/compiled_task.c systemd/hardening.conf)
+foreach(path IN ITEMS containers/Containerfile jobs/queue/schema.sql server/live/page.css server/live/page.html
+    server/live/page.js server/live/openapi.yaml jobs/sandbox/compiled_task.c systemd/hardening.conf)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${path})
   file(READ ${path} text)
   string(APPEND cases "  if (path == \"${path}\") return R\"asset(${text})asset\";\n")

@@ -6,11 +6,11 @@
 #include <CLI/Formatter.hpp>
 
 #include "actors/swarm/prepare.hpp"
-#include "deploy/bench/bench.hpp"
 #include "deploy/cli/flags/build_kind.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/config/key.hpp"
+#include "deploy/experiments/bench/bench.hpp"
 
 namespace starling::deploy {
 

@@ -9,12 +9,12 @@
 #include <vector>
 
 #include "actors/swarm/prepare.hpp"
-#include "deploy/bench/bench.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/config/swarm_file.hpp"
-#include "deploy/extension/extensions.hpp"
+#include "deploy/experiments/bench/bench.hpp"
+#include "deploy/library/extension/extensions.hpp"
 #include "deploy/model/summary.hpp"
 #include "deploy/model/trained_model.hpp"
 #include "deploy/report/figures/figures.hpp"

@@ -13,12 +13,12 @@
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/config/presets.hpp"
 #include "deploy/config/reference.hpp"
+#include "deploy/config/suggestions/nearest.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/config/value.hpp"
 #include "deploy/report/html_report.hpp"
 #include "deploy/report/page/search/comparison.hpp"
 #include "deploy/report/run_directory.hpp"
-#include "deploy/words/nearest.hpp"
 #include "optimizers/kernels/blas.hpp"
 
 namespace starling::deploy {

@@ -13,8 +13,8 @@
 #include "deploy/cli/help/program_tree.hpp"
 #include "deploy/cli/process/own_process.hpp"
 #include "deploy/cli/process/terminal_text.hpp"
-#include "deploy/extension/extensions.hpp"
-#include "deploy/sandbox/cell_driver.hpp"
+#include "deploy/jobs/sandbox/cell_driver.hpp"
+#include "deploy/library/extension/extensions.hpp"
 #include "optimizers/kernels/blas.hpp"
 #include "optimizers/machine/memory.hpp"
 

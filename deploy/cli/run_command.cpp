@@ -20,13 +20,13 @@
 #include "deploy/cli/process/terminal_text.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/files/output_place_driver.hpp"
+#include "deploy/library/state/finished_run.hpp"
 #include "deploy/library/whole_run.hpp"
-#include "deploy/live/live_site_driver.hpp"
 #include "deploy/report/progress.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/report/run_json.hpp"
 #include "deploy/report/run_summary.hpp"
-#include "deploy/state/finished_run.hpp"
+#include "deploy/server/live/live_site_driver.hpp"
 
 namespace starling::deploy {
 

@@ -7,7 +7,7 @@
 
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/library/run_wishes.hpp"
-#include "deploy/serve/replication_driver.hpp"
+#include "deploy/server/replication_driver.hpp"
 #include "deploy/web/web_server_driver.hpp"
 
 namespace starling::deploy {

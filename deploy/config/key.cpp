@@ -5,7 +5,7 @@
 #include <iterator>
 #include <list>
 
-#include "deploy/words/nearest.hpp"
+#include "deploy/config/suggestions/nearest.hpp"
 
 namespace starling::deploy {
 namespace {

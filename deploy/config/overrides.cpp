@@ -4,7 +4,7 @@
 #include <array>
 
 #include "deploy/config/key.hpp"
-#include "deploy/words/nearest.hpp"
+#include "deploy/config/suggestions/nearest.hpp"
 
 namespace starling::deploy {
 namespace {

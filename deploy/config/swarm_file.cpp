@@ -8,7 +8,7 @@
 #include "deploy/config/key.hpp"
 #include "deploy/config/lasting_keys.hpp"
 #include "deploy/config/presets.hpp"
-#include "deploy/words/nearest.hpp"
+#include "deploy/config/suggestions/nearest.hpp"
 
 namespace starling::deploy {
 namespace {

@@ -15,7 +15,7 @@
 
 #include "deploy/config/document.hpp"
 #include "deploy/config/quantity.hpp"
-#include "deploy/words/nearest.hpp"
+#include "deploy/config/suggestions/nearest.hpp"
 #include "messages/types/strong.hpp"
 
 /// How one value of the swarm file is read from a node of the document, and printed.

@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "deploy/config/document.hpp"
+#include "deploy/config/suggestions/nearest.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/config/value.hpp"
 #include "deploy/report/run_directory.hpp"
-#include "deploy/words/nearest.hpp"
 
 namespace starling::deploy {
 namespace {

@@ -10,7 +10,7 @@
 #include "actors/plan/plug_ins.hpp"
 #include "deploy/gateway/emulator_driver.hpp"
 #include "deploy/gateway/enrolment_driver.hpp"
-#include "deploy/state/key_file_driver.hpp"
+#include "deploy/library/state/key_file_driver.hpp"
 #include "transports/radio/mqtt_driver.hpp"
 #include "transports/radio/serial_driver.hpp"
 

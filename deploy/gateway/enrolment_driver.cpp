@@ -3,7 +3,7 @@
 #include <sodium/crypto_generichash.h>
 
 #include "actors/plan/plug_ins.hpp"
-#include "deploy/state/key_file_driver.hpp"
+#include "deploy/library/state/key_file_driver.hpp"
 
 namespace starling::deploy {
 

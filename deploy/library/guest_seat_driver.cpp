@@ -4,8 +4,8 @@
 #include <stdexcept>
 #include <utility>
 
-#include "deploy/state/key_file_driver.hpp"
-#include "deploy/state/ticket.hpp"
+#include "deploy/library/state/key_file_driver.hpp"
+#include "deploy/library/state/ticket.hpp"
 
 namespace starling::deploy {
 

@@ -2,7 +2,7 @@
 
 #include <variant>
 
-#include "deploy/extension/installed_model.hpp"
+#include "deploy/library/extension/installed_model.hpp"
 #include "deploy/model/inputs/held_out_rows.hpp"
 #include "deploy/model/model_notes.hpp"
 #include "deploy/model/onnx_embedder.hpp"

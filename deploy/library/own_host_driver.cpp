@@ -15,9 +15,9 @@
 #include "actors/host/settings/host_counters.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/files/output_directory_driver.hpp"
+#include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
-#include "deploy/state/key_file_driver.hpp"
 #include "messages/codec/encode.hpp"
 
 namespace starling::deploy {

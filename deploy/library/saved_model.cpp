@@ -4,7 +4,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "deploy/extension/installed_model.hpp"
+#include "deploy/library/extension/installed_model.hpp"
 #include "deploy/model/model_examples.hpp"
 
 namespace starling {

@@ -1,7 +1,7 @@
 #include "deploy/library/swarm_builder.hpp"
 
 #include "actors/compatibility/swarm_facts.hpp"
-#include "deploy/extension/extensions.hpp"
+#include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/whole_run.hpp"
 
 namespace starling {

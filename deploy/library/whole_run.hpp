@@ -8,9 +8,9 @@
 #include "actors/swarm/swarm_driver.hpp"
 #include "deploy/files/output_directory_driver.hpp"
 #include "deploy/library/run_wishes.hpp"
+#include "deploy/library/state/checkpoint_news.hpp"
+#include "deploy/library/state/checkpoint_store_driver.hpp"
 #include "deploy/report/figures/report_input.hpp"
-#include "deploy/state/checkpoint_news.hpp"
-#include "deploy/state/checkpoint_store_driver.hpp"
 #include "messages/types/result.hpp"
 
 namespace starling::actors {

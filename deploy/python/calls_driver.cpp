@@ -15,12 +15,12 @@
 
 #include "actors/host/bans/ban_text.hpp"
 #include "actors/plan/plug_ins.hpp"
-#include "deploy/calls/network_driver.hpp"
+#include "deploy/library/calls/network_driver.hpp"
 #include "deploy/library/guest_seat_driver.hpp"
 #include "deploy/library/start_exchange_driver.hpp"
+#include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/python/module_driver.hpp"
 #include "deploy/python/options_driver.hpp"
-#include "deploy/state/key_file_driver.hpp"
 
 namespace starling::python {
 

@@ -25,7 +25,7 @@ PUBLIC_HEADER_USERS = {"deploy", "examples", "tests"}
 SHELL = re.compile(r"(_actor|_driver)\.[ch]pp$|(^|/)main\.cpp$")
 SHELL_FOLDERS = {
     "deploy/cli/": "the program: its terminal, its signals, the time on the wall",
-    "deploy/bench/": "what is measured is time",
+    "deploy/experiments/bench/": "what is measured is time",
 }
 ONLY_IN_SHELLS = re.compile(
     r"#include <(caf/|prometheus/|sys/|netinet/|arpa/|net/|linux/|unistd\.h|netdb\.h|fcntl\.h"
@@ -86,13 +86,13 @@ TESTED_AT = {
     "deploy/config/keys/radio.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/config/keys/swarm.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/config/keys/suspicion.cpp": "tests/deploy/config/key_test.cpp",
-    "deploy/extension/extension.cpp": "tests/deploy/extension/extensions_test.cpp",
+    "deploy/library/extension/extension.cpp": "tests/deploy/library/extension/extensions_test.cpp",
     **{f"deploy/jobs/queue/{unit}.cpp": "tests/deploy/jobs/queue/job_queue_test.cpp"
        for unit in ("content_store", "queue_views", "queue_workers")},
     **{f"deploy/{unit}.cpp": "tests/integration/serve/site_test.py"
        for unit in ("jobs/job_json", "live/live_page", "web/web_json")},
     "deploy/jobs/result_check.cpp": "tests/integration/serve/jobs_test.py",
-    "deploy/schedulers/manifests.cpp": "tests/integration/serve/services_test.py",
+    "deploy/fleet/schedulers/manifests.cpp": "tests/integration/serve/services_test.py",
     "deploy/library/whole_run.cpp": "tests/deploy/library/training_test.cpp",
     "optimizers/datasets/picture/no_pictures.cpp":
         "tests/optimizers/datasets/picture/unpack_picture_test.cpp",

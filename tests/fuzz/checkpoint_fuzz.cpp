@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "actors/checkpoint/resume.hpp"
-#include "deploy/state/checkpoint_file.hpp"
+#include "deploy/library/state/checkpoint_file.hpp"
 #include "tests/fuzz/require.hpp"
 
 using namespace starling;

@@ -2,7 +2,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "deploy/attack/grid_file.hpp"
+#include "deploy/experiments/attack/grid_file.hpp"
 #include "tests/fuzz/require.hpp"
 
 using namespace starling::deploy;

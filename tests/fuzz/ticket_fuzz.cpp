@@ -1,7 +1,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "deploy/state/ticket.hpp"
+#include "deploy/library/state/ticket.hpp"
 #include "tests/fuzz/require.hpp"
 
 using namespace starling;

@@ -25,7 +25,7 @@ data: {kind: csv, path: "{host}.csv", test_fraction: 0.5}
 evaluation: {threshold: 0.3}
 hosts:
 """
-SAMPLES = pathlib.Path(__file__).resolve().parent.parent / "deploy/state/samples"
+SAMPLES = pathlib.Path(__file__).resolve().parent.parent / "deploy/library/state/samples"
 
 
 def patients(seed, ill_fraction=0.1):

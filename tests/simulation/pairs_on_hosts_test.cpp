@@ -8,8 +8,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/library/training.hpp"
-#include "deploy/state/key_file_driver.hpp"
 #include "messages/security/keys.hpp"
 #include "tests/simulation/pair_runs.hpp"
 #include "tests/support/scratch_folder.hpp"

@@ -7,8 +7,8 @@
 #include "actors/swarm/snapshot_driver.hpp"
 #include "actors/swarm/swarm_driver.hpp"
 #include "deploy/config/swarm_file.hpp"
-#include "deploy/state/checkpoint_file.hpp"
-#include "deploy/state/checkpoint_store_driver.hpp"
+#include "deploy/library/state/checkpoint_file.hpp"
+#include "deploy/library/state/checkpoint_store_driver.hpp"
 #include "tests/simulation/drawn_swarms.hpp"
 #include "tests/support/places.hpp"
 
@@ -291,7 +291,7 @@ TEST_CASE("resume: a snapshot that cannot be used is a warning, and a damaged on
 // If this fails after a change to any `saved_fields`: raise `snapshot_layout` and write the sample
 // of version 3 again, with `starling run version3.yaml --virtual-time --set rounds.max=4`.
 TEST_CASE("resume: the stored checkpoints of versions 2 and 3 end as uninterrupted runs") {
-  const auto folder = support::source_folder() / "tests/deploy/state/samples";
+  const auto folder = support::source_folder() / "tests/deploy/library/state/samples";
   for (const unsigned version : {2U, 3U}) {
     CAPTURE(version);
     const auto name = "version" + std::to_string(version);

@@ -10,9 +10,9 @@
 #include <unistd.h>
 
 #include "deploy/cli/flags/commands.hpp"
+#include "deploy/config/suggestions/nearest.hpp"
 #include "deploy/config/value.hpp"
 #include "deploy/files/output_place_driver.hpp"
-#include "deploy/words/nearest.hpp"
 
 namespace starling::deploy {
 

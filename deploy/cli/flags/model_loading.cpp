@@ -2,7 +2,7 @@
 
 #include <iostream>
 
-#include "deploy/extension/installed_model.hpp"
+#include "deploy/library/extension/installed_model.hpp"
 #include "deploy/report/figures/figures.hpp"
 
 namespace starling::deploy {

@@ -3,8 +3,8 @@
 #include <iostream>
 
 #include "deploy/cli/flags/log_lines.hpp"
+#include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/report/run_directory.hpp"
-#include "deploy/state/key_file_driver.hpp"
 
 namespace starling::deploy {
 

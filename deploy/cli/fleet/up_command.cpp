@@ -16,8 +16,8 @@
 #include "deploy/fleet/fleet_file.hpp"
 #include "deploy/fleet/fleet_plan.hpp"
 #include "deploy/fleet/fleet_results.hpp"
+#include "deploy/fleet/schedulers/manifests.hpp"
 #include "deploy/report/run_directory.hpp"
-#include "deploy/schedulers/manifests.hpp"
 
 namespace starling::deploy {
 

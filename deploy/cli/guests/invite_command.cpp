@@ -16,10 +16,10 @@
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "deploy/library/state/key_file_driver.hpp"
+#include "deploy/library/state/ticket.hpp"
 #include "deploy/report/run_directory.hpp"
-#include "deploy/serve/replication_driver.hpp"
-#include "deploy/state/key_file_driver.hpp"
-#include "deploy/state/ticket.hpp"
+#include "deploy/server/replication_driver.hpp"
 
 namespace starling::deploy {
 

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "deploy/words/nearest.hpp"
+#include "deploy/config/suggestions/nearest.hpp"
 
 namespace starling::deploy {
 namespace {

@@ -10,11 +10,11 @@
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/help/complaint.hpp"
 #include "deploy/cli/help/program_tree.hpp"
+#include "deploy/cli/texts/bash_completion.hpp"
+#include "deploy/cli/texts/fish_completion.hpp"
+#include "deploy/cli/texts/manual.hpp"
+#include "deploy/cli/texts/zsh_completion.hpp"
 #include "deploy/config/reference.hpp"
-#include "deploy/words/bash_completion.hpp"
-#include "deploy/words/fish_completion.hpp"
-#include "deploy/words/manual.hpp"
-#include "deploy/words/zsh_completion.hpp"
 
 namespace starling::deploy {
 

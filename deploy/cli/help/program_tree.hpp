@@ -2,7 +2,7 @@
 
 #include <CLI/App.hpp>
 
-#include "deploy/words/command_tree.hpp"
+#include "deploy/cli/texts/command_tree.hpp"
 
 namespace starling::deploy {
 

@@ -9,7 +9,7 @@
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/files/pending_file_driver.hpp"
 #include "deploy/gateway/enrolment_driver.hpp"
-#include "deploy/state/key_file_driver.hpp"
+#include "deploy/library/state/key_file_driver.hpp"
 
 namespace starling::deploy {
 

@@ -7,7 +7,7 @@
 
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
-#include "deploy/state/key_file_driver.hpp"
+#include "deploy/library/state/key_file_driver.hpp"
 
 namespace starling::deploy {
 

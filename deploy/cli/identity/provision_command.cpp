@@ -15,9 +15,9 @@
 #include "deploy/config/document.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "deploy/fleet/provision/hosts_text.hpp"
+#include "deploy/fleet/provision/provision_driver.hpp"
 #include "deploy/fleet/text_table.hpp"
-#include "deploy/provision/hosts_text.hpp"
-#include "deploy/provision/provision_driver.hpp"
 #include "deploy/report/run_directory.hpp"
 
 namespace starling::deploy {

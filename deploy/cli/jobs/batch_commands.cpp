@@ -5,10 +5,10 @@
 
 #include "deploy/cli/jobs/task_flags.hpp"
 #include "deploy/cli/process/end_signals.hpp"
+#include "deploy/fleet/schedulers/manifests.hpp"
 #include "deploy/jobs/job_json.hpp"
+#include "deploy/jobs/worker/task_runner_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
-#include "deploy/schedulers/manifests.hpp"
-#include "deploy/worker/task_runner_driver.hpp"
 
 namespace starling::deploy {
 

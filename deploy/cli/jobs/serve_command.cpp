@@ -8,11 +8,11 @@
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/cli/process/end_signals.hpp"
 #include "deploy/cli/process/own_process.hpp"
-#include "deploy/serve/job_desk_driver.hpp"
-#include "deploy/serve/training_desk_driver.hpp"
-#include "deploy/serve/worker_pool_driver.hpp"
-#include "deploy/state/key_file_driver.hpp"
-#include "deploy/worker/worker_driver.hpp"
+#include "deploy/jobs/worker/worker_driver.hpp"
+#include "deploy/library/state/key_file_driver.hpp"
+#include "deploy/server/job_desk_driver.hpp"
+#include "deploy/server/training_desk_driver.hpp"
+#include "deploy/server/worker_pool_driver.hpp"
 
 namespace starling::deploy {
 

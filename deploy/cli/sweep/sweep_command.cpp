@@ -15,12 +15,12 @@
 #include "deploy/cli/process/end_signals.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/config/value.hpp"
+#include "deploy/experiments/sweep/sweep_page.hpp"
+#include "deploy/experiments/sweep/sweep_runs_driver.hpp"
 #include "deploy/files/output_directory_driver.hpp"
 #include "deploy/files/passing_folder_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
-#include "deploy/sweep/sweep_page.hpp"
-#include "deploy/sweep/sweep_runs_driver.hpp"
 #include "optimizers/machine/cores_driver.hpp"
 
 namespace starling::deploy {

@@ -1,8 +1,8 @@
 // Members report, claim shards, and answer.
 
 #include "deploy/jobs/queue/job_queue.hpp"
+#include "deploy/jobs/sandbox/task_run.hpp"
 #include "deploy/jobs/shares.hpp"
-#include "deploy/sandbox/task_run.hpp"
 
 namespace starling::deploy {
 

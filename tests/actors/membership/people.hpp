@@ -6,7 +6,7 @@
 
 #include "actors/membership/membership_effects.hpp"
 #include "actors/membership/rumours/membership_options.hpp"
-#include "deploy/bench/membership/simulated_seal.hpp"
+#include "deploy/experiments/bench/membership/simulated_seal.hpp"
 
 // Members by number, who sign as the simulation does.
 namespace people {

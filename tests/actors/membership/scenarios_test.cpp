@@ -6,7 +6,7 @@
 #include <set>
 
 #include "actors/membership/majority.hpp"
-#include "deploy/bench/membership/simulated_swarm.hpp"
+#include "deploy/experiments/bench/membership/simulated_swarm.hpp"
 
 using namespace std::chrono_literals;
 using namespace starling;

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "deploy/bench/link/paired_host.hpp"
+#include "deploy/experiments/bench/link/paired_host.hpp"
 
 namespace starling::conformance {
 

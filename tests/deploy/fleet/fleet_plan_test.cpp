@@ -3,7 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "deploy/fleet/guard.hpp"
-#include "deploy/state/key_file_driver.hpp"
+#include "deploy/library/state/key_file_driver.hpp"
 #include "tests/deploy/fleet/sample_fleet.hpp"
 
 using namespace starling::deploy;

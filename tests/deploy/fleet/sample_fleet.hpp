@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "deploy/fleet/fleet_file.hpp"
-#include "tests/deploy/attack/sample_grid.hpp"
+#include "tests/deploy/experiments/attack/sample_grid.hpp"
 #include "tests/support/scratch_folder.hpp"
 
 namespace starling::deploy::testing {

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/library/whole_run.hpp"
-#include "deploy/state/key_file_driver.hpp"
 #include "messages/security/octets.hpp"
 #include "tests/support/scratch_folder.hpp"
 

@@ -1,0 +1,12 @@
+#pragma once
+
+#include <string>
+
+#include "deploy/cli/texts/command_tree.hpp"
+
+namespace starling::deploy {
+
+/// A script that teaches fish 3 the program's commands, flags and their words, with what they mean.
+std::string fish_completion(const command_description& program);
+
+}  // namespace starling::deploy

@@ -1,0 +1,68 @@
+#include <fstream>
+#include <sstream>
+
+#include <poll.h>
+
+#include "deploy/experiments/bench/bench.hpp"
+#include "deploy/gateway/emulator_driver.hpp"
+#include "deploy/process/child_driver.hpp"
+#include "transports/framing/cobs.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+/// The lines that an image logs until its watchdog resets it.
+std::string counted_by(const std::filesystem::path& image) {
+  auto command = emulator_command(image);
+  command.insert(command.end(), {"-no-reboot", "-icount", "shift=0,sleep=off"});
+  const auto started = child::start(command);
+  if (!started) throw std::runtime_error(started.error());
+  transports::cobs_reader<256> frames;
+  std::string lines;
+  for (auto& qemu = **started; qemu.out() >= 0;) {
+    pollfd said{qemu.out(), POLLIN, 0};
+    if (::poll(&said, 1, 120'000) == 0) throw std::runtime_error(image.string() + " does not end");
+    for (const char c : qemu.read_out()) {
+      if (frames.take(static_cast<std::byte>(c)))
+        lines.append(reinterpret_cast<const char*>(frames.payload().data()),
+                     frames.payload().size()) += '\n';
+    }
+  }
+  if (lines.empty())
+    throw std::runtime_error(image.string() + " does not run: " + (*started)->read_err());
+  return lines;
+}
+
+}  // namespace
+
+std::vector<measurement> bench_firmware(const firmware_case& c) {
+  std::vector<measurement> all;
+  for (const char* board : {"mps2-an500", "mps2-an386", "mps2-an385"}) {
+    std::string figure;
+    double value = 0;
+    const auto add = [&](const char* image, const char* unit) -> measurement& {
+      return all.emplace_back(measurement{
+          "firmware",
+          {{"board", json_text(board)}, {"image", json_text(image)}, {"figure", json_text(figure)}},
+          unit,
+          {value},
+          "",
+          0});
+    };
+    for (const char* image : {"codec", "link", "embedded_min", "embedded_alloc"}) {
+      std::ifstream sizes(find_image(c.images, board, image, "--images").replace_extension("txt"));
+      while (sizes >> figure >> value)
+        add(image, figure.ends_with("symbols") ? "symbols" : "bytes");
+    }
+    std::istringstream counts(counted_by(find_image(c.images, board, "bench", "--images")));
+    while (counts >> figure >> value) {
+      auto& row = add("bench", "instructions");
+      row.limit_what = "computed, not timed: µs at 480 MHz and one a cycle";
+      row.limit_value = value / 480;
+    }
+  }
+  return all;
+}
+
+}  // namespace starling::deploy

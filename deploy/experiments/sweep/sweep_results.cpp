@@ -1,0 +1,90 @@
+#include "deploy/experiments/sweep/sweep_results.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <cmath>
+#include <limits>
+#include <numeric>
+
+#include "deploy/fleet/text_table.hpp"
+#include "deploy/report/figures/csv_field.hpp"
+#include "deploy/report/figures/figures.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+double rank(const sweep_run& run) {
+  const double loss = run.found ? run.found->result.loss : std::nan("");
+  return std::isnan(loss) ? std::numeric_limits<double>::infinity() : loss;
+}
+
+/// Shortest text that reads back as the same number.
+std::string number(double value) {
+  if (!std::isfinite(value)) return "";
+  std::array<char, 32> buffer{};
+  return {buffer.data(), std::to_chars(buffer.data(), buffer.data() + buffer.size(), value).ptr};
+}
+
+/// A run that ended before its time says how; one that did not, nothing.
+std::string remark(const sweep_run& run) {
+  if (run.succeeded()) return "";
+  if (!run.why.empty()) return run.why;
+  return run.found ? std::string(to_string(run.found->result.stopped_by)) : "did not run";
+}
+
+}  // namespace
+
+std::vector<std::size_t> best_first(const sweep& s) {
+  std::vector<std::size_t> order(s.runs.size());
+  std::iota(order.begin(), order.end(), std::size_t{0});
+  std::ranges::stable_sort(
+      order, {}, [&s](std::size_t i) { return std::pair(!s.runs[i].found, rank(s.runs[i])); });
+  return order;
+}
+
+std::string sweep_table(const sweep& s) {
+  const std::string none = "–";
+  const bool remarks = std::ranges::any_of(s.runs, [](const auto& r) { return !r.succeeded(); });
+  std::vector<std::vector<std::string>> rows{short_names(s.over)};
+  for (const char* head : {"loss", "accuracy", "rounds", "time"}) rows[0].emplace_back(head);
+  if (remarks) rows[0].emplace_back("remark");
+  for (const auto i : best_first(s)) {
+    const auto& run = s.runs[i];
+    auto row = run.values;
+    const auto shown = [&](measure unit, auto figure) {
+      row.push_back(run.found ? describe(unit, figure(run.found->result)) : none);
+    };
+    shown(measure::real, [](const run_result& r) { return r.loss; });
+    shown(measure::fraction, [](const run_result& r) { return r.accuracy; });
+    row.push_back(run.found ? grouped(run.found->result.rounds) : none);
+    shown(measure::seconds, [](const run_result& r) { return r.seconds; });
+    if (remarks) row.push_back(remark(run));
+    rows.push_back(std::move(row));
+  }
+  return text_table(rows);
+}
+
+std::string sweep_csv(const sweep& s) {
+  std::string text = "folder";
+  for (const auto& one : s.over) text += ',' + csv_field(one.key);
+  text += ",loss,accuracy,accuracy_min,rounds,best_round,stopped_by,seconds\n";
+  for (const auto i : best_first(s)) {
+    const auto& run = s.runs[i];
+    text += csv_field(run.folder);
+    for (const auto& value : run.values) text += ',' + csv_field(value);
+    if (!run.found) {
+      text += ",,,,,,,\n";
+      continue;
+    }
+    const auto& r = run.found->result;
+    text += ',' + number(r.loss) + ',' + number(r.accuracy) + ',' + number(r.accuracy_min) + ',' +
+            std::to_string(r.rounds) + ',' +
+            (r.best_round > 0 ? std::to_string(r.best_round) : std::string()) + ',' +
+            std::string(to_string(r.stopped_by)) + ',' + number(r.seconds) + '\n';
+  }
+  return text;
+}
+
+}  // namespace starling::deploy

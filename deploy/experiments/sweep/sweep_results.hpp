@@ -1,0 +1,39 @@
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "deploy/experiments/sweep/variations.hpp"
+#include "deploy/report/figures/report_input.hpp"
+
+namespace starling::deploy {
+
+/// One combination, and what came of it.
+struct sweep_run {
+  std::vector<std::string> values;      ///< By varied key.
+  std::string folder;                   ///< Below the sweep's own.
+  std::optional<report_input> found{};  ///< Empty where it left no result.
+  std::string why{};                    ///< What it said in the end, where it did not succeed.
+
+  [[nodiscard]] bool succeeded() const { return found && found->result.succeeded(); }
+};
+
+struct sweep {
+  std::string name;  ///< Of the swarm file.
+  std::vector<varied_key> over;
+  std::vector<sweep_run> runs;  ///< In the order of `combinations`.
+};
+
+/// Places in `runs`: the least loss first; then those without one, in their order.
+std::vector<std::size_t> best_first(const sweep& s);
+
+/// What was varied, loss, accuracy, rounds and seconds, as a table for people, best first.
+std::string sweep_table(const sweep& s);
+
+/// The same as CSV (RFC 4180), with each run's folder; figures as they are, empty where there is
+/// none.
+std::string sweep_csv(const sweep& s);
+
+}  // namespace starling::deploy

@@ -1,0 +1,342 @@
+#include "deploy/fleet/provision/provision_driver.hpp"
+
+#include <algorithm>
+#include <array>
+#include <memory>
+#include <string_view>
+#include <system_error>
+#include <utility>
+
+#include "actors/host/caf/tls_files_driver.hpp"
+#include "actors/host/guests/seat.hpp"
+#include "actors/host/settings/host_settings.hpp"
+#include "actors/metrics/gzip.hpp"
+#include "deploy/config/swarm_file.hpp"
+#include "deploy/files/pending_file_driver.hpp"
+#include "deploy/fleet/provision/certificate_driver.hpp"
+#include "deploy/fleet/provision/host_names.hpp"
+#include "deploy/fleet/provision/hosts_text.hpp"
+#include "deploy/fleet/provision/start_script.hpp"
+#include "deploy/fleet/provision/tar_archive.hpp"
+#include "deploy/library/state/key_file_driver.hpp"
+#include "deploy/report/run_directory.hpp"
+#include "messages/security/octets.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr unsigned owner_only = 0600;
+constexpr unsigned everybody_reads = 0644;
+constexpr unsigned everybody_runs = 0755;
+
+/// What a host's folder may have, and who may read it; the order is that of an archive.
+struct host_file {
+  const char* name;
+  unsigned rights;
+};
+constexpr std::array host_files = {
+    host_file{"swarm.yaml", everybody_reads},
+    host_file{"start.sh", everybody_runs},
+    host_file{"node.key", owner_only},
+    host_file{"node.key.pub", everybody_reads},
+    host_file{"certificate.pem", everybody_reads},
+    host_file{"tls.key.pem", owner_only},
+    host_file{"authority.pem", everybody_reads},
+};
+constexpr std::array beside_hosts = {"authority.pem", "authority.key.pem", "swarm.yaml",
+                                     "fleet.yaml"};
+
+bool is_there(const fs::path& path) {
+  std::error_code error;
+  return fs::exists(path, error);
+}
+
+/// Ends the work from inside.
+struct refused {
+  provision_fault why;
+};
+[[noreturn]] void refuse_file(std::string why) {
+  throw refused{{true, std::move(why)}};
+}
+[[noreturn]] void fail(std::string why) {
+  throw refused{{false, std::move(why)}};
+}
+
+template <class T>
+T must(messages::result<T, std::string> made, const std::string& of) {
+  if (!made) fail(of + ": " + made.error());
+  return *std::move(made);
+}
+
+std::string text_of(const fs::path& file) {
+  auto text = read_whole(file);
+  if (!text) fail(text.error());
+  return *std::move(text);
+}
+
+/// Writes a file unless it says this already. Whether it was written.
+bool put(const fs::path& file, const std::string& content, unsigned rights) {
+  if (is_there(file) && text_of(file) == content) return false;
+  pending_file next(file);
+  auto problem = next.write(content, static_cast<fs::perms>(rights));
+  if (problem.empty()) problem = next.publish(true);
+  if (!problem.empty()) fail(std::move(problem));
+  return true;
+}
+
+class provisioner {
+ public:
+  provisioner(fleet f, const provision_wishes& wishes) : f_(std::move(f)), wishes_(wishes) {}
+
+  std::vector<provisioned_host> work() {
+    look_at_names();
+    for (const auto& host : f_.swarm.hosts.list) identify(host);
+    fill_in_peers();
+    look_at_hosts();
+    tls_ = wishes_.tls || is_there(authority_file()) || need_certificates(f_.swarm.hosts.list);
+    std::error_code error;
+    fs::create_directories(wishes_.output, error);
+    if (error) fail(wishes_.output.string() + ": cannot be made a folder: " + error.message());
+    if (tls_) prepare_authority();
+    put(wishes_.output / "swarm.yaml", f_.swarm_text, everybody_reads);
+    for (std::size_t i = 0; i < members_.size(); ++i) {
+      if (!f_.swarm.hosts.list[i].is_seat()) equip(i);
+    }
+    if (wishes_.fleet) write_fleet();
+    return std::move(made_);
+  }
+
+ private:
+  /// A host's keys; none where only its peer id is known here.
+  struct member {
+    std::optional<messages::identity_seeds> seeds{};
+    bool fresh = false;
+    std::string peer{};
+  };
+
+  [[nodiscard]] fs::path folder(const host_options& host) const {
+    return wishes_.output / host.name;
+  }
+  [[nodiscard]] fs::path authority_file() const { return wishes_.output / "authority.pem"; }
+  [[nodiscard]] fs::path authority_key() const { return wishes_.output / "authority.key.pem"; }
+  [[nodiscard]] fleet_host& entry(const host_options& host) {
+    return *std::ranges::find(f_.hosts, host.name, &fleet_host::name);
+  }
+
+  /// Says what is wrong with the hosts in the swarm file.
+  [[noreturn]] void refuse_hosts(const std::string& why) const {
+    refuse_file(f_.swarm_path.string() + ": hosts.list: " + why);
+  }
+
+  void look_at_names() const {
+    for (const auto& host : f_.swarm.hosts.list) {
+      const auto& name = host.name;
+      if (name.find_first_of("/ ") != name.npos || name.starts_with('.')) {
+        refuse_hosts("'" + name +
+                     "': a folder is to be called like it: no slash, no blank, no dot in front");
+      }
+      if (std::ranges::find(beside_hosts, name) != beside_hosts.end()) {
+        refuse_hosts("'" + name + "' is what another file there is called");
+      }
+      if (host.is_seat()) continue;
+      if (const auto names = names_of(host); !names) refuse_hosts(names.error());
+    }
+  }
+
+  void identify(const host_options& host) {
+    member one;
+    if (host.is_seat()) {  // a guest brings its key with its ticket
+      one.peer = host.peer;
+      members_.push_back(std::move(one));
+      return;
+    }
+    const auto file = folder(host) / "node.key";
+    const auto& given = entry(host).key;
+    const bool is_id = messages::octets_from_hex<messages::peer_id>(host.peer).has_value();
+    for (const auto& place : {file, given}) {
+      if (one.seeds || wishes_.replace_keys || place.empty() || !is_there(place)) continue;
+      auto seeds = read_key_file(place);
+      if (!seeds) fail(seeds.error());
+      one.seeds = *std::move(seeds);
+      one.fresh = place != file;
+    }
+    if (!one.seeds && is_id && !wishes_.replace_keys) {
+      one.peer = host.peer;
+    } else {
+      one.fresh = one.fresh || !one.seeds;
+      if (!one.seeds) one.seeds = fresh_seeds();
+      const messages::identity self(one.seeds->signing, one.seeds->agreement);
+      one.peer = messages::to_hex(self.id().bytes());
+    }
+    if (is_id && host.peer != one.peer && !wishes_.replace_keys) {
+      refuse_hosts("the peer of " + host.name + " is " + host.peer + ", and " + file.string() +
+                   " is the key of " + one.peer +
+                   "; take the peer out of the file, or the key out of the folder");
+    }
+    members_.push_back(std::move(one));
+  }
+
+  void fill_in_peers() {
+    std::vector<std::string> peers;
+    for (const auto& one : members_) peers.push_back(one.peer);
+    auto text = with_peers(f_.swarm_text, f_.swarm_path.string(), peers);
+    if (!text) refuse_file(to_string(text.error()));
+    auto again =
+        read_swarm_text(*text, f_.swarm_path.string(), fs::absolute(f_.swarm_path).parent_path());
+    if (!again) refuse_file(to_string(again.error()));
+    f_.swarm_text = *std::move(text);
+    f_.swarm = std::move(again->options);
+  }
+
+  /// What `starling node` would refuse later.
+  void look_at_hosts() const {
+    const auto& hosts = f_.swarm.hosts;
+    std::size_t nodes = 0;
+    for (const auto& host : hosts.list) nodes += host.nodes;
+    if (nodes != f_.swarm.nodes) {
+      refuse_hosts("the hosts have " + std::to_string(nodes) + " nodes, the swarm " +
+                   std::to_string(f_.swarm.nodes) + " (swarm.nodes)");
+    }
+    const auto nobody = fresh_seeds();  // only the id is looked at
+    for (std::size_t i = 0; i < hosts.list.size(); ++i) {
+      if (hosts.list[i].is_seat()) continue;
+      messages::registration shown{};
+      shown.id = *messages::octets_from_hex<messages::peer_id>(members_[i].peer);
+      actors::host_settings settings;
+      settings.self = std::make_shared<const actors::own_identity>(actors::own_identity{
+          messages::identity(nobody.signing, nobody.agreement), std::move(shown)});
+      if (hosts.list[i].address.empty()) settings.listen = "0.0.0.0:1";
+      settings.certificate = settings.key = settings.authority = "made later";
+      if (auto why = actors::refuse_hosts(hosts, settings, i); !why.empty()) {
+        refuse_hosts(why);
+      }
+    }
+  }
+
+  [[nodiscard]] certificate_terms terms(std::string name, std::chrono::days more = {}) const {
+    constexpr auto slow_clocks = std::chrono::hours(1);
+    return {std::move(name), {}, wishes_.now - slow_clocks, wishes_.now + wishes_.valid_for + more};
+  }
+
+  /// The authority outlives what it signs: it gets a new certificate for its old key in time.
+  void prepare_authority() {
+    constexpr auto longer = std::chrono::days(3650);
+    const bool there = is_there(authority_file()) && !wishes_.replace_keys;
+    if (there && !is_there(authority_key())) {
+      authority_ = {text_of(authority_file()), ""};
+      return;
+    }
+    if (!there && is_there(authority_key()) && !wishes_.replace_keys) {
+      fail(authority_file().string() + " is missing, and its key is there; put it back");
+    }
+    authority_.key = there ? text_of(authority_key()) : fresh_tls_key();
+    if (there) authority_.certificate = text_of(authority_file());
+    const auto until = wishes_.now + wishes_.valid_for;
+    if (!there || must(expiry(authority_.certificate), authority_file().string()) < until) {
+      authority_.certificate =
+          must(authority_certificate(authority_.key, terms("authority of a swarm", longer)),
+               "authority");
+    }
+    put(authority_key(), authority_.key, owner_only);
+    put(authority_file(), authority_.certificate, everybody_reads);
+  }
+
+  void equip(std::size_t number) {
+    const auto& host = f_.swarm.hosts.list[number];
+    const member& own = members_[number];
+    provisioned_host made{host.name, folder(host)};
+    made.first = !is_there(made.folder / "swarm.yaml");
+    made.lacks_key = !own.seeds;
+    std::error_code error;
+    fs::create_directories(made.folder, error);
+    if (error) fail(made.folder.string() + ": cannot be made a folder: " + error.message());
+    auto& known = entry(host);
+    known.key = made.folder / "node.key";
+    if (own.fresh) {
+      const auto why = write_key_files(known.key, *own.seeds, wishes_.replace_keys);
+      if (!why.empty()) fail(why);
+      made.changed.emplace_back("node.key");
+    }
+    if (tls_) certify(host, made);
+    known.certificate = tls_ ? made.folder / "certificate.pem" : fs::path();
+    known.tls_key = tls_ ? made.folder / "tls.key.pem" : fs::path();
+    known.authority = tls_ ? made.folder / "authority.pem" : fs::path();
+    give(made, "swarm.yaml", f_.swarm_text);
+    give(made, "start.sh", start_script(f_, known));
+    const auto packed = made.folder.string() + ".tar.gz";
+    if (wishes_.archive || is_there(packed)) archive(made, packed);
+    made_.push_back(std::move(made));
+  }
+
+  static void give(provisioned_host& to, const char* name, const std::string& content) {
+    const auto file = std::ranges::find(host_files, std::string_view(name), &host_file::name);
+    if (put(to.folder / name, content, file->rights)) to.changed.emplace_back(name);
+  }
+
+  void certify(const host_options& host, provisioned_host& made) {
+    const auto file = made.folder / "certificate.pem";
+    const auto key_file = made.folder / "tls.key.pem";
+    const bool has_key = is_there(key_file) && !wishes_.replace_keys;
+    const auto key = has_key ? text_of(key_file) : fresh_tls_key();
+    auto terms = this->terms(host.name);
+    terms.addresses = must(names_of(host), "hosts.list");
+    const bool holds =
+        has_key && is_there(file) &&
+        !actors::find_tls_fault({file, key_file, authority_file()}, {true, true, terms.addresses});
+    if (!holds || wishes_.renew) {
+      if (authority_.key.empty()) {
+        fail(authority_key().string() +
+             " is missing: it signs certificates; put it back, or --force begins anew");
+      }
+      const auto signed_one =
+          must(host_certificate(key, terms, authority_), authority_key().string());
+      give(made, "tls.key.pem", key);
+      give(made, "certificate.pem", signed_one);
+    }
+    give(made, "authority.pem", authority_.certificate);
+    made.until = must(expiry(text_of(file)), file.string());
+  }
+
+  void archive(const provisioned_host& made, const fs::path& into) const {
+    std::vector<archived_file> files;
+    for (const auto& one : host_files) {
+      const auto file = made.folder / one.name;
+      if (is_there(file)) files.push_back({made.name + '/' + one.name, text_of(file), one.rights});
+    }
+    put(into, actors::gzip(tar_archive(files, wishes_.now)), owner_only);
+  }
+
+  void write_fleet() {
+    const auto here = fs::absolute(wishes_.output).lexically_normal();
+    f_.swarm_path = here / "swarm.yaml";
+    for (auto& host : f_.hosts) {
+      for (auto* path : {&host.key, &host.certificate, &host.tls_key, &host.authority}) {
+        if (!path->empty()) *path = fs::absolute(*path).lexically_normal();
+      }
+    }
+    put(here / "fleet.yaml", to_yaml(f_, here), everybody_reads);
+  }
+
+  fleet f_;
+  const provision_wishes& wishes_;
+  std::vector<member> members_{};  // by the order of hosts.list
+  bool tls_ = false;
+  certificate_authority authority_{};  // without its key where that is elsewhere
+  std::vector<provisioned_host> made_{};
+};
+
+}  // namespace
+
+messages::result<std::vector<provisioned_host>, provision_fault> provision(
+    fleet f, const provision_wishes& wishes) {
+  try {
+    return provisioner(std::move(f), wishes).work();
+  } catch (const refused& r) {
+    return messages::failure{r.why};
+  }
+}
+
+}  // namespace starling::deploy

@@ -1,0 +1,203 @@
+#include "deploy/fleet/schedulers/manifests.hpp"
+
+#include "deploy/assets/assets.hpp"
+#include "deploy/fleet/guard.hpp"
+#include "deploy/report/run_directory.hpp"
+#include "deploy/web/web_json.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+/// Each ~NAME~ of `form` becomes its value, which is not looked at again.
+std::string filled_in(std::string_view form,
+                      const std::map<std::string_view, std::string>& values) {
+  std::string text;
+  for (auto at = form.find('~'); at != form.npos; at = form.find('~')) {
+    const auto end = form.find('~', at + 1);
+    text.append(form.substr(0, at)).append(values.at(form.substr(at + 1, end - at - 1)));
+    form.remove_prefix(end + 1);
+  }
+  return text.append(form);
+}
+
+constexpr std::string_view start_form = R"(#!/bin/sh
+# Runs this host in the working folder, and goes on from a checkpoint that is there.
+set -e
+for file in~files~; do
+  install -m 600 "$(dirname "$0")/$file" .
+done
+[ ! -s checkpoint ] || set -- --resume checkpoint "$@"
+# Kubernetes would take an evicted pod that exits with 0 for a finished one.
+[ -n "$KUBERNETES_SERVICE_HOST" ] || set -- --exit-zero-on-stop "$@"
+exec ~command~ --log json --skip-finished "$@"
+)";
+
+constexpr std::string_view unit_form = R"([Unit]
+Description=Starling host ~name~
+Wants=network-online.target
+After=network-online.target
+StartLimitBurst=~starts~
+StartLimitIntervalSec=~interval~
+
+[Service]
+ExecStart=/bin/sh %d/start
+StateDirectory=starling-~name~
+WorkingDirectory=%S/starling-~name~
+Restart=~restart~
+RestartSec=~pause~ms
+RestartPreventExitStatus=2
+~credentials~~hardening~
+[Install]
+WantedBy=multi-user.target
+)";
+
+constexpr std::string_view job_form = R"(apiVersion: batch/v1
+kind: Job
+metadata: {name: starling-~name~}
+spec:
+  ~job~
+  template:
+    spec:
+      ~pod~
+      automountServiceAccountToken: false
+      securityContext:
+        {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001,
+         seccompProfile: {type: RuntimeDefault}}
+      containers:
+        - name: starling
+          image: ~image~
+          command: ~command~
+          workingDir: ~folder~
+          resources: {requests: {cpu: "1", memory: ~memory~Mi}}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts: [{name: files, mountPath: /files}, {name: work, mountPath: /tmp}]
+      volumes: [{name: files, ~files~}, {name: work, ~work~}]
+)";
+
+/// Keeps a host's checkpoint and report when its Job is deleted.
+constexpr std::string_view claim_form = R"(apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: starling-~name~}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi}}}
+---
+)";
+
+std::string kubernetes_files(const std::string& kind, const std::string& name,
+                             const std::vector<archived_file>& files) {
+  auto text = "apiVersion: v1\nkind: " + kind + "\nmetadata: {name: starling-" + name + "}\n" +
+              (kind == "Secret" ? "data:\n" : "binaryData:\n");
+  for (const auto& one : files) text += "  " + one.name + ": \"" + to_base64(one.content) + "\"\n";
+  if (text.size() > 1'000'000)
+    throw std::runtime_error("a " + kind + " holds at most 1 MB, and these files have more");
+  return text + "---\n";
+}
+
+std::vector<archived_file> files_of_host(const fleet& f, fleet_host host) {
+  std::vector<archived_file> files{{"swarm.yaml", f.swarm_text}};
+  std::string names = " swarm.yaml";
+  for (const auto& one : sent_files(host)) {
+    const auto content = read_whole(one.from);
+    if (!content) throw std::runtime_error(content.error());
+    files.push_back({one.name, *content});
+    names += ' ' + one.name;
+  }
+  host.starling.clear();  // a service sees no home folder
+  files.push_back(
+      {"start",
+       filled_in(start_form,
+                 {{"files", names}, {"command", shell_line(node_command(f, host, "starling"))}})});
+  return files;
+}
+
+/// The start limit counts manual starts too, so it is switched off where nothing restarts.
+std::string systemd_unit(const fleet& f, const std::string& name, const std::string& credentials) {
+  const bool restarts = f.restarts_max > 0;
+  return filled_in(unit_form, {{"name", name},
+                               {"starts", std::to_string(f.restarts_max + 1)},
+                               {"interval", restarts ? "infinity" : "0"},
+                               {"restart", restarts ? "on-failure" : "no"},
+                               {"pause", std::to_string(f.restart_after.count() / 1000)},
+                               {"credentials", credentials},
+                               {"hardening", std::string(asset("systemd/hardening.conf"))}});
+}
+
+std::string kubernetes_host(const fleet& f, const std::string& name, const std::string& image,
+                            const std::vector<archived_file>& files) {
+  const auto pod =
+      "restartPolicy: OnFailure\n      hostNetwork: true\n      "
+      "dnsPolicy: ClusterFirstWithHostNet\n      nodeSelector: {starling-host: \"" +
+      name + "\"}";
+  return kubernetes_files("Secret", name, files) + filled_in(claim_form, {{"name", name}}) +
+         filled_in(job_form,
+                   {{"name", name},
+                    {"job", "backoffLimit: " + std::to_string(f.restarts_max)},
+                    {"pod", pod},
+                    {"image", as_text(image)},
+                    {"command", "[sh, /files/start]"},
+                    {"folder", "/tmp"},
+                    {"memory", "512"},
+                    {"files", "secret: {secretName: starling-" + name + '}'},
+                    {"work", "persistentVolumeClaim: {claimName: starling-" + name + '}'}});
+}
+
+/// The process and its compiler, beside the task.
+std::string batch_memory_mb(const batch_task& task) {
+  return std::to_string(task.memory_mb + 512);
+}
+
+}  // namespace
+
+std::vector<archived_file> service_files(const fleet& f, const std::string& image) {
+  std::vector<archived_file> all{{"Containerfile", std::string(asset("containers/Containerfile"))}};
+  for (const auto& host : f.hosts) {
+    const auto& name = host.name;
+    if (name.size() > 50 || name.starts_with('-') || name.ends_with('-') ||
+        name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string::npos) {
+      throw std::runtime_error(
+          "'" + name +
+          "' cannot name a service (accepted: up to 50 of a-z, 0-9, and - between them)");
+    }
+    const auto files = files_of_host(f, host);
+    std::string credentials;
+    for (const auto& one : files) {
+      all.push_back({name + '/' + one.name, one.content, 0600});
+      credentials += "LoadCredential=" + one.name + ":/etc/starling/" + all.back().name + '\n';
+    }
+    all.push_back({"starling-" + name + ".service", systemd_unit(f, name, credentials)});
+    all.push_back({name + ".yaml", kubernetes_host(f, name, image, files), 0600});
+  }
+  return all;
+}
+
+std::string slurm_script(const batch_task& task) {
+  return "#!/bin/sh\n#SBATCH --job-name=starling\n#SBATCH --array=0-" +
+         std::to_string(task.shards - 1) + "\n#SBATCH --mem=" + batch_memory_mb(task) +
+         "M\n#SBATCH --time=" + std::to_string(task.seconds / 60 + 3) +
+         "\n#SBATCH --output=shard-%a.out\n#SBATCH --error=shard-%a.log\nexec " +
+         shell_line(task.command) + " --shard \"$SLURM_ARRAY_TASK_ID\"\n";
+}
+
+std::string kubernetes_job(const batch_task& task, const std::vector<archived_file>& files,
+                           const std::string& image) {
+  std::vector<std::string> command{"sh", "-c", R"(exec "$0" "$@" --shard "$JOB_COMPLETION_INDEX")"};
+  command.insert(command.end(), task.command.begin(), task.command.end());
+  const auto name = sha256(kubernetes_files("ConfigMap", as_text(command), files)).substr(0, 12),
+             count = std::to_string(task.shards);
+  return kubernetes_files("ConfigMap", name, files) +
+         filled_in(job_form, {{"name", name},
+                              {"job", "completionMode: Indexed\n  completions: " + count +
+                                          "\n  parallelism: " + count},
+                              {"pod", "restartPolicy: Never"},
+                              {"image", as_text(image)},
+                              {"command", as_text(command)},
+                              {"folder", "/files"},
+                              {"work", "emptyDir: {}"},
+                              {"memory", batch_memory_mb(task)},
+                              {"files", "configMap: {name: starling-" + name + '}'}});
+}
+
+}  // namespace starling::deploy

@@ -1,0 +1,27 @@
+#pragma once
+
+#include "deploy/fleet/fleet_file.hpp"
+#include "deploy/fleet/provision/tar_archive.hpp"
+
+// Files that hand a fleet or a task to others who start processes. All throw std::runtime_error.
+
+namespace starling::deploy {
+
+/// A Containerfile, and for each host NAME a folder with its keys and a `start` script,
+/// starling-NAME.service, and NAME.yaml for Kubernetes.
+std::vector<archived_file> service_files(const fleet& f, const std::string& image);
+
+/// A task in so many shards. Each runs `command` and `--shard` with its number.
+struct batch_task {
+  std::vector<std::string> command;
+  std::size_t shards;
+  std::uint64_t memory_mb;
+  std::uint64_t seconds;
+};
+/// A job array; the files that it names are where all nodes see them.
+std::string slurm_script(const batch_task& task);
+/// An indexed Job, with `files` in its working folder; at most 1 MB.
+std::string kubernetes_job(const batch_task& task, const std::vector<archived_file>& files,
+                           const std::string& image);
+
+}  // namespace starling::deploy

@@ -1,0 +1,42 @@
+#pragma once
+
+#include "deploy/files/passing_folder_driver.hpp"
+#include "deploy/jobs/sandbox/task_run.hpp"
+#include "deploy/process/bounded_child_driver.hpp"
+
+namespace starling::deploy {
+
+/// Runs one task on one input after another, in a cell. A module is interpreted until an input
+/// takes long; then it is compiled, where wasm2c and a C compiler are there, and that input begins
+/// again. For a process whose `main` is `starling::program`.
+class sandbox {
+ public:
+  struct limits {
+    std::uint64_t instructions;
+    std::chrono::seconds time;
+    std::function<void()> meanwhile = [] {};  ///< Called often; may throw to give up.
+  };
+  /// No `module`: the native task whose name is `form.entry`.
+  sandbox(std::optional<std::string> module, module_form form, bool may_compile)
+      : module_(std::move(module)), form_(std::move(form)), may_compile_(may_compile && module_) {}
+
+  task_outcome run(std::string_view input, const limits& within);
+  /// "interpreter", "compiled" or "native".
+  [[nodiscard]] const char* engine() const {
+    return !module_ ? "native" : compiled_ ? "compiled" : "interpreter";
+  }
+
+ private:
+  task_outcome attempt(std::string_view input, const limits& within);
+  task_outcome ask(std::string_view input, const limits& within);
+  void compile(const limits& within);
+
+  std::optional<std::string> module_;
+  module_form form_;
+  bool may_compile_;
+  std::string metered_;
+  std::optional<passing_folder> compiled_;
+  std::unique_ptr<bounded_child> cell_;
+};
+
+}  // namespace starling::deploy

@@ -1,0 +1,18 @@
+#pragma once
+
+#include "deploy/jobs/sandbox/task_run.hpp"
+
+namespace starling::deploy {
+
+/// Rewrites a module, binary or text, so that it keeps its limits on any engine. Each function and
+/// each turn of a loop pays for its instructions in advance, skipped ones too, and growth beyond
+/// the memory traps. It then exports `place(bytes) → ptr`, `run(ptr, length) → i64`, `memory`, and
+/// the globals `fuel` and `grown`, which are negative when that has run out.
+///
+/// Throws: task_outcome, where it is invalid, imports anything, or begins with too much memory.
+std::string metered(std::string_view module, const module_form& form);
+
+/// wabt's interpreter, for what `metered` has returned.
+wasm_engine interpreted(const std::string& module);
+
+}  // namespace starling::deploy

@@ -1,0 +1,26 @@
+#pragma once
+
+#include <list>
+
+#include "deploy/jobs/job.hpp"
+#include "deploy/jobs/sandbox/sandbox_driver.hpp"
+
+namespace starling::deploy {
+
+/// Runs shards of any kind of job, and keeps the sandboxes of the last four tasks.
+struct task_runner {
+  std::function<std::string(const std::string& hash)> get;
+  std::function<std::string(std::string bytes)> put{};  ///< For what a command has written.
+  bool may_compile = true;
+  std::function<void()> meanwhile = [] {};  ///< Called often; may throw to give up.
+  const char* engine = "";                  ///< Of the last shard.
+  std::list<std::pair<std::string, sandbox>> sandboxes{};
+
+  /// A command is in no sandbox. Its output is a JSON object: the hashes of its files by name.
+  task_outcome run(const job& what, std::string_view input);
+
+ private:
+  task_outcome run_command(const job& what);
+};
+
+}  // namespace starling::deploy

@@ -1,0 +1,109 @@
+#include "deploy/library/extension/extensions.hpp"
+
+#include <algorithm>
+#include <stdexcept>
+#include <utility>
+#include <variant>
+
+#include "aggregation/catalogue/rules.hpp"
+#include "deploy/devices/device_driver.hpp"
+#include "deploy/model/onnx_embedder.hpp"
+#include "deploy/process/process_member_driver.hpp"
+#include "deploy/torch/torch_door_driver.hpp"
+
+namespace starling {
+
+namespace {
+
+deploy::extension_list& installed() {
+  static deploy::extension_list all;
+  return all;
+}
+
+}  // namespace
+
+extensions& extensions::add(deploy::extension made) {
+  all_.push_back(std::make_shared<const deploy::extension>(std::move(made)));
+  return *this;
+}
+
+void extensions::need_objective(const swarm_options& options, bool needed) {
+  const bool there = !std::holds_alternative<objective::none>(options.objective) ||
+                     options.own.contains("objective");
+  if (there == needed) return;
+  throw invalid_swarm("strategy.kind", needed ? "a swarm optimizer needs an objective"
+                                              : "it learns a model; with an objective a swarm "
+                                                "optimizer looks for the least value");
+}
+
+void extensions::install() const {
+  auto table = deploy::library_keys();
+  deploy::add_to_table(table, all_);
+  const auto chain = std::ranges::find(table, "hosts.compression", &deploy::key::path);
+  for (const auto& [codec, sentence] : codecs_) {
+    messages::register_codec(codec);
+    chain->sentence += " " + codec.name + ": " + sentence + ".";
+  }
+  deploy::use_keys(std::move(table));
+  installed() = all_;
+  for (const auto& one : all_) {
+    if (one->make_rule) {
+      aggregation::register_rule_with_settings(one->name, one->usual, one->make_rule);
+    }
+  }
+}
+
+}  // namespace starling
+
+namespace starling::deploy {
+
+namespace {
+
+/// Null for the processor. Throws: invalid_swarm.
+std::shared_ptr<optimizers::matrix_device> device_for(const strategy::options& options) {
+  const auto how = optimizers::local_optimizer(options);
+  const auto device = how ? optimizers::work_of(*how).device : strategy::device::cpu;
+  if (device == strategy::device::cpu) return nullptr;
+  try {
+    return device == strategy::device::opencl ? open_opencl() : open_cuda();
+  } catch (const std::runtime_error& why) {
+    throw invalid_swarm("strategy.device", why.what());
+  }
+}
+
+}  // namespace
+
+actors::plug_ins plug_ins_for(const swarm_options& options, actors::plug_ins own) {
+  const auto* program = std::get_if<strategy::process>(&options.strategy);
+  if (program != nullptr && !options.own.contains("strategy") && !own.strategies) {
+    own.strategies = [how = *program, nodes = options.nodes, seed = options.seed](
+                         messages::node_id node) -> std::unique_ptr<optimizers::strategy> {
+      return std::make_unique<process_member>(how, process_place{node, nodes, seed});
+    };
+  }
+  const auto* module = std::get_if<model::torchscript>(&options.model);
+  if (module != nullptr && !options.own.contains("model") && !own.learned && !own.make_learned) {
+    own.make_learned = [what = *module](const optimizers::dataset& train) {
+      return load_torch_model(what, train);
+    };
+  }
+  const auto* network = std::get_if<model::network>(&options.model);
+  if (network != nullptr && !network->embedder.empty() && !own.embedder) {
+    own.embedder = onnx_embedder(network->embedder);
+  }
+  if (!own.device) own.device = device_for(options.strategy);
+  std::size_t found = 0;
+  for (const auto& kind : installed()) {
+    const auto* settings = settings_of(*kind, options);
+    if (settings == nullptr || !kind->plug) continue;
+    kind->plug(*settings, options, own);
+    ++found;
+  }
+  if (found < options.own.size()) {
+    throw invalid_swarm(options.own.begin()->first,
+                        "the program has no kind '" + options.own.begin()->second.name + "'");
+  }
+  return own;
+}
+
+}  // namespace starling::deploy

@@ -1,0 +1,60 @@
+#include "deploy/library/extension/start_model.hpp"
+
+#include <string>
+#include <system_error>
+#include <utility>
+#include <variant>
+
+#include "deploy/model/trained_model.hpp"
+#include "deploy/report/run_directory.hpp"
+#include "deploy/report/safetensors.hpp"
+#include "optimizers/federated/wrapping_strategy.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+messages::tensor start_or_throw(messages::result<messages::tensor, std::string> read) {
+  if (!read) throw invalid_swarm("--start-from", read.error());
+  return *std::move(read);
+}
+
+messages::result<messages::tensor, std::string> read_flat_parameters(std::filesystem::path path) {
+  std::error_code unknown;
+  if (std::filesystem::is_directory(path, unknown)) path /= "model.safetensors";
+  const auto bytes = read_whole(path);
+  if (!bytes) return messages::failure{bytes.error()};
+  auto file = from_safetensors(*bytes);
+  if (!file) return messages::failure{path.string() + ": " + file.error()};
+  if (!file->parameters.all_finite()) {
+    return messages::failure{path.string() + ": the model holds numbers that are not finite"};
+  }
+  return std::move(file->parameters);
+}
+
+}  // namespace
+
+void start_from_model(const std::filesystem::path& path, const swarm_options& options,
+                      actors::plug_ins& own) {
+  if (!own.strategies || !std::holds_alternative<strategy::process>(options.strategy)) {
+    own.start = [path](const optimizers::model& learned) {
+      return start_or_throw(read_parameters(path, learned));
+    };
+    return;
+  }
+  own.initial = start_or_throw(read_flat_parameters(path));
+  own.strategies = [path, start = own.initial,
+                    make = std::move(own.strategies)](messages::node_id node) {
+    auto member = make(node);
+    if (const auto size = member->parameters().size(); size != start.size()) {
+      throw invalid_swarm("--start-from", "--start-from: " + path.string() + " holds " +
+                                              std::to_string(start.size()) +
+                                              " parameters, and the program has " +
+                                              std::to_string(size));
+    }
+    optimizers::go_on_from(*member, start, {});
+    return member;
+  };
+}
+
+}  // namespace starling::deploy

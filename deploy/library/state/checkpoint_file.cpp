@@ -1,0 +1,205 @@
+#include "deploy/library/state/checkpoint_file.hpp"
+
+#include <algorithm>
+#include <cstring>
+#include <nlohmann/json.hpp>
+#include <span>
+#include <utility>
+
+#include "deploy/report/figures/json_values.hpp"
+#include "messages/types/content_hash.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+using json = nlohmann::json;
+using messages::failure;
+using read_outcome = messages::result<actors::checkpoint, std::string>;
+
+constexpr std::string_view first_format = "starling checkpoint 1";
+constexpr std::string_view second_format = "starling checkpoint 2\n";
+constexpr std::string_view begin = "starling checkpoint 3\n";
+constexpr std::size_t hash_digits = 64;
+
+/// From version 3 on the hash also covers the `first_line`, which names the version.
+std::string hash_of(std::string_view bytes, std::string_view first_line = {}) {
+  messages::content_hash hash;
+  hash.add(std::as_bytes(std::span(first_line)));
+  hash.add(std::as_bytes(std::span(bytes)));
+  return hash.hex();
+}
+
+read_outcome refused(const char* why) {
+  return failure{std::string(why)};
+}
+read_outcome damaged() {
+  return refused("it is cut or damaged");
+}
+
+using parts = std::vector<std::vector<std::byte>>;
+
+/// Takes a part of that size off the body; false: it does not have it.
+bool take_part(const json& size, std::string_view& body, std::vector<std::byte>& out) {
+  if (!size.is_number_unsigned() || size.get<std::uint64_t>() > body.size()) return false;
+  out.resize(size.get<std::size_t>());
+  if (!out.empty()) std::memcpy(out.data(), body.data(), out.size());
+  body.remove_prefix(out.size());
+  return true;
+}
+
+bool take_parts(const json& sizes, std::string_view& body, parts& out) {
+  if (!sizes.is_array()) return false;
+  for (const auto& size : sizes) {
+    if (!take_part(size, body, out.emplace_back())) return false;
+  }
+  return true;
+}
+
+/// What version 3 adds; each part may be missing.
+bool take_additions(const json& head, std::string_view& body, actors::checkpoint& out) {
+  const json& extras = json_member(head, "extras");
+  const json& progress = json_member(head, "progress");
+  const json& snapshot = json_member(head, "snapshot");
+  const json& host = json_member(head, "host");
+  if (host.is_string()) out.host = host.get<std::string>();
+  return (host.is_null() || host.is_string()) &&
+         (extras.is_null() || take_parts(extras, body, out.extras)) &&
+         (progress.is_null() || take_part(progress, body, out.progress)) &&
+         (snapshot.is_null() || take_part(snapshot, body, out.snapshot));
+}
+
+json sizes_of(const parts& all) {
+  json sizes = json::array();
+  for (const auto& part : all) sizes.push_back(part.size());
+  return sizes;
+}
+
+/// The parts that the head says to be in the body: all of it.
+read_outcome states_of(const json& head, std::string_view body, unsigned version) {
+  const json& round = json_member(head, "round");
+  if (!round.is_number_unsigned()) return damaged();
+  actors::checkpoint out;
+  out.round = {round.get<std::uint64_t>()};
+  out.version = version;
+  if (!take_parts(json_member(head, "sizes"), body, out.states)) return damaged();
+  const json& memories = json_member(head, "memories");
+  if (!memories.is_null() && !take_parts(memories, body, out.memories)) return damaged();
+  if (version >= 3 && !take_additions(head, body, out)) return damaged();
+  return body.empty() ? read_outcome(std::move(out)) : damaged();
+}
+
+/// Bytes that are not UTF-8, as a name in a table may have, become U+FFFD.
+std::string checkpoint_json_text(const json& value) {
+  return value.dump(-1, ' ', false, json::error_handler_t::replace);
+}
+
+/// False: `list` is there, and is no list of strings.
+bool take_recorded_names(const json& list, std::vector<std::string>& out) {
+  if (list.is_null()) return true;
+  if (!list.is_array()) return false;
+  for (const auto& name : list) {
+    if (!name.is_string()) return false;
+    out.push_back(name.get<std::string>());
+  }
+  return true;
+}
+
+/// Names are compared as they are written. `noun`: what one of them names.
+std::string first_changed_name(const std::string& noun, const std::vector<std::string>& recorded,
+                               const std::vector<std::string>& now) {
+  const auto name_at = [](const std::vector<std::string>& names, std::size_t i) {
+    if (names.empty()) return std::string("unnamed");
+    return i < names.size() ? checkpoint_json_text(names[i]) : std::string("missing");
+  };
+  const auto count = std::max(recorded.size(), now.size());
+  std::size_t at = 0;
+  while (at < count && name_at(recorded, at) == name_at(now, at)) ++at;
+  if (at == count) return {};
+  return noun + ' ' + std::to_string(at + 1) + " is " + name_at(recorded, at) +
+         " in the checkpoint and " + name_at(now, at) + " in the data";
+}
+
+/// The head, up to the first line end, and whose swarm it is.
+read_outcome read_parts(std::string_view bytes, unsigned version, const std::string& swarm,
+                        data_names* recorded) {
+  const bool first = version == 1;
+  const auto end = bytes.find('\n');
+  if (end == std::string_view::npos) return refused("it is no checkpoint");
+  const json head = json::parse(bytes.substr(0, end), nullptr, false);
+  const auto body = bytes.substr(end + 1);
+  if (!head.is_object() || (first && json_member(head, "format") != first_format)) {
+    return refused("it is no checkpoint");
+  }
+  if (json_member(head, "swarm") != swarm) {
+    return refused("it is of another swarm, or its file has been changed since");
+  }
+  if (first && json_member(head, "hash") != hash_of(body)) return damaged();
+  data_names names;
+  if (!take_recorded_names(json_member(head, "inputs"), names.inputs) ||
+      !take_recorded_names(json_member(head, "classes"), names.classes)) {
+    return damaged();
+  }
+  if (recorded != nullptr) *recorded = std::move(names);
+  return states_of(head, body, version);
+}
+
+}  // namespace
+
+std::string difference_in_names(const data_names& recorded, const data_names& now) {
+  if (recorded.empty()) return {};
+  auto changed = first_changed_name("input", recorded.inputs, now.inputs);
+  if (changed.empty()) changed = first_changed_name("class", recorded.classes, now.classes);
+  if (changed.empty()) return {};
+  return changed +
+         "; resume with the same columns, in the same order, and the same classes, or start a new "
+         "run";
+}
+
+std::string checkpoint_bytes(const actors::checkpoint& what, std::string_view swarm,
+                             const data_names& names) {
+  json head = {{"swarm", swarm}, {"round", what.round.value}, {"sizes", sizes_of(what.states)}};
+  if (!what.memories.empty()) head["memories"] = sizes_of(what.memories);
+  if (!what.extras.empty()) head["extras"] = sizes_of(what.extras);
+  if (!what.progress.empty()) head["progress"] = what.progress.size();
+  if (!what.snapshot.empty()) head["snapshot"] = what.snapshot.size();
+  if (!what.host.empty()) head["host"] = what.host;
+  if (!names.inputs.empty()) head["inputs"] = names.inputs;
+  if (!names.classes.empty()) head["classes"] = names.classes;
+  const auto line = checkpoint_json_text(head) + '\n';
+  std::vector<std::span<const std::byte>> body;
+  for (const auto* all : {&what.states, &what.memories, &what.extras}) {
+    body.insert(body.end(), all->begin(), all->end());
+  }
+  body.emplace_back(what.progress);
+  body.emplace_back(what.snapshot);
+  std::size_t total = 0;
+  for (const auto part : body) total += part.size();
+  std::string out;
+  out.reserve(begin.size() + hash_digits + 1 + line.size() + total);
+  out.append(begin).append(hash_digits, '0').append("\n").append(line);
+  for (const auto part : body) out.append(reinterpret_cast<const char*>(part.data()), part.size());
+  const auto hashed = std::string_view(out).substr(begin.size() + hash_digits);
+  out.replace(begin.size(), hash_digits, hash_of(hashed, begin));
+  return out;
+}
+
+read_outcome read_checkpoint(std::string_view bytes, const swarm_names& swarm,
+                             data_names* recorded) {
+  const bool second = bytes.starts_with(second_format);
+  if (!second && !bytes.starts_with(begin)) {
+    if (!bytes.starts_with("starling checkpoint ")) {
+      return read_parts(bytes, 1, swarm.first, recorded);
+    }
+    return refused("it is damaged, or of a later version of Starling");
+  }
+  bytes.remove_prefix(begin.size());
+  if (bytes.size() <= hash_digits) return damaged();
+  const auto hashed = bytes.substr(hash_digits);
+  if (bytes.substr(0, hash_digits) != hash_of(hashed, second ? "" : begin) ||
+      !hashed.starts_with('\n'))
+    return damaged();
+  return read_parts(hashed.substr(1), second ? 2 : 3, swarm.now, recorded);
+}
+
+}  // namespace starling::deploy

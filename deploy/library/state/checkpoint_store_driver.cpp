@@ -1,0 +1,135 @@
+#include "deploy/library/state/checkpoint_store_driver.hpp"
+
+#include <new>
+#include <system_error>
+#include <utility>
+
+#include "deploy/files/pending_file_driver.hpp"
+#include "deploy/library/state/key_file_driver.hpp"
+#include "deploy/library/state/swarm_identity.hpp"
+#include "deploy/report/run_directory.hpp"
+#include "optimizers/machine/memory.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+namespace fs = std::filesystem;
+using messages::failure;
+
+std::string sentence(messages::sealed_file_refusal why, const char* with) {
+  switch (why) {
+    case messages::sealed_file_refusal::unsealed:
+      return std::string("it is not sealed, and checkpoint.") + with + " names a " + with;
+    case messages::sealed_file_refusal::wrong_key:
+      return std::string("it is sealed with another ") + with + " than that of checkpoint." + with;
+    case messages::sealed_file_refusal::damaged:
+      break;
+  }
+  return "it is cut or damaged";
+}
+
+}  // namespace
+
+messages::result<checkpoint_store, std::string> checkpoint_store::of(const swarm_options& options) {
+  checkpoint_store store;
+  store.path_ = options.checkpoint.path;
+  store.swarm_ = {swarm_identity(options), first_swarm_identity(options)};
+  store.writes_ = options.checkpoint.every > 0 && !store.path_.empty();
+  if (!options.checkpoint.key.empty()) {
+    auto key = read_file_key(options.checkpoint.key);
+    if (!key) return failure{key.error()};
+    store.key_ = std::make_shared<const messages::file_key>(*std::move(key));
+  }
+  if (const auto& file = options.checkpoint.passphrase; !file.empty()) {
+    if (store.key_) return failure{std::string("checkpoint.passphrase is there, too: one of them")};
+    auto phrase = read_passphrase(file);
+    if (!phrase) return failure{phrase.error()};
+    store.passphrase_ = *std::move(phrase);
+    store.salt_ = fresh_passphrase_salt();
+    store.key_ = std::make_shared<const messages::file_key>(
+        messages::key_of(store.passphrase_, store.salt_));
+  }
+  return store;
+}
+
+std::string checkpoint_store::try_out() const {
+  if (auto problem = why_unwritable(path_); !problem.empty()) return problem;
+  remove_abandoned_parts(path_);
+  pending_file trial(path_);
+  return trial.place().as_it_is ? std::string() : trial.write("trial");
+}
+
+std::string checkpoint_store::keep_newer(messages::round_number start) const {
+  std::error_code error;
+  const auto place = place_of(path_);
+  const bool regular = !place.as_it_is && fs::is_regular_file(place.path, error);
+  if (!regular || fs::is_empty(place.path, error)) return {};
+  const auto old = read(path_);
+  if (old && old->round <= start) return {};
+  const auto round = old ? std::to_string(old->round.value) : "";
+  const fs::path kept = place.path.string() + (old ? ".round-" + round : ".previous");
+  fs::remove(kept, error);
+  fs::create_hard_link(place.path, kept, error);
+  if (error) fs::copy_file(place.path, kept, error);
+  const auto found = old ? path_.string() + " holds a checkpoint of round " + round +
+                               ", and this run starts at round " + std::to_string(start.value + 1)
+                         : "checkpoint.path " + old.error();
+  if (error) {
+    return found + "; it will be replaced, and cannot be kept as " + kept.string() + ": " +
+           error.message();
+  }
+  return found + "; it is kept as " + kept.string() + (old ? ", for --resume" : "");
+}
+
+std::string checkpoint_store::write(const actors::checkpoint& what) const try {
+  auto bytes = checkpoint_bytes(what, swarm_.now, names_);
+  if (key_) bytes = messages::seal_file(bytes, *key_, fresh_salt());
+  if (!passphrase_.empty()) bytes = messages::with_salt(bytes, salt_);
+  pending_file next(path_, pending_file::reader::expected);
+  auto problem = next.write(bytes);
+  return problem.empty() ? next.publish(true) : problem;
+} catch (const std::bad_alloc&) {
+  return path_.string() + ": there is not enough memory to write it";
+}
+
+messages::result<actors::checkpoint, std::string> checkpoint_store::read(
+    const std::filesystem::path& from, data_names* recorded) const {
+  auto bytes = read_whole(from);
+  if (!bytes) return failure{bytes.error()};
+  const auto refused = [&from](const std::string& why) {
+    return failure{from.string() + ": " + why};
+  };
+  // Decrypting copies the file, and so does taking it apart.
+  if (const auto shortage = optimizers::check_memory(bytes->size() * (key_ ? 2 : 1))) {
+    return refused("reading it " + to_string(*shortage));
+  }
+  auto content = unsealed(*std::move(bytes));
+  if (!content) return refused(content.error());
+  auto read = read_checkpoint(*content, swarm_, recorded);
+  if (!read) return refused(read.error());
+  return *std::move(read);
+}
+
+messages::result<std::string, std::string> checkpoint_store::unsealed(std::string file) const {
+  std::string_view bytes = file;
+  const auto salt = messages::take_salt(bytes);
+  if (salt && passphrase_.empty()) {
+    return failure{
+        std::string("it is sealed with a passphrase, and checkpoint.passphrase names none")};
+  }
+  if (!key_) {
+    if (!bytes.starts_with(messages::sealed_file_begin)) return file;
+    return failure{std::string("it is sealed, and checkpoint.key names no key")};
+  }
+  const char* const with = passphrase_.empty() ? "key" : "passphrase";
+  if (!passphrase_.empty() && !salt) {
+    return failure{sentence(messages::sealed_file_refusal::unsealed, with)};
+  }
+  auto opened = salt ? messages::open_file(bytes, messages::key_of(passphrase_, *salt))
+                     : messages::open_file(bytes, *key_);
+  if (!opened) return failure{sentence(opened.error(), with)};
+  return *std::move(opened);
+}
+
+}  // namespace starling::deploy

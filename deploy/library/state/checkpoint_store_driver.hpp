@@ -1,0 +1,58 @@
+#pragma once
+
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "actors/plan/plan.hpp"
+#include "deploy/library/state/checkpoint_file.hpp"
+#include "messages/security/files/passphrase.hpp"
+#include "messages/types/result.hpp"
+
+namespace starling::deploy {
+
+/// Where the checkpoints of one swarm are written and read; sealed, where its file names a key or a
+/// passphrase. Whoever has one believes nothing that is not sealed with it.
+class checkpoint_store {
+ public:
+  /// Errors: a sentence where the file of the key or of the passphrase cannot be used.
+  static messages::result<checkpoint_store, std::string> of(const swarm_options& options);
+
+  /// Whether there are to be any.
+  [[nodiscard]] bool writes() const { return writes_; }
+
+  /// Tries what `write` will do, and clears away what a killed run has left there. Returns what is
+  /// wrong, or nothing.
+  [[nodiscard]] std::string try_out() const;
+
+  /// To be called before a run that begins after round `start`. If the path holds a later
+  /// checkpoint, or one of another swarm, gives that file a second name, which `write` leaves
+  /// alone. Returns a warning that says so, or nothing.
+  [[nodiscard]] std::string keep_newer(messages::round_number start) const;
+
+  /// The names that `write` records from now on.
+  void record(data_names names) { names_ = std::move(names); }
+
+  /// Whole or not at all, in place of the one before. Returns what is wrong, or nothing.
+  [[nodiscard]] std::string write(const actors::checkpoint& what) const;
+
+  /// `recorded`, unless null, gets the names that the checkpoint holds.
+  /// Errors: a sentence where the file cannot be read, is not sealed with this key, or is no
+  ///         checkpoint of this swarm.
+  [[nodiscard]] messages::result<actors::checkpoint, std::string> read(
+      const std::filesystem::path& from, data_names* recorded = nullptr) const;
+
+ private:
+  [[nodiscard]] messages::result<std::string, std::string> unsealed(std::string file) const;
+
+  std::filesystem::path path_;
+  swarm_names swarm_;
+  data_names names_;
+  bool writes_ = false;
+  std::shared_ptr<const messages::file_key> key_;  ///< Null: in the clear.
+  std::string passphrase_;                         ///< From which `key_` is made with `salt_`.
+  messages::passphrase_salt salt_;
+};
+
+}  // namespace starling::deploy

@@ -1,0 +1,55 @@
+#include "deploy/library/state/finished_run.hpp"
+
+#include <tuple>
+
+#include "actors/membership/attendance.hpp"
+#include "deploy/config/swarm_file.hpp"
+#include "deploy/library/state/checkpoint_store_driver.hpp"
+#include "deploy/library/state/swarm_identity.hpp"
+#include "deploy/report/run_directory.hpp"
+#include "deploy/report/run_json.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+bool same_run(const swarm_options& a, const swarm_options& b) {
+  const auto ends = [](const round_options& r) {
+    return std::tie(r.max, r.until_loss_below, r.until_accuracy, r.patience, r.min_delta);
+  };
+  return swarm_identity(a) == swarm_identity(b) && ends(a.rounds) == ends(b.rounds);
+}
+
+std::optional<std::string> finished_by_report(const swarm_options& options,
+                                              const std::filesystem::path& folder) {
+  const auto json = read_whole(folder / "run.json");
+  if (!json) return std::nullopt;
+  std::string diagnosis;
+  const auto result = from_json(*json, &diagnosis);
+  if (!result || !result->succeeded()) return std::nullopt;
+  const bool others_may_return = result->stopped_by == stop_reason::hosts_gone &&
+                                 !result->detail.ends_with(actors::attendance::finished_note);
+  if (others_may_return) return std::nullopt;
+  const auto then = read_swarm_file(folder / "swarm.yaml", {});
+  if (!then || !same_run(then->options, options)) return std::nullopt;
+  return "the run is over: " + std::string(to_string(result->stopped_by)) + " after round " +
+         std::to_string(result->rounds) + "; its report is in " + folder.string();
+}
+
+}  // namespace
+
+std::optional<std::string> finished_before(const swarm_options& options,
+                                           const std::optional<std::string>& report,
+                                           const std::optional<std::string>& checkpoint) {
+  if (report) {
+    if (auto finished = finished_by_report(options, *report)) return finished;
+  }
+  if (!checkpoint) return std::nullopt;
+  const auto store = checkpoint_store::of(options);
+  if (!store) return std::nullopt;
+  const auto last = store->read(*checkpoint);
+  if (!last || last->round.value < options.rounds.max) return std::nullopt;
+  return "the run is over: " + *checkpoint + " is of round " + std::to_string(last->round.value);
+}
+
+}  // namespace starling::deploy

@@ -1,0 +1,101 @@
+#include "deploy/library/state/swarm_identity.hpp"
+
+#include <algorithm>
+#include <array>
+#include <span>
+#include <string_view>
+#include <variant>
+
+#include "deploy/config/key.hpp"
+#include "deploy/config/lasting_keys.hpp"
+#include "deploy/library/state/first_data.hpp"
+#include "messages/types/content_hash.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+std::string hash_of_text(std::string_view text) {
+  messages::content_hash hash;
+  hash.add(std::as_bytes(std::span(text)));
+  return hash.hex();
+}
+
+std::string indented(std::string_view path) {
+  return std::string(2 * static_cast<std::size_t>(std::ranges::count(path, '.')), ' ');
+}
+
+/// How long, where and how fast, not what.
+bool leaves_trajectory(const key& one) {
+  constexpr std::array<std::string_view, 5> sections = {"radio", "checkpoint", "evaluation",
+                                                        "hosts", "supervision"};
+  constexpr std::array<std::string_view, 8> names = {
+      "strategy.device",         "rounds.max",
+      "rounds.until_loss_below", "rounds.until_accuracy",
+      "rounds.patience",         "rounds.min_delta",
+      "aggregation.threads",     "aggregation.reputation.path"};
+  return std::ranges::find(sections, one.section) != sections.end() ||
+         std::ranges::find(names, one.path) != names.end();
+}
+
+/// "/home/ant/data/leaves.csv", in quotes or not: "leaves.csv".
+std::string last_part(std::string path) {
+  while (path.ends_with('"') || path.ends_with('\'') || path.ends_with('/')) path.pop_back();
+  return path.substr(path.rfind('/') + 1);
+}
+
+}  // namespace
+
+std::string swarm_identity(const swarm_options& options) {
+  std::string text;
+  for (const key& one : keys()) {
+    auto value = one.write(options);
+    if (!value || leaves_trajectory(one) || holds_default(one, options)) continue;
+    if (one.type == "path") value = last_part(*value);
+    text += one.path + ": " + *value + '\n';
+  }
+  for (const auto& host : options.hosts.list) {
+    text += "host " + host.name + ' ' + std::to_string(host.nodes) + ' ' +
+            std::to_string(static_cast<int>(host.role)) + ' ' + host.gateway + '\n';
+  }
+  if (has_revised_reading(options)) text += "reading of data: 2\n";
+  return hash_of_text(text);
+}
+
+std::string first_swarm_identity(const swarm_options& options) {
+  auto what = options;
+  what.rounds.max = 1;
+  what.rounds.until_loss_below = 0;
+  what.rounds.patience = 0;
+  what.rounds.min_delta = 0;
+  what.checkpoint = {};
+  what.evaluation = {};
+  if (auto* flies = std::get_if<strategy::firefly>(&what.strategy);
+      flies != nullptr && flies->randomness_decay == strategy::firefly().randomness_decay) {
+    flies->randomness_decay = 1;  // the default then
+  }
+  std::string text;
+  std::string open;
+  for (const key& one : keys()) {
+    const auto value = one.write(what);
+    if (!value) continue;
+    if (!was_there_first(one)) {
+      const bool as_then = one.section == "data" ? value == one.write(with_data_as_at_first(what))
+                                                 : holds_default(one, what);
+      if (!as_then) text += one.path + ": " + *value + '\n';
+      continue;
+    }
+    if (one.section != open) {
+      const std::string parent = one.section.substr(0, one.section.find('.'));
+      if (parent != open && parent != one.section && !open.starts_with(parent)) {
+        text += parent + ":\n";
+      }
+      text += indented(one.section) + one.section.substr(one.section.rfind('.') + 1) + ":\n";
+      open = one.section;
+    }
+    text += indented(one.path) + one.name + ": " + *value + '\n';
+  }
+  return hash_of_text(text);
+}
+
+}  // namespace starling::deploy

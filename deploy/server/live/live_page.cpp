@@ -1,0 +1,137 @@
+#include "deploy/server/live/live_page.hpp"
+
+#include "deploy/report/figures/figures.hpp"
+#include "deploy/report/figures/node_names.hpp"
+#include "deploy/report/page/markup.hpp"
+#include "deploy/report/page/plots.hpp"
+#include "deploy/report/page/round_plots.hpp"
+#include "deploy/report/tiles.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+std::string with_blanks(std::string name) {
+  std::ranges::replace(name, '_', ' ');
+  return name;
+}
+
+/// Its first twelve rows; `keys` are the columns.
+std::string live_table(const char* title, const std::string& sentence, const web_json& rows,
+                       const std::vector<std::string>& keys, const char* if_none) {
+  if (rows.empty())
+    return figure_block(title, "", "", std::string("<p class=\"empty\">") + if_none + "</p>");
+  std::string out = "<div class=\"scroll\"><table class=\"audit\"><tr>";
+  for (const auto& key : keys) out += "<th>" + with_blanks(key) + "</th>";
+  for (std::size_t i = 0; i < rows.size() && i < 12; ++i) {
+    out += "</tr><tr>";
+    for (const auto& key : keys) {
+      const auto& cell = rows[i].at(key);
+      std::string text = cell.is_string() ? cell.get<std::string>().substr(0, key == "id" ? 8 : 32)
+                         : cell.is_number_float() && cell < 100
+                             ? fixed(cell, 2)
+                             : grouped(cell.get<std::uint64_t>());
+      out +=
+          "<td>" + escaped(printable(key.starts_with("stat") ? with_blanks(text) : text)) + "</td>";
+    }
+  }
+  return figure_block(title, sentence, "", out + "</tr></table></div>");
+}
+
+std::string state_legend(const std::string& states) {
+  const auto has = [&](char letter) { return states.find(letter) != std::string::npos; };
+  std::vector<legend_entry> entries = {{"peer", "heard"},
+                                       {"adversary", has('b') ? "kept out or banned" : "kept out"},
+                                       {"gone", "not heard lately"}};
+  if (has('c')) entries.push_back({"connected", "connected, not heard here"});
+  if (has('f')) entries.push_back({"free", "free seat"});
+  return draw_legend(entries);
+}
+
+/// Where the topology shows a sample. One path for each state, so that a thousand cost what three
+/// do.
+std::string member_grid(const std::string& states) {
+  if (states.size() <= 64) return "";
+  const std::size_t across = states.size() > 250 ? 50 : 25;
+  std::string out = "<svg role=\"img\" aria-label=\"members\" viewBox=\"0 0 " +
+                    std::to_string(across) + ' ' +
+                    std::to_string((states.size() - 1) / across + 1) + "\">";
+  for (const auto& [letter, tone] : {std::pair('t', "peer"),
+                                     {'k', "adversary"},
+                                     {'b', "adversary"},
+                                     {'g', "gone"},
+                                     {'c', "connected"},
+                                     {'f', "free"}}) {
+    out += std::string("<path class=\"cell ") + tone + "\" d=\"";
+    for (std::size_t i = 0; i < states.size(); ++i) {
+      if (states[i] == letter)
+        out += 'M' + std::to_string(i % across) + ' ' + std::to_string(i / across) + "h.8v.8h-.8z";
+    }
+    out += "\"/>";
+  }
+  return figure_block("Members", "By number, " + std::to_string(across) + " in a row.",
+                      state_legend(states), out + "</svg>");
+}
+
+std::string training_tiles(const swarm_view& view, const std::string& states) {
+  const auto& all = view.known.result;
+  const auto with = [&](char letter) { return grouped(std::ranges::count(states, letter)); };
+  const auto seats = static_cast<std::uint64_t>(std::ranges::count(states, 'f'));
+  auto absent = states.empty() ? "" : with('k') + " kept out, " + with('g') + " not heard";
+  if (states.find('b') != std::string::npos) absent += ", " + with('b') + " banned";
+  if (seats > 0) absent += "; " + with('f') + (seats == 1 ? " free seat" : " free seats");
+  const std::string here = all.host.empty() ? "" : "on " + printable(all.host);
+  return tile("Round", grouped(all.rounds),
+              "of " + grouped(view.rounds_max) + ", " +
+                  fixed(view.summary()["rounds_per_second"], 1) + " a second") +
+         tile("Loss", describe(measure::real, all.loss), here) +
+         tile("Accuracy", describe(measure::fraction, all.accuracy), here) +
+         tile("Members", grouped(all.nodes - seats), absent) +
+         tile("Sent", describe(measure::bytes, static_cast<double>(all.bytes_sent)),
+              grouped(total(view.refused)) + " proposals refused");
+}
+
+}  // namespace
+
+std::map<std::string, std::string> live_parts(const swarm_view& view, const web_json& jobs) {
+  const auto& all = view.known.result;
+  std::map<std::string, std::string> parts{{"title", "<h1>Standing swarm</h1>"}};
+  if (!jobs.is_null()) {
+    const auto count = [&](const char* name) { return grouped(jobs["counts"].value(name, 0U)); };
+    parts["workers"] =
+        live_table("Workers", count("workers") + " there and believed.", jobs["workers"],
+                   {"name", "state", "cpu_percent", "free_mb", "reputation"},
+                   "Start one with <code>starling worker</code>");
+    parts["jobs"] =
+        live_table("Jobs",
+                   count("awaiting_telemetry") + " waiting, " + count("partial") + " running, " +
+                       count("completed") + " completed, " + count("failed") + " failed.",
+                   jobs["jobs"], {"id", "kind", "status", "items_done", "items", "seconds"},
+                   "Hand one in with <code>starling job submit</code>");
+  }
+  if (view.state == "none") return parts;
+  auto& states = parts["states"];
+  for (std::size_t i = 0; i < view.nodes.size(); ++i) states += *view.state_of(i);
+  parts["title"] = "<h1>" + escaped(printable(all.name)) + " <span class=\"badge" +
+                   (all.succeeded() ? "" : " failed") + "\">" + with_blanks(view.state) +
+                   "</span></h1>";
+  if (!all.host.empty()) {
+    parts["title"] +=
+        "<ul class=\"facts\"><li>Host <b>" + escaped(printable(all.host)) + "</b></li></ul>";
+    parts["hosts"] =
+        live_table("Hosts", "As " + printable(all.host) + " saw them in the last round.",
+                   view.host_list(), {"host", "state", "nodes"}, "No round has closed yet");
+  }
+  if (!all.detail.empty())
+    parts["title"] += "<p class=\"detail\">" + escaped(printable(all.detail)) + "</p>";
+  parts["tiles"] = training_tiles(view, states);
+  parts["learning"] = learning_figures(all);
+  parts["traffic"] = refusals_figure(all) + bytes_figure(all);
+  parts["members"] = member_grid(states);
+  parts["topology"] =
+      figure_block("Topology", view.drawing.sentence + nodes_by_group(all), state_legend(states),
+                   view.drawing.svg, view.drawing.wide ? "wide" : "tall");
+  return parts;
+}
+
+}  // namespace starling::deploy

@@ -1,0 +1,188 @@
+#include "deploy/server/live/live_site_driver.hpp"
+
+#include "deploy/assets/assets.hpp"
+#include "deploy/config/document.hpp"
+#include "deploy/library/extension/installed_model.hpp"
+#include "deploy/library/saved_model.hpp"
+#include "deploy/report/page/page_assets.hpp"
+#include "deploy/report/safetensors.hpp"
+#include "deploy/server/live/live_page.hpp"
+#include "transports/channel/now_driver.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+web_json yaml_as_json(const node& value) {
+  if (value.what == node::kind::scalar) {
+    if (value.text == "true" || value.text == "false") return value.text == "true";
+    if (value.text.find_first_not_of("0123456789") == std::string::npos)
+      return std::stoll(value.text);
+    return value.text;
+  }
+  auto all = value.what == node::kind::map ? web_json::object() : web_json::array();
+  for (const auto& one : value.children)
+    (all.is_object() ? all[one.key] : all[all.size()]) = yaml_as_json(one);
+  return all;
+}
+
+/// Nothing in it is of the swarm.
+web_route fixed_route(const char* path, const std::string& type, std::string_view body) {
+  const web_answer answer{200, std::string(body), type + "; charset=utf-8",
+                          "Content-Security-Policy: default-src 'self'; img-src data:; base-uri "
+                          "'none'; form-action 'none'; frame-ancestors 'none'\r\n"};
+  return {"GET", path, [answer](const auto&...) { return web_answer(answer); },
+          web_guard::access::anybody, 0};
+}
+
+}  // namespace
+
+void live_site::open(standing more) {
+  more_ = std::move(more);
+  const auto ready = [this](const auto&...) {
+    if (overview().is_null() && view().known.result.rounds == 0)
+      throw web_refusal(503, "not_ready", "no round has closed yet");
+    return web_answer{200, "ok\n", "text/plain"};
+  };
+  const auto members = [this](const auto&...) {
+    const auto workers = more_.overview ? overview()["workers"] : web_json::array();
+    const auto now = view();
+    return json_answer({{"host", now.known.result.host},
+                        {"hosts", now.host_list()},
+                        {"nodes", now.members()},
+                        {"workers", workers}});
+  };
+  const auto events = [this](const auto&...) {
+    return web_answer{200, "", "text/event-stream", "",
+                      [this, shown = decltype(parts_)()]() mutable { return next_event(shown); }};
+  };
+  more_.routes.insert(
+      more_.routes.end(),
+      {fixed_route("/", "text/html", asset("server/live/page.html")),
+       fixed_route("/page.css", "text/css",
+                   std::string(page_style()).append(asset("server/live/page.css"))),
+       fixed_route("/page.js", "text/javascript",
+                   std::string(page_script()).append(asset("server/live/page.js"))),
+       fixed_route("/openapi.json", "application/json",
+                   as_text(yaml_as_json(*parse_document(asset("server/live/openapi.yaml"), "")))),
+       fixed_route("/healthz", "text/plain", "ok\n"),
+       {"GET", "/readyz", ready, web_guard::access::anybody, 0},
+       {"GET", "/metrics", [this, &of = *server_](const auto&...) { return metrics(of); }},
+       {"GET", "/api/v1/events", events},
+       {"GET", "/api/v1/members", members},
+       {"GET", "/api/v1/training",
+        [this](const auto&...) { return json_answer(view().summary()); }},
+       {"GET", "/api/v1/rounds",
+        [this](const auto&...) {
+          return json_answer({{"rounds", view().rounds()}});
+        }},
+       {"GET", "/api/v1/model",
+        [this](const auto&...) {
+          return web_answer{200, model_file(), "application/octet-stream"};
+        }},
+       {"POST", "/api/v1/predict",
+        [this](const auto& asked, const auto&) { return predict(asked); }, web_guard::access::token,
+        16 << 20}});
+  server_->serve(std::move(more_.routes));
+}
+
+void live_site::begun(const swarm_options& options, const report_input& described) {
+  swarm_view fresh{"running", options.rounds.max};
+  fresh.drawing = draw_topology(described.topology, {});
+  fresh.known.layout = described.layout;
+  fresh.known.inputs = described.inputs;
+  if (options.nodes <= counted_nodes_max) fresh.known.examples = described.examples;
+  auto& all = fresh.known.result;
+  all.name = options.name;
+  all.nodes = options.nodes;
+  all.host = described.result.host;
+  all.groups = described.result.groups;
+  const auto& hosts = options.hosts.list;
+  if (!hosts.empty() && !all.groups.empty() && all.groups[0].name == hosts[0].name) {
+    fresh.host_count = std::min(hosts.size(), all.groups.size());
+  }
+  all.loss = all.accuracy = NAN;
+  const std::scoped_lock lock(mutex_);
+  view_ = std::move(fresh);
+}
+
+void live_site::closed(const round_report& round) {
+  const std::scoped_lock lock(mutex_);
+  view_.closed(round);
+}
+
+void live_site::has_model(const messages::tensor& model) {
+  const std::scoped_lock lock(mutex_);
+  view_.known.result.model = model;
+}
+
+void live_site::ended(const run_result& result) {
+  if (!result.model.empty()) has_model(result.model);
+  const std::scoped_lock lock(mutex_);
+  view_.state = to_string(result.stopped_by);
+  view_.known.result.stopped_by = result.stopped_by;
+  view_.known.result.detail = result.detail;
+}
+
+swarm_view live_site::view() const {
+  const std::scoped_lock lock(mutex_);
+  return view_;
+}
+
+/// The parts that a page does not show yet.
+std::string live_site::next_event(std::map<std::string, std::string>& shown) {
+  const std::scoped_lock lock(drawing_);
+  if (transports::now() - drawn_ > std::chrono::milliseconds(400)) {
+    parts_ = live_parts(view(), overview());
+    drawn_ = transports::now();
+  }
+  web_json news;
+  for (const auto& [id, html] : parts_) {
+    if (!shown.contains(id) || shown[id] != html) news[id] = shown[id] = html;
+  }
+  return news.is_null() ? ":\n\n" : "data: " + as_text(news) + "\n\n";
+}
+
+std::string live_site::model_file() const {
+  auto known = view().known;
+  const auto& model = known.result.model;
+  if (model.empty() || model.precision() != messages::precision::float32)
+    throw web_refusal(404, "not_found", "no model has been evaluated yet");
+  known.inputs.insert({{"format", "starling"}, {"name", known.result.name}});
+  return to_safetensors(model.values(), known.layout, known.inputs);
+}
+
+web_answer live_site::predict(const web_request& asked) const {
+  const auto said = parse_object(asked.body);
+  expect_keys(said, {"inputs", "site"});
+  auto read = to_trained_model(from_safetensors(model_file()).value(), {}, installed_model);
+  if (!read) throw web_refusal(409, "cannot_predict", read.error());
+  const saved_model model(std::in_place, *std::move(read));
+  std::vector<float> examples;
+  for (const auto& row : said.at("inputs")) {
+    if (!row.is_array() || row.size() != model.inputs())
+      throw web_refusal(400, "invalid",
+                        "inputs: each row has " + std::to_string(model.inputs()) + " numbers");
+    for (const auto& x : row) examples.push_back(x.get<float>());
+  }
+  if (examples.empty()) throw web_refusal(400, "invalid", "inputs: one row or more");
+  const auto site = said.value("site", "");
+  if (const auto factors = choose_factors(model.details().units, model.details().schema, site);
+      !factors) {
+    throw web_refusal(400, "invalid", "site: " + factors.error());
+  }
+  return {200, to_json(model.predict(std::move(examples), site))};
+}
+
+web_answer live_site::metrics(const web_server& of) const {
+  auto text = (more_.metrics ? more_.metrics() : "") +
+              "# HELP starling_api_refused_total Requests that were not served.\n# TYPE "
+              "starling_api_refused_total counter\n";
+  auto refused = of.refused_by_reason();
+  refused.emplace("no_token", 0);  // so that the first is an increase
+  for (const auto& [reason, count] : refused)
+    text += "starling_api_refused_total{reason=\"" + reason + "\"} " + std::to_string(count) + '\n';
+  return {200, text, "text/plain; version=0.0.4"};
+}
+
+}  // namespace starling::deploy

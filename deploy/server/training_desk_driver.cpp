@@ -1,0 +1,192 @@
+#include "deploy/server/training_desk_driver.hpp"
+
+#include "aggregation/catalogue/rules.hpp"
+#include "deploy/config/key.hpp"
+#include "deploy/config/swarm_file.hpp"
+#include "deploy/library/whole_run.hpp"
+#include "optimizers/machine/memory.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+/// Whoever may ask for a training may not have files read or written, or programs run.
+override_value harmless_override(const std::string& path, const web_json& value) {
+  const key* one = find_key(path);
+  if (one == nullptr) {
+    const auto near = nearest_key(path.substr(0, 100));
+    throw web_refusal(400, "invalid",
+                      path.substr(0, 100) + ": unknown key" +
+                          (near.empty() ? "" : "; did you mean " + near + '?'));
+  }
+  if (one->is_place() || one->name == "command" || one->section == "hosts" ||
+      one->section == "radio") {
+    throw web_refusal(403, "not_settable",
+                      path + ": paths, programs and addresses are set in the file alone");
+  }
+  return {path, value.is_string() ? value.get<std::string>() : as_text(value), "set " + path};
+}
+
+/// The round of the checkpoint at this swarm's path, if the training can go on from it.
+std::optional<std::uint64_t> resumable_round(const swarm_options& options) {
+  const auto store = checkpoint_store::of(options);
+  if (!store || !store->writes()) return std::nullopt;
+  const auto last = store->read(options.checkpoint.path);
+  if (!last || last->round.value >= options.rounds.max) return std::nullopt;
+  return last->round.value;
+}
+
+}  // namespace
+
+swarm_file training_desk::read_file(const web_json& sets) const {
+  auto overrides = what_.overrides;
+  for (const auto& [path, value] : sets.get<web_json::object_t>())
+    overrides.push_back(harmless_override(path, value));
+  auto file = read_swarm_file(what_.file, overrides);
+  if (!file) throw web_refusal(400, "invalid", to_string(file.error()));
+  auto& checkpoint = file->options.checkpoint;
+  if (checkpoint.every > 0 && checkpoint.path.empty())
+    checkpoint.path = what_.folder / "checkpoint";
+  return *std::move(file);
+}
+
+void training_desk::start(const web_json& sets) {
+  const std::scoped_lock lock(mutex_);
+  if (what_.file.empty()) throw web_refusal(409, "no_file", "it was started without a swarm file");
+  if (running_)
+    throw web_refusal(409, "running", "a training runs; stop it, or submit the next as a job");
+  if (trainer_.joinable()) trainer_.join();
+  const auto file = read_file(sets);
+  // The file may be valid only with `sets`; a restart then has nothing to compare with.
+  const bool alone = static_cast<bool>(read_swarm_file(what_.file, what_.overrides));
+  const auto own = alone ? configuration_hash(read_file(web_json::object()).options) : "";
+  launch(file, {own, sets}, false);
+}
+
+void training_desk::resume() {
+  const std::scoped_lock lock(mutex_);
+  const auto own = read_file(web_json::object());
+  const auto configuration = configuration_hash(own.options);
+  const auto last = training_record::read(what_.folder, configuration);
+  const auto file = read_file(last.set);
+  if (last.finished && serve_finished(file.options)) return;
+  const auto round = resumable_round(file.options);
+  if (!round) return launch(own, {configuration}, false);
+  tell(run_news::kind::remark,
+       "resumes its training after round " + std::to_string(*round) +
+           (last.set.empty() ? "" : ", as it was requested with " + as_text(last.set)));
+  launch(file, {configuration, last.set, last.rule}, true);
+}
+
+bool training_desk::serve_finished(const swarm_options& options) {
+  const auto report = read_finished_training(what_.folder);
+  if (!report) return false;
+  site_.begun(options, *report);
+  for (const auto& round : report->result.per_round) site_.closed(round);
+  site_.ended(report->result);
+  tell(run_news::kind::remark, "serves the finished training in " + what_.folder.string() +
+                                   "; POST /api/v1/training starts another");
+  return true;
+}
+
+void training_desk::launch(const swarm_file& file, training_record record, bool resumes) {
+  auto wishes = what_.wishes;
+  wishes.on_model = [this](const messages::tensor& model) { site_.has_model(model); };
+  wishes.report = what_.folder.string();
+  if (resumes) wishes.resume = file.options.checkpoint.path;
+  std::error_code reported_below;
+  std::filesystem::create_directories(what_.folder, reported_below);
+  std::unique_ptr<whole_run> all;
+  try {
+    all = std::make_unique<whole_run>(file.options, actors::plug_ins(), std::move(wishes));
+  } catch (const invalid_swarm& e) {
+    throw web_refusal(400, "invalid", to_string(error_at(file, e.key(), e.what())));
+  }
+  belief_ = file.options.aggregation;
+  control_.attach(all->ready().run.live);
+  if (!record.rule.empty()) change_rule(record.rule);
+  update_record([&record](training_record& saved) { saved = std::move(record); });
+  site_.begun(file.options, all->described());
+  stopping_ = false;
+  running_ = true;
+  trainer_ = std::thread([this, all = std::move(all)] { train(*all); });
+}
+
+void training_desk::train(whole_run& all) {
+  actors::run_settings settings;
+  settings.threads = what_.threads;
+  settings.interrupt = &stopping_;
+  settings.on_round = [this](const round_report& round) { site_.closed(round); };
+  run_result result;
+  try {
+    result = all.run(std::move(settings)).result;
+    result.detail += all.write_reputations();
+    if (result.succeeded()) {
+      const auto written = all.write_report();
+      if (!written) tell(run_news::kind::problem, written.error());
+      update_record(
+          [&written](training_record& saved) { saved.finished = static_cast<bool>(written); });
+    }
+  } catch (const std::exception& e) {
+    result.stopped_by = stop_reason::node_failed;
+    result.detail = optimizers::failure_text(e);
+  }
+  running_ = false;
+  site_.ended(result);
+}
+
+void training_desk::update_record(const std::function<void(training_record&)>& change) {
+  const std::scoped_lock lock(record_mutex_);
+  change(record_);
+  tell(run_news::kind::problem, record_.write(what_.folder));
+}
+
+void training_desk::tell(run_news::kind what, const std::string& text) const {
+  if (what_.wishes.on_news && !text.empty()) what_.wishes.on_news({what, text});
+}
+
+std::uint64_t training_desk::change_rule(const web_json& said) {
+  const auto liars = said.value("byzantine", aggregation::byzantine_max(belief_.rule));
+  if (liars > 10'000'000) throw web_refusal(400, "invalid", "byzantine: 0 … 10000000");
+  const auto rule = aggregation::rule_options_by_name(said.value("rule", ""), liars);
+  if (!rule) throw web_refusal(400, "invalid", rule.error());
+  auto next = belief_;
+  next.rule = *rule;
+  if (said.contains("byzantine")) next.byzantine_ratio = 0;
+  const auto from = control_.change(next);
+  if (!from) throw web_refusal(400, "invalid", from.error());
+  belief_ = std::move(next);
+  return *from;
+}
+
+web_answer training_desk::change(const web_json& said) {
+  expect_keys(said, {"rule", "byzantine"});
+  const std::scoped_lock lock(mutex_);
+  if (!running_) throw web_refusal(409, "not_running", "no training runs");
+  const auto from = change_rule(said);
+  update_record([&said](training_record& saved) { saved.rule.update(said); });
+  return json_answer({{"from_round", from}});
+}
+
+void training_desk::stop() {
+  const std::scoped_lock lock(mutex_);
+  stopping_ = true;
+  if (trainer_.joinable()) trainer_.join();
+}
+
+std::vector<web_route> training_desk::routes() {
+  const auto begin = [this](const web_request& asked, const auto&) {
+    const auto said = parse_object(asked.body.empty() ? "{}" : asked.body);
+    expect_keys(said, {"set"});
+    start(said.value("set", web_json::object()));
+    return web_answer{202, "{}\n"};
+  };
+  return {{"POST", "/api/v1/training", begin},
+          {"PATCH", "/api/v1/training",
+           [this](const auto& asked, const auto&) { return change(parse_object(asked.body)); }},
+          {"DELETE", "/api/v1/training", [this](const auto&...) {
+             return stop(), web_answer{200, "{}\n"};
+           }}};
+}
+
+}  // namespace starling::deploy
