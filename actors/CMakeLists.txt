@@ -127,6 +127,7 @@ starling_library(actors
     calls/runtime/handler_actor.cpp
     external/work_signal_driver.cpp
     external/external_members_driver.cpp
+    external/process/process_member_driver.cpp
     host/postings/topics_driver.cpp
     host/bans/ban_list_driver.cpp
     host/bans/guest_log_driver.cpp
@@ -158,6 +159,13 @@ starling_library(actors
     metrics/swarm_metrics_driver.cpp
     node/member_actor.cpp
     supervisor/supervisor_actor.cpp
+    system/descriptor_driver.cpp
+    system/output_directory_driver.cpp
+    system/output_place_driver.cpp
+    system/passing_folder_driver.cpp
+    system/pending_file_driver.cpp
+    system/bounded_child_driver.cpp
+    system/child_driver.cpp
     task/host_data_driver.cpp
     task/root_evaluation_driver.cpp
     swarm/monitor/monitor_actor.cpp
@@ -166,9 +174,11 @@ starling_library(actors
     swarm/virtual_run_driver.cpp
   DEPENDS starling::messages starling::transports starling::aggregation starling::optimizers
   SHELL_DEPENDS CAF::core CAF::io CAF::openssl prometheus-cpp::core)
-target_link_libraries(starling_actors PRIVATE $<BUILD_INTERFACE:starling_msgpack>)
+target_link_libraries(starling_actors PRIVATE
+  $<BUILD_INTERFACE:starling_msgpack> $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 set_source_files_properties(metrics/swarm_metrics_driver.cpp PROPERTIES
   COMPILE_DEFINITIONS STARLING_VERSION="${PROJECT_VERSION}")
 
 starling_first_run_part(starling_actors adversary agent aggregator checkpoint compatibility control
-  external gateway jury link metrics node plan resources round supervisor swarm task topology vote)
+  external gateway jury link metrics node plan resources round supervisor swarm system task
+  topology vote)

@@ -160,9 +160,6 @@ starling_library(deploy
     library/extension/extensions.cpp
     library/extension/installed_model.cpp
     server/live/live_site_driver.cpp
-    process/bounded_child_driver.cpp
-    process/child_driver.cpp
-    process/process_member_driver.cpp
     jobs/sandbox/cell_driver.cpp
     jobs/sandbox/sandbox_driver.cpp
     jobs/sandbox/wabt_driver.cpp
@@ -177,7 +174,6 @@ starling_library(deploy
     fleet/provision/certificate_driver.cpp
     fleet/provision/provision_driver.cpp
     library/state/checkpoint_store_driver.cpp
-    files/descriptor_driver.cpp
     library/described_swarm.cpp
     library/guest_seat_driver.cpp
     library/model_record.cpp
@@ -187,10 +183,6 @@ starling_library(deploy
     library/whole_run.cpp
     library/start_exchange_driver.cpp
     library/state/key_file_driver.cpp
-    files/output_directory_driver.cpp
-    files/passing_folder_driver.cpp
-    files/output_place_driver.cpp
-    files/pending_file_driver.cpp
     experiments/sweep/sweep_runs_driver.cpp
     web/web_client_driver.cpp
     web/web_line_driver.cpp
@@ -276,7 +268,7 @@ if(NOT STARLING_PROGRAM)
 endif()
 
 starling_first_run_part(starling_deploy
-  assets config files gateway/agent_lines_driver library model report)
+  assets config gateway/agent_lines_driver library model report)
 starling_first_run_part(starling_program cli/flags cli/process cli/run_command)
 
 add_executable(starling cli/main.cpp)

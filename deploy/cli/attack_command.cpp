@@ -14,6 +14,7 @@
 #include <CLI/Formatter.hpp>
 
 #include "actors/swarm/prepare.hpp"
+#include "actors/system/output_directory_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/process/terminal_text.hpp"
@@ -23,7 +24,6 @@
 #include "deploy/experiments/attack/heat_map.hpp"
 #include "deploy/experiments/attack/results_json.hpp"
 #include "deploy/experiments/attack/tables.hpp"
-#include "deploy/files/output_directory_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "optimizers/kernels/blas.hpp"
@@ -184,7 +184,7 @@ int attack(const attack_arguments& a) {
   const auto g = read_grid_file(a.file, *overrides);
   if (!g) return refuse(g.error());
   const fs::path directory = directory_of(a);
-  output_directory claimed;
+  actors::output_directory claimed;
   if (const auto why = claimed.claim(directory.string()); !why.empty()) {
     return refuse("--out: " + why);
   }

@@ -2,10 +2,10 @@
 #include <memory>
 #include <string>
 
+#include "actors/system/output_place_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
-#include "deploy/files/output_place_driver.hpp"
 #include "deploy/model/onnx_export.hpp"
 #include "deploy/report/run_directory.hpp"
 

@@ -12,6 +12,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/system/output_place_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
@@ -19,7 +20,6 @@
 #include "deploy/cli/process/own_process.hpp"
 #include "deploy/cli/process/terminal_text.hpp"
 #include "deploy/config/swarm_file.hpp"
-#include "deploy/files/output_place_driver.hpp"
 #include "deploy/library/state/finished_run.hpp"
 #include "deploy/library/whole_run.hpp"
 #include "deploy/report/progress.hpp"
@@ -160,7 +160,7 @@ int run(const run_arguments& a) {
   if (!file) return refuse(file.error());
   if (a.json && a.json != "-") {
     if (const auto why = unwritable_file(*a.json); !why.empty()) return refuse_flag("--json", why);
-    remove_abandoned_parts(*a.json);
+    actors::remove_abandoned_parts(*a.json);
   }
   if (a.exit_zero_on_stop) count_stop_as_success();
   heed_end_signals();

@@ -14,9 +14,9 @@
 #include <poll.h>
 #include <unistd.h>
 
+#include "actors/system/child_driver.hpp"
 #include "deploy/fleet/guard.hpp"
 #include "deploy/fleet/node_watch_driver.hpp"
-#include "deploy/process/child_driver.hpp"
 
 namespace starling::deploy {
 namespace {
@@ -35,8 +35,8 @@ class stop_signals {
   stop_signals() {
     std::array<int, 2> ends{};
     if (::pipe2(ends.data(), O_CLOEXEC | O_NONBLOCK) != 0) throw std::runtime_error("no pipe");
-    reading_ = descriptor(ends[0]);
-    writing_ = descriptor(ends[1]);
+    reading_ = actors::descriptor(ends[0]);
+    writing_ = actors::descriptor(ends[1]);
     signal_pipe.store(ends[1]);
     handle(on_stop_signal);
     std::signal(SIGPIPE, SIG_IGN);
@@ -64,8 +64,8 @@ class stop_signals {
     for (const int one : {SIGINT, SIGTERM, SIGHUP}) std::signal(one, how);
   }
 
-  descriptor reading_;
-  descriptor writing_;
+  actors::descriptor reading_;
+  actors::descriptor writing_;
   int all_ = 0;
 };
 

@@ -30,7 +30,7 @@ std::string node_watch::start(const std::vector<std::string>& command, std::stri
   ran_ = false;
   owes_report_ = false;
   if (!log_) return (folder_ / "node.log").string() + ": cannot be written";
-  auto started = child::start(command);
+  auto started = actors::child::start(command);
   if (!started) return started.error();
   guard_ = *std::move(started);
   guard_->send(opening);

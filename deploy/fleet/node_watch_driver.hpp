@@ -11,9 +11,9 @@
 
 #include <poll.h>
 
+#include "actors/system/child_driver.hpp"
 #include "deploy/fleet/fleet_course.hpp"
 #include "deploy/fleet/guard_talk.hpp"
-#include "deploy/process/child_driver.hpp"
 
 namespace starling::deploy {
 
@@ -48,7 +48,7 @@ class node_watch {
   std::filesystem::path folder_;
   std::ostream* relay_;
   std::ofstream log_;
-  std::unique_ptr<child> guard_;
+  std::unique_ptr<actors::child> guard_;
   guard_talk talk_;
   std::string line_;  ///< Of what the node says, as far as it has come.
   std::string last_;  ///< The line before.

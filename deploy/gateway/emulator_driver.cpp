@@ -5,8 +5,8 @@
 #include <poll.h>
 
 #include "actors/plan/plug_ins.hpp"
-#include "deploy/files/passing_folder_driver.hpp"
-#include "deploy/process/child_driver.hpp"
+#include "actors/system/child_driver.hpp"
+#include "actors/system/passing_folder_driver.hpp"
 #include "transports/framing/cobs.hpp"
 
 namespace starling::deploy {
@@ -41,7 +41,7 @@ class emulated_board final : public transports::byte_pipe {
   void power(bool on) override {
     qemu_.reset();
     if (!on) return;
-    auto started = child::start(command_);
+    auto started = actors::child::start(command_);
     if (!started) throw std::runtime_error(started.error());
     qemu_ = *std::move(started);
     // Bytes that come before the UART is on would wait in the emulator.
@@ -69,9 +69,9 @@ class emulated_board final : public transports::byte_pipe {
     return true;
   }
 
-  passing_folder folder_;
+  actors::passing_folder folder_;
   std::vector<std::string> command_;
-  std::unique_ptr<child> qemu_;
+  std::unique_ptr<actors::child> qemu_;
   std::string echo_;
   std::string said_;
 };

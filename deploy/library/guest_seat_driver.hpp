@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <string>
 
-#include "deploy/files/passing_folder_driver.hpp"
+#include "actors/system/passing_folder_driver.hpp"
 #include "deploy/library/run_wishes.hpp"
 
 namespace starling::deploy {
@@ -21,7 +21,7 @@ class guest_seat {
   [[nodiscard]] host_flags host(host_flags with = {}) const;
 
  private:
-  passing_folder home_;
+  actors::passing_folder home_;
   host_flags said_;
 };
 

@@ -13,8 +13,8 @@
 #include "actors/host/caf/tls_files_driver.hpp"
 #include "actors/host/guests/seat.hpp"
 #include "actors/host/settings/host_counters.hpp"
+#include "actors/system/output_directory_driver.hpp"
 #include "deploy/config/swarm_file.hpp"
-#include "deploy/files/output_directory_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
@@ -109,7 +109,7 @@ std::optional<host_error> refuse_place(const host_flags& flags, const actors::pl
 std::optional<host_error> keep_letters(const host_flags& flags, actors::host_settings& settings,
                                        const news_listener& on_news) {
   if (!flags.evidence.empty()) {
-    auto why = output_directory().claim(flags.evidence);
+    auto why = actors::output_directory().claim(flags.evidence);
     if (!why.empty()) return host_error{"--evidence", {}, std::move(why)};
     settings.on_evidence = evidence_writer(flags.evidence, on_news);
   }

@@ -11,6 +11,7 @@
 #include "actors/checkpoint/resume.hpp"
 #include "actors/compatibility/table.hpp"
 #include "actors/external/external_members_driver.hpp"
+#include "actors/external/process/process_member_driver.hpp"
 #include "actors/host/settings/host_counters.hpp"
 #include "actors/metrics/checkpoint_metrics_driver.hpp"
 #include "actors/metrics/host_metrics_driver.hpp"
@@ -30,7 +31,6 @@
 #include "deploy/library/state/reputation_file.hpp"
 #include "deploy/model/onnx_embedder.hpp"
 #include "deploy/model/trained_model.hpp"
-#include "deploy/process/process_member_driver.hpp"
 #include "deploy/report/diagnosis/diagnosis.hpp"
 #include "deploy/report/members/deployment_view.hpp"
 #include "deploy/report/run_directory.hpp"
@@ -144,7 +144,7 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
   try {
     own = plug_ins_for(options_, std::move(own));
     if (own.strategies && (checkpoints_.writes() || wishes_.resume)) {
-      own.strategies = warning_of_unsaved_state(
+      own.strategies = actors::warning_of_unsaved_state(
           std::move(own.strategies),
           [this](const auto& text) { tell(run_news::kind::warning, text); });
     }

@@ -6,7 +6,7 @@
 
 #include "actors/swarm/prepare.hpp"
 #include "actors/swarm/swarm_driver.hpp"
-#include "deploy/files/output_directory_driver.hpp"
+#include "actors/system/output_directory_driver.hpp"
 #include "deploy/library/run_wishes.hpp"
 #include "deploy/library/state/checkpoint_news.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"
@@ -76,7 +76,7 @@ class whole_run {
   checkpoint_news news_;
   std::unique_ptr<actors::swarm_metrics> metrics_;
   std::shared_ptr<actors::agent_metrics> agents_;
-  output_directory folder_;
+  actors::output_directory folder_;
   actors::prepared ready_;
   std::shared_ptr<aggregation::reputation_books> books_;
   std::shared_ptr<const actors::host_settings> host_;

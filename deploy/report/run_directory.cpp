@@ -6,7 +6,7 @@
 #include <system_error>
 #include <utility>
 
-#include "deploy/files/pending_file_driver.hpp"
+#include "actors/system/pending_file_driver.hpp"
 #include "deploy/report/audit_lines.hpp"
 #include "deploy/report/html_report.hpp"
 #include "deploy/report/page/search/comparison.hpp"
@@ -99,7 +99,7 @@ messages::result<std::string, std::string> read_whole(const fs::path& path) {
 }
 
 outcome write_whole(const fs::path& path, std::string_view content) {
-  pending_file next(path);
+  actors::pending_file next(path);
   auto problem = next.write(content);
   if (problem.empty()) problem = next.publish(true);
   if (!problem.empty()) return failure{std::move(problem)};
@@ -115,7 +115,7 @@ outcome write_run_directory(const fs::path& directory, const report_input& input
   if (error) return failure{complaint(directory, "cannot be made a directory", error)};
   std::string problem;  // the first; a file that has no room may leave some for the next
   const auto write = [&](const char* name, const std::string& content) {
-    remove_abandoned_parts(directory / name);
+    actors::remove_abandoned_parts(directory / name);
     const auto done = write_whole(directory / name, content);
     if (!done && problem.empty()) problem = done.error();
   };

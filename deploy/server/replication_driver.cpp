@@ -4,9 +4,9 @@
 
 #include <sodium/crypto_box.h>
 
+#include "actors/system/bounded_child_driver.hpp"
 #include "deploy/jobs/stamps_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
-#include "deploy/process/bounded_child_driver.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/web/web_client_driver.hpp"
 #include "deploy/web/web_json.hpp"
@@ -41,7 +41,8 @@ struct approved_machine {
     web_client line(address, "", "");
     const auto waiting = signed_by(peer, "standby", parse_object(line.ask({"GET", "/standby"})));
     if (ticket.empty()) {
-      bounded_child invite({this_program(), "invite", "--key", wanted.key, "--", wanted.swarm});
+      actors::bounded_child invite(
+          {actors::this_program(), "invite", "--key", wanted.key, "--", wanted.swarm});
       invite.talk(transports::now() + std::chrono::minutes(1), [] { return false; });
       if (invite->ended() != 0) throw std::runtime_error(invite.err);
       ticket = invite.out.substr(0, invite.out.find('\n'));

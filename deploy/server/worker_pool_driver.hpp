@@ -2,7 +2,7 @@
 
 #include <list>
 
-#include "deploy/process/bounded_child_driver.hpp"
+#include "actors/system/bounded_child_driver.hpp"
 #include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy {
@@ -13,14 +13,14 @@ struct worker_pool {
   std::vector<std::string> command{};
   std::size_t workers_max = 0;
   std::size_t load_mark = 2;  ///< Open shards for each worker.
-  std::list<bounded_child> running{};
+  std::list<actors::bounded_child> running{};
   messages::time_point next_start{};
 
   /// Starts one a second at most.
   void adjust(std::size_t shards_open, std::size_t workers,
               const std::function<void(const std::string&)>& tell) {
     const auto now = transports::now();
-    running.remove_if([&](bounded_child& one) {
+    running.remove_if([&](actors::bounded_child& one) {
       const auto status = one->ended();
       const auto said = one->read_err();
       if (status)

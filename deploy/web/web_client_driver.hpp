@@ -19,7 +19,7 @@ class web_client {
   std::string address_;
   std::string token_;
   tls_context tls_;
-  descriptor socket_;
+  actors::descriptor socket_;
   std::optional<web_line> line_;
 };
 

@@ -74,7 +74,7 @@ tls_context tls_for_client(const std::string& authority) {
   return made;
 }
 
-descriptor web_socket(const std::string& address, bool listens) {
+actors::descriptor web_socket(const std::string& address, bool listens) {
   const auto at = host_and_port(address);
   addrinfo wanted{};
   addrinfo* found = nullptr;
@@ -86,7 +86,7 @@ descriptor web_socket(const std::string& address, bool listens) {
   }
   const std::unique_ptr<addrinfo, void (*)(addrinfo*)> all(found, ::freeaddrinfo);
   for (; found != nullptr; found = found->ai_next) {
-    descriptor made(::socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    actors::descriptor made(::socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
     const int s = made.number(), yes = 1;
     const timeval patience{5, 0};
     ::setsockopt(s, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);

@@ -2,7 +2,7 @@
 
 #include <memory>
 
-#include "deploy/files/descriptor_driver.hpp"
+#include "actors/system/descriptor_driver.hpp"
 #include "deploy/web/web_message.hpp"
 #include "messages/types/time.hpp"
 
@@ -22,7 +22,7 @@ tls_context tls_for_server(const std::string& certificate, const std::string& ke
 tls_context tls_for_client(const std::string& authority);
 
 /// A TCP socket that listens at HOST:PORT, or is connected to it. Throws: line_broken.
-descriptor web_socket(const std::string& address, bool listens);
+actors::descriptor web_socket(const std::string& address, bool listens);
 
 /// HTTP/1.1 on one connection, for a thread that may wait. A message has 30 seconds, and one more
 /// for each 64 KiB. All throw line_broken, or web_refusal for what is no HTTP or too long.

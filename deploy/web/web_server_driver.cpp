@@ -11,7 +11,8 @@ namespace starling::deploy {
 namespace {
 
 /// Host and port in digits, by `getsockname` or `getpeername`.
-std::pair<std::string, std::string> end_of(const descriptor& socket, decltype(::getsockname) ask) {
+std::pair<std::string, std::string> end_of(const actors::descriptor& socket,
+                                           decltype(::getsockname) ask) {
   sockaddr_storage at{};
   socklen_t size = sizeof at;
   char host[NI_MAXHOST]{}, port[NI_MAXSERV]{};
@@ -62,7 +63,7 @@ bool web_server::ends_within(std::chrono::milliseconds time) {
 void web_server::accept() {
   static const auto guests_max =
       static_cast<std::size_t>(std::min(2048L, ::sysconf(_SC_OPEN_MAX) / 2));
-  descriptor socket(::accept4(door_.number(), nullptr, nullptr, SOCK_CLOEXEC));
+  actors::descriptor socket(::accept4(door_.number(), nullptr, nullptr, SOCK_CLOEXEC));
   if (!socket.open()) return static_cast<void>(ends_within(std::chrono::milliseconds(50)));
   std::unique_lock lock(mutex_);
   const auto has_room = [this] { return guests_.size() < guests_max; };

@@ -44,7 +44,7 @@ class web_server {
 
  private:
   struct guest : web_visit {
-    descriptor socket;
+    actors::descriptor socket;
     bool known = false;
     std::size_t body_bytes = 0;
   };
@@ -56,7 +56,7 @@ class web_server {
   bool ends_within(std::chrono::milliseconds time);
 
   tls_context tls_;
-  descriptor door_;
+  actors::descriptor door_;
   std::string url_;
   std::vector<web_route> routes_;
   mutable std::mutex mutex_;

@@ -9,10 +9,10 @@
 
 #include <unistd.h>
 
+#include "actors/system/output_place_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/config/suggestions/nearest.hpp"
 #include "deploy/config/value.hpp"
-#include "deploy/files/output_place_driver.hpp"
 
 namespace starling::deploy {
 
@@ -90,7 +90,7 @@ int refuse(const std::string& why, int status) {
 }
 
 std::string unwritable_file(const std::string& path) {
-  return why_unwritable(path);
+  return actors::why_unwritable(path);
 }
 
 }  // namespace starling::deploy

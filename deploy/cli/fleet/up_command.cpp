@@ -8,10 +8,10 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/system/output_directory_driver.hpp"
+#include "actors/system/pending_file_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
-#include "deploy/files/output_directory_driver.hpp"
-#include "deploy/files/pending_file_driver.hpp"
 #include "deploy/fleet/fleet_driver.hpp"
 #include "deploy/fleet/fleet_file.hpp"
 #include "deploy/fleet/fleet_plan.hpp"
@@ -39,7 +39,7 @@ int write_services(const up_arguments& a, const fleet& f) {
   for (const auto& one : service_files(f, a.image)) {
     const auto path = fs::path(a.services) / one.name;
     fs::create_directories(path.parent_path());
-    pending_file file(path);
+    actors::pending_file file(path);
     auto wrong = file.write(one.content, static_cast<fs::perms>(one.rights));
     if (wrong.empty()) wrong = file.publish(false);
     if (!wrong.empty()) return refuse(wrong, exit_failed);
@@ -78,7 +78,7 @@ int up(const up_arguments& a) {
     if (const auto why = unwritable_file(*a.json); !why.empty()) return refuse("--json: " + why);
   }
   for (const auto& host : file->hosts) {
-    output_directory folder;
+    actors::output_directory folder;
     if (const auto why = folder.claim((output / host.name).string()); !why.empty()) {
       return refuse("--report: " + why);
     }

@@ -4,10 +4,10 @@
 #include <CLI/Formatter.hpp>
 
 #include "actors/plan/plug_ins.hpp"
+#include "actors/system/pending_file_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/config/swarm_file.hpp"
-#include "deploy/files/pending_file_driver.hpp"
 #include "deploy/gateway/enrolment_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 
@@ -39,7 +39,7 @@ int enroll(const enroll_arguments& a) {
   try {
     using std::filesystem::perms;
     const auto page = page_for(a, file->options.radio);
-    pending_file out(a.output);
+    actors::pending_file out(a.output);
     auto wrong = out.write({reinterpret_cast<const char*>(&page), sizeof page},
                            perms::owner_read | perms::owner_write);
     if (wrong.empty()) wrong = out.publish(a.force);

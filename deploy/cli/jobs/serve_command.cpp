@@ -65,8 +65,8 @@ int serve(serve_arguments& a) try {
   if (!a.file.empty()) training.resume();
   auto routes = jobs.routes();
   std::ranges::move(training.routes(), std::back_inserter(routes));
-  a.pool.command = {this_program(), "worker", "--server",
-                    site.url(),     "--idle", std::to_string(a.idle_seconds)};
+  a.pool.command = {actors::this_program(),        "worker", "--server", site.url(), "--idle",
+                    std::to_string(a.idle_seconds)};
   std::ranges::copy(a.worker_words, std::back_inserter(a.pool.command));
   site.open({routes, [&] { return jobs.overview(); }, [&] { return jobs.metrics(); }});
   log_line("page at " + site.url() + "\nsigns as " + jobs.id());

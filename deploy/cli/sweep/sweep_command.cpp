@@ -10,6 +10,8 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/system/output_directory_driver.hpp"
+#include "actors/system/passing_folder_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/process/end_signals.hpp"
@@ -17,8 +19,6 @@
 #include "deploy/config/value.hpp"
 #include "deploy/experiments/sweep/sweep_page.hpp"
 #include "deploy/experiments/sweep/sweep_runs_driver.hpp"
-#include "deploy/files/output_directory_driver.hpp"
-#include "deploy/files/passing_folder_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "optimizers/machine/cores_driver.hpp"
@@ -119,10 +119,10 @@ int sweep_over(const sweep_arguments& a) {
   swarm_options first;
   auto s = plan_sweep(a, *common, first);
   if (!s) return refuse(s.error());
-  std::optional<passing_folder> passing;  // for runs that nobody wants to keep
+  std::optional<actors::passing_folder> passing;  // for runs that nobody wants to keep
   if (!a.report) passing.emplace();
   const std::string folder = a.report ? *a.report : passing->path().string();
-  output_directory claimed;
+  actors::output_directory claimed;
   if (const auto why = claimed.claim(folder); !why.empty()) return refuse("--report: " + why);
   heed_end_signals();
   work_has_begun();

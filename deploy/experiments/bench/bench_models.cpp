@@ -16,8 +16,8 @@
 #include "actors/jury/thread_workers_driver.hpp"
 #include "actors/swarm/prepare.hpp"
 #include "actors/swarm/swarm_driver.hpp"
+#include "actors/system/child_driver.hpp"
 #include "deploy/experiments/bench/bench.hpp"
-#include "deploy/process/child_driver.hpp"
 #include "optimizers/gradient/stepping_model.hpp"
 #include "optimizers/kernels/blas.hpp"
 #include "optimizers/machine/cores_driver.hpp"
@@ -75,7 +75,7 @@ class peer {
  public:
   explicit peer(const std::string& command) {
     std::istringstream words(command);
-    auto started = child::start({std::istream_iterator<std::string>(words), {}});
+    auto started = actors::child::start({std::istream_iterator<std::string>(words), {}});
     if (!started) throw invalid_swarm("--beside", started.error());
     program_ = *std::move(started);
   }
@@ -103,7 +103,7 @@ class peer {
   }
 
  private:
-  std::unique_ptr<child> program_;
+  std::unique_ptr<actors::child> program_;
 };
 
 /// Steps of one process until half a second is over: milliseconds of each.

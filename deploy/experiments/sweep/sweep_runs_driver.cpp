@@ -8,8 +8,8 @@
 
 #include <poll.h>
 
+#include "actors/system/child_driver.hpp"
 #include "deploy/config/value.hpp"
-#include "deploy/process/child_driver.hpp"
 #include "deploy/report/run_directory.hpp"
 
 namespace starling::deploy {
@@ -20,7 +20,7 @@ constexpr int look_every_ms = 100;
 
 struct job {
   sweep_run* run;
-  std::unique_ptr<child> process;
+  std::unique_ptr<actors::child> process;
   std::string said{};
 };
 
@@ -69,7 +69,7 @@ class workshop {
       words.insert(words.end(), {"--set", one.key + '=' + one.value});
     }
     words.insert(words.end(), {"--quiet", "--report", folder.string()});
-    auto made = child::start(words);
+    auto made = actors::child::start(words);
     if (!made) {
       run.why = made.error();
       settings_.on_run(run);

@@ -11,8 +11,8 @@
 #include "actors/host/guests/seat.hpp"
 #include "actors/host/settings/host_settings.hpp"
 #include "actors/metrics/gzip.hpp"
+#include "actors/system/pending_file_driver.hpp"
 #include "deploy/config/swarm_file.hpp"
-#include "deploy/files/pending_file_driver.hpp"
 #include "deploy/fleet/provision/certificate_driver.hpp"
 #include "deploy/fleet/provision/host_names.hpp"
 #include "deploy/fleet/provision/hosts_text.hpp"
@@ -80,7 +80,7 @@ std::string text_of(const fs::path& file) {
 /// Writes a file unless it says this already. Whether it was written.
 bool put(const fs::path& file, const std::string& content, unsigned rights) {
   if (is_there(file) && text_of(file) == content) return false;
-  pending_file next(file);
+  actors::pending_file next(file);
   auto problem = next.write(content, static_cast<fs::perms>(rights));
   if (problem.empty()) problem = next.publish(true);
   if (!problem.empty()) fail(std::move(problem));

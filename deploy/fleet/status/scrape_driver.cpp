@@ -15,8 +15,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "actors/system/child_driver.hpp"
 #include "deploy/fleet/guard.hpp"
-#include "deploy/process/child_driver.hpp"
 
 namespace starling::deploy {
 namespace {
@@ -47,8 +47,8 @@ struct address_list {
   }
 };
 
-messages::result<descriptor, std::string> connect_to(const std::string& address,
-                                                     clock::time_point until) {
+messages::result<actors::descriptor, std::string> connect_to(const std::string& address,
+                                                             clock::time_point until) {
   const auto colon = address.rfind(':');
   if (colon == address.npos) return failure{address + " is not HOST:PORT"};
   addrinfo hints{};
@@ -61,7 +61,8 @@ messages::result<descriptor, std::string> connect_to(const std::string& address,
   }
   int why = 0;
   for (const auto* one = found.first; one != nullptr; one = one->ai_next) {
-    descriptor line(::socket(one->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+    actors::descriptor line(
+        ::socket(one->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
     if (!line.open()) continue;
     why = ::connect(line.number(), one->ai_addr, one->ai_addrlen) == 0 ? 0 : errno;
     socklen_t size = sizeof why;
@@ -105,9 +106,9 @@ std::string last_line(std::string text) {
 
 answer ask_over_ssh(const fleet& f, const fleet_host& host) {
   const auto until = clock::now() + patience;
-  auto started = child::start(forward_command(f, host, host.metrics));
+  auto started = actors::child::start(forward_command(f, host, host.metrics));
   if (!started) return failure{started.error()};
-  child& ssh = **started;
+  actors::child& ssh = **started;
   ssh.send(scrape_request(host.metrics));
   std::string text;
   std::string said;

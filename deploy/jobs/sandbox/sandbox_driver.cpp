@@ -40,10 +40,10 @@ task_outcome sandbox::attempt(std::string_view input, const limits& within) {
                                    "OPENBLAS_NUM_THREADS=1"};  // no secret of the worker's
     if (const char* libraries = std::getenv("LD_LIBRARY_PATH"))
       words.push_back(std::string("LD_LIBRARY_PATH=") + libraries);
-    words.insert(words.end(), {this_program(), std::string(cell_word), engine(),
+    words.insert(words.end(), {actors::this_program(), std::string(cell_word), engine(),
                                std::to_string(form_.memory_mb), form_.sums ? "sum" : "bytes",
                                compiled_ ? (compiled_->path() / "task.so").string() : form_.entry});
-    cell_ = std::make_unique<bounded_child>(words);
+    cell_ = std::make_unique<actors::bounded_child>(words);
     if (module_ && !compiled_) {
       auto read = ask(*module_, within);
       if (read.status != task_status::ok) return read;
@@ -92,7 +92,7 @@ void sandbox::compile(const limits& within) {
   if (folder.empty()) return compiled_.reset();
   std::ofstream(folder / "task.wasm", std::ios::binary) << metered_;
   std::ofstream(folder / "engine.c") << asset("jobs/sandbox/compiled_task.c");
-  bounded_child compiler({"sh", "-c", script, folder});
+  actors::bounded_child compiler({"sh", "-c", script, folder});
   compiler.talk(transports::now() + std::chrono::minutes(2),
                 [&] { return within.meanwhile(), false; });
   if (compiler->ended() != 0) compiled_.reset();

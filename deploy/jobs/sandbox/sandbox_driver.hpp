@@ -1,8 +1,8 @@
 #pragma once
 
-#include "deploy/files/passing_folder_driver.hpp"
+#include "actors/system/bounded_child_driver.hpp"
+#include "actors/system/passing_folder_driver.hpp"
 #include "deploy/jobs/sandbox/task_run.hpp"
-#include "deploy/process/bounded_child_driver.hpp"
 
 namespace starling::deploy {
 
@@ -35,8 +35,8 @@ class sandbox {
   module_form form_;
   bool may_compile_;
   std::string metered_;
-  std::optional<passing_folder> compiled_;
-  std::unique_ptr<bounded_child> cell_;
+  std::optional<actors::passing_folder> compiled_;
+  std::unique_ptr<actors::bounded_child> cell_;
 };
 
 }  // namespace starling::deploy

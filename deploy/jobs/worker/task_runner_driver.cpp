@@ -36,7 +36,7 @@ task_outcome task_runner::run(const job& what, std::string_view input) {
 }
 
 task_outcome task_runner::run_command(const job& what) try {
-  const passing_folder folder;
+  const actors::passing_folder folder;
   if (folder.path().empty()) return {task_status::failed, "the worker has no temporary folder"};
   const auto in = folder.path() / "in", out = folder.path() / "out";
   create_directory(in);
@@ -48,10 +48,10 @@ task_outcome task_runner::run_command(const job& what) try {
       return {task_status::failed, written.error()};
     meanwhile();
   }
-  std::vector<std::string> words{"env", "-C", in, this_program()};
+  std::vector<std::string> words{"env", "-C", in, actors::this_program()};
   words.insert(words.end(), what.command.begin(), what.command.end());
   if (what.command[0] != "evaluate") words.insert(words.end(), {"--report", out});
-  bounded_child command(words);
+  actors::bounded_child command(words);
   command->end_input();
   const auto too_much = [&] { return meanwhile(), command.out.size() > web_body_bytes_max; };
   if (!command.talk(transports::now() + std::chrono::seconds(what.seconds), too_much))

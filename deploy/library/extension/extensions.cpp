@@ -5,10 +5,10 @@
 #include <utility>
 #include <variant>
 
+#include "actors/external/process/process_member_driver.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "deploy/devices/device_driver.hpp"
 #include "deploy/model/onnx_embedder.hpp"
-#include "deploy/process/process_member_driver.hpp"
 #include "deploy/torch/torch_door_driver.hpp"
 
 namespace starling {
@@ -78,7 +78,8 @@ actors::plug_ins plug_ins_for(const swarm_options& options, actors::plug_ins own
   if (program != nullptr && !options.own.contains("strategy") && !own.strategies) {
     own.strategies = [how = *program, nodes = options.nodes, seed = options.seed](
                          messages::node_id node) -> std::unique_ptr<optimizers::strategy> {
-      return std::make_unique<process_member>(how, process_place{node, nodes, seed});
+      return std::make_unique<actors::process_member>(how,
+                                                      actors::process_place{node, nodes, seed});
     };
   }
   const auto* module = std::get_if<model::torchscript>(&options.model);

@@ -4,7 +4,7 @@
 #include <system_error>
 #include <utility>
 
-#include "deploy/files/pending_file_driver.hpp"
+#include "actors/system/pending_file_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/report/run_directory.hpp"
@@ -54,15 +54,15 @@ messages::result<checkpoint_store, std::string> checkpoint_store::of(const swarm
 }
 
 std::string checkpoint_store::try_out() const {
-  if (auto problem = why_unwritable(path_); !problem.empty()) return problem;
-  remove_abandoned_parts(path_);
-  pending_file trial(path_);
+  if (auto problem = actors::why_unwritable(path_); !problem.empty()) return problem;
+  actors::remove_abandoned_parts(path_);
+  actors::pending_file trial(path_);
   return trial.place().as_it_is ? std::string() : trial.write("trial");
 }
 
 std::string checkpoint_store::keep_newer(messages::round_number start) const {
   std::error_code error;
-  const auto place = place_of(path_);
+  const auto place = actors::place_of(path_);
   const bool regular = !place.as_it_is && fs::is_regular_file(place.path, error);
   if (!regular || fs::is_empty(place.path, error)) return {};
   const auto old = read(path_);
@@ -86,7 +86,7 @@ std::string checkpoint_store::write(const actors::checkpoint& what) const try {
   auto bytes = checkpoint_bytes(what, swarm_.now, names_);
   if (key_) bytes = messages::seal_file(bytes, *key_, fresh_salt());
   if (!passphrase_.empty()) bytes = messages::with_salt(bytes, salt_);
-  pending_file next(path_, pending_file::reader::expected);
+  actors::pending_file next(path_, actors::pending_file::reader::expected);
   auto problem = next.write(bytes);
   return problem.empty() ? next.publish(true) : problem;
 } catch (const std::bad_alloc&) {

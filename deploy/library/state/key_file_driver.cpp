@@ -14,7 +14,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "deploy/files/pending_file_driver.hpp"
+#include "actors/system/pending_file_driver.hpp"
 
 namespace starling::deploy {
 
@@ -29,15 +29,15 @@ constexpr fs::perms everybody_reads = owner_only | fs::perms::group_read | fs::p
 /// key and loses nothing.
 bool is_in_the_way(const fs::path& path) {
   std::error_code error;
-  return fs::exists(fs::symlink_status(path, error)) && !place_of(path).as_it_is;
+  return fs::exists(fs::symlink_status(path, error)) && !actors::place_of(path).as_it_is;
 }
 
 /// The text of a file that its owner alone may read; wipe it after use.
 messages::result<std::string, std::string> read_secret(const fs::path& key_file) {
-  const descriptor file(::open(key_file.c_str(), O_RDONLY | O_CLOEXEC));
+  const actors::descriptor file(::open(key_file.c_str(), O_RDONLY | O_CLOEXEC));
   struct stat found {};
   if (!file.open() || ::fstat(file.number(), &found) != 0) {
-    return messages::failure{why(key_file, "cannot be read")};
+    return messages::failure{actors::why(key_file, "cannot be read")};
   }
   if (!S_ISREG(found.st_mode)) return messages::failure{key_file.string() + " is no file"};
   if ((found.st_mode & 077U) != 0) {
@@ -54,7 +54,7 @@ messages::result<std::string, std::string> read_secret(const fs::path& key_file)
     else if (got > 0)
       size += static_cast<std::size_t>(got);
   }
-  if (got < 0) return messages::failure{why(key_file, "cannot be read")};
+  if (got < 0) return messages::failure{actors::why(key_file, "cannot be read")};
   text.resize(size);
   return text;
 }
@@ -94,8 +94,8 @@ std::string write_key_files(const fs::path& key_file, const messages::identity_s
       return path.string() + " is there already; --force replaces it";
   }
   const messages::identity self(seeds.signing, seeds.agreement);
-  pending_file secret_part(key_file);
-  pending_file public_part(shown);
+  actors::pending_file secret_part(key_file);
+  actors::pending_file public_part(shown);
   std::string text = messages::secret_text(seeds);
   std::string problem = secret_part.write(text, owner_only);
   sodium_memzero(text.data(), text.size());
@@ -125,7 +125,7 @@ messages::file_key fresh_file_key() {
 }
 
 std::string write_file_key(const fs::path& key_file, const messages::file_key& key, bool replace) {
-  pending_file part(key_file);
+  actors::pending_file part(key_file);
   std::string text = messages::secret_text(key);
   std::string problem = part.write(text, owner_only);
   sodium_memzero(text.data(), text.size());

@@ -3,9 +3,9 @@
 
 #include <poll.h>
 
+#include "actors/system/child_driver.hpp"
 #include "deploy/experiments/bench/bench.hpp"
 #include "deploy/gateway/emulator_driver.hpp"
-#include "deploy/process/child_driver.hpp"
 #include "transports/framing/cobs.hpp"
 
 namespace starling::deploy {
@@ -16,7 +16,7 @@ namespace {
 std::string counted_by(const std::filesystem::path& image) {
   auto command = emulator_command(image);
   command.insert(command.end(), {"-no-reboot", "-icount", "shift=0,sleep=off"});
-  const auto started = child::start(command);
+  const auto started = actors::child::start(command);
   if (!started) throw std::runtime_error(started.error());
   transports::cobs_reader<256> frames;
   std::string lines;

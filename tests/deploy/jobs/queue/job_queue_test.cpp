@@ -4,7 +4,7 @@
 
 #include <thread>
 
-#include "deploy/files/passing_folder_driver.hpp"
+#include "actors/system/passing_folder_driver.hpp"
 #include "deploy/jobs/shares.hpp"
 #include "messages/types/random.hpp"
 #include "tests/support/places.hpp"
@@ -15,7 +15,7 @@ using namespace starling::deploy;
 namespace {
 
 struct queue_on_virtual_time {
-  passing_folder folder;
+  actors::passing_folder folder;
   database file{folder.path() / "jobs"};
   std::int64_t now = 1'000'000;
 
@@ -162,7 +162,7 @@ TEST_CASE_FIXTURE(queue_on_virtual_time,
 }
 
 TEST_CASE("a queue of format version 1 opens") {
-  const passing_folder folder;
+  const actors::passing_folder folder;
   copy_file(support::source_folder() / "tests/deploy/jobs/queue/version1.sqlite",
             folder.path() / "jobs");
   database file(folder.path() / "jobs");

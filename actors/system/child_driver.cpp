@@ -1,4 +1,4 @@
-#include "deploy/process/child_driver.hpp"
+#include "actors/system/child_driver.hpp"
 
 #include <array>
 #include <cerrno>
@@ -11,7 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-namespace starling::deploy {
+namespace starling::actors {
 namespace {
 
 struct pipe_ends {
@@ -137,4 +137,4 @@ std::optional<int> child::ended() {
   return status_;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

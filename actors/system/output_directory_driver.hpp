@@ -2,7 +2,7 @@
 
 #include <string>
 
-namespace starling::deploy {
+namespace starling::actors {
 
 /// A directory to write into, made where it is missing.
 class output_directory {
@@ -16,4 +16,4 @@ class output_directory {
   std::string made_;  ///< Empty where it was there before.
 };
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

@@ -1,4 +1,4 @@
-#include "deploy/process/bounded_child_driver.hpp"
+#include "actors/system/bounded_child_driver.hpp"
 
 #include <stdexcept>
 
@@ -7,7 +7,7 @@
 
 #include "transports/channel/now_driver.hpp"
 
-namespace starling::deploy {
+namespace starling::actors {
 
 std::string this_program() {
   return "/proc/" + std::to_string(::getpid()) + "/exe";
@@ -38,4 +38,4 @@ bool bounded_child::talk(messages::time_point deadline, const std::function<bool
   return true;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

@@ -1,6 +1,6 @@
 #pragma once
 
-namespace starling::deploy {
+namespace starling::actors {
 
 /// A file descriptor that is closed at the end.
 class descriptor {
@@ -20,4 +20,4 @@ class descriptor {
   int number_;
 };
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

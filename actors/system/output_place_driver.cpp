@@ -1,4 +1,4 @@
-#include "deploy/files/output_place_driver.hpp"
+#include "actors/system/output_place_driver.hpp"
 
 #include <cerrno>
 #include <charconv>
@@ -11,9 +11,9 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-#include "deploy/files/pending_file_driver.hpp"
+#include "actors/system/pending_file_driver.hpp"
 
-namespace starling::deploy {
+namespace starling::actors {
 
 namespace fs = std::filesystem;
 
@@ -113,4 +113,4 @@ void remove_abandoned_parts(const fs::path& output) {
   }
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

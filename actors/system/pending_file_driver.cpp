@@ -1,4 +1,4 @@
-#include "deploy/files/pending_file_driver.hpp"
+#include "actors/system/pending_file_driver.hpp"
 
 #include <cerrno>
 #include <climits>
@@ -12,7 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-namespace starling::deploy {
+namespace starling::actors {
 
 namespace fs = std::filesystem;
 
@@ -142,4 +142,4 @@ std::string pending_file::publish(bool replace) {
   return {};
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

@@ -1,10 +1,10 @@
-#include "deploy/files/descriptor_driver.hpp"
+#include "actors/system/descriptor_driver.hpp"
 
 #include <utility>
 
 #include <unistd.h>
 
-namespace starling::deploy {
+namespace starling::actors {
 
 descriptor& descriptor::operator=(descriptor&& other) noexcept {
   std::swap(number_, other.number_);
@@ -16,4 +16,4 @@ void descriptor::close() {
   number_ = -1;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

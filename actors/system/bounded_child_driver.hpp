@@ -2,10 +2,10 @@
 
 #include <functional>
 
-#include "deploy/process/child_driver.hpp"
+#include "actors/system/child_driver.hpp"
 #include "messages/types/time.hpp"
 
-namespace starling::deploy {
+namespace starling::actors {
 
 /// The path by which another process starts this very program, also after its file was replaced.
 std::string this_program();
@@ -30,4 +30,4 @@ class bounded_child {
   std::unique_ptr<child> process_;
 };
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

@@ -1,4 +1,4 @@
-#include "deploy/files/output_directory_driver.hpp"
+#include "actors/system/output_directory_driver.hpp"
 
 #include <cerrno>
 #include <filesystem>
@@ -6,7 +6,7 @@
 
 #include <unistd.h>
 
-namespace starling::deploy {
+namespace starling::actors {
 
 namespace fs = std::filesystem;
 
@@ -37,4 +37,4 @@ void output_directory::release() const {
   if (!made_.empty()) fs::remove(made_, ignored);  // only while it is empty
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

@@ -5,10 +5,10 @@
 #include <string>
 #include <string_view>
 
-#include "deploy/files/descriptor_driver.hpp"
-#include "deploy/files/output_place_driver.hpp"
+#include "actors/system/descriptor_driver.hpp"
+#include "actors/system/output_place_driver.hpp"
 
-namespace starling::deploy {
+namespace starling::actors {
 
 /// All that the program writes into a file whose name somebody gave it.
 ///
@@ -49,4 +49,4 @@ class pending_file {
 /// "PATH: WHAT: " and what the operating system said last.
 std::string why(const std::filesystem::path& path, const char* what);
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

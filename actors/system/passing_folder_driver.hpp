@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-namespace starling::deploy {
+namespace starling::actors {
 
 /// A folder among the system's temporary ones that this user alone can read, for as long as this
 /// lives.
@@ -19,4 +19,4 @@ class passing_folder {
   std::filesystem::path path_;
 };
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

@@ -1,4 +1,4 @@
-#include "deploy/files/pending_file_driver.hpp"
+#include "actors/system/pending_file_driver.hpp"
 
 #include <doctest/doctest.h>
 
@@ -12,7 +12,7 @@
 
 #include "tests/support/scratch_folder.hpp"
 
-using starling::deploy::pending_file;
+using starling::actors::pending_file;
 namespace fs = std::filesystem;
 
 namespace {
@@ -119,7 +119,7 @@ TEST_CASE("parts that a killed process left are removed, others are not") {
   }
   pending_file other(here.path() / "state");
   REQUIRE(other.write("being written").empty());
-  starling::deploy::remove_abandoned_parts(here.path() / "state");
+  starling::actors::remove_abandoned_parts(here.path() / "state");
   CHECK_FALSE(fs::exists(here.path() / ("state.part-" + std::to_string(nobody))));
   for (const char* name : {"state.part-", "state.part-1x", "state.part", "other.part-4194305"}) {
     CHECK(here.text(name) == "mine");
@@ -129,7 +129,7 @@ TEST_CASE("parts that a killed process left are removed, others are not") {
 }
 
 TEST_CASE("what could not be written is known before there is anything to write") {
-  using starling::deploy::why_unwritable;
+  using starling::actors::why_unwritable;
   const support::scratch_folder here;
   CHECK(why_unwritable(here.path() / "new").empty());
   CHECK(why_unwritable("/dev/null").empty());

@@ -1,10 +1,10 @@
-#include "deploy/files/passing_folder_driver.hpp"
+#include "actors/system/passing_folder_driver.hpp"
 
 #include <cstdlib>
 #include <string>
 #include <system_error>
 
-namespace starling::deploy {
+namespace starling::actors {
 
 passing_folder::passing_folder() {
   std::string name = (std::filesystem::temp_directory_path() / "starling-XXXXXX").string();
@@ -16,4 +16,4 @@ passing_folder::~passing_folder() {
   if (!path_.empty()) std::filesystem::remove_all(path_, ignored);
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

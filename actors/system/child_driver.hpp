@@ -9,10 +9,10 @@
 
 #include <sys/types.h>
 
-#include "deploy/files/descriptor_driver.hpp"
+#include "actors/system/descriptor_driver.hpp"
 #include "messages/types/result.hpp"
 
-namespace starling::deploy {
+namespace starling::actors {
 
 /// Another program, in a process group of its own: Ctrl-C is for this one alone. When this is
 /// destroyed, its stdin ends, it is asked to end, and waited for.
@@ -59,4 +59,4 @@ class child {
   std::optional<int> status_;
 };
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

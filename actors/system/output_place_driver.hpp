@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <string>
 
-namespace starling::deploy {
+namespace starling::actors {
 
 /// Where the name of an output leads, links followed, also to a file that is not there yet.
 struct output_place {
@@ -24,4 +24,4 @@ std::filesystem::path part_of(const std::filesystem::path& path);
 /// Removes what killed processes have left beside an output: parts of it that nobody writes.
 void remove_abandoned_parts(const std::filesystem::path& output);
 
-}  // namespace starling::deploy
+}  // namespace starling::actors
