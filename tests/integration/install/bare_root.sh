@@ -1,30 +1,35 @@
 #!/usr/bin/env bash
-# A Debian 12 with nothing installed, to begin where a user begins. Needs root and mmdebstrap.
-# Usage: bare_root.sh make FOLDER                  from the package sources of this machine
+# A Debian with nothing installed, to begin where a user begins. Needs root and mmdebstrap.
+# Usage: bare_root.sh make FOLDER [12|13]          from the package sources of this machine
 #        bare_root.sh run FOLDER COPY <SCRIPT      in a copy of it, which is removed again
 # In the copy, /outside shows the folder that OUTSIDE names, read-only, and /ccache is the compile
 # cache of this machine. Mounts and processes are in namespaces that end with this script.
 set -euo pipefail
 
-# Debian's own sources here, as lines for apt; none where this is not Debian 12.
+declare -A codenames=([12]=bookworm [13]=trixie)
+
+# sources CODENAME: this machine's Debian mirrors, as lines for apt that name that release. Prints
+# nothing on another distribution, where mmdebstrap then uses its default mirror.
 sources() {
+  local own
+  own=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
   # shellcheck disable=SC2016 # apt fills these in
   apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) $(COMPONENT)' \
-    'Created-By: Packages' 'Origin: Debian' | grep ' bookworm' || true
+    'Created-By: Packages' 'Origin: Debian' | sed -n "s/ ${own:-none}/ $1/p"
 }
 
 make() {
-  local root=$1
-  [ -n "$(sources)" ] || apt-get -qq update
+  local root=$1 codename=${codenames[${2:-12}]:?the release is 12 or 13}
+  [ -n "$(sources "$codename")" ] || apt-get -qq update
   scratch=$(mktemp -d)
   trap 'rm -rf "$scratch"' EXIT
-  sources >"$scratch/sources.list"
+  sources "$codename" >"$scratch/sources.list"
   # Proxies, and whatever else it takes to reach them.
   apt-config dump | grep -E '^Acquire::(http|https|ftp|Check-[A-Za-z-]*|Retries)(::| ")' \
     >"$scratch/apt.conf" || true
   rm -rf "$root"
   mkdir -p "$(dirname "$root")"
-  set -- bookworm "$root.partial"
+  set -- "$codename" "$root.partial"
   [ ! -s "$scratch/sources.list" ] || set -- "$@" "$scratch/sources.list"
   rm -rf "$root.partial"
   mmdebstrap --quiet --mode=root --variant=minbase --aptopt="$scratch/apt.conf" "$@"
