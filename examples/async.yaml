@@ -1,4 +1,4 @@
-# Nobody waits: each node adopts what has come, older work weighs less.
+# Asynchronous rounds: each node aggregates the updates it has, and stale ones get less weight.
 swarm:
   name: async
   nodes: 10
@@ -11,7 +11,7 @@ topology:
 rounds:
   max: 100
   mode: asynchronous
-  staleness_max: 8          # more rounds behind: refused
+  staleness_max: 8          # updates that are more rounds behind are rejected
   staleness_exponent: 0.5   # weight (1 + staleness)^-0.5
 
 model:
@@ -32,7 +32,7 @@ data:
 aggregation:
   rule: mean
 
-# The work of a round takes 20 ms, three times as long on two of the nodes.
+# A round's work takes 20 ms, and three times as long on two of the nodes.
 faults:
   work: 20ms
   slow: 2

@@ -1,4 +1,4 @@
-# A quarter of twenty nodes send loud noise; Multi-Krum picks whom to believe.
+# Five of twenty nodes send strong Gaussian noise; Multi-Krum excludes their updates.
 swarm:
   name: byzantine
   nodes: 20
@@ -26,7 +26,7 @@ data:
   samples: 20000
   partition: {kind: iid}
 
-# Withstands 5 of 20 (2 f + 3 = 13 are needed); averages the 10 closest to each other.
+# Tolerates 5 Byzantine nodes (needs n >= 2 f + 3 = 13); averages the 10 most central updates.
 aggregation:
   rule: multi_krum
   byzantine: 5

@@ -1,6 +1,7 @@
-# Ten nodes learn to read handwritten digits with a small convolutional network; two of them lie.
-# The folder with the four MNIST files, raw or gzipped, beside this file.
-# Elsewhere: starling run cnn.yaml --set data.path=FOLDER
+# Ten nodes, two of them Byzantine, train a small convolutional network on MNIST.
+#
+# Put the four MNIST files, raw or gzipped, in the directory mnist next to this file, or run:
+# starling run cnn.yaml --set data.path=DIR
 swarm: {name: cnn, nodes: 10, seed: 7}
 topology: {kind: mesh}
 rounds: {max: 40, deadline: 60s}

@@ -1,6 +1,8 @@
-# DiLoCo on three machines, beside two liars: AdamW inside, Nesterov's momentum outside, an exchange
-# every 50 steps, and no server. `starling run` tries it in one process; `starling provision` makes
-# keys and start scripts for the machines, as docs/guides/deploy.md says.
+# DiLoCo on three machines without a server; two of the nine nodes are Byzantine.
+#
+# The inner optimizer is AdamW, the outer one is Nesterov momentum, and nodes exchange updates
+# every 50 steps. `starling run` tries it in one process. `starling provision` creates keys and
+# start scripts for the machines: see docs/guides/deploy.md.
 swarm: {name: diloco, nodes: 9, seed: 7}
 topology: {kind: mesh}
 rounds: {max: 20, deadline: 1min}

@@ -1,5 +1,6 @@
-# Three machines learn to write like their own text files with one decoder; no line leaves its machine.
-# `starling provision` makes the keys and start scripts; docs/guides/deploy.md has the way.
+# Three machines train one GPT-style language model, each on a text file that stays local.
+#
+# `starling provision` creates the keys and start scripts: see docs/guides/deploy.md.
 swarm: {name: distributed, nodes: 3, seed: 7}
 topology: {kind: mesh}
 rounds: {max: 200, deadline: 10min}

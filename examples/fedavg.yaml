@@ -1,15 +1,15 @@
-# FedAvg as published (McMahan et al., AISTATS 2017): 100 nodes, a tenth of them each round, one
-# epoch of batches of 10.
+# FedAvg as published (McMahan et al., AISTATS 2017): 100 nodes, 10 % sampled per round, one
+# local epoch with batch size 10.
 swarm:
   name: fedavg
   nodes: 100
   seed: 7
 
-# All nodes report to one aggregator.
+# All nodes send their updates to one aggregator.
 topology:
   kind: star
 
-# Ends at 97 % on the test set, or after 200 rounds.
+# Stops at 97 % test accuracy, or after 200 rounds.
 rounds:
   max: 200
   sample: 0.1
@@ -26,13 +26,13 @@ strategy:
   batch: 10
   local_epochs: 1
 
-# The folder with the four MNIST files, beside this file (or --set data.path=FOLDER).
-# For the paper's uneven division: {kind: labels_per_node, labels: 2}, learning_rate: 0.05, max: 664
+# The directory with the four MNIST files, next to this file (or --set data.path=DIR).
+# The paper's non-IID split: {kind: labels_per_node, labels: 2}, learning_rate: 0.05, max: 664
 data:
   kind: idx
   path: mnist
   partition: {kind: iid}
 
-# Weighted by the samples each has learned from.
+# Updates are weighted by their number of training examples.
 aggregation:
   rule: mean

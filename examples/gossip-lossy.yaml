@@ -1,11 +1,11 @@
-# Gossip over bad links: lost, doubled, overtaken and late messages, and a swarm that falls apart
-# for a while.
+# Gossip over unreliable links: lost, duplicated, reordered and delayed messages, and a
+# temporary network partition.
 swarm:
   name: gossip-lossy
   nodes: 16
   seed: 7
 
-# Three others each round; those who are told answer.
+# Each node sends to three random peers per round, and they reply (push-pull).
 topology:
   kind: gossip
   fanout: 3
@@ -44,7 +44,7 @@ links:
     latency: 20ms
     jitter: 10ms
     bandwidth: 100Mbit/s
-    # From the second to the fourth second the two halves do not hear each other.
+    # From second 2 to second 4, the two halves cannot reach each other.
     partitions:
       - start: 2s
         end: 4s

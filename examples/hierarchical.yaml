@@ -1,4 +1,4 @@
-# 64 nodes below a tree of aggregators: eight aggregators of eight nodes each, and a root.
+# Hierarchical aggregation of 64 nodes: eight aggregators with eight nodes each, and a root.
 swarm:
   name: hierarchical
   nodes: 64
@@ -28,6 +28,6 @@ data:
   samples: 30000
   partition: {kind: iid}
 
-# Proposals are combined at each level with their sample counts.
+# Each level averages its updates, weighted by their number of training examples.
 aggregation:
   rule: mean

@@ -1,5 +1,7 @@
-# Four nodes in one process learn to write like a text file with a small decoder; one of them lies.
-# A text of a megabyte or more, beside this file. Elsewhere: starling run local.yaml --set data.path=FILE
+# Four nodes in one process, one of them Byzantine, train a GPT-style language model.
+#
+# Put a text of at least 1 MB next to this file as book.txt, or run:
+# starling run local.yaml --set data.path=FILE
 swarm: {name: local, nodes: 4, seed: 7}
 topology: {kind: mesh}
 rounds: {max: 200, deadline: 5min}

@@ -1,15 +1,15 @@
-# Ten nodes gossip about MNIST over links like a shared wireless network.
+# Ten nodes train on MNIST by gossip, over links that emulate a shared wireless network.
 swarm:
   name: mnist
   nodes: 10
   seed: 7
 
-# Each round every node tells two others, drawn anew.
+# In each round, every node sends its update to two newly sampled peers.
 topology:
   kind: gossip
   fanout: 2
 
-# Everyone expected is waited for; what was lost is asked for after a quarter of the deadline.
+# A round waits for all expected updates. Lost ones are requested after a quarter of the deadline.
 rounds:
   max: 60
   quorum: 1.0
@@ -25,8 +25,8 @@ strategy:
   batch: 32
   local_epochs: 1
 
-# The folder with the four MNIST files, raw or gzipped, beside this file.
-# Elsewhere: starling run mnist.yaml --set data.path=FOLDER
+# Put the four MNIST files, raw or gzipped, in the directory mnist next to this file, or run:
+# starling run mnist.yaml --set data.path=DIR
 data:
   kind: idx
   path: mnist

@@ -1,6 +1,6 @@
-# Thirty particles on a ring minimise Rastrigin's function.
+# Particle swarm optimisation: thirty particles on a ring minimise the Rastrigin function.
 swarm: {name: pso, nodes: 30, seed: 7}
-# Who hears whom is the neighbourhood: a mesh is gbest, a ring is lbest.
+# The topology defines the neighbourhood: a mesh is gbest, a ring is lbest.
 topology: {kind: ring}
 rounds: {max: 200}
 strategy: {kind: pso, variant: constriction}

@@ -1,7 +1,9 @@
-# Four Cortex-M boards in QEMU learn 8 x 8 digits beside three servers, over LoRa and BLE. One board
-# reboots, one lies, one goes silent. deploy/firmware/build.sh builds their images.
+# Four Cortex-M boards in QEMU and three servers train on 8 x 8 digits, over LoRa and BLE.
+#
+# One board reboots, one is Byzantine and one goes silent. deploy/firmware/build.sh builds their
+# firmware images.
 swarm: {name: radio_fleet, nodes: 7, seed: 7}
-# The gateway combines the four agents into one update; another aggregator has the servers.
+# The gateway aggregates the four agents into one update. A second aggregator has the servers.
 topology: {kind: hierarchical, layers: 2, branching: 4}
 rounds: {max: 20, deadline: 12s}
 model: {kind: mlp, layers: [64, 32, 10]}
@@ -9,7 +11,7 @@ strategy: {kind: sgd, learning_rate: 0.3, batch: 16, local_steps: 100, schedule:
 data: {kind: digits, side: 8, samples: 20000}
 aggregation: {rule: trimmed_mean, byzantine_ratio: 0.25}
 radio:
-  speed: 10000  # at 51 bytes a packet and 1 % duty, a round takes hours
+  speed: 10000  # at 51 bytes per packet and a 1 % duty cycle, a round takes hours
   agents:
     - {name: field, port: "qemu:mps2-an385", arithmetic: fixed, link: lora, loss: 0.1,
        coding: int4, top_k: 600, reboots_in: 8}

@@ -1,6 +1,7 @@
-# Ten nodes learn to read handwritten digits with a small residual network; two of them lie.
-# The folder with the four MNIST files, raw or gzipped, beside this file.
-# Elsewhere: starling run resnet.yaml --set data.path=FOLDER
+# Ten nodes, two of them Byzantine, train a small residual network on MNIST.
+#
+# Put the four MNIST files, raw or gzipped, in the directory mnist next to this file, or run:
+# starling run resnet.yaml --set data.path=DIR
 swarm: {name: resnet, nodes: 10, seed: 7}
 topology: {kind: mesh}
 rounds: {max: 45, deadline: 60s}

@@ -1,4 +1,4 @@
-# Three of ten nodes are away each round and one is ten times slower; rounds close all the same.
+# Stragglers: three of ten nodes are absent in each round, and one is ten times slower.
 swarm:
   name: stragglers
   nodes: 10
@@ -7,7 +7,7 @@ swarm:
 topology:
   kind: mesh
 
-# The deadline follows recent arrivals: their median and four median absolute deviations.
+# The deadline adapts to recent arrival times: their median plus four median absolute deviations.
 rounds:
   max: 60
   mode: semi_synchronous
@@ -34,7 +34,7 @@ data:
 aggregation:
   rule: mean
 
-# Node 9 is also away for rounds 10 to 19, and node 5's actor crashes once.
+# Node 9 is also absent in rounds 10 to 19, and node 5's actor crashes once.
 faults:
   absent: 0.3
   work: 20ms

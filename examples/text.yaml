@@ -1,6 +1,7 @@
-# Ten nodes learn to write like a text file with a small transformer; two of them lie.
-# A text of a megabyte or more, beside this file; texts/make_calls.py writes one.
-# Elsewhere: starling run text.yaml --set data.path=FILE
+# Ten nodes, two of them Byzantine, train a small transformer language model on a text file.
+#
+# Put a text of at least 1 MB next to this file as book.txt (texts/make_calls.py writes one), or
+# run: starling run text.yaml --set data.path=FILE
 swarm: {name: text, nodes: 10, seed: 7}
 topology: {kind: mesh}
 rounds: {max: 30, deadline: 60s}

@@ -1,9 +1,9 @@
-# Three of ten nodes lie, on MNIST: starling attack mnist_n10_f3.yaml --set data.path=FOLDER
+# MNIST with 3 Byzantine nodes of 10: starling attack mnist_n10_f3.yaml --set data.path=DIR
 #
-# What other frameworks are measured with, so that their figures and these can be laid side by side.
-# The step here is v = 0.9 v + g, w -= rate · v; with m = 0.9 m + 0.1 g the same rate is called 0.5,
-# and a clipping radius of 1 around m is 0.5 around parameters. What is called a sign flip there
-# reverses the mean of the honest, here inner product 1.
+# This is the setup that other frameworks are measured with, so the results can be compared.
+# Momentum here is v = 0.9 v + g, w -= rate · v. In the form m = 0.9 m + 0.1 g, the same learning
+# rate is 0.5, and a clipping radius of 1 on m corresponds to 0.5 on parameters. Their "sign flip"
+# reverses the mean of the honest updates, which is "inner product 1" here.
 swarm:
   swarm: {name: mnist_n10_f3, nodes: 10}
   topology: {kind: star}

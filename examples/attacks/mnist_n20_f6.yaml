@@ -1,8 +1,8 @@
-# Six of twenty nodes lie, on MNIST: starling attack mnist_n20_f6.yaml --set data.path=FOLDER
+# MNIST with 6 Byzantine nodes of 20: starling attack mnist_n20_f6.yaml --set data.path=DIR
 #
-# One mini-batch a round and momentum at the nodes. The step here is v = 0.9 v + g, w -= rate · v;
-# with m = 0.9 m + 0.1 g the same rate is called 0.5. Proposals are parameters, so what is a
-# radius or a deviation of gradients elsewhere is half of it here.
+# Nodes take one mini-batch step per round, with momentum: v = 0.9 v + g, w -= rate · v. In the
+# form m = 0.9 m + 0.1 g, the same learning rate is 0.5. Updates are parameters, so a radius or
+# standard deviation that is given for gradients elsewhere is halved here.
 swarm:
   swarm: {name: mnist_n20_f6, nodes: 20}
   topology: {kind: star}

@@ -1,5 +1,5 @@
-# Five of twenty-three nodes lie, on MNIST: starling attack mnist_n23_f5.yaml --set data.path=FOLDER
-# As mnist_n20_f6.yaml, with so few liars that Bulyan is legal: 4 f + 3 = 23.
+# MNIST with 5 Byzantine nodes of 23: starling attack mnist_n23_f5.yaml --set data.path=DIR
+# Like mnist_n20_f6.yaml, but with few enough Byzantine nodes for Bulyan: 4 f + 3 = 23.
 swarm:
   swarm: {name: mnist_n23_f5, nodes: 23}
   topology: {kind: star}

@@ -1,4 +1,4 @@
-# Three rules against three attacks, on drawn digits: some seconds.
+# Three aggregation rules against three attacks, on synthetic digits. It takes a few seconds.
 swarm:
   swarm: {name: quick, nodes: 11}
   topology: {kind: star}

@@ -1,5 +1,5 @@
-# Ten nodes without a server. Two are Byzantine: they send their update reversed and ten times
-# as long.
+# Ten nodes without a server. Two are Byzantine: they send their update reversed and scaled by
+# ten.
 swarm: {name: digits, nodes: 10}
 topology: {kind: mesh}
 adversaries: {count: 2, attack: sign_flip, scale: 10}

@@ -1,4 +1,4 @@
-# Each member learns in a program of its own; the swarm brings them together, beside two liars.
+# Each node trains in an external program. Two of the ten nodes are Byzantine.
 swarm: {name: process, nodes: 10}
 topology: {kind: mesh}
 rounds: {max: 30}

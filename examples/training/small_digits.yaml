@@ -1,5 +1,5 @@
-# Fifty-one particles on three nodes learn to read 8 x 8 digits: no gradient, only the loss of a
-# multilayer perceptron with 1,210 parameters. Two to four minutes; 20 rounds show that it works.
+# Gradient-free training: 51 particles on three nodes minimise the loss of an MLP with 1,210
+# parameters on 8 x 8 digits. It takes two to four minutes; 20 rounds show that it works.
 swarm: {name: small_digits, nodes: 3, seed: 1}
 topology: {kind: gossip, fanout: 1}
 rounds: {max: 12000, deadline: 0s}
@@ -7,6 +7,6 @@ model: {kind: mlp, layers: [64, 16, 10]}
 data: {kind: digits, side: 8, samples: 3000}
 objective: {kind: training_loss, width: 1}
 strategy: {kind: pso, particles: 17}
-# Nobody lies here, and an evaluation is dear.
+# There are no Byzantine nodes and evaluations are expensive, so reported values are not verified.
 aggregation: {rule: best, verify: {best: false, share: 0}}
 evaluation: {every: 600}
