@@ -26,11 +26,11 @@ group wheel 17 \
   '^(pyproject|cmake/|CMake|deploy/(python/|(environment|packages)\.sh)|tests/python/wheel/)' \
   git
 group torch 2 \
-  '^(deploy/torch|optimizers/(models|gradient))/|/torch_test' \
+  '^(optimizers/torch|optimizers/(models|gradient))/|/torch_test' \
   'libtorch-dev python3-torch' \
   -DSTARLING_TORCH=ON
 group devices 1 \
-  '^(tests/)?(deploy/devices|optimizers/kernels)/' \
+  '^(tests/)?(optimizers/devices|optimizers/kernels)/' \
   'libclblast1 pocl-opencl-icd'
 group serve 4 \
   '^deploy/(serve|jobs|worker|sandbox|web|live|schedulers|systemd|monitoring|containers)/|/serve/' \

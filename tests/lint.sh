@@ -29,7 +29,7 @@ lint() {
 }
 tidy() {
   local torch=OFF
-  if [[ " $* " == *" deploy/torch/"* ]]; then
+  if [[ " $* " == *" optimizers/torch/"* ]]; then
     install_missing libtorch-dev
     torch=ON
   fi

@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "actors/reports/audit_record.hpp"
-#include "actors/reports/held_out_figures.hpp"
 #include "messages/types/refusal.hpp"
 #include "messages/types/strong.hpp"
 #include "messages/types/tensor.hpp"
+#include "optimizers/inference/metrics/held_out_figures.hpp"
 
 namespace starling {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "actors/plan/swarm_options.hpp"
-#include "actors/reports/held_out_figures.hpp"
+#include "optimizers/inference/metrics/held_out_figures.hpp"
 
 namespace starling::actors {
 

@@ -1,9 +1,9 @@
 #include "actors/task/optimizing.hpp"
 
 #include "actors/resources/memory_needs.hpp"
-#include "actors/task/held_out.hpp"
 #include "actors/task/learning.hpp"
 #include "optimizers/gradient/gradient_walker.hpp"
+#include "optimizers/inference/metrics/held_out.hpp"
 #include "optimizers/particle.hpp"
 #include "optimizers/problems/catalogue.hpp"
 #include "optimizers/problems/model_objective.hpp"

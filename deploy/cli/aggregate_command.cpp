@@ -20,9 +20,9 @@
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/config/swarm_file.hpp"
-#include "deploy/report/npy.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "optimizers/datasets/array/npy.hpp"
+#include "optimizers/inference/npy.hpp"
 
 namespace starling::deploy {
 

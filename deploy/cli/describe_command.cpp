@@ -15,9 +15,9 @@
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/experiments/bench/bench.hpp"
 #include "deploy/library/extension/extensions.hpp"
-#include "deploy/model/summary.hpp"
-#include "deploy/model/trained_model.hpp"
 #include "deploy/report/figures/figures.hpp"
+#include "deploy/report/model_summary.hpp"
+#include "optimizers/inference/model_loader.hpp"
 
 namespace starling::deploy {
 

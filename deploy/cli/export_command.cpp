@@ -6,8 +6,8 @@
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
-#include "deploy/model/onnx_export.hpp"
 #include "deploy/report/run_directory.hpp"
+#include "optimizers/onnx/onnx_export.hpp"
 
 namespace starling::deploy {
 

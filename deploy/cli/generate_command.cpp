@@ -5,8 +5,8 @@
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
-#include "deploy/model/generation.hpp"
 #include "deploy/report/figures/figures.hpp"
+#include "optimizers/inference/generation.hpp"
 
 namespace starling::deploy {
 

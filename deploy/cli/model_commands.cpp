@@ -16,11 +16,11 @@
 #include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/config/value.hpp"
-#include "deploy/model/judgement.hpp"
-#include "deploy/model/model_examples.hpp"
-#include "deploy/model/predictions.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
+#include "optimizers/inference/metrics/judgement.hpp"
+#include "optimizers/inference/model_examples.hpp"
+#include "optimizers/inference/predictions.hpp"
 
 namespace starling::deploy {
 

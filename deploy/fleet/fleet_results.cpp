@@ -5,8 +5,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "deploy/fleet/text_table.hpp"
 #include "deploy/report/figures/figures.hpp"
+#include "deploy/report/figures/text_table.hpp"
 #include "deploy/report/run_directory.hpp"
 
 namespace starling::deploy {

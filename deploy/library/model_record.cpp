@@ -3,11 +3,11 @@
 #include <variant>
 
 #include "deploy/library/extension/installed_model.hpp"
-#include "deploy/model/inputs/held_out_rows.hpp"
-#include "deploy/model/model_notes.hpp"
-#include "deploy/model/onnx_embedder.hpp"
-#include "deploy/model/own_model.hpp"
-#include "deploy/report/safetensors.hpp"
+#include "optimizers/inference/inputs/held_out_rows.hpp"
+#include "optimizers/inference/model/model_notes.hpp"
+#include "optimizers/inference/model/own_model.hpp"
+#include "optimizers/inference/model/safetensors.hpp"
+#include "optimizers/onnx/onnx_embedder.hpp"
 
 namespace starling::deploy {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "deploy/library/extension/installed_model.hpp"
-#include "deploy/model/model_examples.hpp"
+#include "optimizers/inference/model_examples.hpp"
 
 namespace starling {
 

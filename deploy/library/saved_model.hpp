@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "deploy/model/predictions.hpp"
-#include "deploy/model/trained_model.hpp"
+#include "optimizers/inference/model_loader.hpp"
+#include "optimizers/inference/predictions.hpp"
 
 namespace starling {
 

@@ -29,16 +29,16 @@
 #include "deploy/library/own_host_driver.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/reputation_file.hpp"
-#include "deploy/model/onnx_embedder.hpp"
-#include "deploy/model/trained_model.hpp"
 #include "deploy/report/diagnosis/diagnosis.hpp"
 #include "deploy/report/members/deployment_view.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "messages/types/content_hash.hpp"
+#include "optimizers/inference/model_loader.hpp"
 #include "optimizers/machine/blas_buffers.hpp"
 #include "optimizers/machine/cores_driver.hpp"
 #include "optimizers/machine/memory.hpp"
 #include "optimizers/models/partial_model.hpp"
+#include "optimizers/onnx/onnx_embedder.hpp"
 
 namespace starling::deploy {
 

@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "deploy/library/saved_model.hpp"
-#include "deploy/model/model_examples.hpp"
 #include "deploy/python/arrays_driver.hpp"
 #include "deploy/python/module_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
+#include "optimizers/inference/model_examples.hpp"
 
 namespace starling::python {
 

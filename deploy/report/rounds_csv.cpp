@@ -5,7 +5,7 @@
 #include <cmath>
 #include <set>
 
-#include "deploy/report/figures/csv_field.hpp"
+#include "messages/text/csv_field.hpp"
 
 namespace starling::deploy {
 

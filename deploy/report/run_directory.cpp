@@ -12,7 +12,7 @@
 #include "deploy/report/page/search/comparison.hpp"
 #include "deploy/report/rounds_csv.hpp"
 #include "deploy/report/run_json.hpp"
-#include "deploy/report/safetensors.hpp"
+#include "optimizers/inference/model/safetensors.hpp"
 #include "optimizers/machine/memory.hpp"
 
 namespace starling::deploy {

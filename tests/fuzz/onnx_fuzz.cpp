@@ -2,7 +2,7 @@
 #include <stdexcept>
 #include <string_view>
 
-#include "deploy/onnx/onnx_file.hpp"
+#include "optimizers/onnx/format/onnx_file.hpp"
 
 /// Any bytes are a graph or refused with a sentence.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "deploy/model/trained_model.hpp"
+#include "optimizers/inference/model_loader.hpp"
 
 namespace starling::deploy {
 

@@ -15,10 +15,10 @@
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/report/figures/figures.hpp"
-#include "deploy/report/npy.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "messages/codec/decode.hpp"
 #include "messages/security/octets.hpp"
+#include "optimizers/inference/npy.hpp"
 
 namespace starling::deploy {
 

@@ -17,7 +17,7 @@
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/fleet/provision/hosts_text.hpp"
 #include "deploy/fleet/provision/provision_driver.hpp"
-#include "deploy/fleet/text_table.hpp"
+#include "deploy/report/figures/text_table.hpp"
 #include "deploy/report/run_directory.hpp"
 
 namespace starling::deploy {

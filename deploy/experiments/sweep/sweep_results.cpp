@@ -7,9 +7,9 @@
 #include <limits>
 #include <numeric>
 
-#include "deploy/fleet/text_table.hpp"
-#include "deploy/report/figures/csv_field.hpp"
 #include "deploy/report/figures/figures.hpp"
+#include "deploy/report/figures/text_table.hpp"
+#include "messages/text/csv_field.hpp"
 
 namespace starling::deploy {
 

@@ -8,8 +8,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "deploy/fleet/text_table.hpp"
 #include "deploy/report/figures/figures.hpp"
+#include "deploy/report/figures/text_table.hpp"
 
 namespace starling::deploy {
 namespace {

@@ -7,9 +7,9 @@
 
 #include "actors/external/process/process_member_driver.hpp"
 #include "aggregation/catalogue/rules.hpp"
-#include "deploy/devices/device_driver.hpp"
-#include "deploy/model/onnx_embedder.hpp"
-#include "deploy/torch/torch_door_driver.hpp"
+#include "optimizers/devices/device_driver.hpp"
+#include "optimizers/onnx/onnx_embedder.hpp"
+#include "optimizers/torch/torch_door_driver.hpp"
 
 namespace starling {
 

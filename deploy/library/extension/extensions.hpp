@@ -12,8 +12,8 @@
 #include "deploy/jobs/sandbox/task_run.hpp"
 #include "deploy/library/extension/extension.hpp"
 #include "deploy/library/extension/setting.hpp"
-#include "deploy/onnx/onnx_form.hpp"
 #include "messages/compression/own_codec.hpp"
+#include "optimizers/onnx/onnx_form.hpp"
 
 namespace starling {
 

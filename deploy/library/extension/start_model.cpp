@@ -5,10 +5,10 @@
 #include <utility>
 #include <variant>
 
-#include "deploy/model/trained_model.hpp"
 #include "deploy/report/run_directory.hpp"
-#include "deploy/report/safetensors.hpp"
 #include "optimizers/federated/wrapping_strategy.hpp"
+#include "optimizers/inference/model/safetensors.hpp"
+#include "optimizers/inference/model_loader.hpp"
 
 namespace starling::deploy {
 

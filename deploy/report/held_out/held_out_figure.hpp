@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "actors/reports/held_out_figures.hpp"
+#include "optimizers/inference/metrics/held_out_figures.hpp"
 
 namespace starling::deploy {
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/reports/held_out_figures.hpp"
+#include "optimizers/inference/metrics/held_out_figures.hpp"
 
 namespace starling::deploy {
 

@@ -5,10 +5,10 @@
 #include "deploy/library/described_swarm.hpp"
 #include "deploy/library/saved_model.hpp"
 #include "deploy/library/swarm_builder.hpp"
-#include "deploy/model/judgement.hpp"
-#include "deploy/model/model_examples.hpp"
-#include "deploy/model/onnx_export.hpp"
 #include "messages/types/random.hpp"
+#include "optimizers/inference/metrics/judgement.hpp"
+#include "optimizers/inference/model_examples.hpp"
+#include "optimizers/onnx/onnx_export.hpp"
 #include "tests/support/scratch_folder.hpp"
 
 using namespace starling;

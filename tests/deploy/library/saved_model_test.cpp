@@ -4,7 +4,7 @@
 
 #include <stdexcept>
 
-#include "deploy/report/safetensors.hpp"
+#include "optimizers/inference/model/safetensors.hpp"
 #include "tests/support/scratch_folder.hpp"
 
 using starling::saved_model;

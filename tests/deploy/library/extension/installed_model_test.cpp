@@ -6,7 +6,7 @@
 
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/extension/extensions.hpp"
-#include "tests/deploy/model/nearest_mean.hpp"
+#include "tests/optimizers/inference/nearest_mean.hpp"
 
 using namespace starling;
 

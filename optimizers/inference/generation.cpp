@@ -1,0 +1,61 @@
+#include "optimizers/inference/generation.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+#include <vector>
+
+#include "messages/types/random.hpp"
+#include "optimizers/models/network.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+/// One of them, each as often as its share to the power of 1 / temperature says.
+std::size_t draw(std::vector<float> shares, double temperature, messages::random_source& random) {
+  const auto largest = std::ranges::max_element(shares);
+  if (temperature == 0) return static_cast<std::size_t>(largest - shares.begin());
+  const auto most = static_cast<double>(*largest);
+  double all = 0;
+  for (float& share : shares) {
+    share = static_cast<float>(std::pow(static_cast<double>(share) / most, 1 / temperature));
+    all += static_cast<double>(share);
+  }
+  double left = random.uniform() * all;
+  for (std::size_t i = 0; i < shares.size(); ++i) {
+    left -= static_cast<double>(shares[i]);
+    if (left < 0) return i;
+  }
+  return static_cast<std::size_t>(largest - shares.begin());
+}
+
+}  // namespace
+
+messages::result<std::string, std::string> generate(const trained_model& model,
+                                                    std::string_view prompt,
+                                                    const generation& how) {
+  const auto* reads = dynamic_cast<const optimizers::network*>(model.network.get());
+  const std::size_t vocabulary = model.words.vocabulary();
+  if (reads == nullptr || !reads->reads_text() || reads->layers().outputs().channels < vocabulary) {
+    return messages::failure{
+        std::string("the model has learned no text, as one does with data.kind text")};
+  }
+  if (prompt.empty()) return messages::failure{std::string("the prompt is empty")};
+  std::vector<float> tokens;
+  for (const auto token : model.words.tokens_of(prompt))
+    tokens.push_back(static_cast<float>(token));
+  messages::random_source random(how.seed);
+  std::string said;
+  while (said.size() < how.length) {
+    auto shares = reads->next(model.parameters.values(), tokens);
+    shares.resize(vocabulary);  // a decoder may have words that its text had not
+    const auto next = draw(std::move(shares), how.temperature, random);
+    tokens.push_back(static_cast<float>(next));
+    said += model.words.text_of(next);
+  }
+  said.resize(how.length);
+  return said;
+}
+
+}  // namespace starling::deploy

@@ -1,0 +1,27 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "optimizers/inference/model/safetensors.hpp"
+
+/// The hashes that reveal damage to a model file; see docs/reference/model-file.md. They are not
+/// signatures: anyone who can write the file can compute them again.
+namespace starling::deploy {
+
+/// Adds `metadata_version`, `tensor_order`, `content_hash` and `metadata_hash` to `metadata`.
+/// `blocks` tile `parameters`, ascending by offset.
+void add_hashes(std::map<std::string, std::string>& metadata,
+                const std::vector<parameter_block>& blocks, std::span<const float> parameters);
+
+/// Checks the file against its hashes and removes the keys of `add_hashes` from its metadata. What
+/// cannot be checked is added to its warnings. `converted_from`: the dtype of its tensors, if they
+/// were not all F32.
+///
+/// Returns why the file must be rejected, if it must.
+std::optional<std::string> check_hashes(safetensors_model& file, const std::string& converted_from);
+
+}  // namespace starling::deploy

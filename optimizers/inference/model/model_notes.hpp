@@ -1,0 +1,54 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "messages/types/result.hpp"
+#include "optimizers/datasets/schema/table_schema.hpp"
+#include "optimizers/datasets/text/byte_pairs.hpp"
+#include "optimizers/inference/inputs/input_range.hpp"
+#include "optimizers/inference/inputs/unit_factors.hpp"
+#include "optimizers/options.hpp"
+
+namespace starling::deploy {
+
+/// What a model's file says in its metadata, each as a string.
+using model_metadata = std::map<std::string, std::string>;
+
+/// What the tensors do not tell of a model: `activation` of the hidden layers, relu or tanh, and
+/// `output`: softmax, the probabilities of classes, or linear, a number. Of a network its layers as
+/// they are written in a swarm file, `stack`, the `shape` of an example, how many numbers it has,
+/// `features`, and how many the data asked for, `outputs`; of a text its `token_pairs`.
+model_metadata notes_on_model(const starling::model::options& model,
+                              const optimizers::dataset& learned);
+
+/// The preprocessing that `notes_on_data` does not know: `unit_factors`, `site_factors`, `site`,
+/// `input_min` and `input_max`. What does not apply is left out.
+model_metadata notes_on_inputs(const unit_factors& units, const input_range& range);
+
+/// `table_separator`, `table_decimal`, `table_header`, `table_encoding` and `table_sheet`, where
+/// the swarm file has set them.
+model_metadata notes_on_table_format(const dataset::options& data);
+
+/// The same, read back, with what `notes_on_data` has written.
+struct model_notes {
+  std::optional<starling::model::activation> activation;  ///< Nothing: the file does not say it.
+  std::optional<bool> classes;                            ///< Whether the output is softmax.
+  std::vector<std::string> stack;                         ///< Empty: fully connected layers.
+  std::vector<std::size_t> shape;                         ///< Empty: nobody has said.
+  std::vector<optimizers::token_pair> token_pairs;        ///< Empty: tokens are bytes.
+  optimizers::table_schema schema;
+  unit_factors units{};
+  input_range range{};
+  std::optional<optimizers::decision_threshold> threshold{};
+  dataset::csv table_format{};
+};
+
+/// Errors: one sentence where a value is not what it should be, or has another length than the
+///         model has inputs.
+messages::result<model_notes, std::string> read_model_notes(const model_metadata& metadata,
+                                                            std::size_t inputs);
+
+}  // namespace starling::deploy

@@ -1,0 +1,363 @@
+#include "optimizers/inference/model_loader.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <cstddef>
+#include <nlohmann/json.hpp>
+#include <stdexcept>
+#include <string_view>
+#include <system_error>
+#include <utility>
+
+#include "deploy/report/run_directory.hpp"
+#include "optimizers/gradient/gradient_learner.hpp"
+#include "optimizers/inference/model/model_notes.hpp"
+#include "optimizers/inference/model/own_model.hpp"
+#include "optimizers/inference/model/safetensors.hpp"
+#include "optimizers/models/catalogue.hpp"
+#include "optimizers/models/mlp.hpp"
+#include "optimizers/models/picture_inputs.hpp"
+#include "optimizers/onnx/format/external_data.hpp"
+#include "optimizers/onnx/onnx_embedder.hpp"
+#include "optimizers/onnx/onnx_import.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+using messages::failure;
+using messages::result;
+using starling::model::activation;
+
+constexpr const char* other_shape =
+    "this is no model of kind linear, softmax or mlp: its tensors are not layers.0.weight (outputs "
+    "× inputs), layers.0.bias (outputs) and so on. A TorchScript module or a model that a program "
+    "passed to the library needs that module or program";
+
+constexpr const char* other_stack =
+    "its tensors are not those of the layers that its metadata names in 'stack'";
+
+// starling/model.py recognises this message by its first words.
+constexpr const char* of_python_members =
+    "it holds the parameters of Python members, without their model: in Python, load "
+    "starling.load(PATH).state_dict() into that model";
+
+/// Reads only the header, since such a file may have dtypes that `from_safetensors` rejects.
+bool is_of_python_members(std::string_view bytes) {
+  if (!has_safetensors_header(bytes)) return false;
+  std::size_t size = 0;
+  for (std::size_t i = 8; i-- > 0;) size = size << 8U | static_cast<unsigned char>(bytes[i]);
+  const auto header = nlohmann::json::parse(bytes.substr(8, size), nullptr, false);
+  const nlohmann::json::json_pointer members("/__metadata__/members");
+  return header.is_object() && header.contains(members) && header[members] == "python";
+}
+
+const parameter_block* find_block(const safetensors_model& file, const std::string& name) {
+  const auto found =
+      std::ranges::find_if(file.layout, [&](const auto& block) { return block.name == name; });
+  return found == file.layout.end() ? nullptr : &*found;
+}
+
+/// Inputs, hidden layers, outputs; empty where the tensors are others.
+std::vector<std::size_t> layers_of(const safetensors_model& file) {
+  std::vector<std::size_t> sizes;
+  for (std::size_t i = 0; 2 * i < file.layout.size(); ++i) {
+    const auto* weight = find_block(file, "layers." + std::to_string(i) + ".weight");
+    const auto* bias = find_block(file, "layers." + std::to_string(i) + ".bias");
+    if (weight == nullptr || bias == nullptr || weight->shape.size() != 2) return {};
+    const std::size_t outputs = weight->shape[0];
+    const std::size_t inputs = weight->shape[1];
+    if (outputs == 0 || inputs == 0 || bias->shape != std::vector{outputs}) return {};
+    if (sizes.empty()) sizes.push_back(inputs);
+    if (sizes.back() != inputs) return {};
+    sizes.push_back(outputs);
+  }
+  return file.layout.size() % 2 == 0 ? sizes : std::vector<std::size_t>();
+}
+
+/// The parameters in the order of a model's blocks; empty where the file has others. `without`:
+/// what adapters hold that the file has not; empty: it has to have them.
+messages::tensor in_order(const safetensors_model& file, const optimizers::model& of,
+                          messages::tensor without = {}) {
+  const bool adapts = !without.empty();
+  if (!adapts && file.parameters.size() != of.dimension()) return {};
+  auto out = adapts ? std::move(without) : messages::tensor::uninitialised(of.dimension());
+  const auto to = out.mutate();
+  std::size_t taken = 0;
+  for (const auto& block : of.layout()) {
+    const auto* found = find_block(file, block.name);
+    if (found == nullptr && adapts && block.name.find(".lora_") != std::string::npos) continue;
+    ++taken;
+    if (found == nullptr || found->shape != block.shape) return {};
+    const auto from = file.parameters.values().subspan(found->offset, block.size());
+    std::ranges::copy(from, to.begin() + static_cast<std::ptrdiff_t>(block.offset));
+  }
+  return taken == file.layout.size() ? out : messages::tensor();
+}
+
+/// `name` becomes the file's own where `path` is a folder.
+result<safetensors_model, std::string> read_model_file(const std::filesystem::path& path,
+                                                       std::string& name) {
+  std::error_code error;
+  const bool folder = std::filesystem::is_directory(path, error);
+  const auto file_name = folder ? path / "model.safetensors" : path;
+  name = file_name.string();
+  if (folder && !std::filesystem::exists(file_name, error)) {
+    return failure{path.string() +
+                   ": holds no model.safetensors, as starling run --report leaves where a model is "
+                   "learned"};
+  }
+  const auto bytes = read_whole(file_name);
+  if (!bytes) return failure{bytes.error()};
+  auto file = from_safetensors(*bytes);
+  if (!file && is_of_python_members(*bytes)) return failure{name + ": " + of_python_members};
+  if (!file) {
+    return failure{name + (has_safetensors_header(*bytes) ? ": " : ": is no safetensors file: ") +
+                   file.error()};
+  }
+  const std::string prefix = name + ": ";
+  for (auto& warning : file->warnings) warning.insert(0, prefix);
+  return file;
+}
+
+/// "features" or "outputs" of a network; 0 where the file does not say it.
+std::size_t number_said(const safetensors_model& file, const char* key) {
+  const auto said = file.metadata.find(key);
+  std::size_t number = 0;
+  if (said == file.metadata.end()) return 0;
+  std::from_chars(said->second.data(), said->second.data() + said->second.size(), number);
+  return std::min<std::size_t>(number, optimizers::elements_max);
+}
+
+/// Of a network that does not say it, as many as its last layer has.
+std::size_t outputs_of_network(const safetensors_model& file) {
+  const std::size_t said = number_said(file, "outputs");
+  return said > 0 ? said : file.layout.back().shape.back();
+}
+
+template <class Network>
+void set_network(std::shared_ptr<const Network> made, trained_model& out) {
+  out.answers = made;
+  out.network = std::move(made);
+}
+
+/// Names the classes that have none. Returns whether the model has classes at all.
+result<bool, std::string> name_outputs(model_notes& notes, std::size_t outputs) {
+  auto& names = notes.schema.classes;
+  const bool classes = notes.classes.value_or(outputs > 1 || !names.empty());
+  if (classes ? names.size() > outputs : outputs != 1 || !names.empty()) {
+    return failure{"the model has " + std::to_string(outputs) + " outputs, which do not fit " +
+                   (classes ? std::to_string(names.size()) + " classes" : "one real target")};
+  }
+  if (classes && names.empty()) {
+    for (std::size_t i = 0; i < outputs; ++i) names.push_back(std::to_string(i));
+  }
+  if (notes.threshold && (names.size() < 2 || notes.threshold->positive >= names.size())) {
+    return failure{std::string("its metadata 'positive_class' must be one of the classes")};
+  }
+  return classes;
+}
+
+void take_notes(const safetensors_model& file, model_notes notes, trained_model& out) {
+  out.schema = std::move(notes.schema);
+  out.words = optimizers::byte_pairs(std::move(notes.token_pairs));
+  out.units = std::move(notes.units);
+  out.range = std::move(notes.range);
+  out.threshold = notes.threshold;
+  out.table_format = std::move(notes.table_format);
+  out.warnings.insert(out.warnings.begin(), file.warnings.begin(), file.warnings.end());
+}
+
+/// A model without a network where the file is not one of a program's own.
+result<trained_model, std::string> to_own_model(const safetensors_model& file,
+                                                const model_factory& make) {
+  constexpr std::size_t features_max = std::size_t{1} << 26U;
+  const auto stored = file.metadata.find("own_model");
+  const bool named = stored != file.metadata.end();
+  const auto section =
+      named ? nlohmann::json::parse(stored->second, nullptr, false) : nlohmann::json("");
+  const auto features = number_said(file, "features");
+  const auto outputs = number_said(file, "outputs");
+  if (!make || !section.is_string() || features == 0 || features > features_max || outputs == 0 ||
+      outputs > optimizers::classes_max) {
+    if (!named) return trained_model();
+    return failure{
+        std::string("this model is of a kind that a program has added; use the program "
+                    "that trained it")};
+  }
+  auto notes = read_model_notes(file.metadata, features);
+  if (!notes) return failure{notes.error()};
+  const auto classes = name_outputs(*notes, outputs);
+  if (!classes) return failure{classes.error()};
+  const optimizers::dataset like{.name = "saved model",
+                                 .features = features,
+                                 .classes = *classes ? outputs : 0,
+                                 .inputs = std::vector<float>(features),
+                                 .targets = {0},
+                                 .class_names = notes->schema.classes,
+                                 .feature_names = notes->schema.inputs,
+                                 .target_name = notes->schema.label,
+                                 .shape = notes->shape};
+  trained_model out;
+  try {
+    out.network = make(section.get<std::string>(), like);
+  } catch (const std::exception& why) {
+    return failure{std::string(why.what())};
+  }
+  if (!out.network) return out;
+  out.parameters = in_order(file, *out.network);
+  if (out.parameters.empty() || out.network->features() != features) {
+    return failure{std::string("its tensors are not those of the program's model")};
+  }
+  if (differs_from_trained(*out.network, file.metadata)) {
+    out.warnings.emplace_back(
+        "the program's model computes another loss than in training: its code has changed, or it "
+        "depends on the training examples");
+  }
+  if (!std::dynamic_pointer_cast<const optimizers::predictor>(out.network)) {
+    if (!*classes) {
+      return failure{
+          std::string("to predict a number, the model must be an optimizers::predictor")};
+    }
+    out.network = predicting_by_loss(out.network, outputs);
+  }
+  out.answers = std::dynamic_pointer_cast<const optimizers::predictor>(out.network);
+  take_notes(file, *std::move(notes), out);
+  return out;
+}
+
+result<trained_model, std::string> to_library_model(const safetensors_model& file,
+                                                    const std::filesystem::path& folder) {
+  const bool stack = file.metadata.contains("stack");
+  if (stack && (file.layout.empty() || file.layout.back().shape.empty())) {
+    return failure{std::string(other_stack)};
+  }
+  const auto layers = stack ? std::vector<std::size_t>() : layers_of(file);
+  if (!stack && layers.size() < 2) return failure{std::string(other_shape)};
+  const auto inputs = stack ? number_said(file, "features") : layers.front();
+  auto notes = read_model_notes(file.metadata, inputs);
+  if (!notes) return failure{notes.error()};
+  const std::size_t outputs = stack ? outputs_of_network(file) : layers.back();
+  const auto classes = name_outputs(*notes, outputs);
+  if (!classes) return failure{classes.error()};
+  const auto loss =
+      *classes ? optimizers::loss_kind::cross_entropy : optimizers::loss_kind::squared;
+  trained_model out;
+  if (const auto hash = file.metadata.find("embedder_hash"); hash != file.metadata.end()) {
+    const auto embedder = folder / embedder_file_name;
+    const auto found = embedder_hash(embedder);
+    if (!found) return failure{found.error()};
+    if (*found != hash->second) {
+      return failure{embedder.string() + " is damaged, or is not the embedder of this model"};
+    }
+  }
+  if (stack) {
+    auto built =
+        optimizers::build_network(notes->stack, notes->shape, inputs, outputs, loss,
+                                  {.embedder = onnx_embedder(folder / embedder_file_name)});
+    if (!built) return failure{built.error()};
+    out.reads_sentences =
+        notes->shape == std::vector<std::size_t>{1, inputs, 1} && !(*built)->reads_text();
+    out.wants_planes = optimizers::inputs_of(notes->shape, inputs).planes;
+    set_network(*std::move(built), out);
+  } else {
+    if (!notes->activation && layers.size() > 2) {
+      out.remarks.emplace_back(
+          "the model does not say how its hidden layers are activated: taken for relu");
+    }
+    set_network(std::make_shared<const optimizers::mlp>(
+                    layers, notes->activation.value_or(activation::relu), loss),
+                out);
+  }
+  out.parameters = in_order(file, *out.network);
+  if (out.parameters.empty()) return failure{std::string(other_stack)};
+  take_notes(file, *std::move(notes), out);
+  return out;
+}
+
+}  // namespace
+
+result<trained_model, std::string> to_trained_model(const safetensors_model& file,
+                                                    const std::filesystem::path& folder,
+                                                    const model_factory& own) {
+  if (const auto members = file.metadata.find("members");
+      members != file.metadata.end() && members->second == "python") {
+    return failure{std::string(of_python_members)};
+  }
+  if (!file.parameters.all_finite()) {
+    return failure{std::string("the model holds numbers that are not finite: its run diverged")};
+  }
+  auto model = to_own_model(file, own);
+  if (model && !model->network) return to_library_model(file, folder);
+  return model;
+}
+
+result<trained_model, std::string> read_trained_model(const std::filesystem::path& path,
+                                                      const model_factory& own) {
+  if (path.extension() == ".onnx") {
+    const auto bytes = read_whole(path);
+    if (!bytes) return failure{bytes.error()};
+    auto imported = from_onnx(*bytes, external_data_of(path));
+    if (!imported) return failure{path.string() + ": " + imported.error()};
+    return imported;
+  }
+  std::string name;
+  const auto file = read_model_file(path, name);
+  if (!file) return failure{file.error()};
+  const auto folder = std::filesystem::path(name).parent_path();
+  auto model = to_trained_model(*file, folder, own);
+  if (!model) return failure{name + ": " + model.error()};
+  model->folder = folder.empty() ? "." : folder;
+  return model;
+}
+
+result<messages::tensor, std::string> read_parameters(const std::filesystem::path& path,
+                                                      const optimizers::model& of) {
+  if (path.extension() == ".onnx") {
+    return failure{path.string() +
+                   ": a model of ONNX is asked, not trained: begin with the "
+                   "model.safetensors that it comes from, or with a TorchScript "
+                   "module"};
+  }
+  std::string name;
+  const auto file = read_model_file(path, name);
+  if (!file) return failure{file.error()};
+  if (!file->parameters.all_finite()) {
+    return failure{name + ": the model holds numbers that are not finite: its run diverged"};
+  }
+  auto found = in_order(*file, of, optimizers::initial_parameters(of, 1));
+  if (found.empty() && of.dimension() > 0) {
+    return failure{name + ": it is of another model: this one has " +
+                   std::to_string(of.dimension()) + " parameters in blocks of its own"};
+  }
+  return found;
+}
+
+std::vector<std::string> warnings_on_start(const std::filesystem::path& path,
+                                           const optimizers::data_split& data) {
+  std::string name;
+  auto file = read_model_file(path, name);
+  if (!file) return {};
+  auto warnings = std::move(file->warnings);
+  if (!data.train) return warnings;
+  const auto notes = read_model_notes(file->metadata, data.train->features);
+  if (!notes) return warnings;  // the parameters fit, and training needs nothing else
+  const auto differ = [](const auto& before, const auto& now) {
+    return !before.empty() && !now.empty() && before != now;
+  };
+  const bool other_inputs = differ(notes->schema.inputs, data.train->feature_names);
+  if (other_inputs || differ(notes->schema.classes, data.train->class_names)) {
+    warnings.push_back(name + ": it was trained on other " + (other_inputs ? "inputs" : "classes") +
+                       " than these data have, or in another order");
+  }
+  if (other_inputs) return warnings;
+  auto schema = notes->schema;
+  schema.scaling = data.scaling;
+  name += ": ";
+  for (const auto& warning : range_warnings(notes->range, schema, *data.train)) {
+    warnings.push_back(name + warning);
+  }
+  return warnings;
+}
+
+}  // namespace starling::deploy

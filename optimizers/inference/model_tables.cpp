@@ -1,0 +1,165 @@
+#include "optimizers/inference/model_tables.hpp"
+
+#include <array>
+#include <fstream>
+#include <iostream>
+#include <optional>
+#include <string_view>
+#include <system_error>
+#include <utility>
+
+#include "deploy/report/figures/figures.hpp"
+#include "optimizers/datasets/formats/xlsx.hpp"
+#include "optimizers/datasets/input_file.hpp"
+#include "optimizers/datasets/table/csv.hpp"
+#include "optimizers/datasets/text/sentences.hpp"
+#include "optimizers/inference/inputs/site_table.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+namespace fs = std::filesystem;
+using messages::failure;
+using messages::result;
+using optimizers::data_error;
+
+/// All that comes, as from a pipe.
+result<std::string, data_error> read_stream(std::istream& in) {
+  std::string bytes;
+  std::array<char, 1U << 16U> piece{};
+  while (in.read(piece.data(), piece.size()), in.gcount() > 0) {
+    bytes.append(piece.data(), static_cast<std::size_t>(in.gcount()));
+    if (bytes.size() <= optimizers::table_bytes_max) continue;
+    return failure{data_error{.expected = "at most 4 GiB", .found = "more"}};
+  }
+  return bytes;
+}
+
+result<std::string, data_error> read_bytes(const std::string& name) {
+  if (name == "-") return read_stream(std::cin);
+  std::error_code error;
+  const auto what = fs::status(name, error);
+  if (fs::exists(what) && !fs::is_regular_file(what) && !fs::is_directory(what)) {
+    std::ifstream pipe(name, std::ios::binary);
+    return read_stream(pipe);
+  }
+  auto file = optimizers::input_file::open(name);
+  if (!file) return failure{file.error()};
+  return file->rest(optimizers::table_bytes_max);
+}
+
+/// What the bytes are instead of a table; null where they may be one.
+const char* other_than_table(std::string_view bytes) {
+  if (bytes.starts_with("\x93NUMPY")) return "an array, which has to be a file";
+  if (bytes.starts_with("\x1f\x8b")) return "gzip, which has to be a file";
+  if (bytes.starts_with("PK\x03\x04") && !optimizers::is_workbook(bytes)) return "a ZIP archive";
+  return nullptr;
+}
+
+/// `given`, with the settings of `training` where it has none; nothing where that adds none.
+std::optional<dataset::csv> with_training_format(dataset::csv given, const dataset::csv& training) {
+  bool added = false;
+  const auto take = [&added]<class Value>(Value& setting, const Value& before) {
+    if (setting != Value() || before == Value()) return;
+    setting = before;
+    added = true;
+  };
+  take(given.separator, training.separator);
+  take(given.decimal, training.decimal);
+  take(given.header, training.header);
+  take(given.encoding, training.encoding);
+  take(given.sheet, training.sheet);
+  return added ? std::optional(std::move(given)) : std::nullopt;
+}
+
+result<model_examples, data_error> read_sentence_rows(std::string bytes, const trained_model& model,
+                                                      const examples_source& from) {
+  dataset::sentences how{.path = from.file,
+                         .label = from.label.empty() ? model.schema.label : from.label,
+                         .length = model.network->features(),
+                         .separator = from.written.separator,
+                         .encoding = from.written.encoding,
+                         .sheet = from.written.sheet};
+  if (from.written.header == dataset::csv::first_row::data) how.header = from.written.header;
+  auto read = optimizers::read_sentences(std::move(bytes), how, true);
+  if (!read) return failure{read.error()};
+  model_examples out;
+  out.label = read->target_name;
+  out.examples = *std::move(read);
+  return out;
+}
+
+result<model_examples, data_error> read_number_rows(std::string bytes, const trained_model& model,
+                                                    const examples_source& from,
+                                                    column_factors factors,
+                                                    const std::vector<held_out_split>& splits) {
+  auto schema = model.schema;
+  if (!from.label.empty()) schema.label = from.label;
+  auto units = model.units;
+  // The truth has its unit under any name.
+  const auto rename_label = [&](column_factors& of) {
+    if (const auto factor = of.extract(model.schema.label)) of[schema.label] = factor.mapped();
+  };
+  rename_label(factors);
+  rename_label(units.common);
+  for (auto& site : units.sites) rename_label(site.second);
+  const bool units_named = !from.site.empty() || !from.written.columns.empty();
+  auto read = units_named
+                  ? fit_table_with_factors(std::move(bytes), schema, from.written, factors)
+                  : fit_table_of_any_site(std::move(bytes), {schema, units, model.range, splits},
+                                          from.written);
+  if (!read) return failure{read.error()};
+  model_examples out{
+      std::move(read->examples), std::move(read->label), {}, std::move(read->remarks)};
+  if (const auto& empty = read->empty_rows; !empty.empty()) {
+    out.warnings.push_back(grouped(empty.size()) +
+                           (empty.size() == 1 ? " row has no input at all, row "
+                                              : " rows have no input at all, first row ") +
+                           grouped(empty.front() + 1) +
+                           ": the answer there rests on filled-in values alone");
+  }
+  return out;
+}
+
+}  // namespace
+
+bool is_workbook_file(const std::string& name) {
+  if (name.ends_with(".npz")) return false;  // these may be large
+  const auto bytes = read_bytes(name);
+  return bytes && optimizers::is_workbook(*bytes);
+}
+
+result<model_examples, data_error> read_model_table(const trained_model& model,
+                                                    const examples_source& from,
+                                                    const column_factors& factors,
+                                                    const std::vector<held_out_split>& splits) {
+  auto source = from;
+  source.written.path = from.file == "-" ? "standard input" : from.file;
+  const auto reject = [&](const std::string& expected, const std::string& found) {
+    return failure{data_error{.file = source.written.path.string(),
+                              .expected = expected,
+                              .found = found,
+                              .unit = data_error::place::line}};
+  };
+  auto bytes = from.table ? result<std::string, data_error>(std::string(*from.table))
+                          : read_bytes(from.file);
+  if (!bytes) return reject(bytes.error().expected, bytes.error().found);
+  if (const char* other = other_than_table(*bytes)) return reject("a table", other);
+  const auto read = [&](std::string text) {
+    return model.reads_sentences
+               ? read_sentence_rows(std::move(text), model, source)
+               : read_number_rows(std::move(text), model, source, factors, splits);
+  };
+  const auto as_in_training = with_training_format(source.written, model.table_format);
+  if (!as_in_training) return read(*std::move(bytes));
+  auto first = read(*bytes);
+  if (first) return first;
+  source.written = *as_in_training;
+  auto second = read(*std::move(bytes));
+  if (!second) return first;
+  second->remarks.emplace_back("read with the table settings of training, such as data.decimal");
+  return second;
+}
+
+}  // namespace starling::deploy

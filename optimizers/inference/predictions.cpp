@@ -1,0 +1,134 @@
+#include "optimizers/inference/predictions.hpp"
+
+#include <array>
+#include <charconv>
+#include <cstddef>
+#include <nlohmann/json.hpp>
+#include <span>
+
+#include "deploy/report/figures/figures.hpp"
+#include "messages/text/csv_field.hpp"
+#include "optimizers/imbalance/decision_threshold.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+/// Six digits are enough for a probability.
+void append_probability(std::string& out, float p) {
+  std::array<char, 32> buffer{};
+  out.append(buffer.data(), std::to_chars(buffer.data(), buffer.data() + buffer.size(), p,
+                                          std::chars_format::general, 6)
+                                .ptr);
+}
+
+/// As many digits as it takes to read the number back.
+void append_number(std::string& out, float x) {
+  std::array<char, 32> buffer{};
+  out.append(buffer.data(), std::to_chars(buffer.data(), buffer.data() + buffer.size(), x).ptr);
+}
+
+/// JSON itself escapes only the control characters of ASCII.
+std::string json_text(const std::string& text) {
+  const bool escape_all = printable(text) != text;
+  return nlohmann::json(text).dump(-1, ' ', escape_all, nlohmann::json::error_handler_t::replace);
+}
+
+/// The words for each class, made once; of a number none.
+template <class Quote>
+std::vector<std::string> quoted_classes(const predictions& said, Quote quote) {
+  std::vector<std::string> out;
+  for (const auto& name : said.classes) out.push_back(quote(name));
+  return out;
+}
+
+std::span<const float> probabilities_of(const predictions& said, std::size_t example) {
+  const std::size_t classes = said.probabilities.empty() ? 0 : said.classes.size();
+  return std::span(said.probabilities).subspan(example * classes, classes);
+}
+
+}  // namespace
+
+predictions predict(const trained_model& model, const optimizers::dataset& examples) {
+  predictions out;
+  out.target = model.schema.label;
+  out.classes = model.schema.classes;
+  const optimizers::batch all{examples.inputs, examples.targets};
+  out.answers = model.answers->predict(model.parameters.values(), all);
+  out.probabilities = model.answers->probabilities(model.parameters.values(), all);
+  if (out.classes.empty()) {
+    const auto& scaled = model.schema.target;
+    for (float& y : out.answers) {
+      y = static_cast<float>(double{y} / double{scaled.factor} + double{scaled.offset});
+    }
+    return out;
+  }
+  const std::size_t outputs =
+      out.answers.empty() ? out.classes.size() : out.probabilities.size() / out.answers.size();
+  while (out.classes.size() < outputs) {  // nothing was learned for these
+    out.classes.push_back("output " + std::to_string(out.classes.size() + 1));
+  }
+  if (model.threshold && model.threshold->probability > 0 && !out.probabilities.empty()) {
+    for (std::size_t i = 0; i < out.answers.size(); ++i) {
+      out.answers[i] = static_cast<float>(decide(probabilities_of(out, i), *model.threshold));
+    }
+  }
+  return out;
+}
+
+std::string to_csv(const predictions& said) {
+  std::string out = said.files.empty() ? "predicted" : "file,predicted";
+  if (said.answers.empty() || !said.probabilities.empty()) {
+    for (const auto& name : said.classes) out += ',' + csv_field("p_" + name);
+  }
+  out += '\n';
+  const auto names = quoted_classes(said, csv_field);
+  for (std::size_t i = 0; i < said.answers.size(); ++i) {
+    if (!said.files.empty()) out += csv_field(said.files[i]) + ',';
+    if (names.empty()) {
+      append_number(out, said.answers[i]);
+    } else {
+      out += names[static_cast<std::size_t>(said.answers[i])];
+      for (const float p : probabilities_of(said, i)) {
+        out += ',';
+        append_probability(out, p);
+      }
+    }
+    out += '\n';
+  }
+  return out;
+}
+
+std::string to_json(const predictions& said) {
+  const auto names = quoted_classes(said, json_text);
+  std::string out = "{\"target\": " + (said.target.empty() ? "null" : json_text(said.target));
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    out += (i == 0 ? ", \"classes\": [" : ", ") + names[i];
+  }
+  out += names.empty() ? ", \"rows\": [" : "], \"rows\": [";
+  for (std::size_t i = 0; i < said.answers.size(); ++i) {
+    out += i == 0 ? "\n  {" : ",\n  {";
+    if (!said.files.empty()) out += "\"file\": " + json_text(said.files[i]) + ", ";
+    out += "\"predicted\": ";
+    if (names.empty()) {
+      append_number(out, said.answers[i]);
+    } else {
+      out += names[static_cast<std::size_t>(said.answers[i])] + ", \"probabilities\": [";
+      const char* before = "";
+      for (const float p : probabilities_of(said, i)) {
+        out += before;
+        append_probability(out, p);
+        before = ", ";
+      }
+      out += ']';
+    }
+    out += '}';
+  }
+  out += "\n]";
+  for (std::size_t i = 0; i < said.warnings.size(); ++i) {
+    out += (i == 0 ? ", \"warnings\": [" : ", ") + json_text(said.warnings[i]);
+  }
+  return out + (said.warnings.empty() ? "}\n" : "]}\n");
+}
+
+}  // namespace starling::deploy

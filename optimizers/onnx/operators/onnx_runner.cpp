@@ -1,0 +1,55 @@
+#include "optimizers/onnx/operators/onnx_runner.hpp"
+
+#include <algorithm>
+#include <set>
+#include <stdexcept>
+#include <utility>
+
+namespace starling::deploy {
+
+onnx_runner::onnx_runner(onnx_file file) : file_(std::move(file)) {
+  std::set<std::string> unknown;
+  for (const auto& node : file_.nodes) {
+    if (find_operation(node.operation) == nullptr &&
+        find_multi_operation(node.operation) == nullptr) {
+      unknown.insert(node.operation);
+    }
+    if (node.outputs.empty()) throw std::runtime_error("an operator has no output");
+  }
+  if (unknown.empty()) return;
+  std::string names;
+  for (const auto& name : unknown) names += (names.empty() ? "" : ", ") + name;
+  throw std::runtime_error("it has operators that are not known here: " + names);
+}
+
+std::vector<onnx_tensor> onnx_runner::run(std::map<std::string, onnx_tensor> inputs) const {
+  const auto find = [&](const std::string& name) -> const onnx_tensor* {
+    if (name.empty()) return nullptr;
+    const auto computed = inputs.find(name);
+    if (computed != inputs.end()) return &computed->second;
+    const auto constant = file_.constants.find(name);
+    if (constant != file_.constants.end()) return &constant->second;
+    throw std::runtime_error("nobody computes '" + name + "'");
+  };
+  for (const auto& node : file_.nodes) {
+    std::vector<const onnx_tensor*> given;
+    for (const auto& name : node.inputs) given.push_back(find(name));
+    const onnx_call call{node, given, file_.version};
+    if (const auto single = find_operation(node.operation)) {
+      inputs.insert_or_assign(node.outputs.front(), single(call));
+      continue;
+    }
+    auto made = find_multi_operation(node.operation)(call);
+    for (std::size_t i = 0; i < std::min(made.size(), node.outputs.size()); ++i) {
+      inputs.insert_or_assign(node.outputs[i], std::move(made[i]));
+    }
+  }
+  std::vector<onnx_tensor> out;
+  for (const auto& name : file_.outputs) {
+    if (name.empty()) throw std::runtime_error("an output has no name");
+    out.push_back(*find(name));
+  }
+  return out;
+}
+
+}  // namespace starling::deploy

@@ -1,0 +1,27 @@
+#include "deploy/report/model_summary.hpp"
+
+#include <doctest/doctest.h>
+
+#include "optimizers/models/catalogue.hpp"
+#include "optimizers/models/mlp.hpp"
+
+using namespace starling;
+
+TEST_CASE("a summary has each layer's shape, parameters and operations") {
+  const std::vector<std::size_t> shape{28, 28};
+  const auto built =
+      optimizers::build_network(std::vector<std::string>{"conv 32", "dense auto"}, shape, 784, 10,
+                                optimizers::loss_kind::cross_entropy);
+  REQUIRE(built);
+  const auto text = deploy::summary_of(**built);
+  CHECK(text.find("conv 32 3×3  28 × 28 × 32  320         452 k") != text.npos);
+  CHECK(text.find("dense 10     10            250,890     502 k") != text.npos);
+  CHECK(text.find("together                   251,210     953 k") != text.npos);
+}
+
+TEST_CASE("of other models it has the blocks") {
+  const optimizers::mlp one({3, 2}, model::activation::relu, optimizers::loss_kind::cross_entropy);
+  const auto text = deploy::summary_of(one);
+  CHECK(text.find("layers.0.weight  2 × 3  6") != text.npos);
+  CHECK(text.find("together                8") != text.npos);
+}

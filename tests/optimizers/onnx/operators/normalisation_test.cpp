@@ -1,0 +1,7 @@
+#include "tests/optimizers/onnx/operators/standard_tests.hpp"
+
+TEST_CASE("normalisations do what the standard's tests say") {
+  starling::deploy::check_standard({"BatchNormalization", "InstanceNormalization",
+                                    "LayerNormalization", "Softmax", "LogSoftmax", "ReduceMean"},
+                                   20);
+}
