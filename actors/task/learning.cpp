@@ -232,7 +232,7 @@ void add_learners(prepared& out, const plug_ins& own) {
   run.examine = [learned = out.learned, test = data.test, scaled = data.target,
                  members = data.members, threshold = data.threshold,
                  most = o.evaluation.samples](const messages::tensor& model) {
-    return look_into(*learned, test.get(), most, model, scaled, members, threshold);
+    return optimizers::look_into(*learned, test.get(), most, model, scaled, members, threshold);
   };
   const auto first_liar = o.nodes - o.adversaries.count;
   const auto taint = poisoner(out, own, data);

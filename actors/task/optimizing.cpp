@@ -31,8 +31,8 @@ std::shared_ptr<const optimizers::objective> objective_of(prepared& out, const p
     out.run.examine = [learned = out.learned, test = data.test, scaled = data.target,
                        threshold = data.threshold,
                        most = o.evaluation.samples](const messages::tensor& point) {
-      return look_into(*learned, test.get(), most, optimizers::in_float32(point), scaled, {},
-                       threshold);
+      return optimizers::look_into(*learned, test.get(), most, optimizers::in_float32(point),
+                                   scaled, {}, threshold);
     };
     return std::make_shared<const optimizers::model_objective>(out.learned, data.train, *loss);
   }

@@ -241,7 +241,8 @@ int show(const aggregate_arguments& a, const task& t, const messages::combinatio
   if (a.output) {
     const std::vector<std::size_t> shape{combined.parameters.size()};
     const std::size_t bytes = t.input == optimizers::number_type{'f', 8} ? 8 : 4;
-    const auto written = write_whole(*a.output, to_npy(shape, combined.parameters.values(), bytes));
+    const auto written =
+        write_whole(*a.output, optimizers::to_npy(shape, combined.parameters.values(), bytes));
     if (!written) return failed(written.error());
   }
   if (!a.json) say_refused(combined);

@@ -97,9 +97,10 @@ int describe_model(const describe_arguments& a) {
   std::cout << summary_of(*model->network);
   const auto& units = model->units;
   if (units.differ_by_site()) {
-    std::cout << "\nunit factors by site: " << printable(describe_sites(units)) << '\n';
+    std::cout << "\nunit factors by site: " << printable(optimizers::describe_sites(units)) << '\n';
   } else if (!units.by_default().empty()) {
-    std::cout << "\nunit factors: " << printable(describe_factors(units.by_default())) << '\n';
+    std::cout << "\nunit factors: " << printable(optimizers::describe_factors(units.by_default()))
+              << '\n';
   }
   return exit_success;
 }

@@ -23,12 +23,12 @@ int write_onnx(const export_arguments& a) {
   if (const auto why = unwritable_file(a.output); !why.empty()) return refuse("-o: " + why);
   const auto model = load_model(a.model);
   if (!model) return refuse(model.error());
-  const auto file = to_onnx(*model, a.site);
+  const auto file = optimizers::to_onnx(*model, a.site);
   if (!file) return refuse(a.model + ": " + file.error());
   if (a.site.empty() && model->units.differ_by_site()) {
     std::cerr << "no site is named: the graph applies "
-              << describe_factors(model->units.by_default()) << "; --site NAME chooses ("
-              << describe_sites(model->units) << ")\n";
+              << optimizers::describe_factors(model->units.by_default())
+              << "; --site NAME chooses (" << optimizers::describe_sites(model->units) << ")\n";
   }
   const auto written = write_whole(a.output, *file);
   if (written) return exit_success;

@@ -15,13 +15,13 @@ namespace {
 struct generate_arguments {
   std::string model;
   std::string prompt;
-  generation how;
+  optimizers::generation how;
 };
 
 int write_on(const generate_arguments& a) {
   const auto model = load_model(a.model);
   if (!model) return refuse(model.error());
-  const auto said = generate(*model, a.prompt, a.how);
+  const auto said = optimizers::generate(*model, a.prompt, a.how);
   if (!said) return refuse(a.model + ": " + said.error());
   std::cout << printable_lines(a.prompt + *said) << '\n' << std::flush;
   return std::cout ? exit_success : exit_failed;

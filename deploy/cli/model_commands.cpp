@@ -17,6 +17,7 @@
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/config/value.hpp"
 #include "deploy/report/figures/figures.hpp"
+#include "deploy/report/held_out/judgement_report.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "optimizers/inference/metrics/judgement.hpp"
 #include "optimizers/inference/model_examples.hpp"
@@ -28,7 +29,7 @@ namespace {
 
 struct model_arguments {
   std::string model;
-  examples_source from;
+  optimizers::examples_source from;
   std::vector<std::string> sets;
   std::optional<std::string> output;
   bool json = false;
@@ -61,7 +62,8 @@ messages::result<starling::dataset::csv, std::string> writing_of(
 }
 
 /// What both commands begin with. Errors: the exit status; the reason was printed.
-messages::result<std::pair<trained_model, model_examples>, int> read_both(model_arguments& a) {
+messages::result<std::pair<optimizers::trained_model, optimizers::model_examples>, int> read_both(
+    model_arguments& a) {
   const auto refused = [](const std::string& why) { return messages::failure{refuse(why)}; };
   if (a.output) {
     if (const auto why = unwritable_file(*a.output); !why.empty()) return refused("-o: " + why);
@@ -71,13 +73,13 @@ messages::result<std::pair<trained_model, model_examples>, int> read_both(model_
   a.from.written = *std::move(written);
   auto model = load_model(a.model);
   if (!model) return refused(model.error());
-  auto rows = read_examples(*model, a.from);
+  auto rows = optimizers::read_examples(*model, a.from);
   if (!rows) return refused(rows.error());
   return std::pair(*std::move(model), *std::move(rows));
 }
 
 /// What was assumed, and what the model does not know.
-void tell_remarks(const trained_model& model, const model_examples& rows) {
+void tell_remarks(const optimizers::trained_model& model, const optimizers::model_examples& rows) {
   for (const auto* remarks : {&model.remarks, &rows.remarks}) {
     for (const auto& remark : *remarks) std::cerr << printable(remark) << '\n';
   }
@@ -85,11 +87,13 @@ void tell_remarks(const trained_model& model, const model_examples& rows) {
 }
 
 /// Why `--held-out` selects no rows of this file; empty where it does.
-std::string why_none_held_out(const trained_model& model, const model_examples& rows) {
+std::string why_none_held_out(const optimizers::trained_model& model,
+                              const optimizers::model_examples& rows) {
   if (rows.held_out)
     return rows.held_out->rows.empty() ? "the run evaluated none of these rows" : "";
   std::error_code error;
-  if (model.folder.empty() || !std::filesystem::exists(model.folder / held_out_file_name, error)) {
+  if (model.folder.empty() ||
+      !std::filesystem::exists(model.folder / optimizers::held_out_file_name, error)) {
     return "it needs the held_out.json that a run on data files writes beside model.safetensors";
   }
   return "these are not the examples that the run read here: rows or unit factors differ, or they "
@@ -112,7 +116,7 @@ int show_predictions(model_arguments& a) {
   const auto both = read_both(a);
   if (!both) return both.error();
   tell_remarks(both->first, both->second);
-  auto said = predict(both->first, both->second.examples);
+  auto said = optimizers::predict(both->first, both->second.examples);
   said.files = both->second.files;
   return deliver(a, a.json ? to_json(said) : to_csv(said));
 }
@@ -131,8 +135,9 @@ int show_judgement(model_arguments& a) {
     return refuse(a.from.file + ": --held-out: " + why);
   }
   const auto held_out = rows.held_out ? rows.held_out->rows : std::vector<std::size_t>();
-  const auto said =
-      a.held_out ? judge(model, only_rows(rows.examples, held_out)) : judge(model, rows.examples);
+  const auto said = a.held_out
+                        ? optimizers::judge(model, optimizers::only_rows(rows.examples, held_out))
+                        : optimizers::judge(model, rows.examples);
   if (!said.figures) {
     return refuse(a.from.file + ": no row has a label in '" + rows.label +
                   "' that the model knows" +

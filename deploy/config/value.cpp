@@ -163,12 +163,6 @@ std::string several(const std::string& type) {
   return type.starts_with("list of") ? "lists" + type.substr(4) : type + 's';
 }
 
-std::string listed(const std::vector<std::string>& names) {
-  std::string text;
-  for (const auto& name : names) text += (text.empty() ? "" : ", ") + name;
-  return text;
-}
-
 value<bool> flag() {
   value<bool> either = one_of<bool>({{"false", false}, {"true", true}});
   either.type = "switch";

@@ -16,6 +16,7 @@
 #include "deploy/config/document.hpp"
 #include "deploy/config/quantity.hpp"
 #include "deploy/config/suggestions/nearest.hpp"
+#include "messages/text/listed.hpp"
 #include "messages/types/strong.hpp"
 
 /// How one value of the swarm file is read from a node of the document, and printed.
@@ -137,7 +138,7 @@ struct named {
   T meaning;
 };
 
-std::string listed(const std::vector<std::string>& names);
+using messages::listed;
 /// "map" → "maps", "list of maps" → "lists of maps".
 std::string several(const std::string& type);
 

@@ -20,37 +20,37 @@ Value value_of(messages::result<Value, std::string> read) {
 }  // namespace
 
 saved_model::saved_model(const std::filesystem::path& path)
-    : model_(value_of(deploy::read_trained_model(path, deploy::installed_model))) {}
+    : model_(value_of(optimizers::read_trained_model(path, deploy::installed_model))) {}
 
 saved_model::saved_model(const std::filesystem::path& path,
                          const std::shared_ptr<const optimizers::model>& own)
-    : model_(value_of(deploy::read_trained_model(
+    : model_(value_of(optimizers::read_trained_model(
           path, [&own](const std::string&, const optimizers::dataset&) { return own; }))) {}
 
-deploy::predictions saved_model::predict(std::vector<float> examples,
-                                         const std::string& site) const {
+optimizers::predictions saved_model::predict(std::vector<float> examples,
+                                             const std::string& site) const {
   if (examples.size() % inputs() != 0) {
     throw std::invalid_argument(std::to_string(examples.size()) + " numbers are not examples of " +
                                 std::to_string(inputs()) + " inputs each");
   }
-  const auto factors = deploy::choose_factors(model_.units, model_.schema, site);
+  const auto factors = optimizers::choose_factors(model_.units, model_.schema, site);
   if (!factors) throw std::invalid_argument(factors.error());
   optimizers::dataset all;
   all.features = inputs();
   all.targets.assign(examples.size() / inputs(), std::numeric_limits<float>::quiet_NaN());
   all.inputs = std::move(examples);
-  const auto by_input = value_of(deploy::factors_by_input(*factors, model_.schema));
-  deploy::preprocess_inputs(model_.schema, by_input, all);
-  auto predicted = deploy::predict(model_, all);
-  predicted.warnings = deploy::input_warnings(model_, all, "the argument 'site'");
-  predicted.remarks = deploy::remarks_on_array_units(model_, site, *factors);
+  const auto by_input = value_of(optimizers::factors_by_input(*factors, model_.schema));
+  optimizers::preprocess_inputs(model_.schema, by_input, all);
+  auto predicted = optimizers::predict(model_, all);
+  predicted.warnings = optimizers::input_warnings(model_, all, "the argument 'site'");
+  predicted.remarks = optimizers::remarks_on_array_units(model_, site, *factors);
   return predicted;
 }
 
-deploy::predictions saved_model::predict_file(const std::filesystem::path& file,
-                                              const std::string& site) const {
-  auto read = value_of(deploy::read_examples(model_, {.file = file.string(), .site = site}));
-  auto predicted = deploy::predict(model_, read.examples);
+optimizers::predictions saved_model::predict_file(const std::filesystem::path& file,
+                                                  const std::string& site) const {
+  auto read = value_of(optimizers::read_examples(model_, {.file = file.string(), .site = site}));
+  auto predicted = optimizers::predict(model_, read.examples);
   predicted.warnings = std::move(read.warnings);
   predicted.remarks = std::move(read.remarks);
   return predicted;

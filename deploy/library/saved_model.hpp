@@ -21,27 +21,27 @@ class saved_model {
   saved_model(const std::filesystem::path& path,
               const std::shared_ptr<const optimizers::model>& own);
   /// `model`: one that has been read already.
-  saved_model(std::in_place_t, deploy::trained_model model) : model_(std::move(model)) {}
+  saved_model(std::in_place_t, optimizers::trained_model model) : model_(std::move(model)) {}
 
   /// Shape: examples × `inputs()`, one example after the other, as they were before unit factors
   /// and scaling; NaN is a missing number. `site`: the host whose unit factors apply; empty: the
   /// one that wrote the model, or else only those of `data.columns`. Look at the result's
   /// `warnings`. Throws: std::invalid_argument where the last example is cut, or the site is
   /// unknown.
-  [[nodiscard]] deploy::predictions predict(std::vector<float> examples,
-                                            const std::string& site = {}) const;
+  [[nodiscard]] optimizers::predictions predict(std::vector<float> examples,
+                                                const std::string& site = {}) const;
   /// The rows of a table with the columns that were learned from, in any order, or of an .npy file.
   /// Throws: std::runtime_error with the place and what was expected there.
-  [[nodiscard]] deploy::predictions predict_file(const std::filesystem::path& file,
-                                                 const std::string& site = {}) const;
+  [[nodiscard]] optimizers::predictions predict_file(const std::filesystem::path& file,
+                                                     const std::string& site = {}) const;
 
   /// Reasons to doubt the file: it has no hash, or was converted to another dtype.
   [[nodiscard]] const std::vector<std::string>& warnings() const { return model_.warnings; }
   [[nodiscard]] std::size_t inputs() const { return model_.network->features(); }
-  [[nodiscard]] const deploy::trained_model& details() const { return model_; }
+  [[nodiscard]] const optimizers::trained_model& details() const { return model_; }
 
  private:
-  deploy::trained_model model_;
+  optimizers::trained_model model_;
 };
 
 }  // namespace starling

@@ -33,12 +33,12 @@
 #include "deploy/report/members/deployment_view.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "messages/types/content_hash.hpp"
+#include "optimizers/inference/model/model_hashes.hpp"
 #include "optimizers/inference/model_loader.hpp"
 #include "optimizers/machine/blas_buffers.hpp"
 #include "optimizers/machine/cores_driver.hpp"
 #include "optimizers/machine/memory.hpp"
 #include "optimizers/models/partial_model.hpp"
-#include "optimizers/onnx/onnx_embedder.hpp"
 
 namespace starling::deploy {
 
@@ -157,7 +157,7 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
     check_and_record_names(recorded);
     check_combinations(own);
     if (wishes_.start_from) {
-      for (const auto& warning : warnings_on_start(*wishes_.start_from, ready_.data)) {
+      for (const auto& warning : optimizers::warnings_on_start(*wishes_.start_from, ready_.data)) {
         tell(run_news::kind::warning, warning);
       }
     }
@@ -286,7 +286,7 @@ void whole_run::describe(const actors::plug_ins& own) {
       net != nullptr && !net->embedder.empty()) {
     auto bytes = read_whole(net->embedder);
     if (!bytes) throw invalid_swarm("model.embedder", bytes.error());
-    input_.beside_model[embedder_file_name] = *std::move(bytes);
+    input_.beside_model[optimizers::embedder_file_name] = *std::move(bytes);
   }
   if (ready_.run.objective) input_.objective = record(*ready_.run.objective);
   constexpr std::size_t drawn_nodes_max = 1024;

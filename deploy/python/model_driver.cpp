@@ -40,7 +40,7 @@ object load_model(const object& arguments) {
 /// Calls `compute` without the GIL, and returns its predictions as a dict.
 template <class Compute>
 object predictions_of(const Compute& compute) {
-  const deploy::predictions predicted = [&compute] {
+  const optimizers::predictions predicted = [&compute] {
     const gil_release unlocked;
     return compute();
   }();
@@ -55,11 +55,11 @@ object predictions_of(const Compute& compute) {
 }
 
 /// The steps of `starling predict`.
-deploy::predictions predict_source(const deploy::trained_model& model,
-                                   const deploy::examples_source& from) {
-  auto read = deploy::read_examples(model, from);
+optimizers::predictions predict_source(const optimizers::trained_model& model,
+                                       const optimizers::examples_source& from) {
+  auto read = optimizers::read_examples(model, from);
   if (!read) throw std::invalid_argument(deploy::printable(read.error()));
-  auto predicted = deploy::predict(model, read->examples);
+  auto predicted = optimizers::predict(model, read->examples);
   predicted.warnings = std::move(read->warnings);
   predicted.remarks = std::move(read->remarks);
   return predicted;
@@ -77,8 +77,8 @@ object predict(const object& arguments) {
 /// Arguments: model, path, site.
 object predict_file(const object& arguments) {
   const auto& model = from_capsule<saved_model>(arguments[0], model_capsule).details();
-  const deploy::examples_source from{.file = arguments[1].as_text(),
-                                     .site = arguments[2].as_text()};
+  const optimizers::examples_source from{.file = arguments[1].as_text(),
+                                         .site = arguments[2].as_text()};
   return predictions_of([&] { return predict_source(model, from); });
 }
 
@@ -87,7 +87,7 @@ object predict_table(const object& arguments) {
   const auto& model = from_capsule<saved_model>(arguments[0], model_capsule).details();
   const auto table = arguments[1];
   const auto bytes = table.as_bytes();
-  deploy::examples_source from{.file = "examples", .site = arguments[2].as_text()};
+  optimizers::examples_source from{.file = "examples", .site = arguments[2].as_text()};
   from.table.emplace(reinterpret_cast<const char*>(bytes.data()), bytes.size());
   if (model.reads_sentences) from.written.separator = ',';
   return predictions_of([&] { return predict_source(model, from); });

@@ -59,7 +59,7 @@ std::string rounds_csv(const run_result& result) {
   }
   out += ",failed,live_nodes,seconds,bytes,loss_median,diversity,evaluations,late,repeated";
   const auto metrics = metrics_in(result);
-  for (const auto& name : metrics) out += ',' + csv_field(name);
+  for (const auto& name : metrics) out += ',' + messages::csv_field(name);
   out += '\n';
   for (const round_report& r : result.per_round) append_line(out, r, metrics);
   return out;

@@ -1,7 +1,5 @@
 #include "deploy/report/run_directory.hpp"
 
-#include <cerrno>
-#include <fstream>
 #include <optional>
 #include <system_error>
 #include <utility>
@@ -13,7 +11,6 @@
 #include "deploy/report/rounds_csv.hpp"
 #include "deploy/report/run_json.hpp"
 #include "optimizers/inference/model/safetensors.hpp"
-#include "optimizers/machine/memory.hpp"
 
 namespace starling::deploy {
 
@@ -23,38 +20,11 @@ namespace fs = std::filesystem;
 using messages::failure;
 using outcome = messages::result<fs::path, std::string>;
 
-constexpr std::uintmax_t file_bytes_max = std::uintmax_t{4} << 30U;
-
-std::string complaint(const fs::path& path, const char* what, const std::error_code& cause) {
-  return path.string() + ": " + what + ": " + cause.message();
-}
-
-std::error_code last_error() {
-  return {errno != 0 ? errno : EIO, std::generic_category()};
-}
-
-/// Empty where the file is missing and need not be there.
-messages::result<std::string, std::string> read_file(const fs::path& path, bool required) {
+/// Empty where the file is missing.
+messages::result<std::string, std::string> read_if_present(const fs::path& path) {
   std::error_code error;
-  const fs::file_status status = fs::status(path, error);
-  if (status.type() == fs::file_type::not_found && !required) return std::string();
-  if (!fs::is_regular_file(status)) {
-    if (!error) error = std::make_error_code(std::errc::invalid_argument);
-    return failure{complaint(path, "cannot be read", error)};
-  }
-  const std::uintmax_t size = fs::file_size(path, error);
-  if (error) return failure{complaint(path, "cannot be read", error)};
-  if (size > file_bytes_max) return failure{path.string() + ": exceeds 4 GiB"};
-  if (const auto shortage = optimizers::check_memory(size)) {
-    return failure{path.string() + ": reading it " + to_string(*shortage)};
-  }
-  errno = 0;
-  std::ifstream in(path, std::ios::binary);
-  std::string text(size, '\0');
-  if (!in || !in.read(text.data(), static_cast<std::streamsize>(size))) {
-    return failure{complaint(path, "cannot be read", last_error())};
-  }
-  return text;
+  if (fs::status(path, error).type() == fs::file_type::not_found) return std::string();
+  return read_whole(path);
 }
 
 /// What particles found stands in run.json; it is no model.
@@ -67,15 +37,15 @@ std::string model_file(const report_input& input) {
   notes.insert({{"format", "starling"},
                 {"name", input.result.name},
                 {"model_hash", input.result.model_hash}});
-  return to_safetensors(input.result.model.values(), input.layout, notes);
+  return optimizers::to_safetensors(input.result.model.values(), input.layout, notes);
 }
 
 /// Why `text`, read from `path`, does not fit; nothing where it is taken over.
 std::optional<std::string> take_model(const fs::path& path, report_input& out) {
-  auto text = read_file(path, false);
+  auto text = read_if_present(path);
   if (!text) return text.error();
   if (text->empty()) return std::nullopt;
-  auto model = from_safetensors(*text);
+  auto model = optimizers::from_safetensors(*text);
   if (!model) return path.string() + ": " + model.error();
   out.result.model = std::move(model->parameters);
   out.layout = std::move(model->layout);
@@ -83,7 +53,7 @@ std::optional<std::string> take_model(const fs::path& path, report_input& out) {
 }
 
 std::optional<std::string> take_objective(const fs::path& path, report_input& out) {
-  const auto text = read_file(path, false);
+  const auto text = read_if_present(path);
   if (!text) return text.error();
   if (text->empty()) return std::nullopt;
   auto objective = objective_from_json(*text);
@@ -93,10 +63,6 @@ std::optional<std::string> take_objective(const fs::path& path, report_input& ou
 }
 
 }  // namespace
-
-messages::result<std::string, std::string> read_whole(const fs::path& path) {
-  return read_file(path, true);
-}
 
 outcome write_whole(const fs::path& path, std::string_view content) {
   actors::pending_file next(path);
@@ -112,7 +78,9 @@ outcome write_run_directory(const fs::path& directory, const report_input& input
   if (!error && !fs::is_directory(directory, error) && !error) {
     error = std::make_error_code(std::errc::not_a_directory);
   }
-  if (error) return failure{complaint(directory, "cannot be made a directory", error)};
+  if (error) {
+    return failure{directory.string() + ": cannot be made a directory: " + error.message()};
+  }
   std::string problem;  // the first; a file that has no room may leave some for the next
   const auto write = [&](const char* name, const std::string& content) {
     actors::remove_abandoned_parts(directory / name);
@@ -126,7 +94,7 @@ outcome write_run_directory(const fs::path& directory, const report_input& input
   for (const auto& one : input.result.personal) {
     if (one.model.empty()) continue;
     write(("personal-" + std::to_string(one.node) + ".safetensors").c_str(),
-          to_safetensors(one.model.values(), input.layout, input.inputs));
+          optimizers::to_safetensors(one.model.values(), input.layout, input.inputs));
   }
   for (const auto& [name, content] : input.beside_model) write(name.c_str(), content);
   write("rounds.csv", rounds_csv(input.result));
@@ -140,19 +108,19 @@ outcome write_run_directory(const fs::path& directory, const report_input& input
 }
 
 messages::result<report_input, std::string> read_run_directory(const fs::path& directory) {
-  const auto run = read_file(directory / "run.json", true);
+  const auto run = read_whole(directory / "run.json");
   if (!run) return failure{run.error()};
   report_input out;
   auto result = from_json(*run, &out.diagnosis);
   if (!result) return failure{(directory / "run.json").string() + ": " + result.error()};
   out.result = std::move(*result);
-  auto configuration = read_file(directory / "swarm.yaml", false);
+  auto configuration = read_if_present(directory / "swarm.yaml");
   if (!configuration) return failure{configuration.error()};
-  auto topology = read_file(directory / "topology.json", false);
+  auto topology = read_if_present(directory / "topology.json");
   if (!topology) return failure{topology.error()};
   out.configuration = std::move(*configuration);
   out.topology = std::move(*topology);
-  const auto audit = read_file(directory / "audit.jsonl", false);
+  const auto audit = read_if_present(directory / "audit.jsonl");
   if (!audit) return failure{audit.error()};
   if (const auto read = read_audit_lines(*audit, out.result); !read) {
     return failure{(directory / "audit.jsonl").string() + ": " + read.error()};

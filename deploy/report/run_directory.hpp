@@ -7,6 +7,7 @@
 
 #include "deploy/report/figures/report_input.hpp"
 #include "messages/types/result.hpp"
+#include "optimizers/datasets/whole_file.hpp"
 
 namespace starling::deploy {
 
@@ -34,8 +35,7 @@ messages::result<std::vector<report_input>, std::string> read_compared(
 messages::result<std::filesystem::path, std::string> redraw_report(
     const std::filesystem::path& directory);
 
-/// The whole of a file; at most 4 GiB. Errors: one sentence with the path and the cause.
-messages::result<std::string, std::string> read_whole(const std::filesystem::path& path);
+using optimizers::read_whole;
 
 /// What every output of the program is written with: see `pending_file`. Returns `path`.
 messages::result<std::filesystem::path, std::string> write_whole(const std::filesystem::path& path,

@@ -47,7 +47,9 @@ std::optional<report_input> read_finished_training(const std::filesystem::path& 
   auto report = read_run_directory(folder);
   if (!report) return std::nullopt;
   if (const auto bytes = read_whole(folder / "model.safetensors")) {
-    if (auto model = from_safetensors(*bytes)) report->inputs = std::move(model->metadata);
+    if (auto model = optimizers::from_safetensors(*bytes)) {
+      report->inputs = std::move(model->metadata);
+    }
   }
   return *std::move(report);
 }

@@ -10,7 +10,7 @@ struct settings {
   float pull = 1;
 };  // what a file may say of the model
 /// A typical example of each class: whatever is nearest to one is of that class.
-struct typical final : optimizers::model, deploy::onnx_form {
+struct typical final : optimizers::model, optimizers::onnx_form {
   typical(settings s, const auto& d) : said(s), inputs(d.features), classes(d.classes) {}
   std::size_t dimension() const override { return classes * inputs; }
   std::size_t features() const override { return inputs; }
@@ -36,7 +36,7 @@ struct typical final : optimizers::model, deploy::onnx_form {
     return {loss, right};
   }
   /// For `export`: the nearest w is the one with the largest 2 w·x - w·w.
-  std::string add_nodes(deploy::onnx_graph& graph, const std::string& x,
+  std::string add_nodes(optimizers::onnx_graph& graph, const std::string& x,
                         std::span<const float> w) const override {
     std::vector<float> bias(classes);
     for (std::size_t k = 0; k < w.size(); ++k) bias[k / inputs] -= w[k] * w[k];

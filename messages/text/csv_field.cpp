@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <charconv>
 
-#include "deploy/report/figures/figures.hpp"
+#include "messages/text/printable.hpp"
 
-namespace starling::deploy {
+namespace starling::messages {
 
 namespace {
 
@@ -33,4 +33,4 @@ std::string csv_field(std::string_view text) {
   return quoted + '"';
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::messages

@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-namespace starling::deploy {
+namespace starling::messages {
 
 /// Text as one field of a CSV file that spreadsheets and terminals treat as text. Control
 /// characters other than line feeds become '?'. What a spreadsheet would run as a formula (it
@@ -11,4 +11,4 @@ namespace starling::deploy {
 /// requires.
 std::string csv_field(std::string_view text);
 
-}  // namespace starling::deploy
+}  // namespace starling::messages

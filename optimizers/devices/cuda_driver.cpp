@@ -1,7 +1,7 @@
 #include "optimizers/devices/device_driver.hpp"
 #include "optimizers/devices/staged_device_driver.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -34,7 +34,7 @@ class cuda_device final : public staged_device {
     cuda_.call("cudaMemcpy", to, from, bytes, to_host);
   }
   /// cuBLAS counts by columns, so it is asked for cᵀ = bᵀ aᵀ.
-  void sgemm(const optimizers::matrix_product& what, operand a, operand b, operand c) override {
+  void sgemm(const matrix_product& what, operand a, operand b, operand c) override {
     const auto n = [](std::size_t size) { return static_cast<int>(size); };
     const float keep = what.adds ? 1 : 0;
     blas_.call("cublasSgemm_v2", handle_.get(), int{what.b_transposed}, int{what.a_transposed},
@@ -53,8 +53,8 @@ class cuda_device final : public staged_device {
 
 }  // namespace
 
-std::shared_ptr<optimizers::matrix_device> open_cuda() {
+std::shared_ptr<matrix_device> open_cuda() {
   return std::make_shared<cuda_device>();
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

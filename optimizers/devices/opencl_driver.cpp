@@ -4,7 +4,7 @@
 #include "optimizers/devices/device_driver.hpp"
 #include "optimizers/devices/staged_device_driver.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -57,7 +57,7 @@ class opencl_device final : public staged_device {
     cl_.call("clEnqueueReadBuffer", queue_.get(), from, blocking, no_offset, bytes, to, 0U, none,
              none);
   }
-  void sgemm(const optimizers::matrix_product& what, operand a, operand b, operand c) override {
+  void sgemm(const matrix_product& what, operand a, operand b, operand c) override {
     void* queue = queue_.get();
     blas_.call("CLBlastSgemm", row_major, what.a_transposed ? transposed : as_stored,
                what.b_transposed ? transposed : as_stored, what.shape.rows, what.shape.columns,
@@ -76,8 +76,8 @@ class opencl_device final : public staged_device {
 
 }  // namespace
 
-std::shared_ptr<optimizers::matrix_device> open_opencl() {
+std::shared_ptr<matrix_device> open_opencl() {
   return std::make_shared<opencl_device>();
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

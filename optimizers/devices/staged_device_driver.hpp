@@ -11,7 +11,7 @@
 
 #include "optimizers/kernels/device.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// A shared library with functions in C. It stays loaded: drivers have threads of their own.
 class device_library {
@@ -51,9 +51,9 @@ class device_library {
 
 /// A device with memory of its own: operands are copied there, and the result back. Threads take
 /// turns.
-class staged_device : public optimizers::matrix_device {
+class staged_device : public matrix_device {
  public:
-  void multiply(const optimizers::matrix_product& what) final {
+  void multiply(const matrix_product& what) final {
     const std::lock_guard lock(mutex_);
     const auto [rows, columns, depth] = what.shape;
     const operand a{stage(0, what.a, rows * depth), what.a_transposed ? rows : depth};
@@ -72,7 +72,7 @@ class staged_device : public optimizers::matrix_device {
   virtual void upload(const float* from, void* to, std::size_t bytes) = 0;
   /// Waits for what was begun before.
   virtual void download(void* from, float* to, std::size_t bytes) = 0;
-  virtual void sgemm(const optimizers::matrix_product& what, operand a, operand b, operand c) = 0;
+  virtual void sgemm(const matrix_product& what, operand a, operand b, operand c) = 0;
 
  private:
   struct buffer {
@@ -93,4 +93,4 @@ class staged_device : public optimizers::matrix_device {
   std::array<buffer, 3> buffers_;
 };
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

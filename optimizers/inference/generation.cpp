@@ -8,7 +8,7 @@
 #include "messages/types/random.hpp"
 #include "optimizers/models/network.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -35,7 +35,7 @@ std::size_t draw(std::vector<float> shares, double temperature, messages::random
 messages::result<std::string, std::string> generate(const trained_model& model,
                                                     std::string_view prompt,
                                                     const generation& how) {
-  const auto* reads = dynamic_cast<const optimizers::network*>(model.network.get());
+  const auto* reads = dynamic_cast<const network*>(model.network.get());
   const std::size_t vocabulary = model.words.vocabulary();
   if (reads == nullptr || !reads->reads_text() || reads->layers().outputs().channels < vocabulary) {
     return messages::failure{
@@ -58,4 +58,4 @@ messages::result<std::string, std::string> generate(const trained_model& model,
   return said;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

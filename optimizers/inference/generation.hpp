@@ -6,9 +6,9 @@
 #include <string_view>
 
 #include "messages/types/result.hpp"
-#include "optimizers/inference/model_loader.hpp"
+#include "optimizers/inference/model/trained_model.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 struct generation {
   std::size_t length = 200;  ///< In bytes.
@@ -22,4 +22,4 @@ struct generation {
 messages::result<std::string, std::string> generate(const trained_model& model,
                                                     std::string_view prompt, const generation& how);
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -12,7 +12,6 @@
 #include <system_error>
 #include <utility>
 
-#include "deploy/report/run_directory.hpp"
 #include "optimizers/datasets/array/idx.hpp"
 #include "optimizers/datasets/array/npy.hpp"
 #include "optimizers/datasets/array/npz.hpp"
@@ -21,17 +20,17 @@
 #include "optimizers/datasets/picture/picture_folder.hpp"
 #include "optimizers/datasets/scaling.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
+#include "optimizers/datasets/whole_file.hpp"
 #include "optimizers/inference/model_tables.hpp"
 #include "optimizers/kernels/row_products.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
 namespace fs = std::filesystem;
 using messages::failure;
 using messages::result;
-using optimizers::data_error;
 
 constexpr std::string_view numpy_mark = "\x93NUMPY";
 constexpr std::string_view zip_mark = "PK\x03\x04";
@@ -43,7 +42,7 @@ file_kind kind_of(const std::string& name) {
   std::error_code error;
   if (fs::is_directory(name, error)) return file_kind::pictures;
   if (!fs::is_regular_file(name, error)) return file_kind::table;
-  auto file = optimizers::input_file::open(name);
+  auto file = input_file::open(name);
   std::array<unsigned char, 8> begin{};
   if (!file || !file->read(begin, "the beginning")) return file_kind::table;
   const auto starts = [&begin](std::string_view mark) {
@@ -52,14 +51,13 @@ file_kind kind_of(const std::string& name) {
   };
   if (starts(numpy_mark)) return file_kind::npy;
   if (starts(zip_mark)) return is_workbook_file(name) ? file_kind::table : file_kind::npz;
-  if (optimizers::is_picture(begin)) return file_kind::pictures;
+  if (is_picture(begin)) return file_kind::pictures;
   const bool idx = begin[0] == 0 && begin[1] == 0 && begin[2] >= 8 && begin[2] <= 14;
   return idx ? file_kind::idx : file_kind::table;
 }
 
-result<optimizers::stored_array, data_error> read_array_file(const std::string& name) {
-  return kind_of(name) == file_kind::idx ? optimizers::read_idx_array(name)
-                                         : optimizers::read_npy(name);
+result<stored_array, data_error> read_array_file(const std::string& name) {
+  return kind_of(name) == file_kind::idx ? read_idx_array(name) : read_npy(name);
 }
 
 std::string as_text(float x) {
@@ -76,7 +74,7 @@ void number_by_name(const std::vector<std::string>& classes, const std::vector<s
   for (float& y : out.examples.targets) {
     const std::string name = words.empty() ? as_text(y) : words[static_cast<std::size_t>(y)];
     const auto [at, fresh] = known.try_emplace(y);
-    if (fresh) at->second = optimizers::find_word(classes, name);
+    if (fresh) at->second = find_word(classes, name);
     if (!at->second && strangers++ == 0) first = name;
     y = at->second ? static_cast<float>(*at->second) : std::numeric_limits<float>::quiet_NaN();
   }
@@ -122,9 +120,9 @@ result<model_examples, data_error> read_arrays(const trained_model& model,
   if (!by_input)
     return failure{data_error{
         .file = from.file, .expected = "a table", .found = "an array; " + by_input.error()}};
-  optimizers::npz_examples read;
+  npz_examples read;
   if (kind == file_kind::npz) {
-    auto both = optimizers::read_npz(from.file);
+    auto both = read_npz(from.file);
     if (!both) return failure{both.error()};
     read = *std::move(both);
   } else {
@@ -142,8 +140,8 @@ result<model_examples, data_error> read_arrays(const trained_model& model,
   if (inputs.shape == std::vector{features}) inputs.shape = {1, features};  // a single example
   const std::size_t count = inputs.shape.empty() ? 0 : inputs.shape[0];
   if (!inputs.words.empty() || count * features != inputs.values.size()) {
-    return failure{optimizers::wrong_shape(
-        inputs, "numbers, examples × " + std::to_string(features) + " inputs")};
+    return failure{
+        wrong_shape(inputs, "numbers, examples × " + std::to_string(features) + " inputs")};
   }
   model_examples out;
   if (read.labels) out.label = from.label.empty() ? read.labels->file : from.label;
@@ -152,8 +150,8 @@ result<model_examples, data_error> read_arrays(const trained_model& model,
     read.labels->shape = {count};
     read.labels->values.resize(count);
   }
-  auto whole = optimizers::examples_of(std::move(inputs), *std::move(read.labels),
-                                       model.schema.classes.empty());
+  auto whole =
+      examples_of(std::move(inputs), *std::move(read.labels), model.schema.classes.empty());
   if (!whole) return failure{whole.error()};
   out.examples = *std::move(whole);
   if (const auto of_truth = factors.find(model.schema.label);
@@ -167,11 +165,10 @@ result<model_examples, data_error> read_arrays(const trained_model& model,
   return out;
 }
 
-void put_channels_first(optimizers::dataset& pictures) {
+void put_channels_first(dataset& pictures) {
   const auto pixels = pictures.inputs;
   for (std::size_t at = 0; at < pixels.size(); at += pictures.features) {
-    optimizers::kernels::transpose({&pixels[at], pictures.features / 3, 3, 3},
-                                   &pictures.inputs[at]);
+    kernels::transpose({&pixels[at], pictures.features / 3, 3, 3}, &pictures.inputs[at]);
   }
 }
 
@@ -193,9 +190,9 @@ result<model_examples, data_error> read_picture_files(const trained_model& model
     return refuse("what the model learned from, " + std::to_string(features) + " inputs",
                   "pictures, which have as many pixels in each row as rows");
   }
-  const auto classes = optimizers::pictures_at(from.file);
+  const auto classes = pictures_at(from.file);
   if (classes.empty()) return refuse("PNG or JPEG files", "none");
-  auto read = optimizers::read_classes(classes, side, colour);
+  auto read = read_classes(classes, side, colour);
   if (!read) return failure{read.error()};
   model_examples out;
   out.examples = std::move(read->examples);
@@ -245,9 +242,8 @@ void remark_on_target_unit(const trained_model& model, const examples_source& fr
 
 }  // namespace
 
-optimizers::dataset only_rows(const optimizers::dataset& all,
-                              const std::vector<std::size_t>& rows) {
-  optimizers::dataset some;
+dataset only_rows(const dataset& all, const std::vector<std::size_t>& rows) {
+  dataset some;
   some.features = all.features;
   some.classes = all.classes;
   some.class_names = all.class_names;
@@ -259,8 +255,7 @@ optimizers::dataset only_rows(const optimizers::dataset& all,
   return some;
 }
 
-std::vector<std::string> input_warnings(const trained_model& model,
-                                        const optimizers::dataset& examples,
+std::vector<std::string> input_warnings(const trained_model& model, const dataset& examples,
                                         const std::string& how_to_name_site) {
   auto warnings = range_warnings(model.range, model.schema, examples);
   if (!warnings.empty() && model.units.differ_by_site()) {
@@ -299,4 +294,4 @@ result<model_examples, std::string> read_examples(const trained_model& model,
   return *std::move(read);
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

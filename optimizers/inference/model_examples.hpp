@@ -8,10 +8,10 @@
 #include "messages/types/result.hpp"
 #include "optimizers/datasets/dataset.hpp"
 #include "optimizers/inference/inputs/held_out_rows.hpp"
-#include "optimizers/inference/model_loader.hpp"
+#include "optimizers/inference/model/trained_model.hpp"
 #include "optimizers/options.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// Where examples for a model come from.
 struct examples_source {
@@ -29,7 +29,7 @@ struct examples_source {
 
 /// Examples as the model learned them, one for each row of the file, in its order.
 struct model_examples {
-  optimizers::dataset examples;         ///< A target is NaN where there is none, or no class known.
+  dataset examples;                     ///< A target is NaN where there is none, or no class known.
   std::string label;                    ///< What the truth is called; empty: the file has none.
   std::vector<std::string> files{};     ///< Of each example, where it is a picture.
   std::vector<std::string> remarks;     ///< Words and classes that the model does not know.
@@ -38,12 +38,11 @@ struct model_examples {
 };
 
 /// The examples at these positions, for example those of `held_out`.
-optimizers::dataset only_rows(const optimizers::dataset& all, const std::vector<std::size_t>& rows);
+dataset only_rows(const dataset& all, const std::vector<std::size_t>& rows);
 
 /// The warnings of `range_warnings`, and then how to choose other unit factors if there are any.
 /// `how_to_name_site`: the flag or argument.
-std::vector<std::string> input_warnings(const trained_model& model,
-                                        const optimizers::dataset& examples,
+std::vector<std::string> input_warnings(const trained_model& model, const dataset& examples,
                                         const std::string& how_to_name_site);
 
 /// What `read_examples` remarks on the units of an array that is read with `factors`.
@@ -54,4 +53,4 @@ std::vector<std::string> remarks_on_array_units(const trained_model& model, cons
 messages::result<model_examples, std::string> read_examples(const trained_model& model,
                                                             const examples_source& from);
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -9,19 +9,19 @@
 #include <system_error>
 #include <utility>
 
-#include "deploy/report/run_directory.hpp"
+#include "optimizers/datasets/whole_file.hpp"
 #include "optimizers/gradient/gradient_learner.hpp"
+#include "optimizers/inference/model/model_hashes.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
 #include "optimizers/inference/model/own_model.hpp"
 #include "optimizers/inference/model/safetensors.hpp"
 #include "optimizers/models/catalogue.hpp"
 #include "optimizers/models/mlp.hpp"
 #include "optimizers/models/picture_inputs.hpp"
-#include "optimizers/onnx/format/external_data.hpp"
 #include "optimizers/onnx/onnx_embedder.hpp"
 #include "optimizers/onnx/onnx_import.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -126,7 +126,7 @@ std::size_t number_said(const safetensors_model& file, const char* key) {
   std::size_t number = 0;
   if (said == file.metadata.end()) return 0;
   std::from_chars(said->second.data(), said->second.data() + said->second.size(), number);
-  return std::min<std::size_t>(number, optimizers::elements_max);
+  return std::min<std::size_t>(number, elements_max);
 }
 
 /// Of a network that does not say it, as many as its last layer has.
@@ -160,7 +160,7 @@ result<bool, std::string> name_outputs(model_notes& notes, std::size_t outputs) 
 
 void take_notes(const safetensors_model& file, model_notes notes, trained_model& out) {
   out.schema = std::move(notes.schema);
-  out.words = optimizers::byte_pairs(std::move(notes.token_pairs));
+  out.words = byte_pairs(std::move(notes.token_pairs));
   out.units = std::move(notes.units);
   out.range = std::move(notes.range);
   out.threshold = notes.threshold;
@@ -179,7 +179,7 @@ result<trained_model, std::string> to_own_model(const safetensors_model& file,
   const auto features = number_said(file, "features");
   const auto outputs = number_said(file, "outputs");
   if (!make || !section.is_string() || features == 0 || features > features_max || outputs == 0 ||
-      outputs > optimizers::classes_max) {
+      outputs > classes_max) {
     if (!named) return trained_model();
     return failure{
         std::string("this model is of a kind that a program has added; use the program "
@@ -189,15 +189,15 @@ result<trained_model, std::string> to_own_model(const safetensors_model& file,
   if (!notes) return failure{notes.error()};
   const auto classes = name_outputs(*notes, outputs);
   if (!classes) return failure{classes.error()};
-  const optimizers::dataset like{.name = "saved model",
-                                 .features = features,
-                                 .classes = *classes ? outputs : 0,
-                                 .inputs = std::vector<float>(features),
-                                 .targets = {0},
-                                 .class_names = notes->schema.classes,
-                                 .feature_names = notes->schema.inputs,
-                                 .target_name = notes->schema.label,
-                                 .shape = notes->shape};
+  const dataset like{.name = "saved model",
+                     .features = features,
+                     .classes = *classes ? outputs : 0,
+                     .inputs = std::vector<float>(features),
+                     .targets = {0},
+                     .class_names = notes->schema.classes,
+                     .feature_names = notes->schema.inputs,
+                     .target_name = notes->schema.label,
+                     .shape = notes->shape};
   trained_model out;
   try {
     out.network = make(section.get<std::string>(), like);
@@ -214,14 +214,13 @@ result<trained_model, std::string> to_own_model(const safetensors_model& file,
         "the program's model computes another loss than in training: its code has changed, or it "
         "depends on the training examples");
   }
-  if (!std::dynamic_pointer_cast<const optimizers::predictor>(out.network)) {
+  if (!std::dynamic_pointer_cast<const predictor>(out.network)) {
     if (!*classes) {
-      return failure{
-          std::string("to predict a number, the model must be an optimizers::predictor")};
+      return failure{std::string("to predict a number, the model must be an predictor")};
     }
     out.network = predicting_by_loss(out.network, outputs);
   }
-  out.answers = std::dynamic_pointer_cast<const optimizers::predictor>(out.network);
+  out.answers = std::dynamic_pointer_cast<const predictor>(out.network);
   take_notes(file, *std::move(notes), out);
   return out;
 }
@@ -240,8 +239,7 @@ result<trained_model, std::string> to_library_model(const safetensors_model& fil
   const std::size_t outputs = stack ? outputs_of_network(file) : layers.back();
   const auto classes = name_outputs(*notes, outputs);
   if (!classes) return failure{classes.error()};
-  const auto loss =
-      *classes ? optimizers::loss_kind::cross_entropy : optimizers::loss_kind::squared;
+  const auto loss = *classes ? loss_kind::cross_entropy : loss_kind::squared;
   trained_model out;
   if (const auto hash = file.metadata.find("embedder_hash"); hash != file.metadata.end()) {
     const auto embedder = folder / embedder_file_name;
@@ -252,22 +250,21 @@ result<trained_model, std::string> to_library_model(const safetensors_model& fil
     }
   }
   if (stack) {
-    auto built =
-        optimizers::build_network(notes->stack, notes->shape, inputs, outputs, loss,
-                                  {.embedder = onnx_embedder(folder / embedder_file_name)});
+    auto built = build_network(notes->stack, notes->shape, inputs, outputs, loss,
+                               {.embedder = onnx_embedder(folder / embedder_file_name)});
     if (!built) return failure{built.error()};
     out.reads_sentences =
         notes->shape == std::vector<std::size_t>{1, inputs, 1} && !(*built)->reads_text();
-    out.wants_planes = optimizers::inputs_of(notes->shape, inputs).planes;
+    out.wants_planes = inputs_of(notes->shape, inputs).planes;
     set_network(*std::move(built), out);
   } else {
     if (!notes->activation && layers.size() > 2) {
       out.remarks.emplace_back(
           "the model does not say how its hidden layers are activated: taken for relu");
     }
-    set_network(std::make_shared<const optimizers::mlp>(
-                    layers, notes->activation.value_or(activation::relu), loss),
-                out);
+    set_network(
+        std::make_shared<const mlp>(layers, notes->activation.value_or(activation::relu), loss),
+        out);
   }
   out.parameters = in_order(file, *out.network);
   if (out.parameters.empty()) return failure{std::string(other_stack)};
@@ -294,13 +291,7 @@ result<trained_model, std::string> to_trained_model(const safetensors_model& fil
 
 result<trained_model, std::string> read_trained_model(const std::filesystem::path& path,
                                                       const model_factory& own) {
-  if (path.extension() == ".onnx") {
-    const auto bytes = read_whole(path);
-    if (!bytes) return failure{bytes.error()};
-    auto imported = from_onnx(*bytes, external_data_of(path));
-    if (!imported) return failure{path.string() + ": " + imported.error()};
-    return imported;
-  }
+  if (path.extension() == ".onnx") return read_onnx_model(path);
   std::string name;
   const auto file = read_model_file(path, name);
   if (!file) return failure{file.error()};
@@ -325,7 +316,7 @@ result<messages::tensor, std::string> read_parameters(const std::filesystem::pat
   if (!file->parameters.all_finite()) {
     return failure{name + ": the model holds numbers that are not finite: its run diverged"};
   }
-  auto found = in_order(*file, of, optimizers::initial_parameters(of, 1));
+  auto found = in_order(*file, of, initial_parameters(of, 1));
   if (found.empty() && of.dimension() > 0) {
     return failure{name + ": it is of another model: this one has " +
                    std::to_string(of.dimension()) + " parameters in blocks of its own"};
@@ -334,7 +325,7 @@ result<messages::tensor, std::string> read_parameters(const std::filesystem::pat
 }
 
 std::vector<std::string> warnings_on_start(const std::filesystem::path& path,
-                                           const optimizers::data_split& data) {
+                                           const data_split& data) {
   std::string name;
   auto file = read_model_file(path, name);
   if (!file) return {};
@@ -360,4 +351,4 @@ std::vector<std::string> warnings_on_start(const std::filesystem::path& path,
   return warnings;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

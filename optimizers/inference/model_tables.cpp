@@ -8,21 +8,20 @@
 #include <system_error>
 #include <utility>
 
-#include "deploy/report/figures/figures.hpp"
+#include "messages/text/number_format.hpp"
 #include "optimizers/datasets/formats/xlsx.hpp"
 #include "optimizers/datasets/input_file.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 #include "optimizers/datasets/text/sentences.hpp"
 #include "optimizers/inference/inputs/site_table.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
 namespace fs = std::filesystem;
 using messages::failure;
 using messages::result;
-using optimizers::data_error;
 
 /// All that comes, as from a pipe.
 result<std::string, data_error> read_stream(std::istream& in) {
@@ -30,7 +29,7 @@ result<std::string, data_error> read_stream(std::istream& in) {
   std::array<char, 1U << 16U> piece{};
   while (in.read(piece.data(), piece.size()), in.gcount() > 0) {
     bytes.append(piece.data(), static_cast<std::size_t>(in.gcount()));
-    if (bytes.size() <= optimizers::table_bytes_max) continue;
+    if (bytes.size() <= table_bytes_max) continue;
     return failure{data_error{.expected = "at most 4 GiB", .found = "more"}};
   }
   return bytes;
@@ -44,21 +43,22 @@ result<std::string, data_error> read_bytes(const std::string& name) {
     std::ifstream pipe(name, std::ios::binary);
     return read_stream(pipe);
   }
-  auto file = optimizers::input_file::open(name);
+  auto file = input_file::open(name);
   if (!file) return failure{file.error()};
-  return file->rest(optimizers::table_bytes_max);
+  return file->rest(table_bytes_max);
 }
 
 /// What the bytes are instead of a table; null where they may be one.
 const char* other_than_table(std::string_view bytes) {
   if (bytes.starts_with("\x93NUMPY")) return "an array, which has to be a file";
   if (bytes.starts_with("\x1f\x8b")) return "gzip, which has to be a file";
-  if (bytes.starts_with("PK\x03\x04") && !optimizers::is_workbook(bytes)) return "a ZIP archive";
+  if (bytes.starts_with("PK\x03\x04") && !is_workbook(bytes)) return "a ZIP archive";
   return nullptr;
 }
 
 /// `given`, with the settings of `training` where it has none; nothing where that adds none.
-std::optional<dataset::csv> with_training_format(dataset::csv given, const dataset::csv& training) {
+std::optional<starling::dataset::csv> with_training_format(starling::dataset::csv given,
+                                                           const starling::dataset::csv& training) {
   bool added = false;
   const auto take = [&added]<class Value>(Value& setting, const Value& before) {
     if (setting != Value() || before == Value()) return;
@@ -75,14 +75,15 @@ std::optional<dataset::csv> with_training_format(dataset::csv given, const datas
 
 result<model_examples, data_error> read_sentence_rows(std::string bytes, const trained_model& model,
                                                       const examples_source& from) {
-  dataset::sentences how{.path = from.file,
-                         .label = from.label.empty() ? model.schema.label : from.label,
-                         .length = model.network->features(),
-                         .separator = from.written.separator,
-                         .encoding = from.written.encoding,
-                         .sheet = from.written.sheet};
-  if (from.written.header == dataset::csv::first_row::data) how.header = from.written.header;
-  auto read = optimizers::read_sentences(std::move(bytes), how, true);
+  starling::dataset::sentences how{.path = from.file,
+                                   .label = from.label.empty() ? model.schema.label : from.label,
+                                   .length = model.network->features(),
+                                   .separator = from.written.separator,
+                                   .encoding = from.written.encoding,
+                                   .sheet = from.written.sheet};
+  if (from.written.header == starling::dataset::csv::first_row::data)
+    how.header = from.written.header;
+  auto read = read_sentences(std::move(bytes), how, true);
   if (!read) return failure{read.error()};
   model_examples out;
   out.label = read->target_name;
@@ -113,10 +114,10 @@ result<model_examples, data_error> read_number_rows(std::string bytes, const tra
   model_examples out{
       std::move(read->examples), std::move(read->label), {}, std::move(read->remarks)};
   if (const auto& empty = read->empty_rows; !empty.empty()) {
-    out.warnings.push_back(grouped(empty.size()) +
+    out.warnings.push_back(messages::grouped(empty.size()) +
                            (empty.size() == 1 ? " row has no input at all, row "
                                               : " rows have no input at all, first row ") +
-                           grouped(empty.front() + 1) +
+                           messages::grouped(empty.front() + 1) +
                            ": the answer there rests on filled-in values alone");
   }
   return out;
@@ -127,7 +128,7 @@ result<model_examples, data_error> read_number_rows(std::string bytes, const tra
 bool is_workbook_file(const std::string& name) {
   if (name.ends_with(".npz")) return false;  // these may be large
   const auto bytes = read_bytes(name);
-  return bytes && optimizers::is_workbook(*bytes);
+  return bytes && is_workbook(*bytes);
 }
 
 result<model_examples, data_error> read_model_table(const trained_model& model,
@@ -162,4 +163,4 @@ result<model_examples, data_error> read_model_table(const trained_model& model,
   return second;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -3,7 +3,7 @@
 #include <bit>
 #include <cstdint>
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -62,4 +62,4 @@ std::string to_npy(const messages::tensor& model) {
       .append(reinterpret_cast<const char*>(values.data()), values.size());
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -6,7 +6,7 @@
 
 #include "messages/types/tensor.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// The bytes of a .npy file, version 1.0: little-endian floats of 4 or 8 bytes in C order.
 ///
@@ -17,4 +17,4 @@ std::string to_npy(std::span<const std::size_t> shape, std::span<const float> va
 /// The same of a model, as exact as it is. Shape: d.
 std::string to_npy(const messages::tensor& model);
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -6,11 +6,11 @@
 #include <nlohmann/json.hpp>
 #include <span>
 
-#include "deploy/report/figures/figures.hpp"
 #include "messages/text/csv_field.hpp"
+#include "messages/text/printable.hpp"
 #include "optimizers/imbalance/decision_threshold.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -30,7 +30,7 @@ void append_number(std::string& out, float x) {
 
 /// JSON itself escapes only the control characters of ASCII.
 std::string json_text(const std::string& text) {
-  const bool escape_all = printable(text) != text;
+  const bool escape_all = messages::printable(text) != text;
   return nlohmann::json(text).dump(-1, ' ', escape_all, nlohmann::json::error_handler_t::replace);
 }
 
@@ -49,11 +49,11 @@ std::span<const float> probabilities_of(const predictions& said, std::size_t exa
 
 }  // namespace
 
-predictions predict(const trained_model& model, const optimizers::dataset& examples) {
+predictions predict(const trained_model& model, const dataset& examples) {
   predictions out;
   out.target = model.schema.label;
   out.classes = model.schema.classes;
-  const optimizers::batch all{examples.inputs, examples.targets};
+  const batch all{examples.inputs, examples.targets};
   out.answers = model.answers->predict(model.parameters.values(), all);
   out.probabilities = model.answers->probabilities(model.parameters.values(), all);
   if (out.classes.empty()) {
@@ -79,12 +79,12 @@ predictions predict(const trained_model& model, const optimizers::dataset& examp
 std::string to_csv(const predictions& said) {
   std::string out = said.files.empty() ? "predicted" : "file,predicted";
   if (said.answers.empty() || !said.probabilities.empty()) {
-    for (const auto& name : said.classes) out += ',' + csv_field("p_" + name);
+    for (const auto& name : said.classes) out += ',' + messages::csv_field("p_" + name);
   }
   out += '\n';
-  const auto names = quoted_classes(said, csv_field);
+  const auto names = quoted_classes(said, messages::csv_field);
   for (std::size_t i = 0; i < said.answers.size(); ++i) {
-    if (!said.files.empty()) out += csv_field(said.files[i]) + ',';
+    if (!said.files.empty()) out += messages::csv_field(said.files[i]) + ',';
     if (names.empty()) {
       append_number(out, said.answers[i]);
     } else {
@@ -131,4 +131,4 @@ std::string to_json(const predictions& said) {
   return out + (said.warnings.empty() ? "}\n" : "]}\n");
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

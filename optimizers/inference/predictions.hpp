@@ -4,9 +4,9 @@
 #include <vector>
 
 #include "optimizers/datasets/dataset.hpp"
-#include "optimizers/inference/model_loader.hpp"
+#include "optimizers/inference/model/trained_model.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// What a model says of examples, in their order.
 struct predictions {
@@ -20,7 +20,7 @@ struct predictions {
   std::vector<std::string> warnings{};
   std::vector<std::string> remarks{};  ///< What was assumed in reading a file.
 };
-predictions predict(const trained_model& model, const optimizers::dataset& examples);
+predictions predict(const trained_model& model, const dataset& examples);
 
 /// A header, then a line for each example: [file,]predicted,p_CLASS,p_CLASS …
 std::string to_csv(const predictions& said);
@@ -28,4 +28,4 @@ std::string to_csv(const predictions& said);
 /// example; and "warnings" where there are any.
 std::string to_json(const predictions& said);
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -23,18 +23,13 @@
 #include "optimizers/stack/residual.hpp"
 #include "optimizers/stack/tied_embedding.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
-using optimizers::layer_shape;
 using sizes = onnx_graph::sizes;
 
-constexpr float epsilon = 1e-5F;  // of all normalisations here
-
-std::int64_t whole(std::size_t size) {
-  return static_cast<std::int64_t>(size);
-}
+constexpr float norm_epsilon = 1e-5F;  // of all normalisations here
 
 /// One layer on its way into the graph.
 struct translation {
@@ -59,11 +54,11 @@ struct translation {
     return to.add("Reshape", {y, to.constant(shape)});
   }
   [[nodiscard]] std::string scaled(const std::string& y, std::size_t channels) const {
-    const auto grown = to.add("Mul", {y, numbers({whole(channels)}, 0)});
-    return to.add("Add", {grown, numbers({whole(channels)}, channels)});
+    const auto grown = to.add("Mul", {y, numbers({onnx_size(channels)}, 0)});
+    return to.add("Add", {grown, numbers({onnx_size(channels)}, channels)});
   }
 
-  [[nodiscard]] std::string operator()(const optimizers::convolution& c) const {
+  [[nodiscard]] std::string operator()(const convolution& c) const {
     const auto& o = c.details();
     const std::size_t k = o.kernel, channels = in.channels / o.groups, filters = o.filters;
     std::vector<float> turned(k * k * channels * filters);
@@ -74,102 +69,102 @@ struct translation {
         }
       }
     }
-    const auto weight = to.constant({whole(filters), whole(channels), whole(k), whole(k)}, turned);
-    const auto side = whole(o.margin());
+    const auto weight =
+        to.constant({onnx_size(filters), onnx_size(channels), onnx_size(k), onnx_size(k)}, turned);
+    const auto side = onnx_size(o.margin());
     return channels_last(
-        to.add("Conv", {channels_first(x), weight, numbers({whole(filters)}, turned.size())},
+        to.add("Conv", {channels_first(x), weight, numbers({onnx_size(filters)}, turned.size())},
                {{"pads", sizes{side, side, side, side}},
-                {"group", whole(o.groups)},
-                {"strides", sizes{whole(o.stride), whole(o.stride)}}}));
+                {"group", onnx_size(o.groups)},
+                {"strides", sizes{onnx_size(o.stride), onnx_size(o.stride)}}}));
   }
-  [[nodiscard]] std::string operator()(const optimizers::dense& d) const {
+  [[nodiscard]] std::string operator()(const dense& d) const {
     const std::size_t units = d.outputs().channels;
-    const auto flat = reshape(x, {-1, whole(in.size())});
+    const auto flat = reshape(x, {-1, onnx_size(in.size())});
     const auto y = to.add("Gemm",
-                          {flat, numbers({whole(units), whole(in.size())}, 0),
-                           numbers({whole(units)}, units * in.size())},
+                          {flat, numbers({onnx_size(units), onnx_size(in.size())}, 0),
+                           numbers({onnx_size(units)}, units * in.size())},
                           {{"transB", std::int64_t{1}}});
-    return reshape(y, {-1, 1, 1, whole(units)});
+    return reshape(y, {-1, 1, 1, onnx_size(units)});
   }
-  [[nodiscard]] std::string operator()(const optimizers::relu& /*r*/) const {
-    return to.add("Relu", {x});
-  }
-  [[nodiscard]] std::string operator()(const optimizers::dropout& /*d*/) const { return x; }
-  [[nodiscard]] std::string operator()(const optimizers::max_pooling& p) const {
-    const sizes square{whole(p.side()), whole(p.side())};
+  [[nodiscard]] std::string operator()(const relu& /*r*/) const { return to.add("Relu", {x}); }
+  [[nodiscard]] std::string operator()(const dropout& /*d*/) const { return x; }
+  [[nodiscard]] std::string operator()(const max_pooling& p) const {
+    const sizes square{onnx_size(p.side()), onnx_size(p.side())};
     return channels_last(
         to.add("MaxPool", {channels_first(x)}, {{"kernel_shape", square}, {"strides", square}}));
   }
-  [[nodiscard]] std::string operator()(const optimizers::mean_pooling& /*p*/) const {
+  [[nodiscard]] std::string operator()(const mean_pooling& /*p*/) const {
     return to.add("ReduceMean", {x}, {{"axes", sizes{1, 2}}});
   }
-  [[nodiscard]] std::string operator()(const optimizers::planes& /*p*/) const {
-    return channels_last(reshape(x, {-1, whole(in.channels), whole(in.height), whole(in.width)}));
+  [[nodiscard]] std::string operator()(const planes& /*p*/) const {
+    return channels_last(
+        reshape(x, {-1, onnx_size(in.channels), onnx_size(in.height), onnx_size(in.width)}));
   }
-  [[nodiscard]] std::string operator()(const optimizers::group_norm& g) const {
-    const auto groups = whole(g.groups());
+  [[nodiscard]] std::string operator()(const group_norm& g) const {
+    const auto groups = onnx_size(g.groups());
     const std::vector<float> ones(g.groups(), 1);
     const std::vector<float> zeros(g.groups());
     const auto grouped = reshape(channels_first(x), {0, groups, -1});
     const auto normal = to.add("InstanceNormalization",
                                {grouped, to.constant({groups}, ones), to.constant({groups}, zeros)},
-                               {{"epsilon", epsilon}});
-    const sizes picture{-1, whole(in.channels), whole(in.height), whole(in.width)};
+                               {{"epsilon", norm_epsilon}});
+    const sizes picture{-1, onnx_size(in.channels), onnx_size(in.height), onnx_size(in.width)};
     return scaled(channels_last(reshape(normal, picture)), in.channels);
   }
-  [[nodiscard]] std::string operator()(const optimizers::batch_norm& /*b*/) const {
+  [[nodiscard]] std::string operator()(const batch_norm& /*b*/) const {
     const std::size_t n = in.channels;
     std::vector<float> factors(n);
     for (std::size_t i = 0; i < n; ++i) {
-      factors[i] = 1 / std::sqrt(std::max(0.0F, w[3 * n + i]) + epsilon);
+      factors[i] = 1 / std::sqrt(std::max(0.0F, w[3 * n + i]) + norm_epsilon);
     }
-    const auto away = to.add("Sub", {x, numbers({whole(n)}, 2 * n)});
-    return scaled(to.add("Mul", {away, to.constant({whole(n)}, factors)}), n);
+    const auto away = to.add("Sub", {x, numbers({onnx_size(n)}, 2 * n)});
+    return scaled(to.add("Mul", {away, to.constant({onnx_size(n)}, factors)}), n);
   }
-  [[nodiscard]] std::string operator()(const optimizers::layer_norm& /*l*/) const {
+  [[nodiscard]] std::string operator()(const layer_norm& /*l*/) const {
     const std::size_t n = in.channels;
-    return to.add("LayerNormalization", {x, numbers({whole(n)}, 0), numbers({whole(n)}, n)},
-                  {{"epsilon", epsilon}});
+    return to.add("LayerNormalization", {x, numbers({onnx_size(n)}, 0), numbers({onnx_size(n)}, n)},
+                  {{"epsilon", norm_epsilon}});
   }
-  [[nodiscard]] std::string operator()(const optimizers::gelu& /*g*/) const {
+  [[nodiscard]] std::string operator()(const gelu& /*g*/) const {
     const auto cube = to.add("Mul", {x, to.add("Mul", {x, x})});
     const auto inner = to.add("Add", {x, to.add("Mul", {cube, to.constant(0.044715F)})});
     const auto bent = to.add("Tanh", {to.add("Mul", {inner, to.constant(0.7978845608F)})});
     return to.add(
         "Mul", {to.add("Mul", {x, to.constant(0.5F)}), to.add("Add", {bent, to.constant(1.0F)})});
   }
-  [[nodiscard]] std::string operator()(const optimizers::silu& /*s*/) const {
+  [[nodiscard]] std::string operator()(const silu& /*s*/) const {
     return to.add("Mul", {x, to.add("Sigmoid", {x})});
   }
   /// x times a weight that stands `offset` behind the first, and the bias behind that.
   [[nodiscard]] std::string product(const std::string& y, std::size_t offset,
                                     std::size_t units) const {
-    const auto c = whole(in.channels);
-    const auto made = to.add("MatMul", {y, numbers({c, whole(units)}, offset)});
-    return to.add("Add", {made, numbers({whole(units)}, offset + in.channels * units)});
+    const auto c = onnx_size(in.channels);
+    const auto made = to.add("MatMul", {y, numbers({c, onnx_size(units)}, offset)});
+    return to.add("Add", {made, numbers({onnx_size(units)}, offset + in.channels * units)});
   }
-  [[nodiscard]] std::string operator()(const optimizers::linear& l) const {
+  [[nodiscard]] std::string operator()(const linear& l) const {
     return product(x, 0, l.outputs().channels);
   }
-  [[nodiscard]] std::string operator()(const optimizers::low_rank& l) const {
-    const auto rank = whole(l.rank());
+  [[nodiscard]] std::string operator()(const low_rank& l) const {
+    const auto rank = onnx_size(l.rank());
     const auto blocks = l.layout();
     const auto narrow =
-        to.add("MatMul", {x, numbers({whole(in.channels), rank}, blocks[2].offset)});
-    const auto units = whole(l.outputs().channels);
+        to.add("MatMul", {x, numbers({onnx_size(in.channels), rank}, blocks[2].offset)});
+    const auto units = onnx_size(l.outputs().channels);
     const auto beside = to.add("MatMul", {narrow, numbers({rank, units}, blocks[3].offset)});
     return to.add("Add", {(*this)(l.wide()), beside});
   }
-  [[nodiscard]] std::string operator()(const optimizers::attention& a) const {
+  [[nodiscard]] std::string operator()(const attention& a) const {
     const std::size_t c = in.channels;
     const std::size_t places = in.pixels();
-    const auto heads = whole(a.heads());
-    const auto width = whole(c / a.heads());
-    const auto asked = reshape(product(x, 0, 3 * c), {-1, whole(places), 3, heads, width});
+    const auto heads = onnx_size(a.heads());
+    const auto width = onnx_size(c / a.heads());
+    const auto asked = reshape(product(x, 0, 3 * c), {-1, onnx_size(places), 3, heads, width});
     const auto part = [&](std::int64_t which, const sizes& order) {
       const auto one =
           to.add("Gather", {asked, to.constant(sizes{which})}, {{"axis", std::int64_t{2}}});
-      return to.add("Transpose", {reshape(one, {-1, whole(places), heads, width})},
+      return to.add("Transpose", {reshape(one, {-1, onnx_size(places), heads, width})},
                     {{"perm", order}});
     };
     const auto alike = to.add("MatMul", {part(0, {0, 2, 1, 3}), part(1, {0, 2, 3, 1})});
@@ -182,21 +177,22 @@ struct translation {
       }
     }
     const auto seen =
-        to.add("Add", {scaled_down, to.constant({whole(places), whole(places)}, hidden)});
+        to.add("Add", {scaled_down, to.constant({onnx_size(places), onnx_size(places)}, hidden)});
     const auto shares = to.add("Softmax", {seen}, {{"axis", std::int64_t{-1}}});
     const auto gathered = to.add("Transpose", {to.add("MatMul", {shares, part(2, {0, 2, 1, 3})})},
                                  {{"perm", sizes{0, 2, 1, 3}}});
-    const auto joined = reshape(gathered, {-1, 1, whole(places), whole(c)});
+    const auto joined = reshape(gathered, {-1, 1, onnx_size(places), onnx_size(c)});
     return product(joined, 3 * c * c + 3 * c, c);
   }
-  [[nodiscard]] std::string operator()(const optimizers::embedding& e) const {
+  [[nodiscard]] std::string operator()(const embedding& e) const {
     const auto blocks = e.layout();
-    const auto width = whole(e.outputs().channels);
-    const auto words = to.add("Gather", {numbers({whole(blocks[0].shape[0]), width}, 0), x});
-    const auto placed = to.add("Add", {words, numbers({whole(in.width), width}, blocks[1].offset)});
-    return reshape(placed, {-1, 1, whole(in.width), width});
+    const auto width = onnx_size(e.outputs().channels);
+    const auto words = to.add("Gather", {numbers({onnx_size(blocks[0].shape[0]), width}, 0), x});
+    const auto placed =
+        to.add("Add", {words, numbers({onnx_size(in.width), width}, blocks[1].offset)});
+    return reshape(placed, {-1, 1, onnx_size(in.width), width});
   }
-  [[nodiscard]] std::string operator()(const optimizers::chain& all) const {
+  [[nodiscard]] std::string operator()(const chain& all) const {
     std::string y = x;
     layer_shape shape = in;
     const float* own = w;
@@ -207,27 +203,27 @@ struct translation {
     }
     return y;
   }
-  [[nodiscard]] std::string operator()(const optimizers::residual& r) const {
+  [[nodiscard]] std::string operator()(const residual& r) const {
     const auto body = (*this)(r.body());
     const auto* shortcut = r.shortcut();
     const auto beside =
         shortcut == nullptr ? x : add_layer(*shortcut, in, x, w + r.body().dimension(), to);
     return to.add("Add", {body, beside});
   }
-  [[nodiscard]] std::string operator()(const optimizers::tied_embedding& t) const {
+  [[nodiscard]] std::string operator()(const tied_embedding& t) const {
     const auto words = (*this)(t.words());
     const auto shape = t.words().outputs();
     const std::size_t own = t.words().dimension();
     const auto said = add_layer(t.body(), shape, words, w + own, to);
-    const auto tokens = whole(t.outputs().channels);
-    const auto turned =
-        to.add("Transpose", {numbers({tokens, whole(shape.channels)}, 0)}, {{"perm", sizes{1, 0}}});
+    const auto tokens = onnx_size(t.outputs().channels);
+    const auto turned = to.add("Transpose", {numbers({tokens, onnx_size(shape.channels)}, 0)},
+                               {{"perm", sizes{1, 0}}});
     return to.add("MatMul", {said, turned});
   }
 };
 
 template <class... Kinds>
-std::string first_of(const optimizers::layer& one, const translation& into) {
+std::string first_of(const layer& one, const translation& into) {
   std::string made;
   const auto attempt = [&](const auto* kind) {
     if (kind != nullptr) made = into(*kind);
@@ -239,8 +235,8 @@ std::string first_of(const optimizers::layer& one, const translation& into) {
 
 }  // namespace
 
-std::string add_layer(const optimizers::layer& one, const layer_shape& inputs,
-                      const std::string& input, const float* parameters, onnx_graph& to) {
+std::string add_layer(const layer& one, const layer_shape& inputs, const std::string& input,
+                      const float* parameters, onnx_graph& to) {
   using namespace optimizers;
   auto made =
       first_of<convolution, dense, relu, dropout, max_pooling, mean_pooling, planes, group_norm,
@@ -251,4 +247,4 @@ std::string add_layer(const optimizers::layer& one, const layer_shape& inputs,
   return made;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -5,15 +5,14 @@
 #include <stdexcept>
 #include <utility>
 
-#include "deploy/report/run_directory.hpp"
-#include "messages/types/content_hash.hpp"
+#include "optimizers/datasets/whole_file.hpp"
 #include "optimizers/onnx/operators/onnx_runner.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
-class imported_embedder final : public optimizers::layer {
+class imported_embedder final : public layer {
  public:
   imported_embedder(onnx_file file, std::size_t length)
       : runner_(std::move(file)),
@@ -21,7 +20,7 @@ class imported_embedder final : public optimizers::layer {
         width_(embed(std::vector<float>(length)).size()) {}
 
   [[nodiscard]] std::string name() const override { return "embed_text onnx"; }
-  [[nodiscard]] optimizers::layer_shape outputs() const override { return {1, 1, width_}; }
+  [[nodiscard]] layer_shape outputs() const override { return {1, 1, width_}; }
   void forward(const step& s) const override {
     for (std::size_t i = 0; i < s.examples; ++i) {
       const auto vector = embed({s.inputs + i * length_, length_});
@@ -73,16 +72,8 @@ class imported_embedder final : public optimizers::layer {
 
 }  // namespace
 
-messages::result<std::string, std::string> embedder_hash(const std::filesystem::path& file) {
-  const auto bytes = read_whole(file);
-  if (!bytes) return messages::failure{bytes.error()};
-  messages::content_hash hash;
-  hash.add(std::as_bytes(std::span(*bytes)));
-  return hash.hex();
-}
-
-optimizers::embedder_factory onnx_embedder(std::filesystem::path file) {
-  return [file = std::move(file)](const optimizers::layer_shape& inputs) {
+embedder_factory onnx_embedder(std::filesystem::path file) {
+  return [file = std::move(file)](const layer_shape& inputs) {
     const auto bytes = read_whole(file);
     if (!bytes) throw std::runtime_error(bytes.error());
     try {
@@ -93,4 +84,4 @@ optimizers::embedder_factory onnx_embedder(std::filesystem::path file) {
   };
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

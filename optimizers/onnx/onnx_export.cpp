@@ -5,7 +5,7 @@
 #include <stdexcept>
 #include <vector>
 
-#include "deploy/report/figures/figures.hpp"
+#include "messages/text/printable.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
 #include "optimizers/inference/model/own_model.hpp"
 #include "optimizers/models/mlp.hpp"
@@ -15,15 +15,11 @@
 #include "optimizers/onnx/layer_nodes.hpp"
 #include "optimizers/onnx/onnx_form.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
 using sizes = onnx_graph::sizes;
-
-std::int64_t whole(std::size_t size) {
-  return static_cast<std::int64_t>(size);
-}
 
 /// Shape: features; empty where the inputs are no table's, and none was missing.
 std::vector<float> missing_values(const trained_model& model) {
@@ -40,7 +36,7 @@ std::string scaled(const trained_model& model, const std::vector<float>& units, 
                    onnx_graph& to) {
   const auto& s = model.schema.scaling;
   const auto row = [&](const std::vector<float>& all) {
-    return to.constant({whole(all.size())}, all);
+    return to.constant({onnx_size(all.size())}, all);
   };
   if (!units.empty()) x = to.add("Mul", {x, row(units)});
   if (const auto instead = missing_values(model); !instead.empty()) {
@@ -70,22 +66,23 @@ model_metadata onnx_notes(const trained_model& model, bool text,
   }
   if (model.threshold) {
     notes["decision_threshold"] = as_json(model.threshold->probability);
-    notes["positive_class"] = printable(schema.classes[model.threshold->positive]);
+    notes["positive_class"] = messages::printable(schema.classes[model.threshold->positive]);
   }
   return notes;
 }
 
-std::string of_mlp(const optimizers::mlp& net, std::string x, const float* w, onnx_graph& to) {
+std::string of_mlp(const mlp& net, std::string x, const float* w, onnx_graph& to) {
   const auto blocks = net.layout();
   for (std::size_t i = 0; i < blocks.size(); i += 2) {
     const auto& weight = blocks[i];
     const auto& bias = blocks[i + 1];
     const std::size_t outputs = weight.shape[0], inputs = weight.shape[1];
-    x = to.add(
-        "Gemm",
-        {x, to.constant({whole(outputs), whole(inputs)}, {w + weight.offset, outputs * inputs}),
-         to.constant({whole(outputs)}, {w + bias.offset, outputs})},
-        {{"transB", std::int64_t{1}}});
+    x = to.add("Gemm",
+               {x,
+                to.constant({onnx_size(outputs), onnx_size(inputs)},
+                            {w + weight.offset, outputs * inputs}),
+                to.constant({onnx_size(outputs)}, {w + bias.offset, outputs})},
+               {{"transB", std::int64_t{1}}});
     const bool last = i + 2 == blocks.size();
     if (!last) x = to.add(net.hidden() == starling::model::activation::relu ? "Relu" : "Tanh", {x});
   }
@@ -109,13 +106,13 @@ messages::result<std::string, std::string> to_onnx(const trained_model& model,
   const auto* network = dynamic_cast<const optimizers::network*>(model.network.get());
   const bool text = network != nullptr && network->reads_text();
   onnx_graph to;
-  const onnx_graph::port input{"inputs", {-1, whole(model.network->features())}, text};
+  const onnx_graph::port input{"inputs", {-1, onnx_size(model.network->features())}, text};
   std::string x = text ? input.name : scaled(model, *units, input.name, to);
   sizes shape{-1};
   if (network != nullptr) {
     const auto& in = network->inputs();
     if (!text) {
-      const sizes picture{-1, whole(in.height), whole(in.width), whole(in.channels)};
+      const sizes picture{-1, onnx_size(in.height), onnx_size(in.width), onnx_size(in.channels)};
       x = to.add("Reshape", {x, to.constant(picture)});
     }
     try {
@@ -124,15 +121,15 @@ messages::result<std::string, std::string> to_onnx(const trained_model& model,
       return messages::failure{std::string(why.what())};
     }
     const auto out = network->layers().outputs();
-    if (text) shape.push_back(whole(out.pixels()));
-    shape.push_back(whole(text ? out.channels : out.size()));
+    if (text) shape.push_back(onnx_size(out.pixels()));
+    shape.push_back(onnx_size(text ? out.channels : out.size()));
     x = to.add("Reshape", {x, to.constant(shape)});
-  } else if (const auto* net = dynamic_cast<const optimizers::mlp*>(model.network.get())) {
+  } else if (const auto* net = dynamic_cast<const mlp*>(model.network.get())) {
     x = of_mlp(*net, x, w, to);
-    shape.push_back(whole(net->layout().back().shape.front()));
+    shape.push_back(onnx_size(net->layout().back().shape.front()));
   } else if (const auto* own = dynamic_cast<const onnx_form*>(&without_predictor(*model.network))) {
     x = own->add_nodes(to, x, model.parameters.values());
-    shape.push_back(whole(std::max<std::size_t>(1, model.schema.classes.size())));
+    shape.push_back(onnx_size(std::max<std::size_t>(1, model.schema.classes.size())));
   } else {
     return messages::failure{
         std::string("this model has no form in ONNX; a program's own model gets one by deriving "
@@ -149,4 +146,4 @@ messages::result<std::string, std::string> to_onnx(const trained_model& model,
   return with_onnx_hash(to.file(input, x, {"probabilities", shape}, notes));
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

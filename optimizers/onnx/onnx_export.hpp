@@ -3,9 +3,9 @@
 #include <string>
 
 #include "messages/types/result.hpp"
-#include "optimizers/inference/model_loader.hpp"
+#include "optimizers/inference/model/trained_model.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// The model as a file of ONNX (operators 17) for whoever wants to ask it elsewhere.
 ///
@@ -19,4 +19,4 @@ namespace starling::deploy {
 messages::result<std::string, std::string> to_onnx(const trained_model& model,
                                                    const std::string& site = {});
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

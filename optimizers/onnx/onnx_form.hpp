@@ -5,7 +5,7 @@
 
 #include "optimizers/onnx/format/onnx_graph.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// A program's own model derives from this too, so that `export` can write it. Preprocessing, the
 /// softmax and the target's scaling are added around its nodes.
@@ -18,4 +18,4 @@ class onnx_form {
                                 std::span<const float> parameters) const = 0;
 };
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

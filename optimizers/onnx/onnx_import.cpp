@@ -8,15 +8,15 @@
 #include <stdexcept>
 #include <utility>
 
+#include "optimizers/datasets/whole_file.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
+#include "optimizers/onnx/format/external_data.hpp"
 #include "optimizers/onnx/format/onnx_hash.hpp"
 #include "optimizers/onnx/operators/onnx_runner.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
-
-using optimizers::batch;
 
 /// The operator that computes the first output, behind those that only move numbers.
 std::string last_operation(const onnx_file& file) {
@@ -32,7 +32,7 @@ std::string last_operation(const onnx_file& file) {
   return "";
 }
 
-class imported_network final : public optimizers::model, public optimizers::predictor {
+class imported_network final : public optimizers::model, public predictor {
  public:
   explicit imported_network(onnx_file file) : asks_(std::move(file)) {
     const auto& inputs = asks_.file().inputs;
@@ -67,8 +67,8 @@ class imported_network final : public optimizers::model, public optimizers::pred
                   std::span<float> /*gradient*/) const override {
     throw std::logic_error("a model of ONNX is asked, not trained");
   }
-  [[nodiscard]] optimizers::evaluation evaluate(std::span<const float> parameters,
-                                                const batch& examples) const override {
+  [[nodiscard]] evaluation evaluate(std::span<const float> parameters,
+                                    const batch& examples) const override {
     const auto said = outputs_ > 1 ? probabilities(parameters, examples) : ask(examples);
     double loss = 0;
     std::size_t right = 0;
@@ -235,4 +235,12 @@ messages::result<trained_model, std::string> from_onnx(std::string_view bytes,
   }
 }
 
-}  // namespace starling::deploy
+messages::result<trained_model, std::string> read_onnx_model(const std::filesystem::path& path) {
+  const auto bytes = read_whole(path);
+  if (!bytes) return messages::failure{bytes.error()};
+  auto imported = from_onnx(*bytes, external_data_of(path));
+  if (!imported) return messages::failure{path.string() + ": " + imported.error()};
+  return imported;
+}
+
+}  // namespace starling::optimizers

@@ -6,9 +6,7 @@
 
 #include <dlfcn.h>
 
-#include "actors/plan/plug_ins.hpp"
-
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -31,14 +29,16 @@ torch_door_function* find_door(std::string& why) {
 
 }  // namespace
 
-std::shared_ptr<const optimizers::model> load_torch_model(const starling::model::torchscript& what,
-                                                          const optimizers::dataset& train) {
+messages::result<std::shared_ptr<const optimizers::model>, torch_error> load_torch_model(
+    const starling::model::torchscript& what, const dataset& train) {
   std::string why = "this program came without LibTorch: build it with -DSTARLING_TORCH=ON";
   static torch_door_function* const door = find_door(why);
-  if (door == nullptr) throw invalid_swarm("model.kind", why);
+  if (door == nullptr) return messages::failure{torch_error{"model.kind", why}};
   std::shared_ptr<const optimizers::model> made(door(what.path.c_str(), train, why));
-  if (made == nullptr) throw invalid_swarm("model.path", what.path.string() + ": " + why);
+  if (made == nullptr) {
+    return messages::failure{torch_error{"model.path", what.path.string() + ": " + why}};
+  }
   return made;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -15,11 +15,9 @@
 #include "optimizers/models/predictor.hpp"
 #include "optimizers/torch/torch_door_driver.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
-
-using optimizers::batch;
 
 constexpr double momentum = 0.1;  // by which a learner follows what is observed
 
@@ -30,7 +28,7 @@ struct example_shape {
   bool text = false;               ///< Tokens: whole numbers.
 };
 
-example_shape shape_of(const optimizers::dataset& d) {
+example_shape shape_of(const dataset& d) {
   const auto& s = d.shape;
   const auto size = [&](std::size_t i) { return static_cast<std::int64_t>(s[i]); };
   if (s.size() == 3 && s[0] == 1 && s[2] == 1) return {{size(1)}, false, true};
@@ -52,14 +50,14 @@ std::vector<std::pair<std::string, torch::Tensor>> tensors_of(const torch::jit::
 }
 
 /// Modules hold their parameters: each thread takes a copy for as long as it computes.
-class torch_model final : public optimizers::model, public optimizers::predictor {
+class torch_model final : public optimizers::model, public predictor {
  public:
-  torch_model(const char* path, const optimizers::dataset& train)
+  torch_model(const char* path, const dataset& train)
       : first_(torch::jit::load(path)), shape_(shape_of(train)), classes_(train.classes) {
     features_ = train.features;
     std::size_t learned = 0;
     for (const auto& [name, value] : tensors_of(first_, learned)) {
-      optimizers::parameter_block block{name, dimension_, {}, layout_.size() >= learned};
+      parameter_block block{name, dimension_, {}, layout_.size() >= learned};
       for (const auto size : value.sizes()) block.shape.push_back(static_cast<std::size_t>(size));
       if (block.shape.empty()) block.shape.push_back(1);
       dimension_ += static_cast<std::size_t>(value.numel());
@@ -73,7 +71,7 @@ class torch_model final : public optimizers::model, public optimizers::predictor
 
   [[nodiscard]] std::size_t dimension() const override { return dimension_; }
   [[nodiscard]] std::size_t features() const override { return features_; }
-  [[nodiscard]] std::vector<optimizers::parameter_block> layout() const override { return layout_; }
+  [[nodiscard]] std::vector<parameter_block> layout() const override { return layout_; }
   /// As the module was saved.
   void initialise(std::span<float> parameters, messages::random_source& /*random*/) const override {
     std::ranges::copy(start(), parameters.begin());
@@ -110,8 +108,8 @@ class torch_model final : public optimizers::model, public optimizers::predictor
     return loss.item<double>();
   }
 
-  [[nodiscard]] optimizers::evaluation evaluate(std::span<const float> parameters,
-                                                const batch& examples) const override {
+  [[nodiscard]] evaluation evaluate(std::span<const float> parameters,
+                                    const batch& examples) const override {
     double loss = 0;
     double right = 0;
     each_part(parameters, examples, [&](const torch::Tensor& said, const batch& some) {
@@ -241,20 +239,20 @@ class torch_model final : public optimizers::model, public optimizers::predictor
   std::size_t classes_;
   std::size_t features_ = 0;
   std::size_t dimension_ = 0;
-  std::vector<optimizers::parameter_block> layout_;
+  std::vector<parameter_block> layout_;
   mutable std::mutex mutex_;
   mutable std::vector<std::unique_ptr<copy>> idle_;  // guarded by mutex_
 };
 
 }  // namespace
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers
 
 extern "C" starling::optimizers::model* starling_torch_model(
     const char* path, const starling::optimizers::dataset& train, std::string& why) {
   try {
     at::set_num_threads(1);  // the nodes of a swarm work side by side
-    return new starling::deploy::torch_model(path, train);  // NOLINT: the caller owns it
+    return new starling::optimizers::torch_model(path, train);  // NOLINT: the caller owns it
   } catch (const c10::Error& e) {
     why = e.what_without_backtrace();
   } catch (const std::exception& e) {

@@ -7,7 +7,7 @@
 
 /// Any bytes are a model file with metadata, or a record of held-out rows, or are rejected.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace starling::deploy;
+  using namespace starling::optimizers;
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   if (const auto file = from_safetensors(bytes)) (void)read_model_notes(file->metadata, 2);
   (void)held_out_splits_from_json(bytes);

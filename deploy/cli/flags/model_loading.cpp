@@ -11,8 +11,8 @@ void print_warnings(const std::vector<std::string>& warnings) {
   for (const auto& warning : warnings) std::cerr << "warning: " << printable(warning) << '\n';
 }
 
-messages::result<trained_model, std::string> load_model(const std::string& path) {
-  auto model = read_trained_model(path, installed_model);
+messages::result<optimizers::trained_model, std::string> load_model(const std::string& path) {
+  auto model = optimizers::read_trained_model(path, installed_model);
   if (model) print_warnings(model->warnings);
   return model;
 }

@@ -11,6 +11,6 @@ namespace starling::deploy {
 void print_warnings(const std::vector<std::string>& warnings);
 
 /// The MODEL of a command, which may be of a kind that the program has added. Prints its warnings.
-messages::result<trained_model, std::string> load_model(const std::string& path);
+messages::result<optimizers::trained_model, std::string> load_model(const std::string& path);
 
 }  // namespace starling::deploy

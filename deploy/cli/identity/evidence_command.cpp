@@ -93,7 +93,7 @@ int check(const evidence_arguments& a) {
   show(*said, host);
   if (!a.output) return exit_success;
   if (said->what.parameters.empty()) return refuse("-o: there are no numbers", exit_failed);
-  const auto written = write_whole(*a.output, to_npy(said->what.parameters));
+  const auto written = write_whole(*a.output, optimizers::to_npy(said->what.parameters));
   return written ? exit_success : refuse(written.error(), exit_failed);
 }
 

@@ -68,12 +68,12 @@ std::string sweep_table(const sweep& s) {
 
 std::string sweep_csv(const sweep& s) {
   std::string text = "folder";
-  for (const auto& one : s.over) text += ',' + csv_field(one.key);
+  for (const auto& one : s.over) text += ',' + messages::csv_field(one.key);
   text += ",loss,accuracy,accuracy_min,rounds,best_round,stopped_by,seconds\n";
   for (const auto i : best_first(s)) {
     const auto& run = s.runs[i];
-    text += csv_field(run.folder);
-    for (const auto& value : run.values) text += ',' + csv_field(value);
+    text += messages::csv_field(run.folder);
+    for (const auto& value : run.values) text += ',' + messages::csv_field(value);
     if (!run.found) {
       text += ",,,,,,,\n";
       continue;

@@ -65,7 +65,7 @@ std::shared_ptr<optimizers::matrix_device> device_for(const strategy::options& o
   const auto device = how ? optimizers::work_of(*how).device : strategy::device::cpu;
   if (device == strategy::device::cpu) return nullptr;
   try {
-    return device == strategy::device::opencl ? open_opencl() : open_cuda();
+    return device == strategy::device::opencl ? optimizers::open_opencl() : optimizers::open_cuda();
   } catch (const std::runtime_error& why) {
     throw invalid_swarm("strategy.device", why.what());
   }
@@ -85,12 +85,14 @@ actors::plug_ins plug_ins_for(const swarm_options& options, actors::plug_ins own
   const auto* module = std::get_if<model::torchscript>(&options.model);
   if (module != nullptr && !options.own.contains("model") && !own.learned && !own.make_learned) {
     own.make_learned = [what = *module](const optimizers::dataset& train) {
-      return load_torch_model(what, train);
+      const auto loaded = optimizers::load_torch_model(what, train);
+      if (!loaded) throw invalid_swarm(loaded.error().key, loaded.error().why);
+      return *loaded;
     };
   }
   const auto* network = std::get_if<model::network>(&options.model);
   if (network != nullptr && !network->embedder.empty() && !own.embedder) {
-    own.embedder = onnx_embedder(network->embedder);
+    own.embedder = optimizers::onnx_embedder(network->embedder);
   }
   if (!own.device) own.device = device_for(options.strategy);
   std::size_t found = 0;

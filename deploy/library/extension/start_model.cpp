@@ -24,7 +24,7 @@ messages::result<messages::tensor, std::string> read_flat_parameters(std::filesy
   if (std::filesystem::is_directory(path, unknown)) path /= "model.safetensors";
   const auto bytes = read_whole(path);
   if (!bytes) return messages::failure{bytes.error()};
-  auto file = from_safetensors(*bytes);
+  auto file = optimizers::from_safetensors(*bytes);
   if (!file) return messages::failure{path.string() + ": " + file.error()};
   if (!file->parameters.all_finite()) {
     return messages::failure{path.string() + ": the model holds numbers that are not finite"};
@@ -38,7 +38,7 @@ void start_from_model(const std::filesystem::path& path, const swarm_options& op
                       actors::plug_ins& own) {
   if (!own.strategies || !std::holds_alternative<strategy::process>(options.strategy)) {
     own.start = [path](const optimizers::model& learned) {
-      return start_or_throw(read_parameters(path, learned));
+      return start_or_throw(optimizers::read_parameters(path, learned));
     };
     return;
   }

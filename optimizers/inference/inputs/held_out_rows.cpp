@@ -8,7 +8,7 @@
 #include <utility>
 #include <variant>
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -16,7 +16,7 @@ namespace {
 using fingerprinted_rows = std::vector<std::pair<std::uint64_t, std::size_t>>;
 
 /// Part of the file format. The multiplier is 2^64 divided by the golden ratio.
-std::uint64_t fingerprint_of_row(const optimizers::dataset& examples, std::size_t row) {
+std::uint64_t fingerprint_of_row(const dataset& examples, std::size_t row) {
   std::uint64_t hash = 1;
   const auto mix = [&hash](float x) {
     hash = (hash ^ std::bit_cast<std::uint32_t>(x == 0 ? 0.0F : x)) * 0x9E3779B97F4A7C15U;
@@ -75,11 +75,11 @@ std::optional<held_out_split> split_from_json(const nlohmann::json& entry) {
 
 }  // namespace
 
-std::vector<held_out_split> held_out_splits(const optimizers::data_split& data,
-                                            const dataset::options& options,
+std::vector<held_out_split> held_out_splits(const data_split& data,
+                                            const starling::dataset::options& options,
                                             std::size_t samples_max) {
-  if (!data.train || !data.test || std::holds_alternative<dataset::digits>(options) ||
-      std::holds_alternative<dataset::text>(options)) {
+  if (!data.train || !data.test || std::holds_alternative<starling::dataset::digits>(options) ||
+      std::holds_alternative<starling::dataset::text>(options)) {
     return {};
   }
   auto sites = data.members;
@@ -94,10 +94,11 @@ std::vector<held_out_split> held_out_splits(const optimizers::data_split& data,
       const bool evaluated = samples_max == 0 || test_row < samples_max;
       rows.emplace_back(fingerprint_of_row(*data.test, test_row), evaluated ? 1 : 0);
     }
-    if (!std::holds_alternative<dataset::csv>(options) && !rows.empty()) {
+    if (!std::holds_alternative<starling::dataset::csv>(options) && !rows.empty()) {
       splits.push_back(split_of_rows(site.name, rows));
     }
-    if (std::holds_alternative<dataset::idx>(options)) continue;  // no file has both halves
+    if (std::holds_alternative<starling::dataset::idx>(options))
+      continue;  // no file has both halves
     for (std::size_t i = 0; i < site.train; ++i, ++train_row) {
       rows.emplace_back(fingerprint_of_row(*data.train, train_row), 0);
     }
@@ -138,7 +139,7 @@ messages::result<std::vector<held_out_split>, std::string> held_out_splits_from_
 }
 
 std::optional<held_out_rows> find_held_out_rows(const std::vector<held_out_split>& splits,
-                                                const optimizers::dataset& examples) {
+                                                const dataset& examples) {
   if (splits.empty()) return std::nullopt;
   fingerprinted_rows rows;
   for (std::size_t row = 0; row < examples.size(); ++row) {
@@ -150,9 +151,8 @@ std::optional<held_out_rows> find_held_out_rows(const std::vector<held_out_split
   return match_rows(splits, std::move(rows));
 }
 
-std::optional<optimizers::dataset> pixels_of_split(const std::vector<held_out_split>& splits,
-                                                   const optimizers::input_scaling& scaling,
-                                                   const optimizers::dataset& unscaled) {
+std::optional<dataset> pixels_of_split(const std::vector<held_out_split>& splits,
+                                       const input_scaling& scaling, const dataset& unscaled) {
   const auto same_size = [&](const auto& split) {
     return split.evaluated.size() == unscaled.size();
   };
@@ -169,4 +169,4 @@ std::optional<optimizers::dataset> pixels_of_split(const std::vector<held_out_sp
   return std::nullopt;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -15,7 +15,7 @@
 // each example in the order of the fingerprints. So the record holds nothing of a single row, and
 // does not depend on a file's name, format or order of rows.
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// What a run's folder calls the record, beside the model.
 inline constexpr const char* held_out_file_name = "held_out.json";
@@ -30,8 +30,8 @@ struct held_out_split {
 
 /// For each site in this process: all its examples, and its test set where that may be a file of
 /// its own. `samples_max`: `evaluation.samples`. Empty where the data come from no file.
-std::vector<held_out_split> held_out_splits(const optimizers::data_split& data,
-                                            const dataset::options& options,
+std::vector<held_out_split> held_out_splits(const data_split& data,
+                                            const starling::dataset::options& options,
                                             std::size_t samples_max);
 
 std::string to_json(const std::vector<held_out_split>& splits);
@@ -47,13 +47,12 @@ struct held_out_rows {
 
 /// Nothing unless the labelled `examples` are exactly those of one of the splits.
 std::optional<held_out_rows> find_held_out_rows(const std::vector<held_out_split>& splits,
-                                                const optimizers::dataset& examples);
+                                                const dataset& examples);
 
 /// Training divides pixels by the width of their range, while the model's file has its reciprocal,
 /// which gives another last bit now and then. Returns `unscaled` divided as in training, if that
 /// makes them the examples of one of the splits.
-std::optional<optimizers::dataset> pixels_of_split(const std::vector<held_out_split>& splits,
-                                                   const optimizers::input_scaling& scaling,
-                                                   const optimizers::dataset& unscaled);
+std::optional<dataset> pixels_of_split(const std::vector<held_out_split>& splits,
+                                       const input_scaling& scaling, const dataset& unscaled);
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

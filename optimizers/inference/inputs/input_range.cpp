@@ -7,9 +7,9 @@
 #include <utility>
 #include <variant>
 
-#include "deploy/report/figures/figures.hpp"
+#include "messages/text/number_format.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -17,11 +17,11 @@ constexpr float unknown_bound = std::numeric_limits<float>::quiet_NaN();
 /// How far from its mean a column of another host is expected, in standard deviations.
 constexpr double deviations_expected = 3;
 
-double before_scaling(const optimizers::input_scaling& scaling, std::size_t input, double x) {
+double before_scaling(const input_scaling& scaling, std::size_t input, double x) {
   return scaling.offset.empty() ? x : x / scaling.factor[input] + scaling.offset[input];
 }
 
-bool is_scaled_input(const optimizers::input_scaling& scaling, std::size_t input) {
+bool is_scaled_input(const input_scaling& scaling, std::size_t input) {
   return !scaling.offset.empty() && (scaling.offset[input] != 0 || scaling.factor[input] != 1);
 }
 
@@ -43,7 +43,7 @@ void append_rounded(input_range& range, double low, double high) {
 }
 
 /// ±`deviations` after scaling; unknown for inputs that are not scaled.
-input_range range_from_scaling(const optimizers::input_scaling& scaling, double deviations) {
+input_range range_from_scaling(const input_scaling& scaling, double deviations) {
   input_range range;
   for (std::size_t i = 0; i < scaling.offset.size(); ++i) {
     if (is_scaled_input(scaling, i) && scaling.factor[i] > 0) {
@@ -58,7 +58,7 @@ input_range range_from_scaling(const optimizers::input_scaling& scaling, double 
 }
 
 /// Pixels have no names and are all scaled alike.
-bool shares_one_range(const optimizers::data_split& data) {
+bool shares_one_range(const data_split& data) {
   const auto constant = [](const std::vector<float>& all) {
     return std::ranges::adjacent_find(all, std::not_equal_to<>()) == all.end();
   };
@@ -73,12 +73,13 @@ bool is_far_outside(double x, double low, double high) {
 }
 
 std::string range_in_words(double low, double high) {
-  return describe(measure::real, low) + " to " + describe(measure::real, high);
+  return messages::describe(messages::measure::real, low) + " to " +
+         messages::describe(messages::measure::real, high);
 }
 
 /// Pixels from 0 to 1 lie within a range of 0 to 255, and are wrong all the same.
-std::string narrowness_warning(const input_range& range, const optimizers::input_scaling& scaling,
-                               const optimizers::dataset& examples) {
+std::string narrowness_warning(const input_range& range, const input_scaling& scaling,
+                               const dataset& examples) {
   if (range.low.size() != 1 || examples.features < 2 || examples.inputs.empty()) return "";
   const auto [least, most] = std::ranges::minmax(examples.inputs);
   const double low = before_scaling(scaling, 0, least);
@@ -90,12 +91,12 @@ std::string narrowness_warning(const input_range& range, const optimizers::input
 
 }  // namespace
 
-input_range input_range_of(const optimizers::data_split& data, const dataset::options& options) {
-  const bool tokens = std::holds_alternative<dataset::text>(options) ||
-                      std::holds_alternative<dataset::sentences>(options);
+input_range input_range_of(const data_split& data, const starling::dataset::options& options) {
+  const bool tokens = std::holds_alternative<starling::dataset::text>(options) ||
+                      std::holds_alternative<starling::dataset::sentences>(options);
   if (tokens || !data.train) return {};
-  const auto* table = std::get_if<dataset::csv>(&options);
-  if (table != nullptr && table->scale == dataset::scaling::given) {
+  const auto* table = std::get_if<starling::dataset::csv>(&options);
+  if (table != nullptr && table->scale == starling::dataset::scaling::given) {
     return range_from_scaling(data.scaling, deviations_expected + 1);
   }
   const auto& train = *data.train;
@@ -120,7 +121,7 @@ input_range input_range_of(const optimizers::data_split& data, const dataset::op
     double from = low[i];
     double to = high[i];
     if (rows_elsewhere && table != nullptr && is_scaled_input(data.scaling, i)) {
-      const bool unit_interval = table->scale == dataset::scaling::range;
+      const bool unit_interval = table->scale == starling::dataset::scaling::range;
       from = std::min(from, unit_interval ? 0 : -deviations_expected);
       to = std::max(to, unit_interval ? 1 : deviations_expected);
     }
@@ -130,13 +131,13 @@ input_range input_range_of(const optimizers::data_split& data, const dataset::op
   return range;
 }
 
-input_range assumed_input_range(const optimizers::input_scaling& scaling) {
+input_range assumed_input_range(const input_scaling& scaling) {
   return range_from_scaling(scaling, 10);
 }
 
 std::vector<outlying_input> find_outlying_inputs(const input_range& range,
-                                                 const optimizers::input_scaling& scaling,
-                                                 const optimizers::dataset& examples) {
+                                                 const input_scaling& scaling,
+                                                 const dataset& examples) {
   constexpr std::size_t shifted_rows_min = 10;
   if (range.low.empty()) return {};
   std::vector<outlying_input> far(range.low.size());
@@ -170,29 +171,29 @@ std::vector<outlying_input> find_outlying_inputs(const input_range& range,
   return found;
 }
 
-std::vector<std::string> range_warnings(const input_range& range,
-                                        const optimizers::table_schema& schema,
-                                        const optimizers::dataset& examples) {
+std::vector<std::string> range_warnings(const input_range& range, const table_schema& schema,
+                                        const dataset& examples) {
   constexpr std::size_t named_max = 5;
   auto found = find_outlying_inputs(range, schema.scaling, examples);
   std::ranges::stable_sort(found, std::greater<>(), &outlying_input::rows);
   const auto sentence = [&](const outlying_input& one) {
     const bool shared = range.low.size() < examples.features;
-    const std::string subject = shared                  ? "inputs are"
-                                : schema.inputs.empty() ? "input " + grouped(one.input + 1) + " is"
-                                                        : "'" + schema.inputs[one.input] + "' is";
+    const std::string subject = shared ? "inputs are"
+                                : schema.inputs.empty()
+                                    ? "input " + messages::grouped(one.input + 1) + " is"
+                                    : "'" + schema.inputs[one.input] + "' is";
     return subject + " far outside the training range (" +
            range_in_words(range.low[one.input], range.high[one.input]) + ") in " +
-           grouped(one.rows) + " of " + grouped(examples.size()) +
+           messages::grouped(one.rows) + " of " + messages::grouped(examples.size()) +
            (examples.size() == 1 ? " row" : " rows") + ", for example " +
-           describe(measure::real, one.example) + ": is it in another unit?";
+           messages::describe(messages::measure::real, one.example) + ": is it in another unit?";
   };
   std::vector<std::string> warnings;
   for (std::size_t i = 0; i < std::min(found.size(), named_max); ++i) {
     warnings.push_back(sentence(found[i]));
   }
   if (found.size() > named_max) {
-    warnings.push_back(grouped(found.size() - named_max) +
+    warnings.push_back(messages::grouped(found.size() - named_max) +
                        " more inputs are far outside the training range");
   }
   if (auto narrow = narrowness_warning(range, schema.scaling, examples); !narrow.empty()) {
@@ -201,4 +202,4 @@ std::vector<std::string> range_warnings(const input_range& range,
   return warnings;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -14,7 +14,7 @@ struct unit_fit {
   std::size_t outlying_inputs = 0;
 };
 
-unit_fit fit_of_units(const training_tables& training, const optimizers::dataset& examples) {
+unit_fit fit_of_units(const training_tables& training, const dataset& examples) {
   const auto found = find_outlying_inputs(training.range, training.schema.scaling, examples);
   const auto shifted = std::ranges::count_if(found, &outlying_input::shifted);
   return {static_cast<std::size_t>(shifted), found.size()};
@@ -22,18 +22,19 @@ unit_fit fit_of_units(const training_tables& training, const optimizers::dataset
 
 }  // namespace
 
-messages::result<optimizers::fitted_table, optimizers::data_error> fit_table_with_factors(
-    std::string bytes, const optimizers::table_schema& schema, dataset::csv options,
-    const column_factors& factors) {
+messages::result<fitted_table, data_error> fit_table_with_factors(std::string bytes,
+                                                                  const table_schema& schema,
+                                                                  starling::dataset::csv options,
+                                                                  const column_factors& factors) {
   options.columns.clear();
   for (const auto& [name, factor] : factors) {
-    options.columns.push_back({name, dataset::column::use::number, factor});
+    options.columns.push_back({name, starling::dataset::column::use::number, factor});
   }
-  return optimizers::fit_table(std::move(bytes), schema, options);
+  return fit_table(std::move(bytes), schema, options);
 }
 
-messages::result<optimizers::fitted_table, optimizers::data_error> fit_table_of_any_site(
-    std::string bytes, const training_tables& training, const dataset::csv& options) {
+messages::result<fitted_table, data_error> fit_table_of_any_site(
+    std::string bytes, const training_tables& training, const starling::dataset::csv& options) {
   const auto& units = training.units;
   const auto& assumed = units.by_default();
   if (!units.differ_by_site()) {
@@ -71,4 +72,4 @@ messages::result<optimizers::fitted_table, optimizers::data_error> fit_table_of_
   return table;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

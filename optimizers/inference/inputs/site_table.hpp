@@ -7,20 +7,21 @@
 #include "optimizers/inference/inputs/input_range.hpp"
 #include "optimizers/inference/inputs/unit_factors.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// What a model and its run's folder record about the training tables.
 struct training_tables {
-  const optimizers::table_schema& schema;
+  const table_schema& schema;
   const unit_factors& units;
   const input_range& range;
   const std::vector<held_out_split>& splits;
 };
 
 /// `fit_table` with these unit factors.
-messages::result<optimizers::fitted_table, optimizers::data_error> fit_table_with_factors(
-    std::string bytes, const optimizers::table_schema& schema, dataset::csv options,
-    const column_factors& factors);
+messages::result<fitted_table, data_error> fit_table_with_factors(std::string bytes,
+                                                                  const table_schema& schema,
+                                                                  starling::dataset::csv options,
+                                                                  const column_factors& factors);
 
 /// Reads a table from a site that the user has not named. It gets the factors of the site whose
 /// training table it is. Otherwise it gets the default ones, unless these put most of its rows
@@ -28,7 +29,7 @@ messages::result<optimizers::fitted_table, optimizers::data_error> fit_table_wit
 /// assumed is in the remarks of the result.
 ///
 /// Cost: reads the table once for each distinct set of factors.
-messages::result<optimizers::fitted_table, optimizers::data_error> fit_table_of_any_site(
-    std::string bytes, const training_tables& training, const dataset::csv& options);
+messages::result<fitted_table, data_error> fit_table_of_any_site(
+    std::string bytes, const training_tables& training, const starling::dataset::csv& options);
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -6,18 +6,15 @@
 #include <cmath>
 #include <optional>
 #include <utility>
-#include <variant>
 
-#include "actors/task/learning.hpp"
-#include "deploy/config/value.hpp"
+#include "messages/text/listed.hpp"
 #include "optimizers/datasets/input_file.hpp"
 #include "optimizers/datasets/scaling.hpp"
-#include "optimizers/datasets/schema/member_tables.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 #include "optimizers/datasets/table/dialect.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -31,26 +28,27 @@ std::optional<std::string> model_column(std::vector<std::string> inputs, const s
   inputs.push_back(target);
   if (std::ranges::find(inputs, name) != inputs.end()) return name;
   if (is_column_position(name)) return std::nullopt;
-  const auto found = optimizers::find_column(inputs, name);
+  const auto found = find_column(inputs, name);
   return found ? std::optional(inputs[*found]) : std::nullopt;
 }
 
 /// The header of the column at `position`; the position itself where the table is not at hand.
-std::string header_at(const dataset::csv& table, const std::string& position) {
-  auto file = optimizers::input_file::open(table.path);
+std::string header_at(const starling::dataset::csv& table, const std::string& position) {
+  auto file = input_file::open(table.path);
   if (!file) return position;
-  auto bytes = file->rest(optimizers::table_bytes_max);
+  auto bytes = file->rest(table_bytes_max);
   if (!bytes) return position;
-  const auto text = optimizers::open_table(*std::move(bytes), table);
+  const auto text = open_table(*std::move(bytes), table);
   if (!text) return position;
-  const auto dialect = optimizers::dialect_of(*text, text->options);
+  const auto dialect = dialect_of(*text, text->options);
   if (!dialect) return position;
-  const auto found = optimizers::find_column(dialect->names, position);
+  const auto found = find_column(dialect->names, position);
   return found ? dialect->names[*found] : position;
 }
 
-/// As in the reader, the last entry for a column counts.
-column_factors factors_of_table(const dataset::csv& table, const optimizers::dataset& train) {
+}  // namespace
+
+column_factors factors_of_table(const starling::dataset::csv& table, const dataset& train) {
   column_factors factors;
   const auto learned = [&](const std::string& name) {
     return model_column(train.feature_names, train.target_name, name);
@@ -68,8 +66,6 @@ column_factors factors_of_table(const dataset::csv& table, const optimizers::dat
   return factors;
 }
 
-}  // namespace
-
 const column_factors& unit_factors::by_default() const {
   const auto own = sites.find(own_site);
   return own == sites.end() ? common : own->second;
@@ -79,30 +75,9 @@ bool unit_factors::differ_by_site() const {
   return std::ranges::any_of(sites, [&](const auto& site) { return site.second != by_default(); });
 }
 
-unit_factors unit_factors_of(const swarm_options& options, const optimizers::dataset& train,
-                             const std::string& host) {
-  const auto* table = std::get_if<dataset::csv>(&options.data);
-  if (table == nullptr) return {};
-  const auto of_hosts = actors::tables_of_hosts(options);
-  const auto members =
-      of_hosts.empty() ? optimizers::member_tables(table->path, options.nodes) : of_hosts;
-  auto first = *table;
-  if (!members.empty()) first.path = members.front().path;
-  unit_factors units{factors_of_table(first, train)};
-  if (of_hosts.empty()) return units;
-  for (const auto& site : options.hosts.list) {
-    auto own = *table;
-    own.path = actors::data_of(site, table->path);
-    own.columns.insert(own.columns.end(), site.columns.begin(), site.columns.end());
-    units.sites[site.name] = factors_of_table(own, train);
-  }
-  units.own_site = host;
-  return units;
-}
-
 messages::result<column_factors, std::string> choose_factors(
-    const unit_factors& units, const optimizers::table_schema& schema, const std::string& site,
-    const std::vector<dataset::column>& overrides) {
+    const unit_factors& units, const table_schema& schema, const std::string& site,
+    const std::vector<starling::dataset::column>& overrides) {
   const auto named = units.sites.find(site);
   if (!site.empty() && named == units.sites.end()) {
     std::vector<std::string> names;
@@ -110,12 +85,12 @@ messages::result<column_factors, std::string> choose_factors(
     for (const auto& one : units.sites) names.push_back(one.first);
     return messages::failure{"the model has no site '" + site + "'" +
                              (names.empty() ? ": it records no hosts with tables of their own"
-                                            : " (accepted: " + listed(names) + ")")};
+                                            : " (accepted: " + messages::listed(names) + ")")};
   }
   auto factors = site.empty() ? units.by_default() : named->second;
   for (const auto& column : overrides) {
     const auto name = model_column(schema.inputs, schema.label, column.name);
-    if (!name || column.what != dataset::column::use::number) {
+    if (!name || column.what != starling::dataset::column::use::number) {
       return messages::failure{"data.columns: '" + column.name +
                                "' cannot be set here (accepted: NAME: FACTOR, for a numeric "
                                "column that the model was trained on)"};
@@ -126,8 +101,8 @@ messages::result<column_factors, std::string> choose_factors(
   return factors;
 }
 
-messages::result<std::vector<float>, std::string> factors_by_input(
-    const column_factors& factors, const optimizers::table_schema& schema) {
+messages::result<std::vector<float>, std::string> factors_by_input(const column_factors& factors,
+                                                                   const table_schema& schema) {
   std::vector<float> by_input;
   for (const auto& [name, factor] : factors) {
     if (name == schema.label) continue;
@@ -143,14 +118,14 @@ messages::result<std::vector<float>, std::string> factors_by_input(
   return by_input;
 }
 
-float missing_value(const optimizers::input_scaling& scaling, std::size_t input) {
+float missing_value(const input_scaling& scaling, std::size_t input) {
   const bool recorded = input < scaling.missing.size() && !std::isnan(scaling.missing[input]);
   if (recorded) return scaling.missing[input];
   return input < scaling.offset.size() ? scaling.offset[input] : 0;
 }
 
-void preprocess_inputs(const optimizers::table_schema& schema, const std::vector<float>& factors,
-                       optimizers::dataset& examples) {
+void preprocess_inputs(const table_schema& schema, const std::vector<float>& factors,
+                       dataset& examples) {
   const auto& names = schema.inputs;
   for (std::size_t row = 0; row < examples.inputs.size(); row += examples.features) {
     float* const x = examples.inputs.data() + row;
@@ -188,4 +163,4 @@ std::string describe_sites(const unit_factors& units) {
   return text;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -6,12 +6,9 @@
 
 #include "messages/types/result.hpp"
 #include "optimizers/datasets/schema/table_schema.hpp"
+#include "optimizers/options.hpp"
 
-namespace starling {
-struct swarm_options;
-}
-
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// By column name: what its numbers are multiplied by before anything else. No factor is 1.
 using column_factors = std::map<std::string, float>;
@@ -29,34 +26,34 @@ struct unit_factors {
   [[nodiscard]] bool differ_by_site() const;
 };
 
-/// The factors with which a run has read its tables. `host`: empty unless it is one of several.
-unit_factors unit_factors_of(const swarm_options& options, const optimizers::dataset& train,
-                             const std::string& host);
+/// The factors of `table.columns`, under the column names of `train`. As in the table reader, the
+/// last entry for a column counts.
+column_factors factors_of_table(const starling::dataset::csv& table, const dataset& train);
 
 /// The factors of `site` (empty: the default), with those of `overrides` in their place.
 ///
 /// Errors: a site or a column that the model does not have.
 messages::result<column_factors, std::string> choose_factors(
-    const unit_factors& units, const optimizers::table_schema& schema, const std::string& site,
-    const std::vector<dataset::column>& overrides = {});
+    const unit_factors& units, const table_schema& schema, const std::string& site,
+    const std::vector<starling::dataset::column>& overrides = {});
 
 /// Shape: one factor for each input; empty where none has one.
 ///
 /// Errors: a column that is known only by its position in a site's table.
-messages::result<std::vector<float>, std::string> factors_by_input(
-    const column_factors& factors, const optimizers::table_schema& schema);
+messages::result<std::vector<float>, std::string> factors_by_input(const column_factors& factors,
+                                                                   const table_schema& schema);
 
 /// What replaces a missing number at `input`: the median of training, or else the scaling's offset.
-float missing_value(const optimizers::input_scaling& scaling, std::size_t input);
+float missing_value(const input_scaling& scaling, std::size_t input);
 
 /// Does to raw inputs what training did to a table's: unit factors, missing values, scaling.
 /// `factors`: from `factors_by_input`.
-void preprocess_inputs(const optimizers::table_schema& schema, const std::vector<float>& factors,
-                       optimizers::dataset& examples);
+void preprocess_inputs(const table_schema& schema, const std::vector<float>& factors,
+                       dataset& examples);
 
 /// "sugar × 0.0555, weight × 0.4536", or "no unit factors".
 std::string describe_factors(const column_factors& factors);
 /// "north, west: no unit factors; south: sugar × 0.0555".
 std::string describe_sites(const unit_factors& units);
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -11,12 +11,12 @@
 #include "optimizers/imbalance/ranking.hpp"
 #include "optimizers/models/predictor.hpp"
 
-namespace starling::actors {
+namespace starling::optimizers {
 
 namespace {
 
-void count_classes(const optimizers::dataset& test, std::span<const float> truth,
-                   std::span<const float> said, held_out_figures& out) {
+void count_classes(const dataset& test, std::span<const float> truth, std::span<const float> said,
+                   held_out_figures& out) {
   const std::size_t classes = test.classes;
   for (std::size_t c = 0; c < classes; ++c) {
     const bool named = c < test.class_names.size() && !test.class_names[c].empty();
@@ -45,7 +45,7 @@ std::size_t rarest_held_out(const held_out_figures& f) {
 }
 
 /// Keeps the point with the best F1 score, and the first that reaches each tenth of recall.
-void keep_operating_points(const optimizers::ranking& ranked, held_out_figures& out) {
+void keep_operating_points(const ranking& ranked, held_out_figures& out) {
   const auto f1 = [](const auto& p) {
     return 2 * p.precision * p.recall / (p.precision + p.recall);
   };
@@ -64,11 +64,11 @@ void rank_classes(std::span<const float> truth, std::span<const float> probabili
                   held_out_figures& out) {
   const std::size_t outputs = probabilities.size() / truth.size();
   for (std::size_t c = 0; c < std::min(outputs, out.labels.size()); ++c) {
-    std::vector<optimizers::scored_example> scored(truth.size());
+    std::vector<scored_example> scored(truth.size());
     for (std::size_t i = 0; i < truth.size(); ++i) {
       scored[i] = {probabilities[i * outputs + c], truth[i] == static_cast<float>(c)};
     }
-    const auto ranked = optimizers::rank_examples(std::move(scored));
+    const auto ranked = rank_examples(std::move(scored));
     if (!ranked) continue;
     out.labels[c].auc = ranked->auc;
     out.labels[c].average_precision = ranked->average_precision;
@@ -115,16 +115,15 @@ held_out_figures::member judge_member(const std::string& name, std::span<const f
 }  // namespace
 
 std::shared_ptr<const held_out_figures> look_into(
-    const optimizers::model& learned, const optimizers::dataset* test, std::size_t examples_max,
-    const messages::tensor& parameters, const optimizers::target_scaling& scaled,
-    std::span<const optimizers::member_examples> members,
-    const std::optional<optimizers::decision_threshold>& threshold) {
+    const optimizers::model& learned, const dataset* test, std::size_t examples_max,
+    const messages::tensor& parameters, const target_scaling& scaled,
+    std::span<const member_examples> members, const std::optional<decision_threshold>& threshold) {
   if (test == nullptr || test->size() == 0 || !parameters.all_finite()) return nullptr;
-  const auto* sayer = dynamic_cast<const optimizers::predictor*>(&learned);
+  const auto* sayer = dynamic_cast<const predictor*>(&learned);
   if (sayer == nullptr) return nullptr;
   const std::size_t n = examples_max == 0 ? test->size() : std::min(examples_max, test->size());
   const auto truth = std::span(test->targets).first(n);
-  const optimizers::batch examples{std::span(test->inputs).first(n * test->features), truth};
+  const batch examples{std::span(test->inputs).first(n * test->features), truth};
   const auto said = sayer->predict(parameters.values(), examples);
   if (said.empty()) return nullptr;
   auto out = std::make_shared<held_out_figures>();
@@ -160,4 +159,4 @@ std::shared_ptr<const held_out_figures> look_into(
   return out;
 }
 
-}  // namespace starling::actors
+}  // namespace starling::optimizers

@@ -10,7 +10,7 @@
 #include "optimizers/inference/metrics/held_out_figures.hpp"
 #include "optimizers/models/model.hpp"
 
-namespace starling::actors {
+namespace starling::optimizers {
 
 /// What the model with these parameters makes of the first `examples_max` examples of the test set;
 /// 0: of all. Null where there is none, or the model cannot say what it takes an example for.
@@ -19,9 +19,9 @@ namespace starling::actors {
 /// `members`: whose the examples are, where each member has its own.
 /// `threshold`: the one that `learned` applies; its class gets the precision-recall curve.
 std::shared_ptr<const held_out_figures> look_into(
-    const optimizers::model& learned, const optimizers::dataset* test, std::size_t examples_max,
-    const messages::tensor& parameters, const optimizers::target_scaling& scaled = {},
-    std::span<const optimizers::member_examples> members = {},
-    const std::optional<optimizers::decision_threshold>& threshold = {});
+    const optimizers::model& learned, const dataset* test, std::size_t examples_max,
+    const messages::tensor& parameters, const target_scaling& scaled = {},
+    std::span<const member_examples> members = {},
+    const std::optional<decision_threshold>& threshold = {});
 
-}  // namespace starling::actors
+}  // namespace starling::optimizers

@@ -6,9 +6,9 @@
 
 #include "optimizers/datasets/dataset.hpp"
 #include "optimizers/inference/metrics/held_out_figures.hpp"
-#include "optimizers/inference/model_loader.hpp"
+#include "optimizers/inference/model/trained_model.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// How well a model does on examples whose truth is known.
 struct judgement {
@@ -16,11 +16,6 @@ struct judgement {
   std::shared_ptr<const held_out_figures> figures;  ///< Null where no example has a truth.
   std::size_t left_out = 0;                         ///< Examples without one.
 };
-judgement judge(const trained_model& model, const optimizers::dataset& examples);
+judgement judge(const trained_model& model, const dataset& examples);
 
-/// The share that is right, each class and what it was taken for; or errors in the target's unit.
-std::string to_text(const judgement& of);
-/// {"target", "examples", "left_out", "accuracy", "held_out"}, the last as in run.json.
-std::string to_json(const judgement& of);
-
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

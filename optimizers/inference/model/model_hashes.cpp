@@ -6,10 +6,11 @@
 #include <string_view>
 #include <tuple>
 
-#include "deploy/report/figures/figures.hpp"
+#include "messages/text/printable.hpp"
 #include "messages/types/content_hash.hpp"
+#include "optimizers/datasets/whole_file.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -103,7 +104,7 @@ std::optional<std::string> check_hashes(safetensors_model& file,
   auto& metadata = file.metadata;
   const auto version = metadata.find(metadata_version_key);
   if (version != metadata.end() && version->second != metadata_version_now) {
-    return "it has metadata_version " + printable(version->second.substr(0, 20)) +
+    return "it has metadata_version " + messages::printable(version->second.substr(0, 20)) +
            " (accepted: up to 2): it is damaged, or needs a newer Starling";
   }
   const auto mismatch = [](const std::string& what, const std::string& key) {
@@ -135,4 +136,12 @@ std::optional<std::string> check_hashes(safetensors_model& file,
   return std::nullopt;
 }
 
-}  // namespace starling::deploy
+messages::result<std::string, std::string> embedder_hash(const std::filesystem::path& file) {
+  const auto bytes = read_whole(file);
+  if (!bytes) return messages::failure{bytes.error()};
+  messages::content_hash hash;
+  hash.add(std::as_bytes(std::span(*bytes)));
+  return hash.hex();
+}
+
+}  // namespace starling::optimizers

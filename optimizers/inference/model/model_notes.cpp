@@ -8,10 +8,9 @@
 #include <variant>
 #include <vector>
 
-#include "deploy/report/figures/figures.hpp"
 #include "optimizers/models/zoo.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -71,7 +70,7 @@ class notes_reader {
     }
   }
 
-  void pairs(const char* key, std::vector<optimizers::token_pair>& out) {
+  void pairs(const char* key, std::vector<token_pair>& out) {
     const json list = value(key);
     if (list.is_null()) return;
     constexpr std::size_t bytes = 256;
@@ -159,15 +158,15 @@ void read_input_notes(const model_metadata& metadata, std::size_t inputs, notes_
 void read_threshold(const model_metadata& metadata, notes_reader& read, model_notes& out) {
   const auto name = metadata.find("positive_class");
   if (name == metadata.end()) return;
-  optimizers::decision_threshold threshold;
+  decision_threshold threshold;
   read.number("decision_threshold", threshold.probability);
   if (!(threshold.probability >= 0 && threshold.probability <= 1)) {
     read.complain("decision_threshold", "a probability");
   }
   const auto& classes = out.schema.classes;
   const std::string_view text = name->second;
-  threshold.positive =
-      static_cast<std::size_t>(std::ranges::find(classes, text, printable) - classes.begin());
+  threshold.positive = static_cast<std::size_t>(
+      std::ranges::find(classes, text, messages::printable) - classes.begin());
   const bool known =
       classes.empty()
           ? std::from_chars(text.begin(), text.end(), threshold.positive).ec == std::errc()
@@ -176,14 +175,15 @@ void read_threshold(const model_metadata& metadata, notes_reader& read, model_no
   out.threshold = threshold;
 }
 
-void read_table_format(notes_reader& read, dataset::csv& out) {
+void read_table_format(notes_reader& read, starling::dataset::csv& out) {
   std::string separator;
   read.text("table_separator", separator);
   if (!separator.empty()) out.separator = separator.front();
   if (const auto comma = read.choice("table_decimal", "comma", "point"))
     out.decimal = *comma ? ',' : '.';
   if (const auto names = read.choice("table_header", "true", "false")) {
-    out.header = *names ? dataset::csv::first_row::names : dataset::csv::first_row::data;
+    out.header =
+        *names ? starling::dataset::csv::first_row::names : starling::dataset::csv::first_row::data;
   }
   read.text("table_encoding", out.encoding);
   read.text("table_sheet", out.sheet);
@@ -205,11 +205,11 @@ model_metadata notes_on_inputs(const unit_factors& units, const input_range& ran
   return notes;
 }
 
-model_metadata notes_on_table_format(const dataset::options& data) {
-  using first_row = dataset::csv::first_row;
-  dataset::csv table;
-  if (const auto* numbers = std::get_if<dataset::csv>(&data)) table = *numbers;
-  if (const auto* texts = std::get_if<dataset::sentences>(&data)) {
+model_metadata notes_on_table_format(const starling::dataset::options& data) {
+  using first_row = starling::dataset::csv::first_row;
+  starling::dataset::csv table;
+  if (const auto* numbers = std::get_if<starling::dataset::csv>(&data)) table = *numbers;
+  if (const auto* texts = std::get_if<starling::dataset::sentences>(&data)) {
     table = {.separator = texts->separator, .encoding = texts->encoding, .sheet = texts->sheet};
     if (texts->header == first_row::data) table.header = first_row::data;
   }
@@ -227,13 +227,12 @@ model_metadata notes_on_table_format(const dataset::options& data) {
   return notes;
 }
 
-model_metadata notes_on_model(const starling::model::options& model,
-                              const optimizers::dataset& learned) {
+model_metadata notes_on_model(const starling::model::options& model, const dataset& learned) {
   model_metadata notes{{"output", learned.classes > 0 ? "softmax" : "linear"}};
   if (const auto* layers = std::get_if<starling::model::mlp>(&model)) {
     notes["activation"] = layers->hidden == activation::relu ? "relu" : "tanh";
   }
-  if (const auto stack = optimizers::layers_of(model)) {
+  if (const auto stack = layers_of(model)) {
     notes["stack"] = json(*stack).dump();
     notes["shape"] = json(learned.shape).dump();
     notes["features"] = std::to_string(learned.features);
@@ -284,4 +283,4 @@ messages::result<model_notes, std::string> read_model_notes(const model_metadata
   return out;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -12,7 +12,7 @@
 #include "optimizers/inference/inputs/unit_factors.hpp"
 #include "optimizers/options.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// What a model's file says in its metadata, each as a string.
 using model_metadata = std::map<std::string, std::string>;
@@ -21,8 +21,7 @@ using model_metadata = std::map<std::string, std::string>;
 /// `output`: softmax, the probabilities of classes, or linear, a number. Of a network its layers as
 /// they are written in a swarm file, `stack`, the `shape` of an example, how many numbers it has,
 /// `features`, and how many the data asked for, `outputs`; of a text its `token_pairs`.
-model_metadata notes_on_model(const starling::model::options& model,
-                              const optimizers::dataset& learned);
+model_metadata notes_on_model(const starling::model::options& model, const dataset& learned);
 
 /// The preprocessing that `notes_on_data` does not know: `unit_factors`, `site_factors`, `site`,
 /// `input_min` and `input_max`. What does not apply is left out.
@@ -30,7 +29,7 @@ model_metadata notes_on_inputs(const unit_factors& units, const input_range& ran
 
 /// `table_separator`, `table_decimal`, `table_header`, `table_encoding` and `table_sheet`, where
 /// the swarm file has set them.
-model_metadata notes_on_table_format(const dataset::options& data);
+model_metadata notes_on_table_format(const starling::dataset::options& data);
 
 /// The same, read back, with what `notes_on_data` has written.
 struct model_notes {
@@ -38,12 +37,12 @@ struct model_notes {
   std::optional<bool> classes;                            ///< Whether the output is softmax.
   std::vector<std::string> stack;                         ///< Empty: fully connected layers.
   std::vector<std::size_t> shape;                         ///< Empty: nobody has said.
-  std::vector<optimizers::token_pair> token_pairs;        ///< Empty: tokens are bytes.
-  optimizers::table_schema schema;
+  std::vector<token_pair> token_pairs;                    ///< Empty: tokens are bytes.
+  table_schema schema;
   unit_factors units{};
   input_range range{};
-  std::optional<optimizers::decision_threshold> threshold{};
-  dataset::csv table_format{};
+  std::optional<decision_threshold> threshold{};
+  starling::dataset::csv table_format{};
 };
 
 /// Errors: one sentence where a value is not what it should be, or has another length than the
@@ -51,4 +50,4 @@ struct model_notes {
 messages::result<model_notes, std::string> read_model_notes(const model_metadata& metadata,
                                                             std::size_t inputs);
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -9,7 +9,7 @@
 #include "optimizers/gradient/gradient_learner.hpp"
 #include "optimizers/models/predictor.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -18,11 +18,11 @@ double probe_loss(const optimizers::model& model) {
   std::vector<float> inputs(model.features());
   for (std::size_t i = 0; i < inputs.size(); i += 2) inputs[i] = 1;
   const float target = 0;
-  const auto parameters = optimizers::initial_parameters(model, 1);
+  const auto parameters = initial_parameters(model, 1);
   return model.evaluate(parameters.values(), {inputs, {&target, 1}}).loss;
 }
 
-class loss_predictor final : public optimizers::model, public optimizers::predictor {
+class loss_predictor final : public optimizers::model, public predictor {
  public:
   loss_predictor(std::shared_ptr<const optimizers::model> classifier, std::size_t classes)
       : classifier_(std::move(classifier)), classes_(classes) {}
@@ -30,23 +30,23 @@ class loss_predictor final : public optimizers::model, public optimizers::predic
   [[nodiscard]] const optimizers::model& classifier() const { return *classifier_; }
   [[nodiscard]] std::size_t dimension() const override { return classifier_->dimension(); }
   [[nodiscard]] std::size_t features() const override { return classifier_->features(); }
-  [[nodiscard]] std::vector<optimizers::parameter_block> layout() const override {
+  [[nodiscard]] std::vector<parameter_block> layout() const override {
     return classifier_->layout();
   }
   void initialise(std::span<float> parameters, messages::random_source& random) const override {
     classifier_->initialise(parameters, random);
   }
-  double gradient(std::span<const float> parameters, const optimizers::batch& examples,
+  double gradient(std::span<const float> parameters, const batch& examples,
                   std::span<float> gradient) const override {
     return classifier_->gradient(parameters, examples, gradient);
   }
-  [[nodiscard]] optimizers::evaluation evaluate(std::span<const float> parameters,
-                                                const optimizers::batch& examples) const override {
+  [[nodiscard]] evaluation evaluate(std::span<const float> parameters,
+                                    const batch& examples) const override {
     return classifier_->evaluate(parameters, examples);
   }
 
   [[nodiscard]] std::vector<float> predict(std::span<const float> parameters,
-                                           const optimizers::batch& examples) const override {
+                                           const batch& examples) const override {
     std::vector<float> answers(examples.size());
     for (std::size_t i = 0; i < answers.size(); ++i) {
       const auto inputs = examples.inputs.subspan(i * features(), features());
@@ -70,7 +70,7 @@ class loss_predictor final : public optimizers::model, public optimizers::predic
 
 }  // namespace
 
-model_metadata notes_on_sizes(const optimizers::dataset& train) {
+model_metadata notes_on_sizes(const dataset& train) {
   return {{"output", train.classes > 0 ? "softmax" : "linear"},
           {"features", std::to_string(train.features)},
           {"outputs", std::to_string(std::max<std::size_t>(1, train.classes))},
@@ -102,4 +102,4 @@ const optimizers::model& without_predictor(const optimizers::model& model) {
   return wrapper == nullptr ? model : wrapper->classifier();
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -6,11 +6,11 @@
 #include "optimizers/inference/model/model_notes.hpp"
 #include "optimizers/models/model.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// The metadata that stand in for the layers of a model that a program has brought along: `output`,
 /// `features`, `outputs` and `shape`.
-model_metadata notes_on_sizes(const optimizers::dataset& train);
+model_metadata notes_on_sizes(const dataset& train);
 
 /// Where swarm files can name such a model: `own_model`, which is their `model` section, and
 /// `own_model_check`, by which a different implementation is noticed.
@@ -28,4 +28,4 @@ std::shared_ptr<const optimizers::model> predicting_by_loss(
 /// The model that was given to `predicting_by_loss`; any other is returned as it is.
 const optimizers::model& without_predictor(const optimizers::model& model);
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

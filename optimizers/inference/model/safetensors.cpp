@@ -9,11 +9,11 @@
 #include <set>
 #include <utility>
 
-#include "deploy/report/figures/figures.hpp"
+#include "messages/text/printable.hpp"
 #include "optimizers/datasets/array/number_type.hpp"
 #include "optimizers/inference/model/model_hashes.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -44,7 +44,7 @@ bool tiles(const std::vector<parameter_block>& sorted, std::size_t dimension) {
   for (const parameter_block& block : sorted) {
     const auto size = elements(block.shape, dimension - next);
     if (block.offset != next || !size || !names.insert(block.name).second) return false;
-    if (block.name == "__metadata__" || printable(block.name) != block.name) return false;
+    if (block.name == "__metadata__" || messages::printable(block.name) != block.name) return false;
     next += *size;
   }
   return next == dimension;
@@ -109,7 +109,7 @@ messages::result<stored_tensor, std::string> to_stored_tensor(const std::string&
                                                               const json& entry,
                                                               std::size_t data_bytes) {
   const auto refuse = [&](const std::string& why) {
-    return refused{"tensor \"" + printable(name) + "\": " + why};
+    return refused{"tensor \"" + messages::printable(name) + "\": " + why};
   };
   if (!entry.is_object() || !entry.contains("dtype") || !entry.contains("shape") ||
       !entry.contains("data_offsets")) {
@@ -142,8 +142,7 @@ void read_tensor(const stored_tensor& from, std::string_view data, std::span<flo
     }
   } else {
     std::vector<float> numbers;
-    optimizers::append_numbers({bytes, from.end - from.begin}, {.bytes = dtype_bytes(from.dtype)},
-                               numbers);
+    append_numbers({bytes, from.end - from.begin}, {.bytes = dtype_bytes(from.dtype)}, numbers);
     std::ranges::copy(numbers, out.begin());
   }
 }
@@ -162,7 +161,8 @@ std::string read_tensors(const std::vector<stored_tensor>& sorted, std::string_v
   }
   if (!integers.empty()) {
     out.warnings.push_back(
-        "integer tensors are not parameters and are ignored: '" + printable(integers[0]->name) +
+        "integer tensors are not parameters and are ignored: '" +
+        messages::printable(integers[0]->name) +
         (integers.size() == 1 ? "'" : "' and " + std::to_string(integers.size() - 1) + " more"));
   }
   out.parameters = messages::tensor::uninitialised(count);
@@ -219,7 +219,8 @@ std::string to_safetensors(std::span<const float> parameters,
   sort_blocks(blocks);
   if (!tiles(blocks, parameters.size())) blocks = {{"parameters", 0, {parameters.size()}}};
   std::map<std::string, std::string> notes;
-  for (const auto& [key, value] : metadata) notes[printable(key)] = printable(value);
+  for (const auto& [key, value] : metadata)
+    notes[messages::printable(key)] = messages::printable(value);
   add_hashes(notes, blocks, parameters);
   std::string text = "{\"__metadata__\":" + json(notes).dump();
   for (const parameter_block& block : blocks) {
@@ -242,7 +243,7 @@ std::string to_safetensors(std::span<const float> parameters,
   return out;
 }
 
-std::map<std::string, std::string> notes_on_data(const optimizers::data_split& data) {
+std::map<std::string, std::string> notes_on_data(const data_split& data) {
   std::map<std::string, std::string> notes;
   const auto note = [&notes](const char* key, const auto& values) {
     if (!values.empty()) notes[key] = json(values).dump(-1, ' ', true, replace_foreign);
@@ -299,4 +300,4 @@ messages::result<safetensors_model, std::string> from_safetensors(std::string_vi
   return out;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

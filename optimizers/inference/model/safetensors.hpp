@@ -7,13 +7,14 @@
 #include <string_view>
 #include <vector>
 
-#include "deploy/report/figures/report_input.hpp"
 #include "messages/types/result.hpp"
 #include "messages/types/tensor.hpp"
+#include "optimizers/datasets/dataset.hpp"
+#include "optimizers/layers/parameter_block.hpp"
 
 /// The safetensors format: 8 bytes header length (little-endian), a JSON header padded with spaces
 /// to a multiple of 8, then the tensors, little-endian, one after the other without gaps.
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// A model as a safetensors file holds it.
 struct safetensors_model {
@@ -35,7 +36,7 @@ std::string to_safetensors(std::span<const float> parameters,
 /// `input_factor`, by which x became (x - offset) * factor; `input_missing`, what stood for a
 /// missing x before that; `target_offset` and `target_factor` the same for a number that it
 /// answers; `positive_class` and `decision_threshold`. What does not apply is left out.
-std::map<std::string, std::string> notes_on_data(const optimizers::data_split& data);
+std::map<std::string, std::string> notes_on_data(const data_split& data);
 
 /// Whether the bytes begin as a safetensors file does, whatever else is wrong with them.
 bool has_safetensors_header(std::string_view bytes);
@@ -45,4 +46,4 @@ bool has_safetensors_header(std::string_view bytes);
 /// ignored. The hashes are not among the metadata of the result.
 messages::result<safetensors_model, std::string> from_safetensors(std::string_view bytes);
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -8,7 +8,7 @@
 #include <system_error>
 #include <utility>
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -84,4 +84,4 @@ onnx_data_reader external_data_of(const std::filesystem::path& model) {
   return external_data_reader(model);
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

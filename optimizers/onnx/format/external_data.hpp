@@ -4,11 +4,11 @@
 
 #include "optimizers/onnx/format/onnx_file.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// Reads the external tensors of the ONNX file `model`. A model may come from anywhere, so only
 /// regular files in its own folder or below are opened, also after symbolic links are resolved; and
 /// its tensors together may not read more than four times the size of a file.
 onnx_data_reader external_data_of(const std::filesystem::path& model);
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

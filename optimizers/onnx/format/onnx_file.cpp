@@ -8,7 +8,7 @@
 
 #include "optimizers/onnx/format/protobuf_reader.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -209,4 +209,4 @@ onnx_tensor read_onnx_tensor(std::string_view bytes) {
   return tensor_of(bytes, nullptr, {});
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// Numbers in a shape, row-major. Real ones are computed with as float32; whole ones hold places,
 /// shapes and what is true or not.
@@ -64,4 +64,4 @@ onnx_file read_onnx(std::string_view bytes, const onnx_data_reader& external = {
 /// One tensor, as the standard's own tests have them in files.
 onnx_tensor read_onnx_tensor(std::string_view bytes);
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -1,6 +1,6 @@
 #include "optimizers/onnx/format/onnx_graph.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -101,4 +101,4 @@ std::string onnx_graph::file(const port& input, const std::string& last, const p
   return model.bytes();
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

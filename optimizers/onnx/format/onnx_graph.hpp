@@ -9,7 +9,7 @@
 
 #include "optimizers/onnx/format/protobuf_text.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// Nodes of ONNX in the order in which they are computed; each is known by the name of its output.
 /// Operators: https://onnx.ai/onnx/operators/, version 17.
@@ -44,4 +44,4 @@ class onnx_graph {
   std::size_t names_ = 0;
 };
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -5,7 +5,7 @@
 #include "messages/types/content_hash.hpp"
 #include "optimizers/onnx/format/protobuf_text.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -56,4 +56,4 @@ bool contradicts_its_hash(const onnx_file& file) {
   return stored != file.notes.end() && stored->second != hash_of_onnx(file);
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

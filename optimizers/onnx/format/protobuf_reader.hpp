@@ -6,7 +6,7 @@
 #include <stdexcept>
 #include <string_view>
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// The fields of one message of Protocol Buffers, one after the other.
 class protobuf_reader {
@@ -69,4 +69,4 @@ class protobuf_reader {
   std::string_view left_;
 };
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

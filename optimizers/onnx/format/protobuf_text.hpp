@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// One message of Protocol Buffers, field by field.
 /// Format: https://protobuf.dev/programming-guides/encoding/
@@ -45,4 +45,4 @@ class protobuf_text {
   std::string bytes_;
 };
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

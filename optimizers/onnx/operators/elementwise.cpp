@@ -8,7 +8,7 @@
 #include "optimizers/onnx/operators/operation.hpp"
 #include "optimizers/onnx/operators/shapes.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -85,7 +85,7 @@ struct smaller {
   auto operator()(auto a, auto b) const { return std::min(a, b); }
 };
 
-float relu(float x) {
+float rectify(float x) {
   return std::max(0.0F, x);
 }
 float sigmoid(float x) {
@@ -241,7 +241,7 @@ onnx_table elementwise_operations() {
           {"Pow", fold<raise>},
           {"Max", fold<larger>},
           {"Min", fold<smaller>},
-          {"Relu", unary<relu>},
+          {"Relu", unary<rectify>},
           {"Sigmoid", unary<sigmoid>},
           {"Tanh", unary<hyperbolic_tangent>},
           {"Exp", unary<exponential>},
@@ -275,4 +275,4 @@ onnx_table elementwise_operations() {
           {"Where", where}};
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -6,7 +6,7 @@
 #include "optimizers/onnx/operators/operation.hpp"
 #include "optimizers/onnx/operators/shapes.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -152,4 +152,4 @@ onnx_table normalisation_operations() {
           {"ReduceMean", reduce_mean}};
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

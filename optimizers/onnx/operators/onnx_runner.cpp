@@ -5,7 +5,7 @@
 #include <stdexcept>
 #include <utility>
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 onnx_runner::onnx_runner(onnx_file file) : file_(std::move(file)) {
   std::set<std::string> unknown;
@@ -52,4 +52,4 @@ std::vector<onnx_tensor> onnx_runner::run(std::map<std::string, onnx_tensor> inp
   return out;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

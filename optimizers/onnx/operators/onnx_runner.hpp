@@ -7,7 +7,7 @@
 #include "optimizers/onnx/format/onnx_file.hpp"
 #include "optimizers/onnx/operators/operation.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// Computes what a file of ONNX describes, in 32-bit floats. Thread-safe.
 class onnx_runner {
@@ -23,4 +23,4 @@ class onnx_runner {
   onnx_file file_;
 };
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -3,7 +3,7 @@
 #include <stdexcept>
 #include <utility>
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -100,4 +100,4 @@ onnx_operation find_operation(const std::string& name) {
   return found == all.end() ? nullptr : found->second;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

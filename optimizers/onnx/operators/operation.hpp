@@ -9,7 +9,7 @@
 
 #include "optimizers/onnx/format/onnx_file.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 using onnx_shape = std::vector<std::int64_t>;
 
@@ -58,4 +58,4 @@ onnx_multi_operation find_multi_operation(const std::string& name);
 /// By name; null: it is not known.
 onnx_operation find_operation(const std::string& name);
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

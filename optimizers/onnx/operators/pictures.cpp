@@ -4,7 +4,7 @@
 
 #include "optimizers/onnx/operators/operation.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -217,4 +217,4 @@ onnx_table picture_operations() {
           {"GlobalAveragePool", pool_all<average>}};
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -5,16 +5,16 @@
 #include "optimizers/onnx/operators/operation.hpp"
 #include "optimizers/onnx/operators/shapes.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
 /// a (rows × inner) times b (inner × columns).
-void multiply(const float* a, const float* b, std::size_t rows, std::size_t inner,
-              std::size_t columns, float* to) {
+void matrix_product(const float* a, const float* b, std::size_t rows, std::size_t inner,
+                    std::size_t columns, float* to) {
   if (rows == 0 || columns == 0) return;
   if (inner == 0) return std::fill_n(to, rows * columns, 0.0F), void();
-  optimizers::kernels::multiply_matrix({a, rows, inner, inner}, b, columns, nullptr, to);
+  kernels::multiply_matrix({a, rows, inner, inner}, b, columns, nullptr, to);
 }
 
 onnx_tensor mat_mul(const onnx_call& c) {
@@ -47,8 +47,8 @@ onnx_tensor mat_mul(const onnx_call& c) {
   const auto rows = static_cast<std::size_t>(left[0]), inner = static_cast<std::size_t>(left[1]);
   const auto columns = static_cast<std::size_t>(right[1]);
   for (std::size_t i = 0; i < numbers_in(stacks); ++i) {
-    multiply(a.numbers.data() + i * rows * inner, b.numbers.data() + i * inner * columns, rows,
-             inner, columns, out.numbers.data() + i * rows * columns);
+    matrix_product(a.numbers.data() + i * rows * inner, b.numbers.data() + i * inner * columns,
+                   rows, inner, columns, out.numbers.data() + i * rows * columns);
   }
   return out;
 }
@@ -62,9 +62,9 @@ onnx_tensor gemm(const onnx_call& c) {
   const onnx_tensor b = side(1, "transB");
   if (a.shape[1] != b.shape[0]) throw std::runtime_error("Gemm: the matrices do not go together");
   onnx_tensor out = real_tensor({a.shape[0], b.shape[1]});
-  multiply(a.numbers.data(), b.numbers.data(), static_cast<std::size_t>(a.shape[0]),
-           static_cast<std::size_t>(a.shape[1]), static_cast<std::size_t>(b.shape[1]),
-           out.numbers.data());
+  matrix_product(a.numbers.data(), b.numbers.data(), static_cast<std::size_t>(a.shape[0]),
+                 static_cast<std::size_t>(a.shape[1]), static_cast<std::size_t>(b.shape[1]),
+                 out.numbers.data());
   const float alpha = c.real("alpha", 1);
   for (float& x : out.numbers) x *= alpha;
   if (!c.has(2)) return out;
@@ -81,4 +81,4 @@ onnx_table product_operations() {
   return {{"MatMul", mat_mul}, {"Gemm", gemm}};
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

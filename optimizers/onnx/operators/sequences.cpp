@@ -8,7 +8,7 @@
 #include "optimizers/onnx/operators/operation.hpp"
 #include "optimizers/onnx/operators/shapes.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -216,4 +216,4 @@ onnx_multi_table sequence_operations() {
           {"Split", split_operation}};
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

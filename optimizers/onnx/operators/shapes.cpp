@@ -6,7 +6,7 @@
 #include <stdexcept>
 #include <utility>
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 namespace {
 
@@ -314,4 +314,4 @@ onnx_table shape_operations() {
           {"ConstantOfShape", constant_of_shape}};
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

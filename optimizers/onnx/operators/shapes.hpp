@@ -2,7 +2,7 @@
 
 #include "optimizers/onnx/operators/operation.hpp"
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 /// What two shapes become together: sizes are equal from the last on, or one is 1. Throws:
 /// std::runtime_error where they are not.
@@ -12,4 +12,4 @@ onnx_tensor expanded(const onnx_tensor& from, const onnx_shape& shape);
 /// The i-th axis is the order[i]-th of `from`.
 onnx_tensor transposed(const onnx_tensor& from, const onnx_shape& order);
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include "deploy/config/swarm_file.hpp"
 #include "deploy/library/described_swarm.hpp"
 #include "deploy/library/saved_model.hpp"
 #include "deploy/library/swarm_builder.hpp"
@@ -61,14 +62,14 @@ TEST_CASE("a saved model gives each site's figure again on the rows that the run
   REQUIRE(result.held_out->members.size() == 2);
   for (const auto& site : result.held_out->members) {
     const auto file = folder.path() / (site.name + ".csv");
-    auto read = deploy::read_examples(model.details(), {.file = file.string()});
+    auto read = optimizers::read_examples(model.details(), {.file = file.string()});
     REQUIRE(read);
     CHECK(read->warnings.empty());
-    const auto held_out = read->held_out.value_or(deploy::held_out_rows());
+    const auto held_out = read->held_out.value_or(optimizers::held_out_rows());
     CHECK(held_out.site == site.name);
     REQUIRE(held_out.rows.size() == 10);
     const auto figures =
-        judge(model.details(), deploy::only_rows(read->examples, held_out.rows)).figures;
+        judge(model.details(), optimizers::only_rows(read->examples, held_out.rows)).figures;
     CHECK(figures->rmse == doctest::Approx(site.rmse).epsilon(1e-6));
   }
 }
@@ -83,7 +84,8 @@ TEST_CASE("numbers, tables and the exported graph all get a site's unit factors"
   CHECK(model.predict({250, 0.5F, 0}, "centimetres").answers[0] == expected);
   CHECK(model.predict({250, 0.5F, 0}).warnings.at(0).starts_with("'length' is far outside"));
 
-  const saved_model exported(folder.write("a.onnx", *to_onnx(model.details(), "centimetres")));
+  const saved_model exported(
+      folder.write("a.onnx", *optimizers::to_onnx(model.details(), "centimetres")));
   const std::vector<float> raw{250, 0.5F, 0};
   CHECK(exported.details().answers->predict({}, {raw, {raw.data(), 1}})[0] == expected);
   for (const auto& [site, text] : {std::pair("metres", "length,width\n2.5,\n"),
@@ -94,4 +96,27 @@ TEST_CASE("numbers, tables and the exported graph all get a site's unit factors"
     CHECK(again.answers[0] ==
           doctest::Approx(model.predict_file(table, site).answers[0]).epsilon(1e-4));
   }
+}
+
+TEST_CASE("each site has the common unit factors and its own, under the model's column names") {
+  const support::scratch_folder folder;
+  const auto table = folder.write("b.csv", "id,sugar,weight,heart\n1,90,70,ill\n2,80,60,well\n");
+  const auto file = deploy::read_swarm_text(R"(
+swarm: {nodes: 3}
+data: {kind: csv, path: "{host}.csv", columns: [WEIGHT: 2, id: 5]}
+hosts:
+  list:
+    - {name: a, nodes: 1}
+    - {name: b, nodes: 1, columns: [2: 0.5]}
+    - {name: c, nodes: 1, columns: [weight: 1]}
+)",
+                                            "swarm.yaml", table.parent_path());
+  REQUIRE_MESSAGE(file, to_string(file.error()));
+  optimizers::dataset train;
+  train.feature_names = {"sugar", "weight"};
+  const auto units = deploy::unit_factors_of(file->options, train, "b");
+  CHECK(units.common == optimizers::column_factors{{"weight", 2}});
+  CHECK(units.by_default() == optimizers::column_factors{{"sugar", 0.5F}, {"weight", 2}});
+  CHECK(optimizers::describe_sites(units) ==
+        "c: no unit factors; b: sugar × 0.5, weight × 2; a: weight × 2");
 }

@@ -16,12 +16,12 @@ std::string line_file() {
   const std::vector<float> parameters{2, -1, 0};
   const std::vector<starling::deploy::parameter_block> layout{{"layers.0.weight", 0, {1, 2}},
                                                               {"layers.0.bias", 2, {1}}};
-  return starling::deploy::to_safetensors(parameters, layout,
-                                          {{"output", "linear"},
-                                           {"inputs", R"(["a", "b"])"},
-                                           {"target", "y"},
-                                           {"input_offset", "[1, 1]"},
-                                           {"input_factor", "[2, 2]"}});
+  return starling::optimizers::to_safetensors(parameters, layout,
+                                              {{"output", "linear"},
+                                               {"inputs", R"(["a", "b"])"},
+                                               {"target", "y"},
+                                               {"input_offset", "[1, 1]"},
+                                               {"input_factor", "[2, 2]"}});
 }
 
 }  // namespace

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-using starling::deploy::csv_field;
+using starling::messages::csv_field;
 
 TEST_CASE("what a spreadsheet would run as a formula gets an apostrophe") {
   for (const std::string text : {"=1+1", "@SUM(1)", "+A1", "-2+3", "-inf", " =1", "-1e"}) {

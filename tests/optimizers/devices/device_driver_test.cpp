@@ -59,13 +59,13 @@ void check_agreement(const std::shared_ptr<matrix_device>& real) {
 
 TEST_CASE("gradients by OpenCL are within 1e-4 of the processor's" *
           doctest::test_suite("devices")) {
-  check_agreement(starling::deploy::open_opencl());
+  check_agreement(starling::optimizers::open_opencl());
 }
 
 TEST_CASE("gradients by CUDA are within 1e-4 of the processor's") {
   std::shared_ptr<matrix_device> device;
   try {
-    device = starling::deploy::open_cuda();
+    device = starling::optimizers::open_cuda();
   } catch (const std::runtime_error& why) {
     MESSAGE("skipped: " << std::string(why.what()));
     return;

@@ -14,23 +14,23 @@ TEST_CASE("a model goes on with a text, the same for the same seed") {
       *optimizers::build_network(layers, shape, 4, 256, optimizers::loss_kind::cross_entropy);
   std::vector<float> w(made->dimension());
   w[w.size() - 256 + 'x'] = 3;  // the bias of x
-  deploy::trained_model model;
+  optimizers::trained_model model;
   model.network = made;
   model.answers = made;
   model.parameters = messages::tensor(std::span<const float>(w));
-  CHECK(*deploy::generate(model, "a", {.length = 3, .temperature = 0}) == "xxx");
-  const auto some = deploy::generate(model, "abcdefg", {.length = 50, .seed = 5});
+  CHECK(*optimizers::generate(model, "a", {.length = 3, .temperature = 0}) == "xxx");
+  const auto some = optimizers::generate(model, "abcdefg", {.length = 50, .seed = 5});
   REQUIRE(some);
   CHECK(some->size() == 50);
   CHECK(*some != std::string(50, 'x'));
-  CHECK(*some == *deploy::generate(model, "abcdefg", {.length = 50, .seed = 5}));
-  CHECK_FALSE(deploy::generate(model, "", {}));
+  CHECK(*some == *optimizers::generate(model, "abcdefg", {.length = 50, .seed = 5}));
+  CHECK_FALSE(optimizers::generate(model, "", {}));
 }
 
 TEST_CASE("a model of something else is refused") {
-  const auto other = deploy::to_trained_model(sample_file());
+  const auto other = optimizers::to_trained_model(sample_file());
   REQUIRE(other);
-  const auto said = deploy::generate(*other, "a", {});
+  const auto said = optimizers::generate(*other, "a", {});
   REQUIRE_FALSE(said);
   CHECK(said.error().find("learned no text") != std::string::npos);
 }

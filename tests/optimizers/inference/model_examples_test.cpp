@@ -8,9 +8,9 @@
 #include "tests/optimizers/inference/sample_model.hpp"
 #include "tests/support/scratch_folder.hpp"
 
-using starling::deploy::read_examples;
-using starling::deploy::to_npy;
-using starling::deploy::to_trained_model;
+using starling::optimizers::read_examples;
+using starling::optimizers::to_npy;
+using starling::optimizers::to_trained_model;
 
 namespace {
 

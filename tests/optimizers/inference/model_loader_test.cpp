@@ -10,11 +10,11 @@
 #include "optimizers/models/mlp.hpp"
 #include "tests/optimizers/inference/sample_model.hpp"
 
-using starling::deploy::safetensors_model;
-using starling::deploy::to_trained_model;
 using starling::model::activation;
 using starling::optimizers::loss_kind;
 using starling::optimizers::mlp;
+using starling::optimizers::safetensors_model;
+using starling::optimizers::to_trained_model;
 
 namespace {
 
@@ -68,9 +68,9 @@ TEST_CASE("a convolutional network comes back from its file") {
   std::vector<float> w(learned->dimension());
   starling::messages::random_source random(3);
   learned->initialise(w, random);
-  const auto notes = starling::deploy::notes_on_model(layers, data);
-  const auto bytes = starling::deploy::to_safetensors(w, learned->layout(), notes);
-  auto file = starling::deploy::from_safetensors(bytes);
+  const auto notes = starling::optimizers::notes_on_model(layers, data);
+  const auto bytes = starling::optimizers::to_safetensors(w, learned->layout(), notes);
+  auto file = starling::optimizers::from_safetensors(bytes);
   REQUIRE(file);
   const auto model = to_trained_model(*file);
   REQUIRE_MESSAGE(model, model.error());

@@ -6,8 +6,8 @@
 #include "tests/optimizers/inference/sample_model.hpp"
 #include "tests/support/scratch_folder.hpp"
 
-using starling::deploy::read_examples;
-using starling::deploy::to_trained_model;
+using starling::optimizers::read_examples;
+using starling::optimizers::to_trained_model;
 
 TEST_CASE("rows without any input are pointed out") {
   const support::scratch_folder folder;
@@ -24,7 +24,7 @@ TEST_CASE("an ambiguous table is read with the decimal sign of training, a clear
   auto file = sample_file();
   CHECK_FALSE(read_examples(*to_trained_model(file), {.file = ambiguous}));
   file.metadata.merge(
-      starling::deploy::notes_on_table_format(starling::dataset::csv{.decimal = ','}));
+      starling::optimizers::notes_on_table_format(starling::dataset::csv{.decimal = ','}));
   const auto model = to_trained_model(file);
   REQUIRE(model);
   const auto read = read_examples(*model, {.file = ambiguous});

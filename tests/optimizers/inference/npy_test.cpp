@@ -9,7 +9,7 @@
 #include "tests/support/scratch_folder.hpp"
 
 using namespace starling;
-using deploy::to_npy;
+using optimizers::to_npy;
 
 TEST_CASE("what is written as .npy reads back with its shape, type and values") {
   const support::scratch_folder folder;

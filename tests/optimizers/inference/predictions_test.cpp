@@ -6,9 +6,9 @@
 
 #include "tests/optimizers/inference/sample_model.hpp"
 
-using starling::deploy::predict;
-using starling::deploy::predictions;
-using starling::deploy::to_trained_model;
+using starling::optimizers::predict;
+using starling::optimizers::predictions;
+using starling::optimizers::to_trained_model;
 
 namespace {
 
@@ -66,8 +66,8 @@ TEST_CASE("a threshold in the model's file decides the class") {
   auto file = sample_file();
   auto train = std::make_shared<starling::optimizers::dataset>();
   train->class_names = {"young", "big"};
-  file.metadata.merge(
-      starling::deploy::notes_on_data({.train = train, .test = nullptr, .threshold = {{1, 0.2F}}}));
+  file.metadata.merge(starling::optimizers::notes_on_data(
+      {.train = train, .test = nullptr, .threshold = {{1, 0.2F}}}));
   const auto model = to_trained_model(file);
   REQUIRE(model);
   // The probabilities of big are 0.27 and 0.12.

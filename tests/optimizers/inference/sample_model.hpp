@@ -6,7 +6,7 @@
 #include "optimizers/inference/model_loader.hpp"
 
 /// Takes the larger of `age` and `size` for its class, `young` or `big`.
-inline starling::deploy::safetensors_model sample_file() {
+inline starling::optimizers::safetensors_model sample_file() {
   using starling::messages::tensor;
   return {{{"inputs", R"(["age","size"])"},
            {"classes", R"(["young","big"])"},
@@ -18,7 +18,7 @@ inline starling::deploy::safetensors_model sample_file() {
 }
 
 /// Says 3 x + 1 in the scale that it learned in: price = 10 (3 x + 1) + 100.
-inline starling::deploy::safetensors_model sample_regression() {
+inline starling::optimizers::safetensors_model sample_regression() {
   using starling::messages::tensor;
   return {{{"inputs", R"(["x"])"},
            {"target", "price"},

@@ -20,9 +20,9 @@ struct odd final : optimizers::layer {
 }  // namespace
 
 TEST_CASE("a layer becomes nodes, and one of one's own has no form in ONNX") {
-  deploy::onnx_graph to;
+  optimizers::onnx_graph to;
   const optimizers::layer_shape shape{1, 1, 1};
-  CHECK(deploy::add_layer(optimizers::relu(shape), shape, "x", nullptr, to) == "n0");
-  CHECK_THROWS_WITH_AS(deploy::add_layer(odd(), shape, "x", nullptr, to),
+  CHECK(optimizers::add_layer(optimizers::relu(shape), shape, "x", nullptr, to) == "n0");
+  CHECK_THROWS_WITH_AS(optimizers::add_layer(odd(), shape, "x", nullptr, to),
                        "there is nothing like 'odd' in ONNX", std::invalid_argument);
 }

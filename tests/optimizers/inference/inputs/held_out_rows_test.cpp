@@ -5,7 +5,7 @@
 #include <cmath>
 
 using namespace starling;
-using namespace starling::deploy;
+using namespace starling::optimizers;
 
 namespace {
 
@@ -26,7 +26,7 @@ optimizers::data_split two_sites_split() {
 }  // namespace
 
 TEST_CASE("a site's held-out rows are found in any order, and only among its own rows") {
-  const auto splits = held_out_splits(two_sites_split(), dataset::csv{}, 0);
+  const auto splits = held_out_splits(two_sites_split(), starling::dataset::csv{}, 0);
   auto file = labelled_values({13, 99, 11, 12});
   CHECK(find_held_out_rows(splits, *file).value_or(held_out_rows()).site.empty());
   file->targets[1] = NAN;
@@ -38,13 +38,13 @@ TEST_CASE("a site's held-out rows are found in any order, and only among its own
 }
 
 TEST_CASE("a test file is found by itself, and only evaluation.samples rows of it count") {
-  const auto splits = held_out_splits(two_sites_split(), dataset::idx{}, 2);
+  const auto splits = held_out_splits(two_sites_split(), starling::dataset::idx{}, 2);
   CHECK(find_held_out_rows(splits, *labelled_values({13, 12})).value_or(held_out_rows()).rows ==
         std::vector<std::size_t>{1});
 }
 
 TEST_CASE("the record of held-out rows keeps its format") {
-  const auto splits = held_out_splits(two_sites_split(), dataset::csv{}, 0);
+  const auto splits = held_out_splits(two_sites_split(), starling::dataset::csv{}, 0);
   CHECK(*held_out_splits_from_json(to_json(splits)) == splits);
   const auto stored = held_out_splits_from_json(
       R"({"version": 1, "splits": [
@@ -65,8 +65,8 @@ TEST_CASE("pixels are found again although training divided where the model mult
       raw.push_back(static_cast<float>(i));
       divided.push_back(raw.back() / width);
     }
-    const auto splits =
-        held_out_splits({labelled_values({0}), labelled_values(divided)}, dataset::idx{}, 0);
+    const auto splits = held_out_splits({labelled_values({0}), labelled_values(divided)},
+                                        starling::dataset::idx{}, 0);
     const auto found = pixels_of_split(splits, {{0}, {1 / width}}, *labelled_values(raw));
     CHECK(found.value_or(optimizers::dataset()).inputs == divided);
   }

@@ -3,7 +3,7 @@
 #include <doctest/doctest.h>
 
 using namespace starling;
-using namespace starling::deploy;
+using namespace starling::optimizers;
 
 namespace {
 
@@ -22,14 +22,15 @@ TEST_CASE("the training range is in the data's unit, rounded outward") {
   train.feature_names = {"weight", "sex=x"};
   optimizers::data_split data{std::make_shared<optimizers::dataset>(train), nullptr};
   data.scaling = {.offset = {80, 0}, .factor = {0.1F, 1}};
-  auto range = input_range_of(data, dataset::csv{});
+  auto range = input_range_of(data, starling::dataset::csv{});
   CHECK(range.low == std::vector<float>{66, 0});
   CHECK(range.high == std::vector<float>{102, 1});
   data.members = {{"here", 2, 0}, {"elsewhere", 0, 0}};
-  CHECK(input_range_of(data, dataset::csv{}).high[0] == 110);
+  CHECK(input_range_of(data, starling::dataset::csv{}).high[0] == 110);
   // Given scales promise that no number of a site's own leaves it.
-  CHECK(input_range_of(data, dataset::csv{.scale = dataset::scaling::given}).high[0] == 120);
-  CHECK(input_range_of(data, dataset::text{}).low.empty());
+  CHECK(input_range_of(data, starling::dataset::csv{.scale = starling::dataset::scaling::given})
+            .high[0] == 120);
+  CHECK(input_range_of(data, starling::dataset::text{}).low.empty());
 }
 
 TEST_CASE("values far outside the training range are named, and nearby ones are not") {

@@ -3,7 +3,7 @@
 #include <doctest/doctest.h>
 
 using namespace starling;
-using namespace starling::deploy;
+using namespace starling::optimizers;
 
 namespace {
 

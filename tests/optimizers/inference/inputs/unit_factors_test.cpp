@@ -4,36 +4,11 @@
 
 #include <cmath>
 
-#include "deploy/config/swarm_file.hpp"
-#include "tests/support/scratch_folder.hpp"
-
 using namespace starling;
-using namespace starling::deploy;
-
-TEST_CASE("each site has the common unit factors and its own, under the model's column names") {
-  const support::scratch_folder folder;
-  const auto table = folder.write("b.csv", "id,sugar,weight,heart\n1,90,70,ill\n2,80,60,well\n");
-  const auto file = read_swarm_text(R"(
-swarm: {nodes: 3}
-data: {kind: csv, path: "{host}.csv", columns: [WEIGHT: 2, id: 5]}
-hosts:
-  list:
-    - {name: a, nodes: 1}
-    - {name: b, nodes: 1, columns: [2: 0.5]}
-    - {name: c, nodes: 1, columns: [weight: 1]}
-)",
-                                    "swarm.yaml", table.parent_path());
-  REQUIRE_MESSAGE(file, to_string(file.error()));
-  optimizers::dataset train;
-  train.feature_names = {"sugar", "weight"};
-  const auto units = unit_factors_of(file->options, train, "b");
-  CHECK(units.common == column_factors{{"weight", 2}});
-  CHECK(units.by_default() == column_factors{{"sugar", 0.5F}, {"weight", 2}});
-  CHECK(describe_sites(units) == "c: no unit factors; b: sugar × 0.5, weight × 2; a: weight × 2");
-}
+using namespace starling::optimizers;
 
 TEST_CASE("a site or a factor can be named, if the model has it") {
-  using use = dataset::column::use;
+  using use = starling::dataset::column::use;
   const optimizers::table_schema schema{.inputs = {"age", "sugar"}};
   const unit_factors units{.sites = {{"north", {}}, {"south", {{"sugar", 0.5F}}}}};
   CHECK(choose_factors(units, schema, "")->empty());

@@ -8,7 +8,7 @@
 #include "optimizers/models/mlp.hpp"
 
 using namespace starling;
-using actors::look_into;
+using optimizers::look_into;
 using labelled = optimizers::dataset;
 using optimizers::loss_kind;
 using optimizers::mlp;

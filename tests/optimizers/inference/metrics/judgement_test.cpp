@@ -3,13 +3,12 @@
 #include <doctest/doctest.h>
 
 #include <cmath>
-#include <nlohmann/json.hpp>
 
 #include "tests/optimizers/inference/sample_model.hpp"
 
-using starling::deploy::judge;
-using starling::deploy::to_trained_model;
 using starling::optimizers::dataset;
+using starling::optimizers::judge;
+using starling::optimizers::to_trained_model;
 
 TEST_CASE("accuracy, each class and what it was taken for are counted where the truth is known") {
   const auto model = to_trained_model(sample_file());
@@ -21,28 +20,9 @@ TEST_CASE("accuracy, each class and what it was taken for are counted where the 
   rows.targets = {0, 0, 0, 1, NAN};  // right, right, taken for big, taken for young, unknown
   const auto said = judge(*model, rows);
   CHECK(said.left_out == 1);
-  CHECK(to_text(said) ==
-        "4 rows (1 more without a known label): accuracy 50.0 %, 2 right\n\n"
-        "class  rows  right  recall  precision\n"
-        "young  3     2      66.7 %  66.7 %\n"
-        "big    1     0      0.0 %   0.0 %\n\n"
-        "Taken for:\n"
-        "true class  young  big\n"
-        "young       2      1\n"
-        "big         1      0\n\n"
-        "Each class against the rest:\n"
-        "class  AUC    average precision\n"
-        "young  0.000  0.639\n"
-        "big    0.000  0.250\n\n"
-        "Thresholds for 'big' (F1 is best at 0.006693):\n"
-        "threshold  recall   precision\n"
-        "0.006693   100.0 %  25.0 %\n");
-  const auto json = nlohmann::json::parse(to_json(said));
-  CHECK(json["target"] == "kind");
-  CHECK(json["examples"] == 4);
-  CHECK(json["left_out"] == 1);
-  CHECK(json["accuracy"] == 0.5);
-  CHECK(json["held_out"]["classes"][0]["taken_for"] == std::vector<int>{2, 1});
+  CHECK(said.target == "kind");
+  REQUIRE(said.figures);
+  CHECK(said.figures->confusion == std::vector<std::uint64_t>{2, 1, 1, 0});
 }
 
 TEST_CASE("errors are told in the target's unit") {
@@ -55,9 +35,6 @@ TEST_CASE("errors are told in the target's unit") {
   REQUIRE(said.figures);
   CHECK(said.figures->rmse == doctest::Approx(std::sqrt(50.0)));
   CHECK(said.figures->errors.back().error == doctest::Approx(10));
-  CHECK(
-      to_text(said).starts_with("2 rows: root mean square error 7.071; always the mean gives 25"));
-  CHECK_FALSE(nlohmann::json::parse(to_json(said)).contains("accuracy"));
 }
 
 TEST_CASE("without any truth there is nothing to tell") {
@@ -68,5 +45,5 @@ TEST_CASE("without any truth there is nothing to tell") {
   rows.targets = {NAN};
   const auto said = judge(*to_trained_model(sample_file()), rows);
   CHECK_FALSE(said.figures);
-  CHECK(nlohmann::json::parse(to_json(said))["left_out"] == 1);
+  CHECK(said.left_out == 1);
 }

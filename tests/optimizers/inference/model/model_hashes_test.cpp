@@ -2,11 +2,11 @@
 
 #include <doctest/doctest.h>
 
-#include "deploy/report/run_directory.hpp"
+#include "optimizers/datasets/whole_file.hpp"
 #include "tests/support/places.hpp"
 
 using namespace starling;
-using namespace starling::deploy;
+using namespace starling::optimizers;
 
 namespace {
 
@@ -88,7 +88,8 @@ TEST_CASE("a model without a hash is accepted with a warning, one of a later ver
 }
 
 TEST_CASE("a stored model file of metadata version 2 loads without a warning") {
-  const auto path = support::source_folder() / "tests/deploy/report/samples/version2.safetensors";
+  const auto path =
+      support::source_folder() / "tests/optimizers/inference/model/samples/version2.safetensors";
   const auto file = from_safetensors(read_whole(path).value());
   REQUIRE(file);
   CHECK(file->warnings.empty());

@@ -6,8 +6,8 @@
 
 #include "optimizers/inference/model/safetensors.hpp"
 
-using starling::deploy::model_metadata;
-using starling::deploy::read_model_notes;
+using starling::optimizers::model_metadata;
+using starling::optimizers::read_model_notes;
 
 TEST_CASE("what is written about a model and its data is read back") {
   auto train = std::make_shared<starling::optimizers::dataset>();
@@ -17,8 +17,8 @@ TEST_CASE("what is written about a model and its data is read back") {
   train->target_name = "ill";
   starling::optimizers::data_split data{train, nullptr};
   data.scaling = {{1, 2}, {3, 4}, {5, NAN}};
-  auto notes = starling::deploy::notes_on_data(data);
-  notes.merge(starling::deploy::notes_on_model(
+  auto notes = starling::optimizers::notes_on_data(data);
+  notes.merge(starling::optimizers::notes_on_model(
       starling::model::mlp{{2, 3, 2}, starling::model::activation::tanh}, *train));
   const auto read = read_model_notes(notes, 2);
   REQUIRE(read);

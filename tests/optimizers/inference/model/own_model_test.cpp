@@ -8,7 +8,7 @@
 #include "tests/optimizers/inference/nearest_mean.hpp"
 
 using namespace starling;
-using namespace starling::deploy;
+using namespace starling::optimizers;
 
 namespace {
 

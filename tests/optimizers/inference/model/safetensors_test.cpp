@@ -9,7 +9,7 @@
 #include <random>
 
 using namespace starling;
-using namespace starling::deploy;
+using namespace starling::optimizers;
 
 namespace {
 

@@ -7,7 +7,7 @@
 #include "optimizers/onnx/format/protobuf_text.hpp"
 #include "tests/support/scratch_folder.hpp"
 
-using namespace starling::deploy;
+using namespace starling::optimizers;
 
 TEST_CASE("a tensor is read from a file beside the model") {
   using namespace std::string_literals;

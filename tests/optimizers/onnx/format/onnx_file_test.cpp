@@ -7,7 +7,7 @@
 
 #include "optimizers/onnx/format/onnx_graph.hpp"
 
-using namespace starling::deploy;
+using namespace starling::optimizers;
 
 namespace {
 

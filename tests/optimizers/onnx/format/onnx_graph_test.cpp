@@ -4,7 +4,7 @@
 
 #include <string>
 
-using starling::deploy::onnx_graph;
+using starling::optimizers::onnx_graph;
 
 TEST_CASE("a node is written as Protocol Buffers have it") {
   onnx_graph to;

@@ -4,7 +4,7 @@
 
 #include "optimizers/onnx/format/onnx_graph.hpp"
 
-using namespace starling::deploy;
+using namespace starling::optimizers;
 
 TEST_CASE("the hash of an ONNX file covers its constants, nodes and metadata") {
   onnx_graph graph;

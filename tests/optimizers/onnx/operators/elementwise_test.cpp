@@ -1,7 +1,7 @@
 #include "tests/optimizers/onnx/operators/standard_tests.hpp"
 
 TEST_CASE("operators on single numbers do what the standard's tests say") {
-  starling::deploy::check_standard(
+  starling::optimizers::check_standard(
       {"Add",        "Sub",      "Mul",   "Div",  "Pow",       "Max",  "Min", "Relu",
        "Sigmoid",    "Tanh",     "Exp",   "Log",  "Sqrt",      "Erf",  "Neg", "Abs",
        "Reciprocal", "Identity", "IsNaN", "Clip", "LeakyRelu", "Where"},
@@ -9,15 +9,16 @@ TEST_CASE("operators on single numbers do what the standard's tests say") {
 }
 
 TEST_CASE("activations, remainders and comparisons do what the standard's tests say") {
-  starling::deploy::check_standard({"HardSwish", "HardSigmoid", "Softplus", "Elu", "Selu", "PRelu",
-                                    "Floor", "Ceil", "Sin", "Cos", "Equal", "Less", "Greater"},
-                                   25);
-  starling::deploy::check_standard({"Mod"}, 7);
-  starling::deploy::check_standard({"ConstantOfShape"}, 2);
+  starling::optimizers::check_standard(
+      {"HardSwish", "HardSigmoid", "Softplus", "Elu", "Selu", "PRelu", "Floor", "Ceil", "Sin",
+       "Cos", "Equal", "Less", "Greater"},
+      25);
+  starling::optimizers::check_standard({"Mod"}, 7);
+  starling::optimizers::check_standard({"ConstantOfShape"}, 2);
 }
 
 TEST_CASE("Gelu is x times the normal distribution function, or its tanh approximation") {
-  using namespace starling::deploy;
+  using namespace starling::optimizers;
   const onnx_tensor x{{2}, {1, -2}};
   const std::vector inputs{&x};
   onnx_node node{"Gelu"};

@@ -1,7 +1,8 @@
 #include "tests/optimizers/onnx/operators/standard_tests.hpp"
 
 TEST_CASE("normalisations do what the standard's tests say") {
-  starling::deploy::check_standard({"BatchNormalization", "InstanceNormalization",
-                                    "LayerNormalization", "Softmax", "LogSoftmax", "ReduceMean"},
-                                   20);
+  starling::optimizers::check_standard(
+      {"BatchNormalization", "InstanceNormalization", "LayerNormalization", "Softmax", "LogSoftmax",
+       "ReduceMean"},
+      20);
 }

@@ -6,7 +6,7 @@
 
 #include "optimizers/onnx/format/onnx_graph.hpp"
 
-using namespace starling::deploy;
+using namespace starling::optimizers;
 
 TEST_CASE("operators are computed one after the other") {
   onnx_graph to;

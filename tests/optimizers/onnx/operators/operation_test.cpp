@@ -4,7 +4,7 @@
 
 #include <stdexcept>
 
-using namespace starling::deploy;
+using namespace starling::optimizers;
 
 TEST_CASE("axes count from both ends, and none beyond them") {
   CHECK(axis_of(-1, 3) == 2);

@@ -1,12 +1,12 @@
 #include "tests/optimizers/onnx/operators/standard_tests.hpp"
 
 TEST_CASE("convolutions and pools do what the standard's tests say") {
-  starling::deploy::check_standard(
+  starling::optimizers::check_standard(
       {"Conv", "MaxPool", "AveragePool", "GlobalMaxPool", "GlobalAveragePool"}, 20);
 }
 
 TEST_CASE("a convolution in one dimension has strides and padding") {
-  using namespace starling::deploy;
+  using namespace starling::optimizers;
   const onnx_tensor x{{1, 1, 5}, {1, 2, 3, 4, 5}};
   const onnx_tensor weights{{1, 1, 2}, {1, 10}};
   const std::vector inputs{&x, &weights};

@@ -1,5 +1,5 @@
 #include "tests/optimizers/onnx/operators/standard_tests.hpp"
 
 TEST_CASE("products do what the standard's tests say") {
-  starling::deploy::check_standard({"MatMul", "Gemm"}, 10);
+  starling::optimizers::check_standard({"MatMul", "Gemm"}, 10);
 }

@@ -1,14 +1,14 @@
 #include "tests/optimizers/onnx/operators/standard_tests.hpp"
 
 TEST_CASE("recurrent layers and Split do what the standard's tests say") {
-  starling::deploy::check_standard({"LSTM"}, 4);
-  starling::deploy::check_standard({"GRU"}, 4);
-  starling::deploy::check_standard({"RNN"}, 4);
-  starling::deploy::check_standard({"Split"}, 6);
+  starling::optimizers::check_standard({"LSTM"}, 4);
+  starling::optimizers::check_standard({"GRU"}, 4);
+  starling::optimizers::check_standard({"RNN"}, 4);
+  starling::optimizers::check_standard({"Split"}, 6);
 }
 
 TEST_CASE("a bidirectional layer reads each sequence from both ends, up to its length") {
-  using namespace starling::deploy;
+  using namespace starling::optimizers;
   const onnx_tensor x{{3, 1, 1}, {1, 2, 7}};
   const onnx_tensor w{{2, 1, 1}, {1, 1}};
   const onnx_tensor r{{2, 1, 1}, {10, 10}};

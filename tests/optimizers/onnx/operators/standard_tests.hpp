@@ -16,7 +16,7 @@
 
 // The standard's own tests of its operators, as Debian's libonnx-testdata has them.
 
-namespace starling::deploy {
+namespace starling::optimizers {
 
 inline std::string bytes_of(const std::filesystem::path& file) {
   std::ifstream stream(file, std::ios::binary);
@@ -65,4 +65,4 @@ inline void check_standard(const std::set<std::string>& operations, std::size_t 
   CHECK(understood >= least);
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::optimizers

@@ -1,10 +1,10 @@
-#include "deploy/report/figures/figures.hpp"
+#include "messages/text/number_format.hpp"
 
 #include <doctest/doctest.h>
 
 #include <limits>
 
-using namespace starling::deploy;
+using namespace starling::messages;
 
 TEST_CASE("figures are written with few digits and a unit") {
   CHECK(describe(measure::real, 0.123456) == "0.1235");
@@ -36,13 +36,4 @@ TEST_CASE("a number rounds to the digits asked for and never to minus zero") {
   CHECK(fixed(2.345, 1) == "2.3");
   CHECK(fixed(-0.04, 1) == "0.0");
   CHECK(fixed(1e300, 0).size() == 301);
-}
-
-TEST_CASE("control characters and malformed UTF-8 do not get through") {
-  CHECK(printable("déjà – 群れ 🐦") == "déjà – 群れ 🐦");
-  CHECK(printable("a\x1b[31m\n\tb\x7f") == "a?[31m??b?");
-  CHECK(printable("\xc2\x9b") == "?");        // a one-byte escape in disguise
-  CHECK(printable("\xc0\xaf\xff") == "???");  // overlong, never valid
-  CHECK(printable("\xed\xa0\x80") == "???");  // a surrogate
-  CHECK(printable("\xe2\x82") == "??");       // cut short
 }

@@ -1,0 +1,36 @@
+#include "optimizers/datasets/whole_file.hpp"
+
+#include <cerrno>
+#include <cstdint>
+#include <fstream>
+#include <system_error>
+
+#include "optimizers/machine/memory.hpp"
+
+namespace starling::optimizers {
+
+messages::result<std::string, std::string> read_whole(const std::filesystem::path& path) {
+  constexpr std::uintmax_t file_bytes_max = std::uintmax_t{4} << 30U;
+  const auto unreadable = [&path](const std::error_code& cause) {
+    return messages::failure{path.string() + ": cannot be read: " + cause.message()};
+  };
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(path, error)) {
+    return unreadable(error ? error : std::make_error_code(std::errc::invalid_argument));
+  }
+  const std::uintmax_t size = std::filesystem::file_size(path, error);
+  if (error) return unreadable(error);
+  if (size > file_bytes_max) return messages::failure{path.string() + ": exceeds 4 GiB"};
+  if (const auto shortage = check_memory(size)) {
+    return messages::failure{path.string() + ": reading it " + to_string(*shortage)};
+  }
+  errno = 0;
+  std::ifstream in(path, std::ios::binary);
+  std::string bytes(size, '\0');
+  if (!in || !in.read(bytes.data(), static_cast<std::streamsize>(size))) {
+    return unreadable({errno != 0 ? errno : EIO, std::generic_category()});
+  }
+  return bytes;
+}
+
+}  // namespace starling::optimizers

@@ -1,0 +1,40 @@
+#pragma once
+
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "messages/types/tensor.hpp"
+#include "optimizers/datasets/schema/table_schema.hpp"
+#include "optimizers/datasets/text/byte_pairs.hpp"
+#include "optimizers/inference/inputs/input_range.hpp"
+#include "optimizers/inference/inputs/unit_factors.hpp"
+#include "optimizers/models/model.hpp"
+#include "optimizers/models/predictor.hpp"
+
+namespace starling::optimizers {
+
+/// A model that a run has left, ready to be asked.
+struct trained_model {
+  std::shared_ptr<const optimizers::model> network;
+  std::shared_ptr<const predictor> answers;  ///< The same object.
+  messages::tensor parameters;               ///< In the network's order.
+  /// What it learned from. Classes always have names: their numbers where nobody has named them;
+  /// there may be fewer than outputs.
+  table_schema schema;
+  byte_pairs words{};                ///< Of a text: its tokens.
+  std::vector<std::string> remarks;  ///< What was assumed because the file does not say it.
+  bool reads_sentences = false;      ///< It says one thing of a whole text.
+  bool wants_planes = false;         ///< Colour pictures come channel after channel.
+  unit_factors units{};
+  input_range range{};
+  std::optional<decision_threshold> threshold{};  ///< Nothing: the likeliest class is predicted.
+  std::vector<std::string> warnings{};            ///< Reasons to doubt the file, such as no hash.
+  std::filesystem::path folder{};                 ///< Where its safetensors file is, if it has one.
+  /// How the training table was written, as far as its swarm file had to say it.
+  starling::dataset::csv table_format{};
+};
+
+}  // namespace starling::optimizers
