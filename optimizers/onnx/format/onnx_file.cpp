@@ -1,12 +1,11 @@
 #include "optimizers/onnx/format/onnx_file.hpp"
 
 #include <algorithm>
-#include <bit>
 #include <cstring>
+#include <protozero/pbf_reader.hpp>
 #include <stdexcept>
 #include <utility>
-
-#include "optimizers/onnx/format/protobuf_reader.hpp"
+#include "optimizers/onnx/format/onnx_fields.hpp"
 
 namespace starling::optimizers {
 
@@ -15,7 +14,7 @@ namespace {
 constexpr std::uint64_t tensor_numbers_max = std::uint64_t{1} << 30U;
 
 /// TensorProto.DataType, as far as it is understood.
-enum type : std::uint64_t {
+enum data_type : std::int64_t {
   real32 = 1,
   byte = 2,
   signed_byte = 3,
@@ -25,16 +24,38 @@ enum type : std::uint64_t {
   real64 = 11
 };
 
-std::int64_t whole(const protobuf_reader::field& f) {
-  return static_cast<std::int64_t>(f.value);
+using protozero::pbf_reader;
+using protozero::pbf_wire_type;
+
+pbf_reader fields_of(std::string_view message) {
+  return {message.data(), message.size()};
 }
 
-/// A repeated whole number, packed or not.
-void add_wholes(const protobuf_reader::field& f, std::vector<std::int64_t>& to) {
-  if (!f.holds_bytes) return to.push_back(whole(f));
-  for (protobuf_reader all(f.bytes); !all.at_end();) {
-    to.push_back(static_cast<std::int64_t>(all.varint()));
-  }
+/// Returns a copy from which the value can be read. protozero only asserts the wire type, so every
+/// value is read through this check.
+pbf_reader checked(const pbf_reader& field, pbf_wire_type expected) {
+  if (field.has_wire_type(expected)) return field;
+  throw std::runtime_error("it is damaged: field " + std::to_string(field.tag()) +
+                           " of a message has a wire type that ONNX does not give it");
+}
+
+std::string_view bytes_in(const pbf_reader& field) {
+  const auto view = checked(field, pbf_wire_type::length_delimited).get_view();
+  return {view.data(), view.size()};
+}
+
+std::int64_t integer_in(const pbf_reader& field) {
+  return checked(field, pbf_wire_type::varint).get_int64();
+}
+
+float float_in(const pbf_reader& field) {
+  return checked(field, pbf_wire_type::fixed32).get_float();
+}
+
+/// A repeated integer, packed or not.
+void add_integers(pbf_reader field, std::vector<std::int64_t>& to) {
+  if (!field.has_wire_type(pbf_wire_type::length_delimited)) return to.push_back(integer_in(field));
+  for (const auto one : field.get_packed_int64()) to.push_back(one);
 }
 
 template <class Stored, class Number>
@@ -46,7 +67,7 @@ void add_stored(std::string_view bytes, std::vector<Number>& to) {
   }
 }
 
-void add_raw(std::string_view bytes, std::uint64_t of, onnx_tensor& to) {
+void add_raw(std::string_view bytes, std::int64_t of, onnx_tensor& to) {
   switch (of) {
     case real32:
       return add_stored<float>(bytes, to.numbers);
@@ -65,33 +86,46 @@ void add_raw(std::string_view bytes, std::uint64_t of, onnx_tensor& to) {
 
 /// The inner message with that number; empty where there is none.
 std::string_view inside(std::string_view bytes, std::uint32_t number) {
-  protobuf_reader all(bytes);
-  while (const auto f = all.next()) {
-    if (f->number == number && f->holds_bytes) return f->bytes;
+  auto field = fields_of(bytes);
+  return field.next(number) ? bytes_in(field) : std::string_view();
+}
+
+void add_entry(std::string_view bytes, std::map<std::string, std::string>& to) {
+  to.emplace(inside(bytes, onnx_fields::entry::key), inside(bytes, onnx_fields::entry::value));
+}
+
+void check_size(const onnx_tensor& tensor) {
+  std::uint64_t count = 1;
+  for (const auto size : tensor.shape) {
+    if (size < 0 || static_cast<std::uint64_t>(size) > tensor_numbers_max) {
+      count = tensor_numbers_max + 1;
+    }
+    if (count <= tensor_numbers_max) count *= static_cast<std::uint64_t>(size);
   }
-  return {};
+  if (count != tensor.size()) {
+    throw std::runtime_error("a tensor has not as many numbers as its shape");
+  }
 }
 
 onnx_tensor tensor_of(std::string_view bytes, std::string* name, const onnx_data_reader& external) {
+  namespace tag = onnx_fields::tensor;
   onnx_tensor out;
-  std::uint64_t of = 0;
+  std::int64_t of = 0;
   std::string_view raw;
   std::map<std::string, std::string> reference;
-  protobuf_reader all(bytes);
-  while (const auto f = all.next()) {
-    if (f->number == 1) add_wholes(*f, out.shape);
-    if (f->number == 2) of = f->value;
-    if (f->number == 8 && name != nullptr) *name = f->bytes;
-    if (f->number == 9) raw = f->bytes;
-    if (f->number == 5 || f->number == 7) add_wholes(*f, out.wholes);
-    if (f->number == 4 && f->holds_bytes) add_stored<float>(f->bytes, out.numbers);
-    if (f->number == 4 && !f->holds_bytes) {
-      out.numbers.push_back(std::bit_cast<float>(static_cast<std::uint32_t>(f->value)));
-    }
-    if (f->number == 10 && f->holds_bytes) add_stored<double>(f->bytes, out.numbers);
-    if (f->number == 13) reference.emplace(inside(f->bytes, 1), inside(f->bytes, 2));
+  for (auto f = fields_of(bytes); f.next(); f.skip()) {
+    const bool packed = f.has_wire_type(pbf_wire_type::length_delimited);
+    if (f.tag() == tag::dims) add_integers(f, out.shape);
+    if (f.tag() == tag::data_type) of = integer_in(f);
+    if (f.tag() == tag::name && name != nullptr) *name = bytes_in(f);
+    if (f.tag() == tag::raw_data) raw = bytes_in(f);
+    if (f.tag() == tag::int32_data || f.tag() == tag::int64_data) add_integers(f, out.wholes);
+    if (f.tag() == tag::float_data && packed) add_stored<float>(bytes_in(f), out.numbers);
+    if (f.tag() == tag::float_data && !packed) out.numbers.push_back(float_in(f));
+    if (f.tag() == tag::double_data && packed) add_stored<double>(bytes_in(f), out.numbers);
+    if (f.tag() == tag::external_data) add_entry(bytes_in(f), reference);
   }
-  constexpr std::uint64_t known[] = {real32, byte, signed_byte, whole32, whole64, truth, real64};
+  constexpr std::int64_t known[] = {real32, byte, signed_byte, whole32, whole64, truth, real64};
   if (std::ranges::find(known, of) == std::end(known)) {
     throw std::runtime_error("it holds numbers of type " + std::to_string(of) +
                              " (accepted: float, double, int8, int32, int64, uint8, bool)");
@@ -104,109 +138,108 @@ onnx_tensor tensor_of(std::string_view bytes, std::string* name, const onnx_data
   } else {
     throw std::runtime_error("its numbers are in another file");
   }
-  std::uint64_t count = 1;
-  for (const auto size : out.shape) {
-    if (size < 0 || static_cast<std::uint64_t>(size) > tensor_numbers_max)
-      count = tensor_numbers_max + 1;
-    if (count <= tensor_numbers_max) count *= static_cast<std::uint64_t>(size);
-  }
-  if (count != out.size())
-    throw std::runtime_error("a tensor has not as many numbers as its shape");
+  check_size(out);
   return out;
 }
 
-std::pair<std::string, onnx_attribute> attribute_of(std::string_view bytes,
-                                                    const onnx_data_reader& external) {
+std::pair<std::string, onnx_attribute> read_attribute(std::string_view bytes,
+                                                      const onnx_data_reader& external) {
+  namespace tag = onnx_fields::attribute;
   std::pair<std::string, onnx_attribute> out;
-  protobuf_reader all(bytes);
-  while (const auto f = all.next()) {
-    if (f->number == 1) out.first = f->bytes;
-    if (f->number == 2)
-      out.second.real = std::bit_cast<float>(static_cast<std::uint32_t>(f->value));
-    if (f->number == 3) out.second.whole = whole(*f);
-    if (f->number == 4) out.second.text = f->bytes;
-    if (f->number == 5) out.second.tensor = tensor_of(f->bytes, nullptr, external);
-    if (f->number == 6) throw std::runtime_error("it has loops or branches");
-    if (f->number == 8) add_wholes(*f, out.second.wholes);
-    if (f->number == 9) out.second.texts.emplace_back(f->bytes);
+  for (auto f = fields_of(bytes); f.next(); f.skip()) {
+    if (f.tag() == tag::name) out.first = bytes_in(f);
+    if (f.tag() == tag::f) out.second.real = float_in(f);
+    if (f.tag() == tag::i) out.second.whole = integer_in(f);
+    if (f.tag() == tag::s) out.second.text = bytes_in(f);
+    if (f.tag() == tag::t) out.second.tensor = tensor_of(bytes_in(f), nullptr, external);
+    if (f.tag() == tag::g) throw std::runtime_error("it has loops or branches");
+    if (f.tag() == tag::ints) add_integers(f, out.second.wholes);
+    if (f.tag() == tag::strings) out.second.texts.emplace_back(bytes_in(f));
   }
   return out;
 }
 
 onnx_node node_of(std::string_view bytes, const onnx_data_reader& external) {
+  namespace tag = onnx_fields::node;
   onnx_node out;
-  protobuf_reader all(bytes);
-  while (const auto f = all.next()) {
-    if (f->number == 1) out.inputs.emplace_back(f->bytes);
-    if (f->number == 2) out.outputs.emplace_back(f->bytes);
-    if (f->number == 4) out.operation = f->bytes;
-    if (f->number == 5) out.attributes.insert(attribute_of(f->bytes, external));
-    if (f->number == 7 && !f->bytes.empty() && f->bytes != "ai.onnx") {
-      throw std::runtime_error("it has operators of '" + std::string(f->bytes) + "'");
+  for (auto f = fields_of(bytes); f.next(); f.skip()) {
+    if (f.tag() == tag::input) out.inputs.emplace_back(bytes_in(f));
+    if (f.tag() == tag::output) out.outputs.emplace_back(bytes_in(f));
+    if (f.tag() == tag::op_type) out.operation = bytes_in(f);
+    if (f.tag() == tag::attribute) out.attributes.insert(read_attribute(bytes_in(f), external));
+    if (f.tag() == tag::domain && !bytes_in(f).empty() && bytes_in(f) != "ai.onnx") {
+      throw std::runtime_error("it has operators of '" + std::string(bytes_in(f)) + "'");
     }
   }
   return out;
 }
 
-/// Dimension: 1 is its size; a name instead: it is not said.
-std::int64_t extent_of(std::string_view bytes) {
-  protobuf_reader all(bytes);
-  while (const auto f = all.next()) {
-    if (f->number == 1) return whole(*f);
-  }
-  return 0;
-}
-
 onnx_file::input port_of(std::string_view bytes) {
-  onnx_file::input out{std::string(inside(bytes, 1)), {}, false};
-  const auto kind = inside(inside(bytes, 2), 1);
-  protobuf_reader type(kind);
-  while (const auto f = type.next()) {
-    if (f->number == 1) out.whole = f->value == whole64 || f->value == whole32;
+  namespace tag = onnx_fields::value_info;
+  onnx_file::input out{std::string(inside(bytes, tag::name)), {}, false};
+  const auto type = inside(inside(bytes, tag::type), tag::tensor_type);
+  for (auto f = fields_of(type); f.next(tag::elem_type); f.skip()) {
+    out.whole = integer_in(f) == whole64 || integer_in(f) == whole32;
   }
-  protobuf_reader shape(inside(kind, 2));
-  while (const auto f = shape.next()) {
-    if (f->number == 1) out.shape.push_back(extent_of(f->bytes));
+  for (auto f = fields_of(inside(type, tag::shape)); f.next(tag::dim); f.skip()) {
+    auto size = fields_of(bytes_in(f));  // a named dimension has no value
+    out.shape.push_back(size.next(tag::dim_value) ? integer_in(size) : 0);
   }
   return out;
 }
 
 void read_graph(std::string_view bytes, const onnx_data_reader& external, onnx_file& to) {
-  protobuf_reader all(bytes);
-  while (const auto f = all.next()) {
-    if (f->number == 1) to.nodes.push_back(node_of(f->bytes, external));
-    if (f->number == 11) to.inputs.push_back(port_of(f->bytes));
-    if (f->number == 12) to.outputs.emplace_back(inside(f->bytes, 1));
-    if (f->number != 5) continue;
+  namespace tag = onnx_fields::graph;
+  for (auto f = fields_of(bytes); f.next(); f.skip()) {
+    if (f.tag() == tag::node) to.nodes.push_back(node_of(bytes_in(f), external));
+    if (f.tag() == tag::input) to.inputs.push_back(port_of(bytes_in(f)));
+    if (f.tag() == tag::output) {
+      to.outputs.emplace_back(inside(bytes_in(f), onnx_fields::value_info::name));
+    }
+    if (f.tag() != tag::initializer) continue;
     std::string name;
-    auto tensor = tensor_of(f->bytes, &name, external);
+    auto tensor = tensor_of(bytes_in(f), &name, external);
     to.constants.emplace(std::move(name), std::move(tensor));
   }
   std::erase_if(to.inputs, [&](const auto& one) { return to.constants.contains(one.name); });
 }
 
-}  // namespace
-
-onnx_file read_onnx(std::string_view bytes, const onnx_data_reader& external) {
+onnx_file read_model_proto(std::string_view bytes, const onnx_data_reader& external) {
+  namespace tag = onnx_fields::model;
+  namespace set = onnx_fields::operator_set;
   onnx_file out;
-  protobuf_reader all(bytes);
-  while (const auto f = all.next()) {
-    if (f->number == 7) read_graph(f->bytes, external, out);
-    if (f->number == 14) {
-      out.notes.emplace(std::string(inside(f->bytes, 1)), std::string(inside(f->bytes, 2)));
-    }
-    if (f->number != 8 || !inside(f->bytes, 1).empty()) continue;
-    protobuf_reader operators(f->bytes);
-    while (const auto one = operators.next()) {
-      if (one->number == 2) out.version = whole(*one);
+  for (auto f = fields_of(bytes); f.next(); f.skip()) {
+    if (f.tag() == tag::graph) read_graph(bytes_in(f), external, out);
+    if (f.tag() == tag::metadata_props) add_entry(bytes_in(f), out.notes);
+    if (f.tag() != tag::opset_import || !inside(bytes_in(f), set::domain).empty()) continue;
+    for (auto one = fields_of(bytes_in(f)); one.next(set::version); one.skip()) {
+      out.version = integer_in(one);
     }
   }
   if (out.nodes.empty() || out.outputs.empty()) throw std::runtime_error("it has no operators");
   return out;
 }
 
+/// Calls `read`, and turns protozero's exceptions into sentences.
+template <class Read>
+auto translating_errors(Read read) {
+  try {
+    return read();
+  } catch (const protozero::end_of_buffer_exception&) {
+    throw std::runtime_error("it is cut");
+  } catch (const protozero::exception&) {
+    throw std::runtime_error("it is no message of Protocol Buffers");
+  }
+}
+
+}  // namespace
+
+onnx_file read_onnx(std::string_view bytes, const onnx_data_reader& external) {
+  return translating_errors([&] { return read_model_proto(bytes, external); });
+}
+
 onnx_tensor read_onnx_tensor(std::string_view bytes) {
-  return tensor_of(bytes, nullptr, {});
+  return translating_errors([&] { return tensor_of(bytes, nullptr, {}); });
 }
 
 }  // namespace starling::optimizers

@@ -1,10 +1,16 @@
 #include "optimizers/onnx/format/onnx_graph.hpp"
 
+#include <protozero/pbf_writer.hpp>
+
+#include "optimizers/onnx/format/onnx_fields.hpp"
+
 namespace starling::optimizers {
 
 namespace {
 
-// Fields and values of onnx.proto.
+using protozero::pbf_writer;
+
+// Values of onnx.proto.
 constexpr std::int64_t ir_version = 8;
 constexpr std::int64_t operators_version = 17;
 constexpr std::int64_t type_float = 1;
@@ -13,47 +19,61 @@ constexpr std::int64_t attribute_float = 1;
 constexpr std::int64_t attribute_int = 2;
 constexpr std::int64_t attribute_ints = 7;
 
-std::string_view raw(const void* data, std::size_t bytes) {
-  return {static_cast<const char*>(data), bytes};
+void write_tensor(std::string& to, const std::string& name, const onnx_graph::sizes& shape,
+                  std::int64_t type, std::span<const std::byte> data) {
+  namespace tag = onnx_fields::tensor;
+  pbf_writer graph(to);
+  pbf_writer out(graph, onnx_fields::graph::initializer);
+  for (const auto size : shape) out.add_int64(tag::dims, size);
+  out.add_int64(tag::data_type, type);
+  out.add_string(tag::name, name);
+  out.add_bytes(tag::raw_data, reinterpret_cast<const char*>(data.data()), data.size());
 }
 
-protobuf_text tensor(const std::string& name, const onnx_graph::sizes& shape, std::int64_t type,
-                     std::string_view bytes) {
-  protobuf_text out;
-  for (const auto size : shape) out.number(1, size);
-  out.number(2, type).text(8, name).text(9, bytes);
-  return out;
-}
-
-protobuf_text attribute_of(const std::string& name, const onnx_graph::attribute& value) {
-  protobuf_text out;
-  out.text(1, name);
+void write_attribute(pbf_writer& node, const std::string& name,
+                     const onnx_graph::attribute& value) {
+  namespace tag = onnx_fields::attribute;
+  pbf_writer out(node, onnx_fields::node::attribute);
+  out.add_string(tag::name, name);
   if (const auto* real = std::get_if<float>(&value)) {
-    out.single(2, *real).number(20, attribute_float);
-  } else if (const auto* whole = std::get_if<std::int64_t>(&value)) {
-    out.number(3, *whole).number(20, attribute_int);
+    out.add_float(tag::f, *real);
+    out.add_int64(tag::type, attribute_float);
+  } else if (const auto* integer = std::get_if<std::int64_t>(&value)) {
+    out.add_int64(tag::i, *integer);
+    out.add_int64(tag::type, attribute_int);
   } else {
-    for (const auto one : std::get<onnx_graph::sizes>(value)) out.number(8, one);
-    out.number(20, attribute_ints);
+    for (const auto one : std::get<onnx_graph::sizes>(value)) out.add_int64(tag::ints, one);
+    out.add_int64(tag::type, attribute_ints);
   }
-  return out;
 }
 
-protobuf_text value_info(const onnx_graph::port& port) {
-  protobuf_text shape;
+void write_node(std::string& to, const std::string& name, const std::string& operation,
+                const std::vector<std::string>& inputs, const onnx_graph::attributes& with) {
+  namespace tag = onnx_fields::node;
+  pbf_writer graph(to);
+  pbf_writer out(graph, onnx_fields::graph::node);
+  for (const auto& input : inputs) out.add_string(tag::input, input);
+  out.add_string(tag::output, name);
+  out.add_string(tag::name, name);
+  out.add_string(tag::op_type, operation);
+  for (const auto& [key, value] : with) write_attribute(out, key, value);
+}
+
+void write_port(pbf_writer& graph, std::uint32_t field, const onnx_graph::port& port) {
+  namespace tag = onnx_fields::value_info;
+  std::string shape;  // a nested writer would drop the empty shape of a scalar
+  pbf_writer dimensions(shape);
   for (const auto size : port.shape) {
-    protobuf_text extent;
-    if (size < 0) extent.text(2, "examples");
-    if (size >= 0) extent.number(1, size);
-    shape.message(1, extent);
+    pbf_writer dimension(dimensions, tag::dim);
+    if (size < 0) dimension.add_string(tag::dim_param, "examples");
+    if (size >= 0) dimension.add_int64(tag::dim_value, size);
   }
-  protobuf_text kind;
-  kind.number(1, port.whole_numbers ? type_int64 : type_float).message(2, shape);
-  protobuf_text type;
-  type.message(1, kind);
-  protobuf_text out;
-  out.text(1, port.name).message(2, type);
-  return out;
+  pbf_writer out(graph, field);
+  out.add_string(tag::name, port.name);
+  pbf_writer type(out, tag::type);
+  pbf_writer tensor_type(type, tag::tensor_type);
+  tensor_type.add_int64(tag::elem_type, port.whole_numbers ? type_int64 : type_float);
+  tensor_type.add_message(tag::shape, shape);
 }
 
 }  // namespace
@@ -61,44 +81,49 @@ protobuf_text value_info(const onnx_graph::port& port) {
 std::string onnx_graph::add(const std::string& operation, const std::vector<std::string>& inputs,
                             const attributes& with) {
   auto name = next_name();
-  protobuf_text node;
-  for (const auto& input : inputs) node.text(1, input);
-  node.text(2, name).text(3, name).text(4, operation);
-  for (const auto& [key, value] : with) node.message(5, attribute_of(key, value));
-  graph_.message(1, node);
+  write_node(graph_, name, operation, inputs, with);
   return name;
 }
 
 std::string onnx_graph::constant(const sizes& shape, std::span<const float> values) {
   auto name = next_name();
-  graph_.message(5, tensor(name, shape, type_float, raw(values.data(), values.size_bytes())));
+  write_tensor(graph_, name, shape, type_float, std::as_bytes(values));
   return name;
 }
 
 std::string onnx_graph::constant(const sizes& values) {
   auto name = next_name();
-  graph_.message(5, tensor(name, {static_cast<std::int64_t>(values.size())}, type_int64,
-                           raw(values.data(), values.size() * sizeof(std::int64_t))));
+  write_tensor(graph_, name, {std::ssize(values)}, type_int64, std::as_bytes(std::span(values)));
   return name;
 }
 
 std::string onnx_graph::file(const port& input, const std::string& last, const port& output,
                              const std::map<std::string, std::string>& notes) const {
-  protobuf_text graph = graph_;
-  protobuf_text renames;
-  renames.text(1, last).text(2, output.name).text(3, output.name).text(4, "Identity");
-  graph.message(1, renames).text(2, "starling");
-  graph.message(11, value_info(input)).message(12, value_info(output));
-  protobuf_text operators;
-  operators.text(1, "").number(2, operators_version);
-  protobuf_text model;
-  model.number(1, ir_version).text(2, "starling").message(7, graph).message(8, operators);
-  for (const auto& [key, value] : notes) {
-    protobuf_text note;
-    note.text(1, key).text(2, value);
-    model.message(14, note);
-  }
-  return model.bytes();
+  namespace tag = onnx_fields::model;
+  std::string graph_bytes = graph_;
+  write_node(graph_bytes, output.name, "Identity", {last}, {});
+  pbf_writer graph(graph_bytes);
+  graph.add_string(onnx_fields::graph::name, "starling");
+  write_port(graph, onnx_fields::graph::input, input);
+  write_port(graph, onnx_fields::graph::output, output);
+  std::string bytes;
+  pbf_writer out(bytes);
+  out.add_int64(tag::ir_version, ir_version);
+  out.add_string(tag::producer_name, "starling");
+  out.add_message(tag::graph, graph_bytes);
+  pbf_writer operators(out, tag::opset_import);
+  operators.add_string(onnx_fields::operator_set::domain, "");
+  operators.add_int64(onnx_fields::operator_set::version, operators_version);
+  operators.commit();
+  for (const auto& [key, value] : notes) append_onnx_metadata(bytes, key, value);
+  return bytes;
+}
+
+void append_onnx_metadata(std::string& bytes, const std::string& key, const std::string& value) {
+  pbf_writer file(bytes);
+  pbf_writer entry(file, onnx_fields::model::metadata_props);
+  entry.add_string(onnx_fields::entry::key, key);
+  entry.add_string(onnx_fields::entry::value, value);
 }
 
 }  // namespace starling::optimizers

@@ -7,8 +7,6 @@
 #include <variant>
 #include <vector>
 
-#include "optimizers/onnx/format/protobuf_text.hpp"
-
 namespace starling::optimizers {
 
 /// Nodes of ONNX in the order in which they are computed; each is known by the name of its output.
@@ -40,8 +38,11 @@ class onnx_graph {
  private:
   std::string next_name() { return "n" + std::to_string(names_++); }
 
-  protobuf_text graph_;
+  std::string graph_;  ///< The fields of a GraphProto so far.
   std::size_t names_ = 0;
 };
+
+/// Appends one entry to the metadata of the ONNX file in `bytes`.
+void append_onnx_metadata(std::string& bytes, const std::string& key, const std::string& value);
 
 }  // namespace starling::optimizers

@@ -3,7 +3,7 @@
 #include <span>
 
 #include "messages/types/content_hash.hpp"
-#include "optimizers/onnx/format/protobuf_text.hpp"
+#include "optimizers/onnx/format/onnx_graph.hpp"
 
 namespace starling::optimizers {
 
@@ -44,10 +44,7 @@ std::string hash_of_onnx(const onnx_file& file) {
 }  // namespace
 
 std::string with_onnx_hash(std::string bytes) {
-  constexpr std::uint32_t metadata_props = 14;
-  protobuf_text entry;
-  entry.text(1, onnx_hash_key).text(2, hash_of_onnx(read_onnx(bytes)));
-  bytes += protobuf_text().message(metadata_props, entry).bytes();
+  append_onnx_metadata(bytes, onnx_hash_key, hash_of_onnx(read_onnx(bytes)));
   return bytes;
 }
 

@@ -4,25 +4,21 @@
 
 #include <stdexcept>
 
-#include "optimizers/onnx/format/protobuf_text.hpp"
+#include "tests/optimizers/onnx/format/wire_bytes.hpp"
 #include "tests/support/scratch_folder.hpp"
 
 using namespace starling::optimizers;
+using support::field;
 
 TEST_CASE("a tensor is read from a file beside the model") {
   using namespace std::string_literals;
   const support::scratch_folder folder;
   const auto data = folder.write("m.data", "skip\0\0\x80\x3f\0\0\0\x40rest"s);
-  protobuf_text tensor;
-  tensor.number(1, 2).number(2, 1).text(8, "w");
-  for (const auto& [key, value] :
-       {std::pair("location", "m.data"), {"offset", "4"}, {"length", "8"}}) {
-    tensor.message(13, protobuf_text().text(1, key).text(2, value));
-  }
-  protobuf_text graph;
-  graph.message(1, protobuf_text().text(1, "w").text(2, "y").text(4, "Identity"));
-  graph.message(5, tensor).message(12, protobuf_text().text(1, "y"));
-  const std::string bytes = protobuf_text().message(7, graph).bytes();
+  const std::string tensor =
+      "\x08\x02\x10\x01" + field(8, "w") + field(13, field(1, "location") + field(2, "m.data")) +
+      field(13, field(1, "offset") + field(2, "4")) + field(13, field(1, "length") + field(2, "8"));
+  const std::string node = field(1, "w") + field(2, "y") + field(4, "Identity");
+  const std::string bytes = field(7, field(1, node) + field(5, tensor) + field(12, field(1, "y")));
   const auto file = read_onnx(bytes, external_data_of(data.parent_path() / "m.onnx"));
   CHECK(file.constants.at("w").numbers == std::vector<float>{1, 2});
   CHECK_THROWS_WITH(read_onnx(bytes), "its numbers are in another file");
