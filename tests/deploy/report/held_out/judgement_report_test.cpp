@@ -14,7 +14,7 @@ using starling::optimizers::judge;
 using starling::optimizers::to_trained_model;
 
 TEST_CASE("an evaluation is printed as tables of classes, confusions and thresholds, or as JSON") {
-  const auto model = optimizers::to_trained_model(sample_file());
+  const auto model = to_trained_model(sample_file());
   dataset rows;
   rows.features = 2;
   rows.classes = 2;
@@ -48,7 +48,7 @@ TEST_CASE("an evaluation is printed as tables of classes, confusions and thresho
 }
 
 TEST_CASE("the report of a regression has errors and no accuracy") {
-  const auto model = optimizers::to_trained_model(sample_regression());
+  const auto model = to_trained_model(sample_regression());
   dataset rows;
   rows.features = 1;
   rows.inputs = {0, 2};
@@ -65,7 +65,7 @@ TEST_CASE("the report counts the examples that have no label") {
   rows.classes = 2;
   rows.inputs = {2, 1};
   rows.targets = {NAN};
-  const auto said = judge(*optimizers::to_trained_model(sample_file()), rows);
+  const auto said = judge(*to_trained_model(sample_file()), rows);
   CHECK_FALSE(said.figures);
   CHECK(nlohmann::json::parse(to_json(said))["left_out"] == 1);
 }
