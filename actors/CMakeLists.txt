@@ -99,7 +99,6 @@ starling_library(actors
     task/agents.cpp
     task/crowd.cpp
     task/federated.cpp
-    task/held_out.cpp
     task/learning.cpp
     task/member_figures.cpp
     task/optimizing.cpp
@@ -155,7 +154,6 @@ starling_library(actors
     metrics/host_metrics_driver.cpp
     metrics/http_server_driver.cpp
     metrics/metrics_page_driver.cpp
-    metrics/rendezvous_metrics_driver.cpp
     metrics/swarm_metrics_driver.cpp
     node/member_actor.cpp
     supervisor/supervisor_actor.cpp
@@ -178,6 +176,8 @@ target_link_libraries(starling_actors PRIVATE
   $<BUILD_INTERFACE:starling_msgpack> $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 set_source_files_properties(metrics/swarm_metrics_driver.cpp PROPERTIES
   COMPILE_DEFINITIONS STARLING_VERSION="${PROJECT_VERSION}")
+
+starling_optional_part(starling_actors STARLING_NAT SHELLS metrics/rendezvous_metrics_driver.cpp)
 
 starling_first_run_part(starling_actors adversary agent aggregator checkpoint compatibility control
   external gateway jury link metrics node plan resources round supervisor swarm system task

@@ -8,12 +8,12 @@ if(NOT CMAKE_BUILD_TYPE)
 endif()
 
 set(STARLING_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, for example address,undefined")
-# A warning must not stop `pip install`. The compiler that the tests use gives none, and with the
-# same flags ccache finds what build/release has compiled.
-set(strict ON)
-if(SKBUILD AND NOT "${CMAKE_CXX_COMPILER_VERSION} ${CMAKE_SYSTEM_PROCESSOR} ${CMAKE_CXX_FLAGS}"
-    STREQUAL "12.2.0 x86_64 ")
-  set(strict OFF)
+# Warnings are errors with the compilers of Debian 12, which CI uses. A warning that another
+# compiler adds must not stop a user's build.
+set(strict OFF)
+if("${CMAKE_CXX_COMPILER_VERSION} ${CMAKE_SYSTEM_PROCESSOR} ${CMAKE_CXX_FLAGS}"
+    MATCHES "^(12\\.2\\.0|14\\.0\\.6) x86_64 $")
+  set(strict ON)
 endif()
 option(STARLING_WARNINGS_AS_ERRORS "Treat warnings as errors" ${strict})
 option(STARLING_UNITY "Compile each folder as one unit" ON)

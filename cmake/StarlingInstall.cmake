@@ -4,27 +4,7 @@
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
-# Headers that forward to their place in the tree: the public one, and those that had another place
-# in an earlier release, a line "before now" each in moved_headers.txt.
-function(starling_forward header place)
-  if(NOT EXISTS ${PROJECT_SOURCE_DIR}/${place})
-    message(FATAL_ERROR "${header} forwards to ${place}, which does not exist")
-  endif()
-  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/include/starling/${header}
-    CONTENT "#pragma once\n#include \"${place}\"  // IWYU pragma: export\n" @ONLY)
-  set(public_headers ${public_headers} ${place} PARENT_SCOPE)
-endfunction()
-file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/released_headers.txt public_headers)
-starling_forward(starling.hpp deploy/library/starling.hpp)
-starling_forward(extensions.hpp deploy/library/extension/extensions.hpp)
-starling_forward(jobs.hpp deploy/jobs/job_client_driver.hpp)
-starling_forward(layers.hpp optimizers/models/all_layers.hpp)
-starling_forward(topics.hpp actors/host/postings/topics_driver.hpp)
-file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/moved_headers.txt moved_headers)
-foreach(moved IN LISTS moved_headers)
-  string(REPLACE " " ";" moved "${moved}")
-  starling_forward(${moved})
-endforeach()
+include(StarlingForwarding)
 add_library(starling_public INTERFACE)
 add_library(Starling::starling ALIAS starling_public)
 set_target_properties(starling_public PROPERTIES EXPORT_NAME starling)
@@ -61,10 +41,15 @@ install(TARGETS starling_public ${starling_parts} EXPORT StarlingTargets
 
 set(starling_package ${CMAKE_INSTALL_LIBDIR}/cmake/Starling)
 install(EXPORT StarlingTargets NAMESPACE Starling:: DESTINATION ${starling_package})
+set(starling_system "")  # StarlingConfig.cmake compares it with the system where it is used
+if(EXISTS /etc/os-release AND NOT CMAKE_CROSSCOMPILING)
+  file(STRINGS /etc/os-release starling_system REGEX "^(ID|VERSION_CODENAME)=")
+  string(REGEX REPLACE "[A-Z_]+=|\"" "" starling_system "${starling_system}")
+endif()
 configure_package_config_file(${CMAKE_CURRENT_LIST_DIR}/StarlingConfig.cmake.in
   ${PROJECT_BINARY_DIR}/StarlingConfig.cmake INSTALL_DESTINATION ${starling_package})
 write_basic_package_version_file(${PROJECT_BINARY_DIR}/StarlingConfigVersion.cmake
-  COMPATIBILITY SameMinorVersion)
+  COMPATIBILITY SameMajorVersion)
 install(FILES
   ${PROJECT_BINARY_DIR}/StarlingConfig.cmake
   ${PROJECT_BINARY_DIR}/StarlingConfigVersion.cmake
@@ -88,7 +73,8 @@ if(TARGET starling)
     FILES_MATCHING PATTERN "project" EXCLUDE PATTERN "own_program" EXCLUDE
       PATTERN "codec" EXCLUDE PATTERN "topics" EXCLUDE
       PATTERN "*.yaml" PATTERN "*.tsp" PATTERN "*.wat" PATTERN "README.md")
-  install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR})
+  install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR}
+    REGEX "/docs/site$" EXCLUDE)
   install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/CHANGELOG.md
     DESTINATION ${CMAKE_INSTALL_DOCDIR})
   install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright)

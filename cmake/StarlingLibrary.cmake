@@ -1,79 +1,4 @@
-# starling_quick_options(TARGET): with STARLING_QUICK, libraries with numerical loops are optimised
-# a little and the others hardly. Highway's kernels, where most of the time goes, get -O2,
-# but no versions for processors older than AVX2.
-function(starling_quick_options target)
-  if(NOT STARLING_QUICK)
-    return()
-  endif()
-  if(target MATCHES "^starling_(aggregation|optimizers)$")
-    target_compile_options(${target} PRIVATE -w -O1 -ftree-vectorize)
-  else()
-    target_compile_options(${target} PRIVATE -w -Og)
-  endif()
-  get_target_property(sources ${target} SOURCES)
-  foreach(source IN LISTS sources)
-    file(STRINGS ${source} kernel REGEX "hwy/foreach_target")
-    if(kernel)
-      set_source_files_properties(${source} PROPERTIES
-        COMPILE_FLAGS -O2 COMPILE_DEFINITIONS "HWY_BROKEN_TARGETS=(HWY_SSSE3|HWY_SSE4)")
-    endif()
-  endforeach()
-endfunction()
-
-# starling_units(TARGET): with STARLING_UNITY a folder and those below are one unit, and a library's
-# small folders another, so that what they include is read once; what its sources name for
-# themselves must differ. Left alone: Highway's kernels, which read their own file several times,
-# and what includes wabt, which is C++17.
-function(starling_units target)
-  starling_quick_options(${target})
-  if(NOT STARLING_UNITY)
-    return()
-  endif()
-  set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
-  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)  # tidies its memory up after 400 MB, not after 128
-    target_compile_options(${target} PRIVATE --param ggc-min-heapsize=400000)
-  endif()
-  get_target_property(sources ${target} SOURCES)
-  foreach(source IN LISTS sources)
-    cmake_path(ABSOLUTE_PATH source OUTPUT_VARIABLE file)
-    cmake_path(RELATIVE_PATH file BASE_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE path)
-    file(STRINGS ${file} kernel REGEX "hwy/foreach_target|<wabt/")
-    if(kernel)
-      set_source_files_properties(${source} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-    else()
-      cmake_path(GET path PARENT_PATH folder)
-      if(folder MATCHES "^deploy/report/[^/]+$" AND NOT folder MATCHES "page$")
-        set(folder deploy/report/parts)
-      elseif(NOT folder MATCHES "^deploy/report/page")  # its names are others' too
-        string(REGEX MATCH "^[^/]+(/[^/]+)?" folder ${path})
-        # These include much the same.
-        string(REGEX REPLACE "^actors/(swarm|node|task|topology|metrics)$" actors/run
-          folder ${folder})
-        string(REGEX REPLACE "^transports/.*$" transports folder ${folder})
-        string(REGEX REPLACE "^deploy/(state|fleet|model|library)$" deploy/run folder ${folder})
-        string(REGEX REPLACE "^deploy/(attack|config)$" deploy/config folder ${folder})
-        string(REGEX REPLACE "^deploy/(web|jobs|live|serve|worker|sandbox|schedulers)$" deploy/server
-          folder ${folder})
-        string(REGEX REPLACE "^deploy/(onnx|words)$" deploy/cli/texts folder ${folder})
-        string(REGEX REPLACE "^optimizers/(layers|models|gradient|federated|server)$"
-          optimizers/learning folder ${folder})
-      endif()
-      string(MAKE_C_IDENTIFIER "${folder}" group)
-      list(APPEND groups ${group})
-      list(APPEND sources_${group} ${source})
-    endif()
-  endforeach()
-  list(REMOVE_DUPLICATES groups)
-  foreach(group IN LISTS groups)
-    list(LENGTH sources_${group} count)
-    # What all include takes longer than they do.
-    if(count LESS 6 AND NOT group MATCHES "^deploy_report")
-      set_source_files_properties(${sources_${group}} PROPERTIES UNITY_GROUP small)
-    else()
-      set_source_files_properties(${sources_${group}} PROPERTIES UNITY_GROUP ${group})
-    endif()
-  endforeach()
-endfunction()
+include(StarlingUnits)
 
 # starling_library(NAME CORES a.cpp… SHELLS b.cpp… DEPENDS t… SHELL_DEPENDS t…)
 # One top-level folder, one static library starling::NAME. Cores build everywhere; shells need CAF,
@@ -98,6 +23,59 @@ function(starling_library name)
     PUBLIC ${depends} PRIVATE $<BUILD_INTERFACE:starling_build>)
 endfunction()
 
+# starling_optional_part(TARGET OPTION [CORES a.cpp…] [SHELLS b.cpp…] [DEPENDS t…]
+#   [SHELL_DEPENDS t…] [OTHERWISE no_part.cpp…])
+# Adds a part to a library if OPTION is on. If it is off, the sources in OTHERWISE define the
+# functions through which the part is reached, and report the option. No other source is compiled
+# differently. Call it before starling_first_run_part.
+function(starling_optional_part target option)
+  cmake_parse_arguments(arg "" "" "CORES;SHELLS;DEPENDS;SHELL_DEPENDS;OTHERWISE" ${ARGN})
+  set(sources ${arg_OTHERWISE})
+  if(${option})
+    set(sources ${arg_CORES} ${arg_SHELLS})
+    target_link_libraries(${target} PUBLIC ${arg_DEPENDS})
+    if(STARLING_SHELLS)
+      target_link_libraries(${target} PUBLIC ${arg_SHELL_DEPENDS})
+    endif()
+  endif()
+  if(NOT STARLING_SHELLS)
+    list(REMOVE_ITEM sources "" ${arg_SHELLS})
+    list(FILTER sources EXCLUDE REGEX "_driver\\.cpp$")
+  endif()
+  if(sources)
+    target_sources(${target} PRIVATE ${sources})
+    set_source_files_properties(${sources} PROPERTIES STARLING_PART ${option})
+  endif()
+endfunction()
+
+# starling_embed(TARGET FILE…): compiles text files into a target. The file a/page.css becomes the
+# header "a/page.css.hpp", which defines the string view starling::embedded::page_css. A file from
+# outside the source tree has its header in the folder that calls this.
+function(starling_embed target)
+  foreach(file IN LISTS ARGN)
+    cmake_path(ABSOLUTE_PATH file)
+    cmake_path(GET file FILENAME name)
+    cmake_path(IS_PREFIX PROJECT_SOURCE_DIR ${file} is_ours)
+    set(header ${file})
+    if(NOT is_ours)
+      set(header ${CMAKE_CURRENT_SOURCE_DIR}/${name})
+    endif()
+    cmake_path(RELATIVE_PATH header BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
+    string(MAKE_C_IDENTIFIER ${name} name)
+    string(TOLOWER ${name} name)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
+    file(READ ${file} text)
+    file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/embedded/${header}.hpp @ONLY CONTENT [[
+#pragma once
+#include <string_view>
+namespace starling::embedded {
+inline constexpr std::string_view @name@ = R"embedded(@text@)embedded";
+}
+]])
+  endforeach()
+  target_include_directories(${target} PRIVATE ${PROJECT_BINARY_DIR}/embedded)
+endfunction()
+
 # starling_first_run_part(TARGET NAME…): moves the sources in these folders or files into
 # TARGET_first, an object library that is built like TARGET and whose objects are part of it. They
 # are what the quick start's swarm executes; see deploy/cli/first_run/README.md.
@@ -116,7 +94,6 @@ function(starling_first_run_part target)
     set_property(TARGET ${target}_first PROPERTY ${property}
       "$<TARGET_PROPERTY:${target},${property}>")
   endforeach()
-  set_target_properties(${target}_first PROPERTIES
-    UNITY_BUILD ${STARLING_UNITY} UNITY_BUILD_MODE GROUP)
+  starling_join_later(${target}_first)
   set_property(TARGET ${target} PROPERTY SOURCES ${rest} $<TARGET_OBJECTS:${target}_first>)
 endfunction()

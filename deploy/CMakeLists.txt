@@ -1,4 +1,3 @@
-include(assets/assets.cmake)
 include(config/presets.cmake)
 
 starling_library(deploy
@@ -17,13 +16,14 @@ starling_library(deploy
     config/document.cpp
     config/key.cpp
     config/keys/adversaries.cpp
+    config/keys/aggregation.cpp
+    config/keys/data.cpp
     config/keys/federated.cpp
     config/keys/hosts.cpp
     config/keys/learning.cpp
     config/keys/operation.cpp
     config/keys/optimizing.cpp
     config/keys/radio.cpp
-    config/keys/suspicion.cpp
     config/keys/swarm.cpp
     config/keys/table_column.cpp
     config/lasting_keys.cpp
@@ -33,7 +33,6 @@ starling_library(deploy
     config/reference.cpp
     config/swarm_file.cpp
     config/value.cpp
-    ${CMAKE_CURRENT_BINARY_DIR}/assets/assets.cpp
     ${CMAKE_CURRENT_BINARY_DIR}/config/presets.cpp
     library/extension/start_model.cpp
     fleet/fleet_course.cpp
@@ -44,45 +43,11 @@ starling_library(deploy
     fleet/guard_talk.cpp
     fleet/status/metrics_text.cpp
     fleet/status/node_status.cpp
-    fleet/text_table.cpp
     jobs/job_json.cpp
     jobs/integer_list.cpp
-    jobs/queue/content_store.cpp
-    jobs/queue/job_queue.cpp
-    jobs/queue/queue_views.cpp
-    jobs/queue/queue_workers.cpp
     jobs/result_check.cpp
     server/live/live_page.cpp
     server/live/swarm_view.cpp
-    model/generation.cpp
-    model/inputs/held_out_rows.cpp
-    model/inputs/input_range.cpp
-    model/inputs/site_table.cpp
-    model/inputs/unit_factors.cpp
-    model/judgement.cpp
-    model/model_examples.cpp
-    model/model_notes.cpp
-    model/model_tables.cpp
-    model/onnx_embedder.cpp
-    model/onnx_export.cpp
-    model/onnx_import.cpp
-    model/own_model.cpp
-    model/predictions.cpp
-    model/summary.cpp
-    model/trained_model.cpp
-    onnx/external_data.cpp
-    onnx/layer_nodes.cpp
-    onnx/onnx_file.cpp
-    onnx/onnx_graph.cpp
-    onnx/onnx_hash.cpp
-    onnx/operators/onnx_runner.cpp
-    onnx/operators/elementwise.cpp
-    onnx/operators/normalisation.cpp
-    onnx/operators/operation.cpp
-    onnx/operators/sequences.cpp
-    onnx/operators/pictures.cpp
-    onnx/operators/products.cpp
-    onnx/operators/shapes.cpp
     fleet/provision/host_names.cpp
     fleet/provision/hosts_text.cpp
     fleet/provision/start_script.cpp
@@ -90,19 +55,18 @@ starling_library(deploy
     report/audit_lines.cpp
     report/diagnosis/diagnosis.cpp
     report/diagnosis/imbalance.cpp
-    report/figures/figures.cpp
     report/held_out/held_out_figure.cpp
     report/held_out/held_out_json.cpp
+    report/held_out/judgement_report.cpp
     report/held_out/precision_recall.cpp
     report/html_report.cpp
     report/members/counted_figure.cpp
     report/members/counted_json.cpp
     report/members/deployment_view.cpp
     report/members/kept_out.cpp
-    report/npy.cpp
     report/figures/node_names.cpp
+    report/figures/text_table.cpp
     report/figures/objective_json.cpp
-    report/figures/csv_field.cpp
     report/page/audit_table.cpp
     report/page/axis.cpp
     report/page/markup.cpp
@@ -116,7 +80,7 @@ starling_library(deploy
     report/page/search/convergence.cpp
     report/page/search/path_drawing.cpp
     report/page/search/tour_drawing.cpp
-    report/model_hashes.cpp
+    report/model_summary.cpp
     report/tiles.cpp
     report/page/topology_drawing.cpp
     report/progress.cpp
@@ -124,7 +88,6 @@ starling_library(deploy
     report/run_directory.cpp
     report/run_json.cpp
     report/run_summary.cpp
-    report/safetensors.cpp
     fleet/schedulers/manifests.cpp
     library/state/checkpoint_file.cpp
     library/state/checkpoint_news.cpp
@@ -140,34 +103,24 @@ starling_library(deploy
     web/web_guard.cpp
     web/web_json.cpp
     cli/texts/bash_completion.cpp
+    cli/texts/command_reference.cpp
     cli/texts/command_tree.cpp
     cli/texts/fish_completion.cpp
+    cli/texts/help_phrases.cpp
+    cli/texts/help_text.cpp
     cli/texts/manual.cpp
     config/suggestions/nearest.cpp
     cli/texts/zsh_completion.cpp
   SHELLS
     experiments/attack/cell_runs_driver.cpp
     library/calls/network_driver.cpp
-    devices/cuda_driver.cpp
-    devices/opencl_driver.cpp
-    gateway/agent_lines_driver.cpp
-    gateway/emulator_driver.cpp
-    gateway/enrolment_driver.cpp
     jobs/job_client_driver.cpp
-    jobs/queue/database_driver.cpp
     library/own_host_driver.cpp
     library/extension/extension.cpp
     library/extension/extensions.cpp
     library/extension/installed_model.cpp
     server/live/live_site_driver.cpp
-    jobs/sandbox/cell_driver.cpp
-    jobs/sandbox/sandbox_driver.cpp
-    jobs/sandbox/wabt_driver.cpp
-    server/job_desk_driver.cpp
     server/replication_driver.cpp
-    server/training_desk_driver.cpp
-    server/training_record.cpp
-    torch/torch_door_driver.cpp
     fleet/fleet_driver.cpp
     fleet/node_watch_driver.cpp
     fleet/status/scrape_driver.cpp
@@ -187,63 +140,63 @@ starling_library(deploy
     web/web_client_driver.cpp
     web/web_line_driver.cpp
     web/web_server_driver.cpp
+  DEPENDS starling::actors yaml-cpp $<BUILD_INTERFACE:nlohmann_json::nlohmann_json> crypto simdjson)
+starling_embed(starling_deploy containers/Containerfile systemd/hardening.conf
+  server/live/openapi.yaml server/live/page.css server/live/page.html server/live/page.js
+  jobs/queue/schema.sql)
+
+starling_optional_part(starling_deploy STARLING_RADIO
+  SHELLS gateway/agent_lines_driver.cpp gateway/emulator_driver.cpp gateway/enrolment_driver.cpp
+  OTHERWISE gateway/no_radio_driver.cpp)
+starling_optional_part(starling_deploy STARLING_JOBS
+  CORES
+    jobs/queue/content_store.cpp
+    jobs/queue/job_queue.cpp
+    jobs/queue/queue_views.cpp
+    jobs/queue/queue_workers.cpp
+  SHELLS
+    jobs/queue/database_driver.cpp
+    jobs/sandbox/cell_driver.cpp
+    jobs/sandbox/sandbox_driver.cpp
+    jobs/sandbox/wabt_driver.cpp
+    server/job_desk_driver.cpp
+    server/training_desk_driver.cpp
+    server/training_record.cpp
     jobs/worker/task_runner_driver.cpp
     jobs/worker/worker_driver.cpp
-  DEPENDS starling::actors yaml-cpp $<BUILD_INTERFACE:nlohmann_json::nlohmann_json> crypto simdjson
-  SHELL_DEPENDS sqlite3 wabt)
+  SHELL_DEPENDS sqlite3 wabt crypto)
+if(STARLING_JOBS AND STARLING_SHELLS)
+  include(jobs/sandbox/runtime.cmake)
+endif()
 # Its headers are no C++20 to g++ 12.
 set_source_files_properties(jobs/sandbox/wabt_driver.cpp PROPERTIES COMPILE_OPTIONS -std=c++17)
+
 if(NOT STARLING_SHELLS)
   return()
 endif()
 
 # All commands: starling::program(), of which the program `starling` is one use.
 add_library(starling_program STATIC
-  experiments/bench/bare_actors.cpp
   experiments/bench/bench.cpp
-  experiments/bench/bench_actors.cpp
-  experiments/bench/bench_aggregation.cpp
-  experiments/bench/bench_compress.cpp
-  experiments/bench/bench_envelope.cpp
-  experiments/bench/bench_fedavg.cpp
-  experiments/bench/bench_federated.cpp
-  experiments/bench/bench_membership.cpp
-  experiments/bench/bench_models.cpp
-  experiments/bench/bench_optimize.cpp
-  experiments/bench/bench_train.cpp
-  experiments/bench/firmware/bench_firmware.cpp
-  experiments/bench/link/bench_certificate.cpp
-  experiments/bench/link/bench_link.cpp
-  experiments/bench/link/exchange.cpp
-  experiments/bench/link/host_pair.cpp
-  experiments/bench/link/paired_host.cpp
-  experiments/bench/link/raw_socket.cpp
-  experiments/bench/membership/simulated_swarm.cpp
   cli/aggregate_command.cpp
   cli/attack_command.cpp
-  cli/bench_command.cpp
   cli/describe_command.cpp
   cli/export_command.cpp
   cli/flags/service_flags.cpp
   cli/generate_command.cpp
   cli/flags/flags.cpp
-  cli/fleet/rendezvous_command.cpp
   cli/fleet/status_command.cpp
   cli/fleet/up_command.cpp
+  cli/help/command_groups.cpp
   cli/help/complaint.cpp
   cli/help/help_commands.cpp
   cli/help/program_tree.cpp
   cli/guests/invite_command.cpp
   cli/guests/join_command.cpp
   cli/identity/ban_command.cpp
-  cli/identity/enroll_command.cpp
   cli/identity/evidence_command.cpp
   cli/identity/keygen_command.cpp
   cli/identity/provision_command.cpp
-  cli/jobs/batch_commands.cpp
-  cli/jobs/job_command.cpp
-  cli/jobs/serve_command.cpp
-  cli/jobs/task_flags.cpp
   cli/model_commands.cpp
   cli/node_command.cpp
   cli/other_commands.cpp
@@ -255,6 +208,42 @@ add_library(starling_program STATIC
   cli/program.cpp
   cli/run_command.cpp
   cli/sweep/sweep_command.cpp)
+starling_optional_part(starling_program STARLING_BENCHMARKS
+  SHELLS
+    experiments/bench/bare_actors.cpp
+    experiments/bench/bench_actors.cpp
+    experiments/bench/bench_aggregation.cpp
+    experiments/bench/bench_compress.cpp
+    experiments/bench/bench_envelope.cpp
+    experiments/bench/bench_fedavg.cpp
+    experiments/bench/bench_federated.cpp
+    experiments/bench/bench_membership.cpp
+    experiments/bench/bench_models.cpp
+    experiments/bench/bench_optimize.cpp
+    experiments/bench/bench_train.cpp
+    experiments/bench/firmware/bench_firmware.cpp
+    experiments/bench/link/bench_certificate.cpp
+    experiments/bench/link/bench_link.cpp
+    experiments/bench/link/exchange.cpp
+    experiments/bench/link/host_pair.cpp
+    experiments/bench/link/paired_host.cpp
+    experiments/bench/link/raw_socket.cpp
+    experiments/bench/membership/simulated_swarm.cpp
+    cli/bench_command.cpp
+  OTHERWISE cli/left_out/no_benchmarks.cpp)
+starling_optional_part(starling_program STARLING_JOBS
+  SHELLS
+    cli/jobs/batch_commands.cpp
+    cli/jobs/job_command.cpp
+    cli/jobs/serve_command.cpp
+    cli/jobs/task_flags.cpp
+  OTHERWISE cli/left_out/no_jobs.cpp)
+starling_optional_part(starling_program STARLING_NAT
+  SHELLS cli/fleet/rendezvous_command.cpp
+  OTHERWISE cli/left_out/no_nat.cpp)
+starling_optional_part(starling_program STARLING_RADIO
+  SHELLS cli/identity/enroll_command.cpp
+  OTHERWISE cli/left_out/no_radio.cpp)
 target_link_libraries(starling_program
   PUBLIC starling::deploy PRIVATE $<BUILD_INTERFACE:starling_build> $<BUILD_INTERFACE:CLI11::CLI11>)
 target_compile_definitions(starling_program PRIVATE STARLING_VERSION="${PROJECT_VERSION}")
@@ -268,7 +257,7 @@ if(NOT STARLING_PROGRAM)
 endif()
 
 starling_first_run_part(starling_deploy
-  assets config gateway/agent_lines_driver library model report)
+  config gateway/agent_lines_driver gateway/no_radio_driver library report)
 starling_first_run_part(starling_program cli/flags cli/process cli/run_command)
 
 add_executable(starling cli/main.cpp)

@@ -28,6 +28,9 @@ starling_library(messages
     security/peer_registry.cpp
     security/registration.cpp
     security/files/sealed_file.cpp
+    text/csv_field.cpp
+    text/number_format.cpp
+    text/printable.cpp
     types/blake3.cpp
     types/content_hash.cpp
     types/octets.cpp
@@ -42,4 +45,4 @@ target_link_libraries(starling_messages
 set_source_files_properties(compression/half.cpp compression/quantise.cpp
   PROPERTIES COMPILE_OPTIONS -ffp-contract=off)
 
-starling_first_run_part(starling_messages types)
+starling_first_run_part(starling_messages text types)

@@ -2,6 +2,7 @@
 pkg_check_modules(OPENBLAS REQUIRED IMPORTED_TARGET GLOBAL openblas)
 pkg_check_modules(UTF8PROC REQUIRED IMPORTED_TARGET GLOBAL libutf8proc)
 pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET GLOBAL expat)
+pkg_check_modules(ZIP REQUIRED IMPORTED_TARGET GLOBAL libzip)
 find_package(nlohmann_json CONFIG REQUIRED)
 
 if(STARLING_PICTURES)
@@ -35,6 +36,7 @@ starling_library(optimizers
     datasets/picture/orientation.cpp
     datasets/picture/picture.cpp
     datasets/picture/picture_folder.cpp
+    datasets/whole_file.cpp
     embedded/small_mlp.cpp
     ${unpacks_pictures}
     datasets/scaling.cpp
@@ -83,6 +85,22 @@ starling_library(optimizers
     imbalance/class_weights.cpp
     imbalance/decision_threshold.cpp
     imbalance/ranking.cpp
+    inference/generation.cpp
+    inference/inputs/held_out_rows.cpp
+    inference/inputs/input_range.cpp
+    inference/inputs/site_table.cpp
+    inference/inputs/unit_factors.cpp
+    inference/metrics/held_out.cpp
+    inference/metrics/judgement.cpp
+    inference/model/model_hashes.cpp
+    inference/model/model_notes.cpp
+    inference/model/own_model.cpp
+    inference/model/safetensors.cpp
+    inference/model_examples.cpp
+    inference/model_loader.cpp
+    inference/model_tables.cpp
+    inference/npy.cpp
+    inference/predictions.cpp
     kernels/blas.cpp
     kernels/curves.cpp
     kernels/halves.cpp
@@ -156,8 +174,10 @@ starling_library(optimizers
     stack/layer_text.cpp
     stack/residual.cpp
     stack/tied_embedding.cpp
+  SHELLS
+    torch/torch_door_driver.cpp
   DEPENDS starling::messages ZLIB::ZLIB PkgConfig::OPENBLAS PkgConfig::UTF8PROC
-    PkgConfig::EXPAT ${picture_libraries})
+    PkgConfig::EXPAT PkgConfig::ZIP ${picture_libraries})
 target_link_libraries(starling_optimizers PRIVATE hwy::hwy $<BUILD_INTERFACE:starling_msgpack>
   $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 # The headers alone: its library is a wrapper around the libblas.so.3 alternative.
@@ -166,5 +186,34 @@ target_include_directories(starling_optimizers SYSTEM PRIVATE ${ARMADILLO_INCLUD
 # Square roots over whole vectors: errno, which nobody reads, would keep them scalar.
 set_source_files_properties(gradient/adam.cpp PROPERTIES COMPILE_OPTIONS -fno-math-errno)
 
+starling_optional_part(starling_optimizers STARLING_ONNX
+  CORES
+    onnx/format/external_data.cpp
+    onnx/format/onnx_file.cpp
+    onnx/format/onnx_graph.cpp
+    onnx/format/onnx_hash.cpp
+    onnx/layer_nodes.cpp
+    onnx/onnx_embedder.cpp
+    onnx/onnx_export.cpp
+    onnx/onnx_import.cpp
+    onnx/operators/elementwise.cpp
+    onnx/operators/normalisation.cpp
+    onnx/operators/onnx_runner.cpp
+    onnx/operators/operation.cpp
+    onnx/operators/pictures.cpp
+    onnx/operators/products.cpp
+    onnx/operators/sequences.cpp
+    onnx/operators/shapes.cpp
+  OTHERWISE onnx/no_onnx.cpp)
+if(STARLING_ONNX)  # headers only, and in none of ours
+  find_path(PROTOZERO_INCLUDE_DIR protozero/pbf_reader.hpp REQUIRED)
+  target_include_directories(starling_optimizers SYSTEM PRIVATE ${PROTOZERO_INCLUDE_DIR})
+endif()
+starling_optional_part(starling_optimizers STARLING_DEVICES
+  SHELLS devices/cuda_driver.cpp devices/opencl_driver.cpp
+  OTHERWISE devices/no_devices_driver.cpp)
+
 starling_first_run_part(starling_optimizers datasets embedded federated gradient imbalance kernels
-  layers machine models server stack objective particle search_space)
+  layers machine models server stack objective particle search_space
+  inference/model inference/metrics/held_out
+  inference/inputs/held_out_rows inference/inputs/input_range inference/inputs/unit_factors)

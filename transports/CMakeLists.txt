@@ -16,12 +16,8 @@ starling_library(transports
     framing/fragments.cpp
     framing/poller.cpp
     memory/byte_ring.cpp
-    nat/address_cookies.cpp
     nat/member_format.cpp
-    nat/member_register.cpp
-    nat/nat_agent.cpp
     nat/format/nat_format.cpp
-    nat/rendezvous.cpp
     radio/bridge.cpp
     radio/lora.cpp
     radio/radio.cpp
@@ -38,17 +34,28 @@ starling_library(transports
     ip/udp_driver.cpp
     ip/udp_host_driver.cpp
     ip/udp_port_driver.cpp
-    radio/mqtt_driver.cpp
-    radio/serial_driver.cpp
-    websocket/ws_driver.cpp
-    websocket/ws_session_driver.cpp
     memory/shm_driver.cpp
     memory/shm_session_driver.cpp
-    nat/gateway_mapping_driver.cpp
     ip/nat_address_driver.cpp
+  DEPENDS starling::messages
+  SHELL_DEPENDS Threads::Threads OpenSSL::SSL ${CMAKE_DL_LIBS})
+
+starling_optional_part(starling_transports STARLING_NAT
+  CORES
+    nat/address_cookies.cpp
+    nat/member_register.cpp
+    nat/nat_agent.cpp
+    nat/rendezvous.cpp
+  SHELLS
+    nat/gateway_mapping_driver.cpp
     nat/nat_driver.cpp
     nat/rendezvous_driver.cpp
-  DEPENDS starling::messages
-  SHELL_DEPENDS Threads::Threads OpenSSL::SSL miniupnpc natpmp ${CMAKE_DL_LIBS})
+  SHELL_DEPENDS miniupnpc natpmp
+  OTHERWISE nat/no_nat_driver.cpp)
+starling_optional_part(starling_transports STARLING_WEBSOCKET
+  SHELLS websocket/ws_driver.cpp websocket/ws_session_driver.cpp
+  OTHERWISE websocket/no_websocket_driver.cpp)
+starling_optional_part(starling_transports STARLING_RADIO
+  SHELLS radio/mqtt_driver.cpp radio/serial_driver.cpp)
 
 starling_first_run_part(starling_transports emulation)

@@ -15,7 +15,7 @@ namespace starling::deploy {
 
 namespace {
 
-double rank(const sweep_run& run) {
+double sort_key(const sweep_run& run) {
   const double loss = run.found ? run.found->result.loss : std::nan("");
   return std::isnan(loss) ? std::numeric_limits<double>::infinity() : loss;
 }
@@ -40,7 +40,7 @@ std::vector<std::size_t> best_first(const sweep& s) {
   std::vector<std::size_t> order(s.runs.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
   std::ranges::stable_sort(
-      order, {}, [&s](std::size_t i) { return std::pair(!s.runs[i].found, rank(s.runs[i])); });
+      order, {}, [&s](std::size_t i) { return std::pair(!s.runs[i].found, sort_key(s.runs[i])); });
   return order;
 }
 

@@ -1,8 +1,9 @@
 #include "deploy/fleet/schedulers/manifests.hpp"
 
-#include "deploy/assets/assets.hpp"
+#include "deploy/containers/Containerfile.hpp"
 #include "deploy/fleet/guard.hpp"
 #include "deploy/report/run_directory.hpp"
+#include "deploy/systemd/hardening.conf.hpp"
 #include "deploy/web/web_json.hpp"
 
 namespace starling::deploy {
@@ -122,7 +123,7 @@ std::string systemd_unit(const fleet& f, const std::string& name, const std::str
                                {"restart", restarts ? "on-failure" : "no"},
                                {"pause", std::to_string(f.restart_after.count() / 1000)},
                                {"credentials", credentials},
-                               {"hardening", std::string(asset("systemd/hardening.conf"))}});
+                               {"hardening", std::string(embedded::hardening_conf)}});
 }
 
 std::string kubernetes_host(const fleet& f, const std::string& name, const std::string& image,
@@ -152,7 +153,7 @@ std::string batch_memory_mb(const batch_task& task) {
 }  // namespace
 
 std::vector<archived_file> service_files(const fleet& f, const std::string& image) {
-  std::vector<archived_file> all{{"Containerfile", std::string(asset("containers/Containerfile"))}};
+  std::vector<archived_file> all{{"Containerfile", std::string(embedded::containerfile)}};
   for (const auto& host : f.hosts) {
     const auto& name = host.name;
     if (name.size() > 50 || name.starts_with('-') || name.ends_with('-') ||

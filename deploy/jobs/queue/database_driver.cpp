@@ -4,7 +4,7 @@
 
 #include <sqlite3.h>
 
-#include "deploy/assets/assets.hpp"
+#include "deploy/jobs/queue/schema.sql.hpp"
 
 namespace starling::deploy {
 
@@ -50,7 +50,7 @@ database::database(std::string path) : path_(std::move(path)) {
       "PRAGMA wal_autocheckpoint = 65536; PRAGMA journal_size_limit = 4000000");
   transaction([this] {
     const auto version = (*this)("PRAGMA user_version")[0][0].number;
-    if (version == 0) script(std::string(asset("jobs/queue/schema.sql")));
+    if (version == 0) script(std::string(embedded::schema_sql));
     if (version > 1) throw std::runtime_error(path_ + ": it is of a later version of Starling");
   });
 }

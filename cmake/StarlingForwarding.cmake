@@ -1,0 +1,45 @@
+# Generated headers that forward to a header of the tree: the public ones, and those that had
+# another path in an earlier release. `public_headers` collects what they include.
+
+# starling_forward(HEADER PLACE [MORE…]): <starling/HEADER> includes PLACE. Each of MORE is another
+# forwarding header to include, or a name that has moved to another namespace. `actors::child` and
+# `old_name=actors::child` declare it in the namespace of HEADER's top folder again.
+function(starling_forward header place)
+  if(NOT EXISTS ${PROJECT_SOURCE_DIR}/${place})
+    message(FATAL_ERROR "${header} forwards to ${place}, which does not exist")
+  endif()
+  set(text "#pragma once\n#include \"${place}\"  // IWYU pragma: export\n")
+  set(aliases "")
+  foreach(more IN LISTS ARGN)
+    if(more MATCHES "\\.hpp$")
+      string(APPEND text "#include \"${more}\"\n")
+    elseif(more MATCHES "^(.+)=(.+)$")
+      string(APPEND aliases "using ${CMAKE_MATCH_1} = ${CMAKE_MATCH_2};\n")
+    else()
+      string(APPEND aliases "using ${more};\n")
+    endif()
+  endforeach()
+  if(aliases)
+    string(REGEX MATCH "^[a-z]+" folder ${header})
+    string(APPEND text "namespace starling::${folder} {\n${aliases}}\n")
+  endif()
+  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/include/starling/${header} CONTENT "${text}" @ONLY)
+  set(public_headers ${public_headers} ${place} PARENT_SCOPE)
+endfunction()
+
+file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/released_headers.txt public_headers)
+starling_forward(starling.hpp deploy/library/starling.hpp
+  deploy/model/predictions.hpp deploy/model/trained_model.hpp)
+starling_forward(extensions.hpp deploy/library/extension/extensions.hpp)
+starling_forward(jobs.hpp deploy/jobs/job_client_driver.hpp)
+starling_forward(layers.hpp optimizers/models/all_layers.hpp)
+starling_forward(topics.hpp actors/host/postings/topics_driver.hpp)
+
+# A line of this file holds the arguments of starling_forward.
+set(moved_headers_file ${CMAKE_CURRENT_LIST_DIR}/moved_headers.txt)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${moved_headers_file})
+file(STRINGS ${moved_headers_file} moved_headers)
+foreach(moved IN LISTS moved_headers)
+  string(REPLACE " " ";" moved "${moved}")
+  starling_forward(${moved})
+endforeach()

@@ -1,0 +1,31 @@
+// Replaces the commands of the job server, and the sandbox, in a build with STARLING_JOBS=OFF.
+
+#include <cstdlib>
+
+#include "deploy/cli/left_out/left_out_command.hpp"
+#include "deploy/jobs/sandbox/cell_driver.hpp"
+
+namespace starling::deploy {
+
+void add_serve(CLI::App& program, int& /*status*/) {
+  add_left_out_command(program, "serve", "STARLING_JOBS");
+}
+
+void add_worker(CLI::App& program, const std::vector<std::string>& /*tasks*/) {
+  add_left_out_command(program, "worker", "STARLING_JOBS");
+}
+
+void add_job(CLI::App& program, int& /*status*/) {
+  add_left_out_command(program, "job", "STARLING_JOBS");
+}
+
+void add_verify(CLI::App& program, int& /*status*/) {
+  add_left_out_command(program, "verify", "STARLING_JOBS");
+}
+
+/// Only a worker starts a sandbox, and this build has none.
+void be_cell(std::span<char*, 4> /*words*/, const native_tasks& /*own*/) {
+  std::_Exit(exit_usage);
+}
+
+}  // namespace starling::deploy
