@@ -75,7 +75,6 @@ starling_library(actors
     membership/rumours/rumour_seal.cpp
     membership/rumours/suspicion_timeout.cpp
     membership/wire/member_line.cpp
-    metrics/gzip.cpp
     metrics/http_answer.cpp
     node/leaf.cpp
     node/node.cpp

@@ -99,9 +99,7 @@ starling_library(deploy
     experiments/sweep/sweep_page.cpp
     experiments/sweep/sweep_results.cpp
     experiments/sweep/variations.cpp
-    web/multipart.cpp
-    web/web_guard.cpp
-    web/web_json.cpp
+    server/api/web_json.cpp
     cli/texts/bash_completion.cpp
     cli/texts/command_reference.cpp
     cli/texts/command_tree.cpp
@@ -137,9 +135,9 @@ starling_library(deploy
     library/start_exchange_driver.cpp
     library/state/key_file_driver.cpp
     experiments/sweep/sweep_runs_driver.cpp
-    web/web_client_driver.cpp
-    web/web_line_driver.cpp
-    web/web_server_driver.cpp
+    server/api/web_client_driver.cpp
+    server/api/web_line_driver.cpp
+    server/api/web_server_driver.cpp
   DEPENDS starling::actors yaml-cpp $<BUILD_INTERFACE:nlohmann_json::nlohmann_json> crypto simdjson)
 starling_embed(starling_deploy containers/Containerfile systemd/hardening.conf
   server/live/openapi.yaml server/live/page.css server/live/page.html server/live/page.js

@@ -58,4 +58,12 @@ starling_optional_part(starling_transports STARLING_WEBSOCKET
 starling_optional_part(starling_transports STARLING_RADIO
   SHELLS radio/mqtt_driver.cpp radio/serial_driver.cpp)
 
+# These throw exceptions, so firmware leaves them out.
+starling_optional_part(starling_transports STARLING_DEPLOY
+  CORES
+    http/guard.cpp
+    http/gzip.cpp
+    http/multipart.cpp
+  DEPENDS ZLIB::ZLIB)
+
 starling_first_run_part(starling_transports emulation)

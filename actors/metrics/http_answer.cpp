@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "actors/metrics/gzip.hpp"
+#include "transports/http/gzip.hpp"
 
 namespace starling::actors {
 

@@ -7,8 +7,8 @@
 
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/library/run_wishes.hpp"
+#include "deploy/server/api/web_server_driver.hpp"
 #include "deploy/server/replication_driver.hpp"
-#include "deploy/web/web_server_driver.hpp"
 
 namespace starling::deploy {
 

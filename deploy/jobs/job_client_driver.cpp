@@ -2,7 +2,7 @@
 
 #include "deploy/jobs/job_json.hpp"
 #include "deploy/jobs/result_check.hpp"
-#include "deploy/web/web_client_driver.hpp"
+#include "deploy/server/api/web_client_driver.hpp"
 
 namespace starling {
 

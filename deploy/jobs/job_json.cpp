@@ -1,6 +1,6 @@
 #include "deploy/jobs/job_json.hpp"
 
-#include "deploy/web/multipart.hpp"
+#include "transports/http/multipart.hpp"
 
 namespace starling::deploy {
 

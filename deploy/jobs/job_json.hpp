@@ -1,7 +1,7 @@
 #pragma once
 
 #include "deploy/jobs/job.hpp"
-#include "deploy/web/web_json.hpp"
+#include "deploy/server/api/web_json.hpp"
 
 // All throw web_refusal, with the key and what is accepted.
 

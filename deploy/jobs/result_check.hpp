@@ -1,6 +1,6 @@
 #pragma once
 
-#include "deploy/web/web_json.hpp"
+#include "deploy/server/api/web_json.hpp"
 
 namespace starling::deploy {
 

@@ -1,7 +1,7 @@
 #include "deploy/server/job_desk_driver.hpp"
 
-#include "deploy/jobs/stamps_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
+#include "deploy/server/api/stamps_driver.hpp"
 
 namespace starling::deploy {
 

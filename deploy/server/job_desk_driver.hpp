@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "deploy/jobs/queue/job_queue.hpp"
-#include "deploy/web/web_server_driver.hpp"
+#include "deploy/server/api/web_server_driver.hpp"
 
 namespace starling::deploy {
 

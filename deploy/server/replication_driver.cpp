@@ -5,12 +5,12 @@
 #include <sodium/crypto_box.h>
 
 #include "actors/system/bounded_child_driver.hpp"
-#include "deploy/jobs/stamps_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/report/run_directory.hpp"
-#include "deploy/web/web_client_driver.hpp"
-#include "deploy/web/web_json.hpp"
-#include "deploy/web/web_server_driver.hpp"
+#include "deploy/server/api/stamps_driver.hpp"
+#include "deploy/server/api/web_client_driver.hpp"
+#include "deploy/server/api/web_json.hpp"
+#include "deploy/server/api/web_server_driver.hpp"
 #include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy {

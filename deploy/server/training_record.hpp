@@ -6,7 +6,7 @@
 
 #include "actors/plan/swarm_options.hpp"
 #include "deploy/report/figures/report_input.hpp"
-#include "deploy/web/web_json.hpp"
+#include "deploy/server/api/web_json.hpp"
 
 namespace starling::deploy {
 

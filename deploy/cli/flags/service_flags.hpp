@@ -2,7 +2,7 @@
 
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/jobs/job_client_driver.hpp"
-#include "deploy/web/web_server_driver.hpp"
+#include "deploy/server/api/web_server_driver.hpp"
 #include "messages/security/files/key_text.hpp"
 
 // What commands share that serve HTTP or ask for it. What is wrong is thrown as

@@ -6,10 +6,10 @@
 #include "deploy/cli/jobs/task_flags.hpp"
 #include "deploy/jobs/job_json.hpp"
 #include "deploy/jobs/result_check.hpp"
-#include "deploy/jobs/stamps_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
-#include "deploy/web/web_client_driver.hpp"
+#include "deploy/server/api/stamps_driver.hpp"
+#include "deploy/server/api/web_client_driver.hpp"
 
 namespace starling::deploy {
 
@@ -84,36 +84,46 @@ void put_content(job_arguments& a, job_client& client) {
 void add_submit_flags(CLI::App& command, job_arguments& a) {
   command
       .add_option("COMMAND", a.what.command,
-                  "Instead of a task, after --: the words of run, sweep or evaluate. Files that "
-                  "they name below this folder are sent")
+                  "A `run`, `sweep` or `evaluate` command line to run instead of a task, given "
+                  "after `--`. Files that it names within the current directory are uploaded")
       ->type_name("");
   a.add_to(command);
-  command.add_option("--wasm-hash", a.what.wasm_hash, "A module that has been put")
+  command
+      .add_option("--wasm-hash", a.what.wasm_hash,
+                  "Hash of a module uploaded with `starling job put`")
       ->type_name("HASH");
-  command.add_option("--input-hash", a.what.input_hash, "An input that has been put")
+  command
+      .add_option("--input-hash", a.what.input_hash,
+                  "Hash of an input uploaded with `starling job put`")
       ->type_name("HASH");
-  command.add_option("--file", a.files, "One more file for the command; may be repeated")
+  command.add_option("--file", a.files, "Additional file to upload for `COMMAND`")
       ->allow_extra_args(false)
       ->type_name("FILE");
-  command.add_option("--needs", a.what.needs, "A capability of the workers; may be repeated")
+  command
+      .add_option("--needs", a.what.needs,
+                  "Capability that a worker must declare with `--has` to receive this job")
       ->allow_extra_args(false)
       ->type_name("WORD");
-  add_count(command, "--redundancy", a.what.redundancy, "Workers that compute each shard", 1, 9);
-  command.add_flag("--keep", a.what.keep, "It is not swept when it has finished");
-  command.add_flag("--wait", a.wait, "Print its result instead of its id");
+  add_count(command, "--redundancy", a.what.redundancy, "Number of workers that compute each shard",
+            1, 9);
+  command.add_flag("--keep", a.what.keep,
+                   "Keep the finished job instead of letting the server delete it");
+  command.add_flag("--wait", a.wait, "Wait for the job and print its result instead of its id");
 }
 
 }  // namespace
 
 void add_job(CLI::App& program, int& status) {
   auto& jobs =
-      *program.add_subcommand("job", "Hand work to a standing swarm, and fetch what came of it")
+      *program.add_subcommand("job", "Submit jobs to a job server and fetch their results")
            ->require_subcommand(1);
   auto all = std::make_shared<job_arguments>();
   const auto add = [&](const char* name, const char* what,
                        void (*work)(job_arguments&, job_client&)) {
     auto* command = jobs.add_subcommand(name, what);
-    command->add_option("--server", all->server.url, "Where `starling serve` listens")
+    command
+        ->add_option("--server", all->server.url,
+                     "URL of the job server started by `starling serve`")
         ->capture_default_str()
         ->type_name("URL");
     add_client_flags(*command, all->server);
@@ -124,43 +134,52 @@ void add_job(CLI::App& program, int& status) {
     });
   };
   const auto about = [&](CLI::App* command, const char* name = "ID",
-                         const char* what = "As `starling job submit` has printed it") {
+                         const char* what = "Job id printed by `starling job submit`") {
     command->add_option(name, all->subject, what)->required()->type_name("");
     return command;
   };
-  auto* submit = add("submit", "Hand a job in, and print its id", submit_job);
+  auto* submit = add("submit", "Submit a job and print its id", submit_job);
   add_submit_flags(*submit, *all);
-  about(add("status", "Print how far it is, with its receipts, as JSON",
+  about(add("status", "Print the status and receipts of a job as JSON",
             [](auto& a, auto& client) { std::cout << client.status(a.subject).json; }));
   auto* result = about(
-      add("result", "Wait for it, check its receipts, and print its sum or bytes", print_result));
+      add("result", "Wait for a job, verify its receipts and print its result", print_result));
   for (auto* command : {submit, result})
-    command->add_option("--report", all->folder, "For the files of a command (default: runs/ID)")
+    command
+        ->add_option(
+            "--report", all->folder,
+            "Directory for the output files of a job that runs a command. Default: `runs/ID`")
         ->type_name("DIR");
-  about(add("cancel", "End it; forget one that has ended",
+  about(add("cancel", "Cancel a job, or delete a finished job",
             [](auto& a, auto& client) { std::cout << client.cancel(a.subject).status << '\n'; }));
-  auto* put =
-      about(add("put", "Store a file, and print its hash", put_content), "FILE", "At most 51 MiB");
-  put->add_option("--key", all->key, "What signs the pointer")->type_name("FILE");
-  put->add_option("--name", all->name, "Also point PEER/NAME at it")
+  auto* put = about(add("put", "Upload a file to the server and print its hash", put_content),
+                    "FILE", "File to upload, at most 51 MiB");
+  put->add_option("--key", all->key, "Private key file that signs the pointer created by `--name`")
+      ->type_name("FILE");
+  put->add_option("--name", all->name,
+                  "Also create the signed pointer `PEER/NAME` to the file, where `PEER` is the "
+                  "peer id of the key")
       ->needs("--key")
       ->type_name("NAME");
-  about(add("get", "Print what was stored",
+  about(add("get", "Download a stored file to stdout",
             [](auto& a, auto& client) { std::cout << client.get(a.subject); }),
-        "HASH", "Or a pointer, PEER/NAME");
+        "HASH", "Hash of the file, or a pointer of the form `PEER/NAME`");
   add_batch_commands(jobs, status);
 }
 
 void add_verify(CLI::App& program, int& /*status*/) {
   auto* command =
-      program.add_subcommand("verify", "Check the signatures and receipts of a job's result");
+      program.add_subcommand("verify", "Verify the signatures and receipts of a job result");
   auto a = std::make_shared<job_arguments>();
-  command->add_option("FILE", a->subject, "What `starling job status` has printed; - is stdin")
+  command
+      ->add_option("FILE", a->subject,
+                   "File with the output of `starling job status`, or `-` for stdin")
       ->required()
       ->type_name("");
   command
       ->add_option("--signer", a->name,
-                   "The server that has to have signed it; without this anybody may have")
+                   "Peer id of the server that must have signed the result. Without this option, "
+                   "any signer is accepted")
       ->check(a_peer_id())
       ->type_name("PEER");
   command->callback([a] {

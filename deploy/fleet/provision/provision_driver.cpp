@@ -10,7 +10,6 @@
 #include "actors/host/caf/tls_files_driver.hpp"
 #include "actors/host/guests/seat.hpp"
 #include "actors/host/settings/host_settings.hpp"
-#include "actors/metrics/gzip.hpp"
 #include "actors/system/pending_file_driver.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/fleet/provision/certificate_driver.hpp"
@@ -21,6 +20,7 @@
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "messages/security/octets.hpp"
+#include "transports/http/gzip.hpp"
 
 namespace starling::deploy {
 

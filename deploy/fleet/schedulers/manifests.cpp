@@ -3,8 +3,8 @@
 #include "deploy/containers/Containerfile.hpp"
 #include "deploy/fleet/guard.hpp"
 #include "deploy/report/run_directory.hpp"
+#include "deploy/server/api/web_json.hpp"
 #include "deploy/systemd/hardening.conf.hpp"
-#include "deploy/web/web_json.hpp"
 
 namespace starling::deploy {
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "deploy/jobs/queue/database_driver.hpp"
-#include "deploy/web/web_json.hpp"
+#include "deploy/server/api/web_json.hpp"
 
 namespace starling::deploy {
 

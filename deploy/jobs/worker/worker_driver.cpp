@@ -3,10 +3,10 @@
 #include <thread>
 
 #include "deploy/jobs/job_json.hpp"
-#include "deploy/jobs/stamps_driver.hpp"
 #include "deploy/jobs/worker/machine_load_driver.hpp"
 #include "deploy/jobs/worker/task_runner_driver.hpp"
-#include "deploy/web/web_client_driver.hpp"
+#include "deploy/server/api/stamps_driver.hpp"
+#include "deploy/server/api/web_client_driver.hpp"
 #include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy {
@@ -36,7 +36,7 @@ struct shard_worker {
   task_runner runner{
       [this](const std::string& hash) { return insist([&] { return server.get(hash); }); },
       [this](const std::string& bytes) { return insist([&] { return server.put(bytes); }); },
-      options.may_compile, [this] { stay_in_touch(); }};
+      options.may_compile, [this] { stay_in_touch(); }, tell};
 
   void note(const std::string& text) {
     if (std::exchange(news, text) != text) tell(text);

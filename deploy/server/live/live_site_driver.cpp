@@ -1,12 +1,15 @@
 #include "deploy/server/live/live_site_driver.hpp"
 
-#include "deploy/assets/assets.hpp"
 #include "deploy/config/document.hpp"
 #include "deploy/library/extension/installed_model.hpp"
 #include "deploy/library/saved_model.hpp"
 #include "deploy/report/page/page_assets.hpp"
-#include "deploy/report/safetensors.hpp"
 #include "deploy/server/live/live_page.hpp"
+#include "deploy/server/live/openapi.yaml.hpp"
+#include "deploy/server/live/page.css.hpp"
+#include "deploy/server/live/page.html.hpp"
+#include "deploy/server/live/page.js.hpp"
+#include "optimizers/inference/model/safetensors.hpp"
 #include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy {
@@ -58,13 +61,12 @@ void live_site::open(standing more) {
   };
   more_.routes.insert(
       more_.routes.end(),
-      {fixed_route("/", "text/html", asset("server/live/page.html")),
-       fixed_route("/page.css", "text/css",
-                   std::string(page_style()).append(asset("server/live/page.css"))),
+      {fixed_route("/", "text/html", embedded::page_html),
+       fixed_route("/page.css", "text/css", std::string(page_style()).append(embedded::page_css)),
        fixed_route("/page.js", "text/javascript",
-                   std::string(page_script()).append(asset("server/live/page.js"))),
+                   std::string(page_script()).append(embedded::page_js)),
        fixed_route("/openapi.json", "application/json",
-                   as_text(yaml_as_json(*parse_document(asset("server/live/openapi.yaml"), "")))),
+                   as_text(yaml_as_json(*parse_document(embedded::openapi_yaml, "")))),
        fixed_route("/healthz", "text/plain", "ok\n"),
        {"GET", "/readyz", ready, web_guard::access::anybody, 0},
        {"GET", "/metrics", [this, &of = *server_](const auto&...) { return metrics(of); }},
@@ -149,13 +151,14 @@ std::string live_site::model_file() const {
   if (model.empty() || model.precision() != messages::precision::float32)
     throw web_refusal(404, "not_found", "no model has been evaluated yet");
   known.inputs.insert({{"format", "starling"}, {"name", known.result.name}});
-  return to_safetensors(model.values(), known.layout, known.inputs);
+  return optimizers::to_safetensors(model.values(), known.layout, known.inputs);
 }
 
 web_answer live_site::predict(const web_request& asked) const {
   const auto said = parse_object(asked.body);
   expect_keys(said, {"inputs", "site"});
-  auto read = to_trained_model(from_safetensors(model_file()).value(), {}, installed_model);
+  auto read = optimizers::to_trained_model(optimizers::from_safetensors(model_file()).value(), {},
+                                           installed_model);
   if (!read) throw web_refusal(409, "cannot_predict", read.error());
   const saved_model model(std::in_place, *std::move(read));
   std::vector<float> examples;
@@ -167,7 +170,8 @@ web_answer live_site::predict(const web_request& asked) const {
   }
   if (examples.empty()) throw web_refusal(400, "invalid", "inputs: one row or more");
   const auto site = said.value("site", "");
-  if (const auto factors = choose_factors(model.details().units, model.details().schema, site);
+  if (const auto factors =
+          optimizers::choose_factors(model.details().units, model.details().schema, site);
       !factors) {
     throw web_refusal(400, "invalid", "site: " + factors.error());
   }

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "actors/plan/swarm_options.hpp"
+#include "deploy/server/api/web_server_driver.hpp"
 #include "deploy/server/live/swarm_view.hpp"
-#include "deploy/web/web_server_driver.hpp"
 
 namespace starling::deploy {
 

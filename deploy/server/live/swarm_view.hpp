@@ -2,7 +2,7 @@
 
 #include "deploy/report/figures/report_input.hpp"
 #include "deploy/report/page/topology_drawing.hpp"
-#include "deploy/web/web_json.hpp"
+#include "deploy/server/api/web_json.hpp"
 
 namespace starling::deploy {
 

@@ -1,4 +1,4 @@
-#include "actors/metrics/gzip.hpp"
+#include "transports/http/gzip.hpp"
 
 #include <doctest/doctest.h>
 #include <zlib.h>

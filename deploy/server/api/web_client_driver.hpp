@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "deploy/web/web_line_driver.hpp"
+#include "deploy/server/api/web_line_driver.hpp"
 
 namespace starling::deploy {
 

@@ -2,8 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "deploy/web/web_message.hpp"
 #include "messages/security/keys.hpp"
+#include "transports/http/message.hpp"
 
 // JSON as the gateway and those who speak with it read, write and sign it. What is wrong is thrown
 // as web_refusal.

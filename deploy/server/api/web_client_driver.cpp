@@ -1,9 +1,9 @@
-#include "deploy/web/web_client_driver.hpp"
+#include "deploy/server/api/web_client_driver.hpp"
 
 #include <poll.h>
 
 #include "deploy/report/figures/figures.hpp"
-#include "deploy/web/web_json.hpp"
+#include "deploy/server/api/web_json.hpp"
 
 namespace starling::deploy {
 

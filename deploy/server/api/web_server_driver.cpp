@@ -1,9 +1,9 @@
-#include "deploy/web/web_server_driver.hpp"
+#include "deploy/server/api/web_server_driver.hpp"
 
 #include <netdb.h>
 #include <unistd.h>
 
-#include "deploy/web/web_json.hpp"
+#include "deploy/server/api/web_json.hpp"
 #include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy {

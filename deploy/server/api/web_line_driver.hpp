@@ -3,8 +3,8 @@
 #include <memory>
 
 #include "actors/system/descriptor_driver.hpp"
-#include "deploy/web/web_message.hpp"
 #include "messages/types/time.hpp"
+#include "transports/http/message.hpp"
 
 struct ssl_st;
 struct ssl_ctx_st;

@@ -6,8 +6,8 @@
 #include <thread>
 #include <vector>
 
-#include "deploy/web/web_guard.hpp"
-#include "deploy/web/web_line_driver.hpp"
+#include "deploy/server/api/web_line_driver.hpp"
+#include "transports/http/guard.hpp"
 
 namespace starling::deploy {
 

@@ -1,4 +1,4 @@
-#include "actors/metrics/gzip.hpp"
+#include "transports/http/gzip.hpp"
 
 #include <zlib.h>
 

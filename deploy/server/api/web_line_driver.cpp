@@ -1,4 +1,4 @@
-#include "deploy/web/web_line_driver.hpp"
+#include "deploy/server/api/web_line_driver.hpp"
 
 #include <utility>  // before Asio, which uses std::exchange without it
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "deploy/web/web_message.hpp"
+#include "transports/http/message.hpp"
 
 namespace starling::deploy {
 

@@ -1,4 +1,4 @@
-#include "deploy/web/web_guard.hpp"
+#include "transports/http/guard.hpp"
 
 #include <sodium/utils.h>
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "deploy/web/web_message.hpp"
 #include "messages/types/time.hpp"
+#include "transports/http/message.hpp"
 
 namespace starling::deploy {
 

@@ -1,4 +1,4 @@
-#include "deploy/web/web_json.hpp"
+#include "deploy/server/api/web_json.hpp"
 
 #include <openssl/evp.h>
 #include <openssl/sha.h>

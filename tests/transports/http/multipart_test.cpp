@@ -1,4 +1,4 @@
-#include "deploy/web/multipart.hpp"
+#include "transports/http/multipart.hpp"
 
 #include <doctest/doctest.h>
 
