@@ -4,7 +4,7 @@ set(folder ${CPACK_PACKAGE_DIRECTORY})
 set(bill ${folder}/${CPACK_PACKAGE_NAME}-${CPACK_PACKAGE_VERSION}.cdx.json)
 find_program(PYTHON3 python3 REQUIRED)
 execute_process(COMMAND_ERROR_IS_FATAL ANY
-  COMMAND ${PYTHON3} ${CMAKE_CURRENT_LIST_DIR}/bill_of_materials.py
+  COMMAND ${PYTHON3} -B ${CMAKE_CURRENT_LIST_DIR}/bill_of_materials.py
     ${CPACK_PACKAGE_NAME} ${CPACK_PACKAGE_VERSION} ${CPACK_STARLING_BUILD}
   OUTPUT_FILE ${bill})
 set(sums "")

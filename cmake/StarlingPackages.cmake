@@ -1,6 +1,6 @@
 # Packages of what is installed: `deploy/package.sh`, or `cpack` in the build folder. For Debian
 # there are two, the program and what one builds with, and more with -DSTARLING_PYTHON=ON and
-# -DSTARLING_TORCH=ON; the archive has them all.
+# -DSTARLING_TORCH=ON; the archive has them all, and the shared libraries of the program.
 if(NOT STARLING_INSTALL OR NOT TARGET starling)
   return()
 endif()
@@ -12,33 +12,49 @@ set(CPACK_PACKAGE_CONTACT "The Starling authors")
 set(CPACK_PACKAGE_DIRECTORY ${PROJECT_BINARY_DIR}/packages)
 set(CPACK_RESOURCE_FILE_LICENSE ${PROJECT_SOURCE_DIR}/LICENSE)
 set(CPACK_SYSTEM_NAME ${CMAKE_SYSTEM_NAME}-${CMAKE_SYSTEM_PROCESSOR})
+# Only what is built on Debian 12 runs with glibc 2.35. Any other archive is named for its system.
+cmake_host_system_information(RESULT system QUERY DISTRIB_ID DISTRIB_VERSION_ID)
+string(REGEX REPLACE "[^a-z0-9.]" "" system "${system}")
+set(CPACK_STARLING_ARCHIVE portable-archive)
+if(NOT system STREQUAL debian12)
+  set(CPACK_STARLING_ARCHIVE archive)
+  string(APPEND CPACK_SYSTEM_NAME -${system})
+endif()
 set(CPACK_STRIP_FILES ON)
 set(CPACK_COMPONENTS_ALL program development)
 if(NOT STARLING_OPTIMISED)
   set(CPACK_INSTALL_SCRIPTS ${CMAKE_CURRENT_LIST_DIR}/StarlingNoPackages.cmake)
 endif()
+set(CPACK_PROJECT_CONFIG_FILE ${CMAKE_CURRENT_LIST_DIR}/StarlingPackageVersions.cmake)
+set(CPACK_PRE_BUILD_SCRIPTS ${CMAKE_CURRENT_LIST_DIR}/StarlingPackageContents.cmake)
 set(CPACK_POST_BUILD_SCRIPTS ${CMAKE_CURRENT_LIST_DIR}/StarlingPackageFacts.cmake)
 set(CPACK_STARLING_BUILD ${PROJECT_BINARY_DIR})
 
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
+set(CPACK_DEBIAN_PACKAGE_RELEASE ${system})
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_PROGRAM_PACKAGE_NAME starling)
 set(CPACK_DEBIAN_PROGRAM_PACKAGE_SECTION science)
 set(CPACK_DEBIAN_PROGRAM_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PROGRAM_PACKAGE_SUGGESTS "openssh-client, libclblast1, libmosquitto1, wabt, gcc")
-set(CPACK_COMPONENT_PROGRAM_DESCRIPTION "The program: swarms that learn, here or on many machines.")
+set(CPACK_DEBIAN_PROGRAM_PACKAGE_SUGGESTS
+  "openssh-client, libclblast1, libmosquitto1, gcc | c-compiler, libc6-dev")
+set(CPACK_COMPONENT_PROGRAM_DESCRIPTION "The program, for swarm learning on one or many machines.")
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME starling-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 # What StarlingConfig.cmake asks for, and what the headers include.
-set(picture_packages "")
+set(CPACK_STARLING_LIBRARIES
+  libboost-dev libcaf-dev libexpat1-dev libhwy-dev liblz4-dev libopenblas-dev libsodium-dev
+  libssl-dev libutf8proc-dev libyaml-cpp-dev libzip-dev libzstd-dev prometheus-cpp-dev zlib1g-dev)
 if(STARLING_PICTURES)
-  set(picture_packages libpng-dev libturbojpeg0-dev)
+  list(APPEND CPACK_STARLING_LIBRARIES libpng-dev libturbojpeg0-dev)
 endif()
-string(JOIN ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS
-  libboost-dev libcaf-dev libhwy-dev liblz4-dev libminiupnpc-dev libnatpmp-dev libopenblas-dev
-  libsodium-dev libssl-dev libutf8proc-dev libyaml-cpp-dev libzstd-dev pkg-config prometheus-cpp-dev
-  libexpat1-dev libsimdjson-dev libsqlite3-dev wabt zlib1g-dev g++ ${picture_packages})
+if(STARLING_JOBS)
+  list(APPEND CPACK_STARLING_LIBRARIES libsqlite3-dev wabt)
+endif()
+if(STARLING_NAT)
+  list(APPEND CPACK_STARLING_LIBRARIES libminiupnpc-dev libnatpmp-dev)
+endif()
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_CONTROL_EXTRA
   ${CMAKE_CURRENT_LIST_DIR}/debian/postinst ${CMAKE_CURRENT_LIST_DIR}/debian/prerm)
 set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION "The library, its headers and its CMake package.")
@@ -51,7 +67,7 @@ if(TARGET starling_python)
   set(CPACK_DEBIAN_PYTHON_PACKAGE_SUGGESTS
     "starling, python3-torch, python3-pandas, python3-sklearn")
   set(CPACK_DEBIAN_PYTHON_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_LIST_DIR}/debian/python/prerm)
-  set(CPACK_COMPONENT_PYTHON_DESCRIPTION "The Python package: members in Python and PyTorch.")
+  set(CPACK_COMPONENT_PYTHON_DESCRIPTION "The Python package: nodes in Python and PyTorch.")
 endif()
 if(TARGET starling_torch)
   list(APPEND CPACK_COMPONENTS_ALL torch)

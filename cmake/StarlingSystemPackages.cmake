@@ -27,4 +27,4 @@ if(missing)
     "  ${install} ${missing}\n"
     "Then run pip again. If you have them from elsewhere, set STARLING_SKIP_PACKAGE_CHECK=1.")
 endif()
-message(STATUS "On Debian 12, this installs all that the build needs: ${install} ${needed}")
+message(STATUS "On Debian 12 or 13, this installs all that the build needs: ${install} ${needed}")

@@ -3,53 +3,22 @@
 
 Usage: bill_of_materials.py NAME VERSION BUILD_FOLDER >FILE
 Read off the build: whose headers and sources were compiled in, by what Ninja noted for each object,
-and whose shared libraries the program is linked with.
+and whose shared libraries the program loads. The archive and the wheel contain copies of those.
 """
+from __future__ import annotations
+
 import json
-import os
-import pathlib
 import re
-import subprocess
 import sys
 import urllib.parse
+from pathlib import Path
 
-LIBRARY = ("messages", "transports", "aggregation", "optimizers", "actors", "deploy", "CMakeFiles")
-
-
-def ask(*command):
-    return subprocess.run(command, capture_output=True, text=True, check=True).stdout
+from third_party import packages_compiled_in, packages_of, run, shared_libraries
 
 
-def compiled_in(build):
-    """The files outside the project that went into its objects; those of the tests do not count."""
-    files, ours = set(), False
-    for line in ask("ninja", "-C", build, "-t", "deps").splitlines():
-        if not line.startswith(" "):
-            ours = line.split("/")[0] in LIBRARY
-        elif ours and line.startswith("    /usr/"):
-            files.add(line.strip())
-    return files
-
-
-def linked_with(program):
-    """The shared libraries that the program names itself; what those need is theirs."""
-    named = re.findall(r"NEEDED.*\[(.+)\]", ask("readelf", "--dynamic", program))
-    places = dict(re.findall(r"(\S+) => (/\S+)", ask("ldd", program)))
-    return {os.path.realpath(places[name]) for name in named if name in places}
-
-
-def packages_of(files):
-    """Debian keeps paths as packages ship them: /lib there may be /usr/lib here."""
-    asked = sorted(files | {name.removeprefix("/usr") for name in files})
-    answer = subprocess.run(["dpkg-query", "--search", *asked], capture_output=True, text=True,
-                            check=False).stdout
-    return {owner for line in answer.splitlines() if not line.startswith("diversion ")
-            for owner in line.split(": ")[0].split(", ")}
-
-
-def licences(package):
+def licences(package: str) -> list[str]:
     """What a machine-readable copyright file has for most files; nothing where it is prose."""
-    path = pathlib.Path("/usr/share/doc", package.split(":")[0], "copyright")
+    path = Path("/usr/share/doc", package.split(":")[0], "copyright")
     text = path.read_text(encoding="utf-8", errors="replace") if path.exists() else ""
     for paragraph in re.split(r"\n\s*\n", text):
         if re.match(r"Files: *\*\s*$", paragraph, re.M):
@@ -57,27 +26,30 @@ def licences(package):
     return []
 
 
-def component(package, use):
-    name, version, architecture, source = ask(
+def component(package: str, use: str) -> dict[str, object]:
+    name, version, architecture, source = run(
         "dpkg-query", "--show",
         "--showformat=${Package}\n${Version}\n${Architecture}\n${source:Package}",
         package).split("\n")
-    release = ask("sh", "-c", ". /etc/os-release && echo $ID-$VERSION_ID").strip()
+    release = run("sh", "-c", ". /etc/os-release && echo $ID-$VERSION_ID").strip()
     where = urllib.parse.urlencode({"arch": architecture, "distro": release})
     url = f"pkg:deb/debian/{name}@{urllib.parse.quote(version, safe='')}?{where}"
-    found = {"type": "library", "bom-ref": url, "name": name, "version": version, "purl": url,
-             "properties": [{"name": "starling:use", "value": use},
-                            {"name": "debian:source", "value": source}]}
-    names = licences(package)
-    return found | ({"licenses": [{"license": {"name": one}} for one in names]} if names else {})
+    found: dict[str, object] = {
+        "type": "library", "bom-ref": url, "name": name, "version": version, "purl": url,
+        "properties": [{"name": "starling:use", "value": use},
+                       {"name": "debian:source", "value": source}]}
+    if names := licences(package):
+        found["licenses"] = [{"license": {"name": one}} for one in names]
+    return found
 
 
-def main():
-    name, version, build = sys.argv[1:4]
-    inside = packages_of(compiled_in(build))
-    beside = packages_of(linked_with(f"{build}/bin/{name}"))
-    parts = [component(package, "compiled in") for package in sorted(inside)]
-    parts += [component(package, "linked with") for package in sorted(beside)]
+def main() -> None:
+    name, version = sys.argv[1:3]
+    build = Path(sys.argv[3]).resolve()
+    compiled_in = packages_compiled_in(build)
+    linked = packages_of(shared_libraries(build / "bin" / name).values())
+    parts = [component(package, "compiled in") for package in sorted(compiled_in)]
+    parts += [component(package, "linked with") for package in sorted(linked)]
     itself = {"type": "application", "bom-ref": f"{name}@{version}", "name": name,
               "version": version, "licenses": [{"license": {"id": "BSD-3-Clause"}}]}
     json.dump({"bomFormat": "CycloneDX", "specVersion": "1.5", "version": 1,

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Packages for Debian 12 and an archive, with SHA-256 sums and a bill of materials, in
+# Packages for this release of Debian and an archive, with SHA-256 sums and a bill of materials, in
 # build/release/packages; with --python also the Python package, for Debian and as a wheel.
+# An archive that is made on Debian 12 runs on any Linux with glibc 2.35 or later.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 source deploy/packages.sh

@@ -10,27 +10,13 @@ from __future__ import annotations
 import hashlib
 import json
 import os
-import re
 import shutil
-import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
-SOURCE = Path(__file__).resolve().parents[2]
-#: Expat's only need of glibc 2.36, which would shut out Ubuntu 22.04. It asks for a few bytes.
-RANDOM_FOR_EXPAT = """#include <stdlib.h>
-#include <unistd.h>
-void arc4random_buf(void* bytes, size_t count) { if (getentropy(bytes, count) != 0) abort(); }
-"""
-
-
-def run(*command: str | Path) -> str:
-    """Returns the output of a command, or exits with it if the command fails."""
-    done = subprocess.run(command, cwd=SOURCE, capture_output=True, text=True, check=False)
-    if done.returncode != 0:
-        raise SystemExit(f"{done.stdout}{done.stderr}failed: {' '.join(map(str, command))}")
-    return done.stdout
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "cmake"))
+from third_party import SOURCE, add_licences, link_expat, packages_compiled_in, run  # noqa: E402
 
 
 def check_build(build: Path) -> None:
@@ -57,20 +43,11 @@ def link_own_expat(package: Path, folder: Path) -> None:
 
     The copy is linked from Debian's static library, under a name that auditwheel does not know.
     """
-    library, source = folder / "libstarling_expat.so", folder / "random.c"
-    source.write_text(RANDOM_FOR_EXPAT, encoding="utf-8")
-    run("cc", "-O2", "-fPIC", "-shared", "-s", "-fvisibility=hidden", source, "-o", library,
-        f"-Wl,-soname,{library.name},--whole-archive,-l:libexpat.a,--no-whole-archive")
+    library = folder / "libstarling_expat.so"
+    link_expat(library)
     for binary in "_native.abi3.so", "bin/starling":
         run("patchelf", "--replace-needed", "libexpat.so.1", library.name, package / binary)
     os.environ["LD_LIBRARY_PATH"] = str(folder)
-
-
-def packages_compiled_in(build: Path) -> set[str]:
-    """The Debian packages whose headers or static libraries are part of the binaries."""
-    bill = json.loads(run(sys.executable, "cmake/bill_of_materials.py", "starling", "0", build))
-    return {part["name"] for part in bill["components"]
-            if {"name": "starling:use", "value": "compiled in"} in part["properties"]}
 
 
 def packages_bundled(wheel: Path) -> set[str]:
@@ -80,21 +57,6 @@ def packages_bundled(wheel: Path) -> set[str]:
     if len(names) < sum("starling_expat" not in one.name for one in wheel.glob("starling.libs/*")):
         raise SystemExit("a bundled library is from no Debian package: its licence is unknown")
     return set(names)
-
-
-def add_licences(packages: set[str], folder: Path) -> None:
-    """Copies the copyright file of each package, and the licence texts that these refer to."""
-    for package in sorted(packages):
-        notice = Path("/usr/share/doc", package, "copyright")
-        if not notice.is_file():
-            raise SystemExit(f"{notice}: is missing, and the wheel must include it; "
-                             f"run apt-get install --reinstall {package}")
-        (folder / package).mkdir(parents=True)
-        shutil.copyfile(notice, folder / package / "copyright")
-        text = notice.read_text(encoding="utf-8", errors="replace")
-        for licence in map(Path, re.findall(r"/usr/share/common-licenses/[\w.-]*\w", text)):
-            if licence.is_file():
-                shutil.copyfile(licence, folder / licence.name)
 
 
 def pack(folder: Path, output: Path) -> Path:

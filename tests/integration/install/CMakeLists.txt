@@ -16,6 +16,17 @@ add_test(NAME "install: from a package to a first result"
   COMMAND ${document} package ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 add_test(NAME "install: from a package to a program of one's own"
   COMMAND ${document} library ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
+set(archive "install: from the archive to a first result, on Debian 13"
+  "install: the archive runs on a bare Debian 12 and 13, with the same model hash"
+  "install: packages for one release of Debian are rejected on the other")
+add_test(NAME "install: from the archive to a first result, on Debian 13"
+  COMMAND ${document} archive ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} 13)
+add_test(NAME "install: the archive runs on a bare Debian 12 and 13, with the same model hash"
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/archive_test.sh ${PROJECT_BINARY_DIR})
+add_test(NAME "install: packages for one release of Debian are rejected on the other"
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/other_release_test.sh ${PROJECT_BINARY_DIR})
+add_test(NAME "install: packaging fails if a binary needs a newer glibc than promised"
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/baseline_test.py)
 if(TARGET starling_python)
   add_test(NAME "install: from a package to Python"
     COMMAND ${document} python ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
@@ -29,8 +40,13 @@ if(TARGET starling_python)
     PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 3000)
 endif()
 set_tests_properties("install: from a package to a first result"
-  "install: from a package to a program of one's own" ${python} PROPERTIES
+  "install: from a package to a program of one's own" ${archive} ${python} PROPERTIES
   FIXTURES_REQUIRED packages SKIP_RETURN_CODE 77 TIMEOUT 1800)
 
 get_property(tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${tests} PROPERTIES LABELS install)
+
+add_test(NAME "debian13: the quick start and the default suite pass in a bare Debian 13"
+  COMMAND ${document} tests ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} 13)
+set_tests_properties("debian13: the quick start and the default suite pass in a bare Debian 13"
+  PROPERTIES LABELS debian13 SKIP_RETURN_CODE 77 TIMEOUT 7200 RUN_SERIAL ON)

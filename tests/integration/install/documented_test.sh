@@ -1,19 +1,15 @@
 #!/usr/bin/env bash
-# What the documents tell a newcomer to type, typed as it stands there into a Debian 12 with nothing
+# What the documents tell a newcomer to type, typed as it stands there into a Debian with nothing
 # installed. The block of commands follows the line <!-- run: NAME -->; where several documents
 # have it, they agree.
-# Usage: documented_test.sh clone|package|library|python|wheel|pip SOURCE_FOLDER BUILD_FOLDER
+# Usage: documented_test.sh NAME SOURCE_FOLDER BUILD_FOLDER [12|13]     (default: this release)
+#   NAME: clone, tests, archive, package, library, python, wheel or pip
 # Exit status 77: this machine cannot make such a Debian. Where CI is set that is a failure.
 set -euo pipefail
 name=$1 source=$2 build=$3
 here=$(dirname "$(readlink -f "$0")")
-
-for need in mmdebstrap:mmdebstrap unshare:util-linux; do
-  if [ "$(id -u)" -ne 0 ] || ! command -v "${need%:*}" >/dev/null; then
-    echo "skipped: this needs root, and apt-get install ${need#*:}"
-    [ -z "${CI:-}" ] && exit 77 || exit 1
-  fi
-done
+"$here/bare_root.sh" possible
+release=${4:-$("$here/bare_root.sh" own_release)}
 
 # block FILE MARKER: the first block after that line.
 block() {
@@ -39,6 +35,8 @@ download() {
   "$source/deploy/environment.sh" "$source/deploy/python/wheel_tools.txt" >/dev/null
   "$source/build/environments/wheel_tools/bin/pip" download --quiet --dest "$OUTSIDE" "$@"
 }
+with_source='tar --directory /outside --exclude ./build --exclude ./runs --exclude ./.git \
+  --create . | tar --extract'
 with_pip='
   apt update
   apt install --no-install-recommends python3-venv
@@ -48,13 +46,24 @@ with_pip='
 case $name in
   clone)
     OUTSIDE=$source
-    before='tar --directory /outside --exclude ./build --exclude ./runs --exclude ./.git \
-      --create . | tar --extract'
+    before=$with_source
     after='
       test -s runs/quickstart/report.html
       build/release/bin/starling version | grep "quick build"
       build/release/bin/starling bench gossip --nodes 10 2>&1 | grep "warning.*quick build"
       (cd build/release && cpack 2>&1 || true) | grep "This is a quick build"'
+    ;;
+  tests)  # the second of the README's two commands, after the first
+    OUTSIDE=$source
+    before="$with_source
+      $(block "$source/docs/guides/installing.md" '<!-- run: clone -->')
+      test -s runs/quickstart/report.html"
+    after='build/release/bin/starling version | grep -w optimised'
+    ;;
+  archive)
+    OUTSIDE=$build/packages
+    before='cp /outside/starling-*.tar.gz .'
+    after='starling version | grep -w optimised'
     ;;
   package)
     OUTSIDE=$build/packages
@@ -116,12 +125,8 @@ case $name in
     ;;
 esac
 export OUTSIDE
-mkdir -p "$build/bare"
-exec 9>"$build/bare/lock"
-flock 9  # whoever comes first makes the one that all copy
-[ -d "$build/bare/debian" ] || "$here/bare_root.sh" make "$build/bare/debian" 9>&-
-exec 9>&-
-"$here/bare_root.sh" run "$build/bare/debian" "$build/bare/$name" <<END
+"$here/bare_root.sh" make_once "$build/bare/debian$release" "$release"
+"$here/bare_root.sh" run "$build/bare/debian$release" "$build/bare/$name" <<END
 echo 'APT::Get::Assume-Yes "true";' >/etc/apt/apt.conf.d/90yes
 mkdir /root/work && cd /root/work
 $before

@@ -18,8 +18,30 @@ diff <(cut -d ' ' -f 3 SHA256SUMS | sort) \
 dpkg-deb --info starling_*.deb
 dpkg-deb --field starling_*.deb Depends | grep -q 'libopenblas0.*libsodium23'
 [ "$(dpkg-deb --field starling_*.deb Depends | grep --count -- '-dev')" -eq 0 ]
+# Each library of starling-dev has both bounds. A security update fits, and a new version does not.
+dpkg-deb --field starling-dev_*.deb Depends | sed 's/, /\n/g' >depends
+diff <(sed -n 's/ (>= .*//p' depends) <(sed -n 's/ (<< .*//p' depends)
+[ "$(grep -v '(' depends | xargs)" = 'g++ pkg-config' ]
+# fits PACKAGE VERSION
+fits() {
+  dpkg --compare-versions "$2" ge "$(sed -n "s/^$1 (>= \(.*\))/\1/p" depends)" &&
+    dpkg --compare-versions "$2" lt "$(sed -n "s/^$1 (<< \(.*\))/\1/p" depends)"
+}
+for package in libcaf-dev libzip-dev zlib1g-dev; do
+  version=$(dpkg-query --show --showformat='${Version}' $package)
+  fits $package "$version"
+  fits $package "$version+deb99u1"
+  if fits $package "${version%-*}.1-1" || fits $package "${version%-*}~rc1-1"; then exit 1; fi
+done
+openssl=$(dpkg-query --show --showformat='${Version}' libssl-dev | cut -d . -f 1,2)
+fits libssl-dev "$openssl.999-1~deb99u1"
+if fits libssl-dev "${openssl}1.0-1"; then exit 1; fi
+
+dpkg-deb --contents starling_*.deb | grep -F starling/third-party/librust-blake3-dev/copyright
+# Files that only packing adds: licences, and the libraries that archive_test.sh looks at.
+installed() { grep -vE '/$|/third-party/|lib/starling/.*\.so\.'; }
 # The same file in both could not be installed.
-files() { dpkg-deb --fsys-tarfile "$1" | tar --list | grep -v '/$' | sed 's,^\./usr/,,' | sort; }
+files() { dpkg-deb --fsys-tarfile "$1" | tar --list | installed | sed 's,^\./usr/,,' | sort; }
 files starling_*.deb >program
 files starling-dev_*.deb >development
 cat program
@@ -40,7 +62,7 @@ if [ -d ../python ]; then
       printf '%s\n' _native.abi3.so _native.pyi py.typed; } | sort)
 fi
 sort program development others >both
-tar --list --file starling-*.tar.gz | grep -v '/$' | sed 's,^[^/]*/,,' | sort | diff both -
+tar --list --file starling-*.tar.gz | installed | sed 's,^[^/]*/,,' | sort | diff both -
 cmake --install .. --prefix "$PWD/prefix" >/dev/null
 (cd prefix && find . -type f ! -name '*.gch' | sed 's,^\./,,' | sort) | diff both -
 prefix/bin/starling version | grep -w optimised
@@ -49,9 +71,9 @@ python3 - <<'END'
 import glob, json
 parts = json.load(open(glob.glob("*.cdx.json")[0], encoding="utf-8"))["components"]
 names = {part["name"] for part in parts}
-for name in "librust-blake3-dev", "libopenblas0-pthread", "libcaf-dev", "libboost1.74-dev":
+for name in "librust-blake3-dev", "libopenblas0-pthread", "libcaf-dev", "libgfortran5":
     assert name in names, (name, names)
 assert "doctest-dev" not in names, "the tests are not inside"
 print(len(parts), "packages inside or linked with")
 END
-rm -rf prefix program development others both
+rm -rf prefix depends program development others both

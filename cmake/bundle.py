@@ -1,0 +1,117 @@
+#!/usr/bin/python3
+"""Completes the files that cpack has staged, before it packs them.
+
+Usage: bundle.py licences BUILD DOCUMENTATION_DIRECTORY
+       bundle.py archive|portable-archive BUILD PREFIX
+licences          adds the licences of the code that is compiled into the binaries
+archive           also copies the program's shared libraries to PREFIX/lib/starling
+portable-archive  also fails if the result needs more than glibc 2.35 and GCC 12's C++ library
+"""
+from __future__ import annotations
+
+import re
+import shutil
+import sys
+from collections.abc import Iterable
+from pathlib import Path
+
+from third_party import (add_licences, link_expat, packages_compiled_in, packages_of, run,
+                         shared_libraries)
+
+#: These stay the system's. glibc must match its loader and name services, and the GPU drivers that
+#: the program loads need the system's C++ library.
+SYSTEM_LIBRARY = re.compile(
+    r"(ld-linux[\w-]*|lib(c|m|mvec|dl|rt|pthread|resolv|stdc\+\+|gcc_s))\.so")
+#: The newest symbol versions of these libraries that a portable archive may need.
+BASELINE = {"GLIBC": "2.35", "GLIBCXX": "3.4.30", "CXXABI": "1.3.13", "GCC": "12.0.0"}
+
+
+def exceeds_baseline(symbol_version: str) -> bool:
+    family, _, version = symbol_version.partition("_")
+    if family not in BASELINE:
+        return False
+    if not re.fullmatch(r"\d+(\.\d+)*", version):  # such as GLIBC_ABI_DT_RELR, of glibc 2.36
+        return True
+    return list(map(int, version.split("."))) > list(map(int, BASELINE[family].split(".")))
+
+
+def check_baseline(binaries: Iterable[Path]) -> None:
+    faults = [f"{binary.name} needs {needed}"
+              for binary in binaries
+              for needed in re.findall(r"Name: (\S+) +Flags", run("readelf", "-VW", binary))
+              if exceeds_baseline(needed)]
+    if faults:
+        allowed = ", ".join(f"{family}_{version}" for family, version in BASELINE.items())
+        raise SystemExit("\n".join([*faults, f"the archive may need at most {allowed}"]))
+
+
+def libraries_to_bundle(program: Path) -> dict[str, Path]:
+    return {soname: path for soname, path in sorted(shared_libraries(program).items())
+            if not SYSTEM_LIBRARY.match(soname)}
+
+
+def owner_of(library: Path) -> str:
+    owners = packages_of([library])
+    if not owners:
+        raise SystemExit(f"{library}: is from no Debian package, so its licence is unknown")
+    return min(owners)
+
+
+def copy_libraries(libraries: dict[str, Path], folder: Path, portable: bool) -> None:
+    folder.mkdir(parents=True, exist_ok=True)
+    for soname, source in libraries.items():
+        copy = folder / soname
+        if portable and soname == "libexpat.so.1":
+            link_expat(copy)
+        else:
+            shutil.copyfile(source, copy)
+        # A library with a search path of its own would ignore the program's.
+        if run("patchelf", "--print-rpath", copy).strip():
+            run("patchelf", "--remove-rpath", copy)
+        copy.chmod(0o644)
+
+
+def point_to_libraries(program: Path, folder: Path) -> None:
+    # DT_RPATH, unlike DT_RUNPATH, also applies to what the libraries need. Unlike LD_LIBRARY_PATH,
+    # it is not inherited by the programs that this one starts.
+    run("patchelf", "--force-rpath", "--set-rpath", "$ORIGIN/../lib/starling", program)
+    for soname, path in libraries_to_bundle(program).items():
+        if path.parent != folder:
+            raise SystemExit(f"{program}: loads {soname} from {path}, outside the archive")
+
+
+def write_contents(owners: dict[str, str], path: Path) -> None:
+    """Lists where each library is from, which also identifies its source code."""
+    fields = "--showformat=${Package}\t${Version}\t${source:Package}"
+    rows = [f"{soname}\t{run('dpkg-query', '--show', fields, package)}\n"
+            for soname, package in owners.items()]
+    path.write_text("".join(["library\tpackage\tversion\tsource package\n", *rows]),
+                    encoding="utf-8")
+
+
+def complete_archive(build: Path, prefix: Path, portable: bool) -> None:
+    program, folder = prefix / "bin/starling", prefix / "lib/starling"
+    # The program of the build finds the OpenBLAS that it was linked with, of several alternatives.
+    libraries = libraries_to_bundle(build / "bin/starling")
+    owners = {soname: owner_of(path) for soname, path in libraries.items()}
+    copy_libraries(libraries, folder, portable)
+    point_to_libraries(program, folder)
+    if portable:
+        check_baseline([program, *(folder / soname for soname in libraries)])
+    licences = prefix / "share/doc/starling/third-party"
+    add_licences(packages_compiled_in(build) | set(owners.values()), licences)
+    write_contents(owners, licences / "libraries.tsv")
+
+
+def main() -> None:
+    if len(sys.argv) != 4 or sys.argv[1] not in ("licences", "archive", "portable-archive"):
+        raise SystemExit(__doc__)
+    build, target = Path(sys.argv[2]).resolve(), Path(sys.argv[3]).resolve()
+    if sys.argv[1] == "licences":
+        add_licences(packages_compiled_in(build), target / "third-party")
+    else:
+        complete_archive(build, target, portable=sys.argv[1] == "portable-archive")
+
+
+if __name__ == "__main__":
+    main()
