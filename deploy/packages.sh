@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034
-# The Debian 12 packages that Starling needs, and the two steps every script here starts with.
+# The packages of Debian 12 and 13 that Starling needs, and the steps that every script starts with.
 # Sourced by scripts here and in tests/; the caller is in the root of the repository.
 
 # What the program and the library are built with: all that quickstart.sh installs. `pip install`
@@ -7,12 +7,12 @@
 packages_compiler=(g++ pkg-config)
 packages_libraries=(
   libcaf-dev libarmadillo-dev libopenblas-dev libhwy-dev libsodium-dev libssl-dev zlib1g-dev
-  libutf8proc-dev libexpat1-dev
+  libutf8proc-dev libexpat1-dev libzip-dev libprotozero-dev
   librust-blake3-dev  # has the sources in C
   libpng-dev libturbojpeg0-dev  # not with -DSTARLING_PICTURES=OFF
   libmsgpack-cxx-dev liblz4-dev libzstd-dev libboost-dev libminiupnpc-dev libnatpmp-dev
   prometheus-cpp-dev libcli11-dev libyaml-cpp-dev nlohmann-json3-dev
-  libsimdjson-dev libsqlite3-dev wabt
+  libsqlite3-dev wabt
 )
 packages_build=("${packages_compiler[@]}" cmake ninja-build ccache "${packages_libraries[@]}")
 packages_python=(python3-dev python3-numpy python3-venv ca-certificates)  # of the Python package
@@ -22,12 +22,22 @@ packages_firmware=(  # the images, and what runs them
 )
 # What the default test suite needs besides; tests/groups.sh has the packages of each group.
 packages_test=(
-  doctest-dev doxygen python3 prometheus openssl nodejs clang-format-14
+  doctest-dev doxygen python3 prometheus openssl nodejs
   libonnx-testdata python3-onnx python3-pil python3-cryptography python3-yaml
 )
-packages_package=(dpkg-dev file python3)
-packages_clang=(clang-14 clang-tidy-14 clang-format-14)
+packages_package=(dpkg-dev file patchelf python3)
 packages_lint=(git python3 shellcheck flake8)  # and ESLint from npm, mypy from PyPI
+
+# debian_codename: prints the codename of this system's release, such as bookworm.
+debian_codename() { sed -n 's/^VERSION_CODENAME=//p' /etc/os-release; }
+
+# Formatting and clang-tidy's findings depend on the version of clang. The project uses version 14,
+# which Debian 13 does not have. There, the checks that need it are skipped by name.
+packages_clang=()
+if [ "$(debian_codename)" != trixie ]; then
+  packages_clang=(clang-14 clang-tidy-14 clang-format-14)
+  packages_test+=(clang-format-14)
+fi
 
 # The program without tests and examples, which need more packages.
 options_program=(-DSTARLING_TESTS=OFF -DSTARLING_EXAMPLES=OFF)
@@ -47,7 +57,7 @@ missing_packages() {
 install_missing() {
   local missing=() as_root=()
   if ! command -v apt-get >/dev/null; then
-    say "no apt-get here: these scripts are for Debian 12; it needs $*"
+    say "no apt-get here: these scripts are for Debian 12 and 13; it needs $*"
     return 1
   fi
   mapfile -t missing < <(missing_packages "$@")

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# From a fresh clone on Debian 12 to ten nodes that learn to read digits while two of them lie.
+# From a fresh clone on Debian 12 or 13 to ten nodes, two of them Byzantine, that classify digits.
 # Usage: deploy/quickstart.sh [OPTION OF "starling run"]…
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."

@@ -58,12 +58,16 @@ check_types_by_project() {
   check_types "${rest[@]}" && return $status
 }
 say "C++ that changed since $(git log -1 --format='%h, %s' "$since")"
-lint clang-format 'clang-format-14 --dry-run -Werror' "${changed[@]}"
 lint shellcheck 'shellcheck --external-sources' "${shell[@]}"
 lint flake8 'flake8 --max-line-length=100 --extend-ignore=E731' "${python[@]}"
 lint 'mypy --strict, on the package' 'check_types --strict' "${python_typed[@]}"
 lint 'mypy, on other source' check_types_by_project "${python_other[@]}"
 lint eslint 'npm exec --yes --package eslint@9 -- eslint --config tests/eslint.config.mjs' \
   "${script[@]}"
-lint clang-tidy tidy "${changed[@]}"
+if [ ${#packages_clang[@]} -gt 0 ]; then
+  lint clang-format 'clang-format-14 --dry-run -Werror' "${changed[@]}"
+  lint clang-tidy tidy "${changed[@]}"
+else
+  say "skipped: clang-format and clang-tidy, because this release of Debian has no version 14"
+fi
 [ ${#failed[@]} -eq 0 ] || { say "found something: ${failed[*]}" && exit 1; }

@@ -29,6 +29,9 @@ while [ $# -gt 0 ]; do
       ;;
     --debug | --asan) presets+=("${1#--}") ;;
     --clang | --tidy | --fuzz)
+      if [ ${#packages_clang[@]} -eq 0 ]; then
+        say "$1 needs clang 14, which Debian 12 has and this release does not" && exit 2
+      fi
       presets+=("${1#--}")
       packages+=("${packages_clang[@]}")
       ;;

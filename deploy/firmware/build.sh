@@ -46,7 +46,7 @@ fetch_sodium() (
   work=$(mktemp -d) && trap 'rm -rf "$work"' EXIT && cd "$work" && mkdir -p lists/partial || exit
   # shellcheck disable=SC2016
   apt-get indextargets --no-release-info --format 'deb-src $(REPO_URI) $(RELEASE) main' \
-    'Component: main' | grep -E ' bookworm(-security)? main$' | LC_ALL=C sort -u >places
+    'Component: main' | grep -E " $(debian_codename)(-security)? main\$" | LC_ALL=C sort -u >places
   apt=(apt-get -qq -o "Dir::Etc::sourcelist=$work/sources.list" -o Dir::Etc::sourceparts=-
     -o "Dir::State::lists=$work/lists" -o "Dir::Cache=$work" -o "APT::Sandbox::User=$(id -un)")
   mapfile -t places <places
