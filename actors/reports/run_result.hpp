@@ -45,7 +45,7 @@ constexpr std::uint64_t repeated(const refusal_counts& counts) {
 
 /// In larger swarms nobody adds up how much each node counted.
 inline constexpr std::size_t counted_nodes_max = 1024;
-/// How much the proposals of one node counted (docs/guides/robustness.md, "Who counted").
+/// How much the proposals of one node counted (docs/guides/robustness.md, "Node influence").
 struct counted_node {
   /// Of what the honest members combined, in the mean over these. The shares of all nodes sum to 1,
   /// or less where changes were shortened.
