@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The reference of the C++ API, as pages in build/reference/html.
+# Builds the C++ API reference alone, in build/reference/html. deploy/site.sh builds the whole site.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 source deploy/packages.sh

@@ -1,0 +1,174 @@
+# deploy/site.sh builds the site from this file. README.md in this directory describes the parts.
+site_name: Starling
+site_description: Federated and decentralised learning that tolerates failures and Byzantine nodes
+docs_dir: static  # repository_pages.py adds the pages
+use_directory_urls: false
+hooks: [repository_pages.py, github_markdown.py, offline_search.py]
+extra_css: [starling.css]
+extra:
+  cpp_reference: !ENV STARLING_CPP_REFERENCE
+
+validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+
+theme:
+  name: material
+  font: false  # no web fonts
+  icon: {logo: material/bird}
+  features:
+    - content.code.copy
+    - navigation.indexes
+    - navigation.prune
+    - navigation.sections
+    - navigation.tabs
+    - navigation.top
+    - search.highlight
+    - toc.follow
+  palette:
+    - media: "(prefers-color-scheme: light)"
+      scheme: default
+      primary: indigo
+      toggle: {icon: material/weather-night, name: Switch to dark mode}
+    - media: "(prefers-color-scheme: dark)"
+      scheme: slate
+      primary: indigo
+      toggle: {icon: material/weather-sunny, name: Switch to light mode}
+
+plugins:
+  - search:
+      # Splits keys such as `rounds.quorum` and flags such as `--virtual-time`, but not numbers.
+      separator: '[\s\-,:;!=\[\]()"`/]+|\.(?!\d)'
+  - offline
+
+markdown_extensions:
+  - toc: {permalink: true, toc_depth: 3}
+  - pymdownx.highlight
+  - pymdownx.superfences
+
+nav:
+  - Home: README.md
+  - Index: docs/README.md
+  - Guides:
+      - docs/guides/README.md
+      - First steps:
+          - docs/guides/installing.md
+          - docs/guides/getting-started.md
+          - docs/troubleshooting.md
+      - Training:
+          - docs/guides/your-data.md
+          - docs/guides/networks.md
+          - docs/guides/tuning.md
+          - docs/guides/robustness.md
+          - docs/guides/federated.md
+          - docs/guides/optimizing.md
+      - Your own code:
+          - docs/guides/python.md
+          - docs/guides/python-integrations.md
+          - docs/guides/flower.md
+          - docs/guides/own-process.md
+          - docs/guides/own-program.md
+      - Deployment:
+          - docs/guides/deploy.md
+          - docs/guides/services.md
+          - docs/guides/jobs.md
+          - docs/guides/firmware.md
+  - Reference:
+      - docs/reference/README.md
+      - General:
+          - docs/reference/swarm-file.md
+          - docs/reference/limits.md
+          - docs/reference/metrics.md
+          - docs/reference/glossary.md
+      - Programming:
+          - Python API: docs/reference/python.md
+          - docs/reference/cpp.md
+          - C++ API: cpp/annotated.html
+          - docs/reference/external-members.md
+      - Command line:
+          - docs/reference/commands.md
+          - docs/reference/commands/conventions.md
+          - docs/reference/commands/running.md
+          - docs/reference/commands/run-directory.md
+          - docs/reference/commands/models.md
+          - docs/reference/commands/hosts.md
+          - docs/reference/commands/access.md
+          - docs/reference/commands/aggregate.md
+          - docs/reference/commands/bench.md
+      - File formats:
+          - docs/reference/model-file.md
+          - docs/reference/checkpoint.md
+          - docs/reference/fleet-file.md
+          - docs/reference/attack-grid.md
+          - docs/reference/topology.md
+      - Federated methods:
+          - docs/reference/federated/server-steps.md
+          - docs/reference/federated/local-steps.md
+          - docs/reference/federated/rare-exchange.md
+          - docs/reference/federated/fedbuff.md
+          - docs/reference/federated/personal.md
+          - docs/reference/federated/population.md
+          - docs/reference/federated/by-loss.md
+      - Swarm optimizers:
+          - docs/reference/optimizers/functions.md
+          - docs/reference/optimizers/particle_swarm.md
+          - docs/reference/optimizers/differential_evolution.md
+          - docs/reference/optimizers/cma_es.md
+          - docs/reference/optimizers/bee_colony.md
+          - docs/reference/optimizers/firefly.md
+          - docs/reference/optimizers/grey_wolf.md
+          - docs/reference/optimizers/ant_colony.md
+  - Benchmarks:
+      - docs/benchmarks/README.md
+      - docs/benchmarks/training.md
+      - docs/benchmarks/networks.md
+      - docs/benchmarks/federated.md
+      - docs/benchmarks/flower.md
+      - docs/benchmarks/lora.md
+      - docs/benchmarks/aggregation.md
+      - docs/benchmarks/attacks.md
+      - docs/benchmarks/optimizers.md
+      - docs/benchmarks/particles.md
+      - docs/benchmarks/scaling.md
+      - docs/benchmarks/link.md
+      - docs/benchmarks/compression.md
+      - docs/benchmarks/membership.md
+      - docs/benchmarks/jobs.md
+      - docs/benchmarks/firmware.md
+  - Protocols:
+      - docs/protocols/README.md
+      - docs/protocols/codec.md
+      - docs/protocols/compression.md
+      - docs/protocols/envelope.md
+      - docs/protocols/sealed-file.md
+      - docs/protocols/links.md
+      - docs/protocols/nat.md
+      - docs/protocols/hosts.md
+      - docs/protocols/membership.md
+      - docs/protocols/vote.md
+      - docs/protocols/calls.md
+      - docs/protocols/jobs.md
+      - docs/protocols/radio.md
+  - Development:
+      - docs/architecture.md
+      - CONTRIBUTING.md
+      - Design decisions:
+          - docs/decisions/README.md
+          - docs/decisions/0001-virtual-time-is-the-same-actors.md
+          - docs/decisions/0002-openblas.md
+          - docs/decisions/0003-links-are-slots.md
+          - docs/decisions/0004-points-are-tensors.md
+          - docs/decisions/0005-bare-chunks-within-a-machine.md
+          - docs/decisions/0006-a-codec-of-our-own.md
+          - docs/decisions/0007-blake3-from-its-sources.md
+          - docs/decisions/0008-the-front-of-the-library.md
+          - docs/decisions/0009-kernels-of-networks.md
+          - docs/decisions/0010-optimizer-state-is-held-once.md
+          - docs/decisions/0011-agents-are-polled.md
+          - docs/decisions/0012-jobs.md
+          - docs/decisions/0013-snapshots-on-virtual-time.md
+          - docs/decisions/0014-python-through-the-stable-abi.md
+  - Security: SECURITY.md
+  - Changelog: CHANGELOG.md
