@@ -32,7 +32,6 @@ embedder_factory onnx_embedder(std::filesystem::path file) {
 }
 
 // A program whose model derives from `onnx_form` calls these, and must still link.
-// NOLINTBEGIN(readability-convert-member-functions-to-static)
 
 std::string onnx_graph::add(const std::string& /*operation*/,
                             const std::vector<std::string>& /*inputs*/,
@@ -47,7 +46,5 @@ std::string onnx_graph::constant(const sizes& /*shape*/, std::span<const float> 
 std::string onnx_graph::constant(const sizes& /*values*/) {
   throw std::runtime_error(onnx_left_out);
 }
-
-// NOLINTEND(readability-convert-member-functions-to-static)
 
 }  // namespace starling::optimizers
