@@ -1,7 +1,5 @@
 #pragma once
 
-#include <zlib.h>
-
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
@@ -23,11 +21,12 @@ inline constexpr std::size_t zip_entries_max = 10'000;
 /// What an archive says of one of its files.
 struct zip_entry {
   std::string name;
-  std::uint64_t at = 0;      ///< Where its own header begins.
+  std::uint64_t at = 0;      ///< Where its own header begins; 0 if it has no packed bytes.
   std::uint64_t packed = 0;  ///< Bytes in the archive …
   std::uint64_t size = 0;    ///< … and unpacked.
   std::uint32_t checksum = 0;
   bool deflated = false;
+  std::uint64_t index = 0;  ///< Its position in the archive's directory.
 };
 
 /// A file of an archive, read once from front to back, as an `input_file` is.
@@ -50,31 +49,16 @@ class zip_member {
 
  private:
   friend class zip_archive;
-  struct closer {
-    void operator()(z_stream* s) const {
-      inflateEnd(s);
-      delete s;
-    }
-  };
-  zip_member(std::shared_ptr<std::istream> from, std::string archive, zip_entry what,
-             std::uint64_t data);
+  struct handle;
+  zip_member(std::shared_ptr<handle> file, const std::string& archive, zip_entry what);
 
-  /// As many bytes as there are.
-  std::size_t unpack(std::span<unsigned char> out);
-  std::size_t copy(std::span<unsigned char> out);
-
-  std::shared_ptr<std::istream> from_;
+  std::shared_ptr<handle> file_;
   std::string name_;
   zip_entry what_;
-  std::uint64_t next_;  ///< Where in the archive the next packed byte is.
-  std::uint64_t left_;  ///< Packed bytes from there on.
   std::uint64_t offset_ = 0;
-  std::uint32_t checksum_ = 0;
-  std::vector<unsigned char> packed_;
-  std::unique_ptr<z_stream, closer> inflating_;
 };
 
-/// A ZIP archive as NumPy writes it: stored or deflated files, with ZIP64 where they are large.
+/// A ZIP archive of stored or deflated files, with or without ZIP64, read by libzip.
 ///
 /// Members share its stream: one is read at a time. For any bytes a value, or an error.
 class zip_archive {
@@ -89,9 +73,10 @@ class zip_archive {
   [[nodiscard]] messages::result<zip_member, data_error> member(const zip_entry& what) const;
 
  private:
+  struct handle;
   zip_archive() = default;
 
-  std::shared_ptr<std::istream> from_;
+  std::shared_ptr<handle> archive_;
   std::string name_;
   std::vector<zip_entry> entries_;
 };

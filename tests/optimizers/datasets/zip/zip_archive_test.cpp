@@ -45,9 +45,50 @@ TEST_CASE("zip archive: files come back, stored and deflated, with small and lar
       REQUIRE(archive->entries().size() == 2);
       CHECK(archive->entries()[1].name == "b.npy");
       CHECK(archive->entries()[1].size == longer.size());
+      CHECK(archive->entries()[1].at == bytes.rfind("PK\x03\x04"));
+      CHECK(archive->entries()[1].deflated == compressed);
       CHECK(contents(bytes) == text + longer);
     }
   }
+}
+
+TEST_CASE("zip archive: a UTF-8 name keeps its bytes in the C locale, and a file may be empty") {
+  auto bytes = written::zip({{"größe.npy", text}, {"empty", ""}});
+  bytes[bytes.find("PK\x01\x02") + 9] = 8;  // bit 11 of the flags: the name is UTF-8
+  CHECK(open(bytes).value().entries()[0].name == "größe.npy");
+  CHECK(contents(bytes) == text);
+}
+
+TEST_CASE("zip archive: a member can be read after its archive is destroyed") {
+  auto member = [] {
+    const auto archive = open(written::zip({{"a", text}}, true)).value();
+    return archive.member(archive.entries()[0]).value();
+  }();
+  std::vector<unsigned char> out(text.size());
+  CHECK(member.read(out, "text"));
+  CHECK(member.expect_end());
+}
+
+TEST_CASE("zip archive: the number of files and the size of the directory are limited") {
+  const auto with_files = [](std::size_t count, std::size_t name_bytes) {
+    std::vector<std::pair<std::string, std::string>> files;
+    for (std::size_t i = 0; i < count; ++i) {
+      files.emplace_back(std::to_string(i) + std::string(name_bytes, 'n'), "");
+    }
+    return open(written::zip(files));
+  };
+  CHECK(with_files(optimizers::zip_entries_max, 0));
+  CHECK(with_files(optimizers::zip_entries_max + 1, 0).error().expected == "at most 10000 files");
+  CHECK(with_files(300, 60'000).error().expected == "at most 10000 files");
+}
+
+TEST_CASE("zip archive: a file cannot claim more bytes than deflate can pack") {
+  auto bytes = written::zip({{"a", text}}, true);
+  bytes[bytes.find("PK\x01\x02") + 27] = 0x7f;  // the highest byte of the unpacked size
+  const auto archive = open(bytes).value();
+  const auto& entry = archive.entries()[0];
+  CHECK(entry.size > 2'000'000'000);
+  CHECK(archive.member(entry).value().size_max() == 1032 * entry.packed);
 }
 
 TEST_CASE("zip archive: a remark at its end does not matter") {
@@ -90,7 +131,7 @@ TEST_CASE("zip archive: what is encrypted, packed otherwise or no archive is ref
   const auto refused = open(bzip2);
   REQUIRE_FALSE(refused);
   CHECK(refused.error().found == "method 12");
-  CHECK(refused.error().offset == entry);
+  CHECK(refused.error().offset == 0);  // the file's own header
   CHECK(open("").error().found == "no directory of one");
   CHECK(open("\x93NUMPY").error().file == "a.npz");
   const support::scratch_folder folder;
