@@ -13,9 +13,8 @@ std::string this_program() {
   return "/proc/" + std::to_string(::getpid()) + "/exe";
 }
 
-bounded_child::bounded_child(std::vector<std::string> words) {
-  words.insert(words.begin(), {"setpriv", "--pdeathsig=KILL"});
-  auto started = child::start(words);
+bounded_child::bounded_child(const std::vector<std::string>& words) {
+  auto started = child::start(words, child::lifetime::starting_thread);
   if (!started) throw std::runtime_error(started.error());
   process_ = *std::move(started);
 }

@@ -14,8 +14,8 @@ std::string this_program();
 /// thread that has made it ends.
 class bounded_child {
  public:
-  /// Throws: std::runtime_error where there is no process to be had.
-  explicit bounded_child(std::vector<std::string> words);
+  /// Throws: std::runtime_error if the program cannot be started.
+  explicit bounded_child(const std::vector<std::string>& words);
   ~bounded_child() { process_->kill_group(); }
 
   /// Passes bytes both ways until `enough`, which is asked four times a second at least, or until

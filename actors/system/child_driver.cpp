@@ -7,7 +7,7 @@
 #include <utility>
 
 #include <fcntl.h>
-#include <spawn.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -34,57 +34,86 @@ int status_of(int waited) {
   return WIFSIGNALED(waited) ? of_signals + WTERMSIG(waited) : WEXITSTATUS(waited);
 }
 
-/// What a new process begins with: three streams, its own group, signals as they are by default.
-class birth {
- public:
-  birth(const pipe_ends& in, const pipe_ends& out, const pipe_ends& err) {
-    posix_spawn_file_actions_init(&files_);
-    posix_spawn_file_actions_adddup2(&files_, in.reading.number(), STDIN_FILENO);
-    posix_spawn_file_actions_adddup2(&files_, out.writing.number(), STDOUT_FILENO);
-    posix_spawn_file_actions_adddup2(&files_, err.writing.number(), STDERR_FILENO);
-    posix_spawnattr_init(&how_);
-    sigset_t all;
-    sigemptyset(&all);
-    posix_spawnattr_setsigmask(&how_, &all);
-    for (const int signal : {SIGPIPE, SIGINT, SIGTERM, SIGHUP}) sigaddset(&all, signal);
-    posix_spawnattr_setsigdefault(&how_, &all);
-    posix_spawnattr_setpgroup(&how_, 0);
-    posix_spawnattr_setflags(
-        &how_, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK);
-  }
-  birth(const birth&) = delete;
-  birth& operator=(const birth&) = delete;
-  ~birth() {
-    posix_spawn_file_actions_destroy(&files_);
-    posix_spawnattr_destroy(&how_);
-  }
-
-  int spawn(pid_t& process, const std::vector<std::string>& words) {
-    std::vector<char*> arguments;
-    for (const auto& word : words) arguments.push_back(const_cast<char*>(word.c_str()));  // NOLINT
-    arguments.push_back(nullptr);
-    return posix_spawnp(&process, arguments[0], &files_, &how_, arguments.data(), environ);
-  }
-
- private:
-  posix_spawn_file_actions_t files_{};
-  posix_spawnattr_t how_{};
+/// Everything the new process needs, prepared in advance because it must not allocate.
+struct launch {
+  std::vector<char*> arguments;
+  std::array<int, 3> streams;  ///< Become stdin, stdout and stderr.
+  child::lifetime bound;
+  pid_t parent = ::getpid();
+  volatile int error = 0;  ///< Set by the new process if it cannot execute the program.
 };
+
+/// Removes the parent's handlers before it unblocks signals: they would run on the parent's memory.
+void reset_signals() {
+  for (int signal = 1; signal < NSIG; ++signal) {
+    struct sigaction old {};
+    ::sigaction(signal, nullptr, &old);
+    const bool ends =
+        signal == SIGPIPE || signal == SIGINT || signal == SIGTERM || signal == SIGHUP;
+    if (ends || old.sa_handler != SIG_IGN) ::signal(signal, SIG_DFL);
+  }
+  sigset_t none;
+  ::sigemptyset(&none);
+  ::sigprocmask(SIG_SETMASK, &none, nullptr);
+}
+
+/// Runs between vfork and exec, so it makes only system calls. Returns errno if one fails.
+int execute(const launch& plan) {
+  if (::setpgid(0, 0) != 0) return errno;
+  if (plan.bound == child::lifetime::starting_thread) {
+    if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0) return errno;
+    if (::getppid() != plan.parent) return ESRCH;  // The parent was killed before prctl.
+  }
+  int target = STDIN_FILENO;
+  for (const int stream : plan.streams) {
+    // dup2 keeps close-on-exec if both descriptors are the same.
+    if (::dup2(stream, target) < 0 || ::fcntl(target, F_SETFD, 0) != 0) return errno;
+    ++target;
+  }
+  reset_signals();
+  // execvp would hand a file that is not a program to the shell, so it is used only to search.
+  const auto exec = std::strchr(plan.arguments[0], '/') != nullptr ? ::execv : ::execvp;
+  exec(plan.arguments[0], plan.arguments.data());
+  return errno;
+}
+
+/// Returns the process, or -1 with `plan.error` set. posix_spawn cannot set a death signal, and
+/// fork would copy the page tables and make OpenBLAS stop its threads.
+pid_t spawn(launch& plan) {
+  sigset_t all;
+  sigset_t before;
+  ::sigfillset(&all);
+  ::pthread_sigmask(SIG_SETMASK, &all, &before);
+  // NOLINTBEGIN(clang-analyzer-security.insecureAPI.vfork,clang-analyzer-unix.Vfork)
+  const pid_t process = ::vfork();
+  if (process == 0) {
+    plan.error = execute(plan);
+    ::_exit(127);
+  }
+  // NOLINTEND(clang-analyzer-security.insecureAPI.vfork,clang-analyzer-unix.Vfork)
+  if (process < 0) plan.error = errno;
+  if (process > 0 && plan.error != 0) ::waitpid(process, nullptr, 0);
+  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  return plan.error == 0 ? process : -1;
+}
 
 }  // namespace
 
 messages::result<std::unique_ptr<child>, std::string> child::start(
-    const std::vector<std::string>& words) {
+    const std::vector<std::string>& words, lifetime bound) {
   auto in = make_pipe();
   auto out = make_pipe();
   auto err = make_pipe();
   if (!in || !out || !err) {
     return messages::failure{words[0] + ": no pipe: " + std::strerror(errno)};
   }
+  launch plan{{}, {in->reading.number(), out->writing.number(), err->writing.number()}, bound};
+  for (const auto& word : words) plan.arguments.push_back(const_cast<char*>(word.c_str()));
+  plan.arguments.push_back(nullptr);
   std::unique_ptr<child> made(new child);
-  if (const int wrong = birth(*in, *out, *err).spawn(made->process_, words); wrong != 0) {
-    made->process_ = -1;
-    return messages::failure{words[0] + ": cannot be started: " + std::strerror(wrong)};
+  made->process_ = spawn(plan);
+  if (made->process_ < 0) {
+    return messages::failure{words[0] + ": cannot be started: " + std::strerror(plan.error)};
   }
   made->in_ = std::move(in->writing);
   made->out_ = std::move(out->reading);

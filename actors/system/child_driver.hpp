@@ -20,9 +20,16 @@ namespace starling::actors {
 /// Not thread-safe. Nothing here blocks but the destructor.
 class child {
  public:
+  enum class lifetime {
+    independent,
+    /// The kernel kills the child when the thread that started it ends, even if the rest of this
+    /// process keeps running. Start it from a thread that outlives it.
+    starting_thread
+  };
+
   /// Errors: one sentence: there is no such program, or no process to be had.
   static messages::result<std::unique_ptr<child>, std::string> start(
-      const std::vector<std::string>& words);
+      const std::vector<std::string>& words, lifetime bound = lifetime::independent);
   child(const child&) = delete;
   child& operator=(const child&) = delete;
   ~child();

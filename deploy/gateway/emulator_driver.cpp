@@ -41,7 +41,7 @@ class emulated_board final : public transports::byte_pipe {
   void power(bool on) override {
     qemu_.reset();
     if (!on) return;
-    auto started = actors::child::start(command_);
+    auto started = actors::child::start(command_, actors::child::lifetime::starting_thread);
     if (!started) throw std::runtime_error(started.error());
     qemu_ = *std::move(started);
     // Bytes that come before the UART is on would wait in the emulator.
@@ -94,19 +94,10 @@ std::filesystem::path find_image(std::filesystem::path folder, const std::string
 }
 
 std::vector<std::string> emulator_command(const std::filesystem::path& image) {
-  return {"setpriv",
-          "--pdeathsig=KILL",
-          "qemu-system-arm",
-          "-M",
-          image.parent_path().filename(),
-          "-kernel",
-          image,
-          "-nodefaults",
-          "-display",
-          "none",
-          "-serial",
-          "stdio",
-          "-semihosting"};
+  return {"qemu-system-arm", "-M",          image.parent_path().filename(),
+          "-kernel",         image,         "-nodefaults",
+          "-display",        "none",        "-serial",
+          "stdio",           "-semihosting"};
 }
 
 std::unique_ptr<transports::byte_pipe> emulate_board(const std::filesystem::path& image,

@@ -14,8 +14,7 @@ namespace starling::deploy {
 std::filesystem::path find_image(std::filesystem::path folder, const std::string& board,
                                  std::string_view name, const char* key);
 
-/// The command that runs such an image in QEMU, with the serial line on its standard streams. It
-/// ends with the thread that starts it, even where that is killed.
+/// The command that runs such an image in QEMU, with the serial line on its standard streams.
 std::vector<std::string> emulator_command(const std::filesystem::path& image);
 
 /// A board in QEMU that has booted. Throws: std::runtime_error where it does not.

@@ -16,7 +16,7 @@ namespace {
 std::string counted_by(const std::filesystem::path& image) {
   auto command = emulator_command(image);
   command.insert(command.end(), {"-no-reboot", "-icount", "shift=0,sleep=off"});
-  const auto started = actors::child::start(command);
+  const auto started = actors::child::start(command, actors::child::lifetime::starting_thread);
   if (!started) throw std::runtime_error(started.error());
   transports::cobs_reader<256> frames;
   std::string lines;
