@@ -127,6 +127,7 @@ void be_cell(std::span<char*, 4> words, const native_tasks& own) {
       if (std::fread(input.data(), 1, input.size(), stdin) != input.size()) ::_exit(1);
       if (locked.status != task_status::ok) return {locked.status, locked.output};
       if (kind == "native") return with_own_peak(own.at(form.entry)(input));
+      if (kind == "translator") return {task_status::ok, translated_to_c(input)};
       if (engine) return run_module(engine, form.sums, input, head.instructions);
       input = metered(input, form);
       engine = interpreted(input);

@@ -3,11 +3,22 @@
 #include <cstring>
 #include <fstream>
 
-#include "deploy/assets/assets.hpp"
 #include "deploy/jobs/sandbox/cell_driver.hpp"
+#include "deploy/jobs/sandbox/task_sources.hpp"
 #include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy {
+
+namespace {
+
+/// The first line of a compiler's output that reports an error, or else its first line.
+std::string first_compiler_error(const std::string& output) {
+  const auto error = output.find("error");
+  const auto start = error == std::string::npos ? 0 : output.rfind('\n', error) + 1;
+  return output.substr(start, output.find('\n', start) - start);
+}
+
+}  // namespace
 
 task_outcome sandbox::run(std::string_view input, const limits& within) {
   constexpr std::uint64_t worth_compiling = 10'000'000;  // interpreted in about the time of that
@@ -17,10 +28,11 @@ task_outcome sandbox::run(std::string_view input, const limits& within) {
   const bool too_deep =
       outcome.status == task_status::trapped && outcome.output == "call stack exhausted";
   if ((trial && outcome.status == task_status::out_of_instructions) || (may_compile_ && too_deep)) {
-    compile(within);
+    may_compile_ = false;
+    if (const auto reason = compile(within)) fall_back(*reason, within);
     outcome = attempt(input, within);
     if (compiled_ && outcome.status == task_status::failed) {  // as where /tmp may hold no code
-      compiled_.reset();
+      fall_back("the compiled code cannot be loaded: " + outcome.output, within);
       outcome = attempt(input, within);
     }
   }
@@ -34,16 +46,18 @@ task_outcome sandbox::run(std::string_view input, const limits& within) {
   return outcome;
 }
 
+void sandbox::start_cell(const std::string& kind, const std::string& name) {
+  std::vector<std::string> words{"env", "-i", "OPENBLAS_NUM_THREADS=1"};  // none of our secrets
+  if (const char* libraries = std::getenv("LD_LIBRARY_PATH"))
+    words.push_back(std::string("LD_LIBRARY_PATH=") + libraries);
+  words.insert(words.end(), {actors::this_program(), std::string(cell_word), kind,
+                             std::to_string(form_.memory_mb), form_.sums ? "sum" : "bytes", name});
+  cell_ = std::make_unique<actors::bounded_child>(words);
+}
+
 task_outcome sandbox::attempt(std::string_view input, const limits& within) {
   if (!cell_ || (*cell_)->ended()) {
-    std::vector<std::string> words{"env", "-i",
-                                   "OPENBLAS_NUM_THREADS=1"};  // no secret of the worker's
-    if (const char* libraries = std::getenv("LD_LIBRARY_PATH"))
-      words.push_back(std::string("LD_LIBRARY_PATH=") + libraries);
-    words.insert(words.end(), {actors::this_program(), std::string(cell_word), engine(),
-                               std::to_string(form_.memory_mb), form_.sums ? "sum" : "bytes",
-                               compiled_ ? (compiled_->path() / "task.so").string() : form_.entry});
-    cell_ = std::make_unique<actors::bounded_child>(words);
+    start_cell(engine(), compiled_ ? (compiled_->path() / "task.so").string() : form_.entry);
     if (module_ && !compiled_) {
       auto read = ask(*module_, within);
       if (read.status != task_status::ok) return read;
@@ -79,23 +93,44 @@ task_outcome sandbox::ask(std::string_view input, const limits& within) {
   return outcome;
 }
 
-void sandbox::compile(const limits& within) {
+std::optional<std::string> sandbox::compile(const limits& within) {
+  constexpr std::chrono::minutes time_max{2};
+  constexpr int command_not_found = 127;
   // The options keep arithmetic and deep recursion as WebAssembly has them.
   constexpr const char* script =
-      "cd \"$0\" && ulimit -v 4000000 && wasm2c task.wasm -n task -o task.c && "
-      "sed -i -E 's/^DEFINE_(LOAD|STORE)/TYPED_\\1/' task.c && "
-      "cc -O2 -DNDEBUG -shared -fPIC -fvisibility=hidden -ffp-contract=off "
+      "cd \"$0\" && ulimit -v 4000000 && "
+      "cc -O2 -DNDEBUG -w -shared -fPIC -fvisibility=hidden -ffp-contract=off "
       "-fsignaling-nans -fno-optimize-sibling-calls -fstack-clash-protection "
-      "-I/usr/share/wabt/wasm2c engine.c -o task.so -lm";
-  may_compile_ = false;
+      "compiled_task.c -o task.so -lm";
+  const auto deadline = transports::now() + time_max;
   const auto folder = compiled_.emplace().path();
-  if (folder.empty()) return compiled_.reset();
-  std::ofstream(folder / "task.wasm", std::ios::binary) << metered_;
-  std::ofstream(folder / "engine.c") << asset("jobs/sandbox/compiled_task.c");
-  actors::bounded_child compiler({"sh", "-c", script, folder});
-  compiler.talk(transports::now() + std::chrono::minutes(2),
-                [&] { return within.meanwhile(), false; });
-  if (compiler->ended() != 0) compiled_.reset();
+  if (folder.empty()) return "no temporary directory can be created";
+  // The module is untrusted, so wabt translates it in a cell and not in this process.
+  start_cell("translator", "");
+  const auto translated = ask(metered_, {0, time_max, within.meanwhile});
+  cell_.reset();
+  if (translated.status != task_status::ok)
+    return "translating it to C failed: " + translated.output;
+  const std::string_view text = translated.output;
+  std::ofstream(folder / "task.h") << text.substr(0, text.find('\0'));
+  std::ofstream(folder / "task.c") << text.substr(text.find('\0') + 1);
+  for (const auto& file : embedded::task_sources) std::ofstream(folder / file.name) << file.text;
+  actors::bounded_child compiler({"/bin/sh", "-c", script, folder});
+  const bool in_time = compiler.talk(deadline, [&] {
+    within.meanwhile();
+    return false;
+  });
+  if (!in_time) return "cc takes more than two minutes";
+  if (compiler->ended() == command_not_found) return "there is no C compiler (cc) on PATH";
+  if (compiler->ended() != 0) return "cc failed: " + first_compiler_error(compiler.err);
+  return std::nullopt;
+}
+
+void sandbox::fall_back(const std::string& reason, const limits& within) {
+  compiled_.reset();
+  within.warn(
+      "warning: a task cannot be compiled and runs in the interpreter, which is much slower: " +
+      reason);
 }
 
 }  // namespace starling::deploy

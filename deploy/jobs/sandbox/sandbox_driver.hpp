@@ -7,14 +7,16 @@
 namespace starling::deploy {
 
 /// Runs one task on one input after another, in a cell. A module is interpreted until an input
-/// takes long; then it is compiled, where wasm2c and a C compiler are there, and that input begins
-/// again. For a process whose `main` is `starling::program`.
+/// takes long; then it is compiled, if there is a C compiler, and that input begins again.
+/// For a process whose `main` is `starling::program`.
 class sandbox {
  public:
   struct limits {
     std::uint64_t instructions;
     std::chrono::seconds time;
     std::function<void()> meanwhile = [] {};  ///< Called often; may throw to give up.
+    /// Receives a warning with the reason if the module cannot be compiled.
+    std::function<void(const std::string&)> warn = [](const std::string&) {};
   };
   /// No `module`: the native task whose name is `form.entry`.
   sandbox(std::optional<std::string> module, module_form form, bool may_compile)
@@ -28,8 +30,11 @@ class sandbox {
 
  private:
   task_outcome attempt(std::string_view input, const limits& within);
+  void start_cell(const std::string& kind, const std::string& name);
   task_outcome ask(std::string_view input, const limits& within);
-  void compile(const limits& within);
+  /// Returns why it failed, if it did.
+  std::optional<std::string> compile(const limits& within);
+  void fall_back(const std::string& reason, const limits& within);
 
   std::optional<std::string> module_;
   module_form form_;

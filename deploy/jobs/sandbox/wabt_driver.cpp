@@ -1,11 +1,15 @@
 #include "deploy/jobs/sandbox/wabt_driver.hpp"
 
+#include <type_traits>
 #include <utility>
 
+#include <wabt/apply-names.h>
 #include <wabt/binary-reader-ir.h>
 #include <wabt/binary-reader.h>
 #include <wabt/binary-writer.h>
+#include <wabt/c-writer.h>
 #include <wabt/cast.h>
+#include <wabt/generate-names.h>
 #include <wabt/interp/binary-reader-interp.h>
 #include <wabt/ir.h>
 #include <wabt/validator.h>
@@ -29,9 +33,13 @@ void check(Result result, const Errors& errors) {
 /// Names are not read, so none reaches a compiler.
 ReadBinaryOptions reading() {
   ReadBinaryOptions options;
-  options.features.disable_simd();  // wasm2c has none
+  options.features.disable_simd();  // The C generator of wabt 1.0.32 has none.
   options.fail_on_custom_section_error = false;
   return options;
+}
+
+std::string text_of(MemoryStream& stream) {
+  return {stream.output_buffer().data.begin(), stream.output_buffer().data.end()};
 }
 
 std::string validated_bytes(const Module& module) {
@@ -39,7 +47,7 @@ std::string validated_bytes(const Module& module) {
   check(ValidateModule(&module, &errors, {reading().features}), errors);
   MemoryStream out;
   check(WriteBinaryModule(&out, &module, {}), errors);
-  return {out.output_buffer().data.begin(), out.output_buffer().data.end()};
+  return text_of(out);
 }
 
 std::string from_text(std::string_view text) {
@@ -231,6 +239,19 @@ struct interpreter {
   }
 };
 
+/// Calls wabt's `WriteC`, which takes one source stream in 1.0.32 and a list of them in 1.0.36.
+template <class Writer>
+Result write_c(Writer write, const Module& module, Stream* header, Stream* source) {
+  WriteCOptions options;
+  options.module_name = "task";
+  if constexpr (std::is_invocable_v<Writer, Stream*, Stream*, const char*, Module*,
+                                    WriteCOptions>) {
+    return write(source, header, "task.h", &module, options);
+  } else {
+    return write({source}, header, source, "task.h", "", &module, options);
+  }
+}
+
 }  // namespace
 
 std::string metered(std::string_view module, const module_form& form) {
@@ -255,6 +276,24 @@ wasm_engine interpreted(const std::string& module) {
   const auto engine = std::make_shared<interpreter>();
   engine->module = interp::Module::New(engine->store, described);
   return [engine](auto... arguments) { return engine->run(arguments...); };
+}
+
+std::string translated_to_c(const std::string& module) {
+  Errors errors;
+  Module read;
+  check(ReadBinaryIr("", module.data(), module.size(), reading(), &errors, &read), errors);
+  check(GenerateNames(&read), errors);
+  check(ApplyNames(&read), errors);
+  MemoryStream header, source;
+  check(write_c(&WriteC, read, &header, &source), errors);
+  std::string text = text_of(source);
+  // compiled_task.c defines its own loads and stores.
+  for (const std::string_view macro : {"\nDEFINE_LOAD(", "\nDEFINE_STORE("}) {
+    for (auto at = text.find(macro); at != std::string::npos; at = text.find(macro, at)) {
+      text.replace(at, std::string_view("\nDEFINE").size(), "\n TYPED");  // of equal length
+    }
+  }
+  return text_of(header) + '\0' + text;
 }
 
 }  // namespace starling::deploy

@@ -15,4 +15,10 @@ std::string metered(std::string_view module, const module_form& form);
 /// wabt's interpreter, for what `metered` has returned.
 wasm_engine interpreted(const std::string& module);
 
+/// Translates what `metered` has returned into C: the text of task.h, a zero byte, and the text of
+/// task.c, which compiled_task.c includes.
+///
+/// Throws: task_outcome if wabt cannot translate it.
+std::string translated_to_c(const std::string& module);
+
 }  // namespace starling::deploy
