@@ -17,8 +17,8 @@ HERE = Path(__file__).resolve().parent
 PAGE = HERE.parents[1] / "docs" / "reference" / "python.md"
 HEAD = """# Python API
 
-Written by `deploy/python/make_reference.py` from the docstrings. [The guide](../guides/python.md)
-shows how the parts are used together."""
+This page is generated from the docstrings by `deploy/python/make_reference.py`.
+The [Python guide](../guides/python.md) shows how to use the package."""
 COLUMNS_MAX = 100
 SECTION = re.compile(r"([A-Z]\w+):\n( .*)", re.S)
 #: The start of an item that describes a parameter or an exception: "rounds: ", "low, high: ".

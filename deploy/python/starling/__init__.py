@@ -1,4 +1,4 @@
-"""Swarm learning from Python: members train one model together, even if some are Byzantine.
+"""Swarm learning from Python: nodes train one model together, even if some are Byzantine.
 
 >>> import starling
 >>> swarm = starling.Swarm(nodes=10, aggregation={"rule": "median"})

@@ -21,17 +21,17 @@ _THREADS_MAX = 1024
 def aggregate(updates: Any, rule: str = "mean", byzantine: int = 0, *,
               before: tuple[str, ...] = (), trusted: int | None = None, threads: int = 1,
               seed: int = 7, **settings: Any) -> Array:
-    """Combines updates with an aggregation rule.
+    """Aggregates updates with an aggregation rule.
 
     Args:
-        updates: One row for each member: an array or tensor of any real dtype, or a list of rows.
+        updates: One row for each node: an array or tensor of any real dtype, or a list of rows.
             A row with NaN or an infinite value is left out.
         rule: A value of `aggregation.rule`, such as "median", "trimmed_mean" or "krum".
         byzantine: How many rows may come from adversaries.
         before: Steps before the rule, in order: "nnm", "bucketing", "clipping" or "arc".
         trusted: The row that "monna" and "fltrust" compare the others with.
         threads: How many threads compute; the result does not depend on it.
-        seed: For rules and steps that draw at random.
+        seed: For rules and steps that use randomness.
         **settings: Other keys of the section `aggregation`, such as `norm_max`.
 
     Returns:

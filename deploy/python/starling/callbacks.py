@@ -1,4 +1,4 @@
-"""Callbacks that follow a run: the base class, TensorBoard and MLflow."""
+"""Callbacks that monitor a run: the base class, TensorBoard and MLflow."""
 from __future__ import annotations
 
 import concurrent.futures
@@ -22,7 +22,7 @@ _MLFLOW_PARAMS = ("nodes", "rounds", "seed", "strategy", "attack", "host")
 
 
 class Callback:
-    """Follows a run. Override any of the methods and pass an instance in `callbacks`.
+    """Monitors a run. Override any of the methods and pass an instance in `callbacks`.
 
     An exception raised by a method ends the run, and `Swarm.train` raises it.
     """
@@ -40,7 +40,7 @@ class Callback:
 
         Args:
             figures: The round's entry of `Result.history`: "round", "loss", "accuracy",
-                "train_loss", "bytes" and the members' own metrics, among others. A figure that
+                "train_loss", "bytes" and the clients' own metrics, among others. A metric that
                 was not measured is NaN.
         """
 
@@ -53,12 +53,12 @@ class Callback:
 
 
 class TensorBoard(Callback):
-    """Writes each round's figures as TensorBoard scalars, with the round as the step.
+    """Writes each round's metrics as TensorBoard scalars, with the round as the step.
 
-    Figures that were not measured are left out. Needs the package `tensorboard`.
+    Metrics that were not measured are left out. Needs the package `tensorboard`.
 
     Args:
-        log_dir: The folder for the event file; it is created if necessary. Give each run and
+        log_dir: The directory for the event file; it is created if necessary. Give each run and
             each host its own.
 
     Raises:
@@ -87,7 +87,7 @@ class TensorBoard(Callback):
 
 
 class MLflow(Callback):
-    """Logs each round's figures as MLflow metrics, with the round as the step.
+    """Logs each round's metrics to MLflow, with the round as the step.
 
     Without arguments it logs to the active MLflow run and leaves that open. Otherwise, or if no
     run is active, it creates a run and ends it as FINISHED or FAILED. A metric whose name MLflow

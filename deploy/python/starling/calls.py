@@ -44,13 +44,13 @@ class Network:
     constructor waits for all hosts, or for `rounds.quorum` after `hosts.start_within`.
 
     nodes, file, settings: the number of nodes, a swarm file, and dotted keys that override it.
-    host: this process is that one of the file's hosts; with `key`, `listen`, `certificate`,
-        `tls_key` and `authority` as `starling node` has them.
+    host: the name of this process in the file's `hosts.list`; with `key`, `listen`, `certificate`,
+        `tls_key` and `authority` as for `starling node`.
     ticket: instead of a file and a host, what `starling invite` has printed.
     threads: how many handlers run at once; 0: as many as there are usable cores.
-    on_news: called with what happens to other hosts, from `nodes`, `receive` and `serve`.
+    on_news: called with notices about other hosts, from `nodes`, `receive` and `serve`.
 
-    Raises ValueError for a wrong description, and for protections such as aggregation rules and
+    Raises ValueError for invalid settings, and for protections such as aggregation rules and
     checkpoints, which would not apply. Other settings without effect give a UserWarning.
     """
 
@@ -97,7 +97,7 @@ class Network:
         self._close("" if succeeded else type(error).__name__)
 
     def nodes(self) -> list[int]:
-        """The nodes that are reachable now. Other hosts than the coordinator know their own."""
+        """Returns the reachable nodes. A host other than the coordinator returns only its own."""
         self._report_news()
         return _native.network_nodes(self._network)
 
@@ -111,9 +111,9 @@ class Network:
         return _native.network_send(self._network, node, _as_bytes(payload, "the payload"))
 
     def receive(self, timeout: float | None) -> list[Reply]:
-        """The replies that have arrived, as soon as there is one. Each request gets exactly one.
+        """Waits for a reply and returns all that have arrived. Each request gets exactly one.
 
-        Returns none after `timeout` seconds (None: no limit), or when the network is closed.
+        Returns an empty list after `timeout` seconds (None: no limit), or if the network is closed.
         """
         if timeout is not None and math.isnan(timeout):
             raise ValueError("timeout must be a number of seconds or None, not NaN")
@@ -130,7 +130,7 @@ class Network:
     def serve(self) -> None:
         """On other hosts: answers requests until the coordinator closes.
 
-        Raises RuntimeError if the coordinator fails, does not come within `hosts.start_within`,
+        Raises RuntimeError if the coordinator fails, does not connect within `hosts.start_within`,
         or is lost for `hosts.return_within`.
         """
         if self.is_coordinator:
@@ -182,11 +182,11 @@ def exchange_start(text: str, file: str, options: Mapping[str, Any], payload: by
     """Before a run on hosts: returns the payload of the first host that has one.
 
     text, file, options: those of the run.
-    payload: this host's, at most 2 GiB; empty where it has no member.
-    absent: gets the names of the hosts that did not come, for the run's option "absent".
+    payload: this host's, at most 2 GiB; empty if it has no client.
+    absent: gets the names of the absent hosts, for the run's option "absent".
 
-    Returns None where the others are running already or take no part in this exchange.
-    Raises RuntimeError where the hosts that came are no quorum.
+    Returns None if the others are already running or take no part in this exchange.
+    Raises RuntimeError if the connected hosts do not form a quorum.
     """
     agreed, missing = _native.exchange_start(text, file, dict(options),
                                              _as_bytes(payload, "the payload"))

@@ -1,4 +1,4 @@
-"""The base class of members that train in Python."""
+"""The base class of clients that train in Python."""
 from __future__ import annotations
 
 import math
@@ -12,14 +12,14 @@ Parameters = Union[Sequence[Array], Mapping[str, Array]]
 
 
 class NumPyClient:
-    """A member that trains on its own data. It has the methods of Flower's NumPyClient.
+    """A client that trains on its own data. It has the methods of Flower's NumPyClient.
 
     Parameters are a list of arrays or a dict of arrays by name. `fit` and `evaluate` receive the
     form, shapes and dtypes that `get_parameters` returned, and may change the arrays in place.
 
     `config` has "round" (from 1), "node", and whatever `Swarm.train` was given as `config`.
 
-    Members run on several threads, but the methods of one member never run at the same time.
+    Clients run on several threads, but the methods of one client never run at the same time.
 
     Attributes:
         supports: The settings that the client applies itself; a swarm with any other is rejected.
@@ -30,7 +30,7 @@ class NumPyClient:
     supports: frozenset[str] = frozenset()
 
     def get_parameters(self, config: Config) -> Parameters:
-        """Returns the initial parameters. All members begin with those of the first.
+        """Returns the initial parameters. All nodes start from the first client's.
 
         A client may leave it out if `Swarm.train` is given `initial_parameters` or `start_from`.
 
@@ -57,7 +57,7 @@ class NumPyClient:
         raise NotImplementedError(f"{type(self).__name__} does not define fit")
 
     def evaluate(self, parameters: Any, config: Config) -> tuple[float, int, Mapping[str, Any]]:
-        """Evaluates a model on held-out data. By default a member has none.
+        """Evaluates a model on held-out data. By default a client has none.
 
         Args:
             parameters: The model to evaluate.
@@ -65,12 +65,12 @@ class NumPyClient:
 
         Returns:
             The mean loss, the number of examples, and metrics by name, such as "accuracy". The
-            swarm's figures are means weighted by examples; a member with 0 is left out.
+            swarm's metrics are means weighted by examples; a client with 0 is left out.
         """
         return math.nan, 0, {}
 
     def save_state(self) -> bytes:
-        """Returns what a checkpoint should hold beside the parameters, such as optimizer state.
+        """Returns what a checkpoint should hold besides the parameters, such as optimizer state.
 
         A client that has no such state can return b"". One that does not define this method gets
         a warning when its run is resumed.

@@ -27,7 +27,7 @@ def load_data(kind: str = "digits", seed: int = 7, **section: Any
 
     Args:
         kind: A value of `data.kind`, such as "digits", "csv" or "npz".
-        seed: Decides which examples are held out, and draws the digits.
+        seed: Decides which examples are held out, and generates the digits.
         **section: Other keys of the section `data`, such as `path` or `test_fraction`.
 
     Returns:

@@ -22,11 +22,11 @@ _Prediction = dict[str, Any]
 class Model:
     """A saved model. It predicts what `starling predict` does, and may be shared by threads.
 
-    A run of Python members saves parameters without a model. Its `Model` has `parameters`,
+    A run of Python clients saves parameters without a model. Its `Model` has `parameters`,
     `arrays` and `state_dict`, but cannot predict.
 
     Args:
-        path: A run's `report` folder, its model.safetensors, or an .onnx file.
+        path: A run's `report` directory, its model.safetensors, or an .onnx file.
 
     Raises:
         RuntimeError: The file is missing, damaged or not a model. A file without a hash only
@@ -64,7 +64,7 @@ class Model:
     def input_names(self) -> list[str]:
         """What each column of an array stands for; empty if the inputs have no names.
 
-        "age" is a column's number, "sex=f" is 1 where the column has that word, and
+        "age" is a column's number, "sex=f" is 1 where the column has that category, and
         "age missing" is 1 where it has no value.
         """
         return list(self._model.get("input_names", []))
@@ -88,14 +88,14 @@ class Model:
     def predict(self, examples: Any, site: str = "") -> list[str] | Array:
         """Predicts a class or a number for each example.
 
-        Missing values are filled as in training. Unknown words, empty rows and inputs far outside
-        the training range give a UserWarning.
+        Missing values are filled as in training. Unknown categories, empty rows and inputs far
+        outside the training range give a UserWarning.
 
         Args:
             examples: As they were before unit factors and scaling. A table is read by column
                 name: a DataFrame, a dict of columns, a list of records or one record. An array or
                 tensor is read by position: one example in each row, or a single example. A path
-                names any file or folder that `starling predict` reads. A model of sentences also
+                names any file or directory that `starling predict` reads. A text classifier also
                 takes a list of texts.
             site: The host whose units the examples are in.
 
@@ -105,7 +105,7 @@ class Model:
         Raises:
             ValueError: A column is missing or holds something else, an array has the wrong shape
                 or an infinite value, the file cannot be read, or the site is unknown.
-            RuntimeError: The file holds only the parameters of Python members.
+            RuntimeError: The file holds only the parameters of Python clients.
         """
         found = self._predict(examples, site)
         if not found["classes"]:
@@ -241,7 +241,7 @@ def load(path: str | os.PathLike[str]) -> Model:
     """Loads a saved model.
 
     Args:
-        path: A run's `report` folder, its model.safetensors, or an .onnx file.
+        path: A run's `report` directory, its model.safetensors, or an .onnx file.
 
     Returns:
         `Model(path)`.

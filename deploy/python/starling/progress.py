@@ -27,7 +27,7 @@ _HIDDEN = frozenset(("accuracy_min", "accuracy_max", "accepted", "refused", "nod
 
 
 def wanted() -> bool:
-    """Tells whether a person can see a bar.
+    """Returns whether a progress bar would be visible.
 
     Returns:
         True in a notebook, or if standard error is a terminal that can redraw a line.
@@ -38,8 +38,8 @@ def wanted() -> bool:
 class ProgressBar(Callback):
     """Shows the round, the elapsed and remaining time, and the latest metrics.
 
-    `Swarm.train` adds one by itself in terminals and notebooks; `progress=False` turns it off. On
-    a stream that is not a terminal it writes a plain line every few seconds.
+    `Swarm.train` adds one automatically in terminals and notebooks; `progress=False` turns it off.
+    On a stream that is not a terminal it writes a plain line every few seconds.
 
     Args:
         stream: Where to write. Default: the notebook's cell, or else standard error.

@@ -1,4 +1,4 @@
-"""A PyTorch module as a member of a swarm."""
+"""A client that trains a PyTorch module."""
 from __future__ import annotations
 
 import math
@@ -26,7 +26,7 @@ Batches = Union[Iterable[Any], Callable[[], Iterable[Any]]]
 
 def loader(examples: Examples, part: int = 0, of: int = 1, batch: int = 32
            ) -> torch.utils.data.DataLoader[Any]:
-    """Makes a DataLoader for one part of the examples, shuffled anew in each pass.
+    """Makes a DataLoader for one part of the examples, reshuffled in each epoch.
 
     Args:
         examples: Inputs and targets, as `starling.load_data` returns them.
@@ -46,21 +46,21 @@ def loader(examples: Examples, part: int = 0, of: int = 1, batch: int = 32
 class Member(NumPyClient):
     """Trains a PyTorch module with an optimizer and a loader.
 
-    Trainable parameters and finite floating-point buffers travel. Frozen parameters, integer and
-    boolean buffers and masks with infinities do not: all members begin with those of the first.
-    Tied parameters travel once. Batches are moved to the device that the module is on.
+    Trainable parameters and finite floating-point buffers are sent. Frozen parameters, integer and
+    boolean buffers and masks with infinities are not: all nodes start from the first client's.
+    Tied parameters are sent once. Batches are moved to the module's device.
 
     It applies FedProx and, without `step`, label flipping. Checkpoints hold the state of the
     optimizer, the scheduler and the loader's generator.
 
     Args:
-        module: The model. Each member needs its own.
+        module: The model. Each client needs its own.
         optimizer: An optimizer of the module's parameters.
         loader: The training batches: a DataLoader, a list, or a function that returns an iterator.
             A batch is a tuple of one or more inputs and then the targets, or a dict. A dict goes
             into `forward` by name, as for Hugging Face models, or has a usual key for the input
             ("input", "x", "image", ...); the targets are its "labels", "label", "target" or "y".
-        test: The held-out batches, in the same form. Without them the member does not evaluate.
+        test: The held-out batches, in the same form. Without them the client does not evaluate.
         loss: `loss(outputs, targets)`. Default: the loss that the module returns; else
             cross-entropy for classes and mean squared error for numbers. A ValueError asks for a
             loss where the task is not clear.
@@ -69,11 +69,11 @@ class Member(NumPyClient):
             and a dict of the batch's metrics, in which "examples" may give the batch's size.
             Member calls `backward` and the optimizer. In evaluation `module.training` is False.
         metrics: Functions `metric(outputs, targets)` by name, evaluated on all held-out examples
-            at once, or batch by batch if their shapes differ. "accuracy" is reported by itself
+            at once, or batch by batch if their shapes differ. "accuracy" is added by default
             for classification.
         scheduler: A learning-rate scheduler. ReduceLROnPlateau is given the training loss.
         scheduler_interval: When the scheduler takes a step: "batch", "epoch" or "round".
-        share_all: Makes every floating-point entry of the `state_dict` travel. This is for frozen
+        share_all: Sends every floating-point entry of the `state_dict`. This is for frozen
             parameters that change: a moving average, or layers that are unfrozen later.
 
     Attributes:
@@ -81,7 +81,7 @@ class Member(NumPyClient):
 
     Raises:
         TypeError: An argument has the wrong type, or a loader can be iterated only once.
-        ValueError: The optimizer is of another module, or `step` is combined with `loss` or
+        ValueError: The optimizer belongs to another module, or `step` is combined with `loss` or
             `metrics`.
     """
 
@@ -116,7 +116,7 @@ class Member(NumPyClient):
             self.supports = self.supports - {"label_flip"}
 
     def get_parameters(self, config: Config) -> Sequence[Array]:
-        """Returns the entries of the `state_dict` that travel, in its order."""
+        """Returns the entries of the `state_dict` that are sent, in its order."""
         state = self._module_state()
         return [one.array for one in state.read(state.shared).values()]
 
@@ -152,9 +152,9 @@ class Member(NumPyClient):
         return metrics.pop("loss", math.nan), evaluation.means.examples, metrics
 
     def save_state(self) -> bytes:
-        """Returns the state of the training, and the entries that do not travel.
+        """Returns the training state, and the entries that are not sent.
 
-        Of more than 4 MiB of frozen parameters it holds only a hash.
+        If the frozen parameters exceed 4 MiB, only their hash is stored.
         """
         state = self._module_state()
         small, entries = state.frozen_are_small(), state.entries()
@@ -167,7 +167,7 @@ class Member(NumPyClient):
         """Restores what `save_state` returned.
 
         Raises:
-            ValueError: The state is damaged, or is of another model or optimizer.
+            ValueError: The state is damaged, or belongs to another model or optimizer.
         """
         state = self._module_state()
         try:

@@ -15,15 +15,15 @@ from starling.client import Array
 
 @dataclasses.dataclass(frozen=True)
 class Result:
-    """The model and the figures of a run.
+    """The model and the metrics of a run.
 
     Attributes:
         loss: The last evaluation's loss; NaN if nothing was evaluated.
         accuracy: The last evaluation's accuracy; NaN if the task has none.
-        parameters: The model, with the shapes and dtypes of the members' arrays. For PyTorch
-            members, one array for each entry of the `state_dict`; bfloat16 is given as float32.
-            Without Python members, one flat array.
-        history: A dict for each round: "round", "loss", "accuracy", "train_loss", the members' own
+        parameters: The model, with the shapes and dtypes of the clients' arrays. For PyTorch
+            clients, one array for each entry of the `state_dict`; bfloat16 is given as float32.
+            Without Python clients, one flat array.
+        history: A dict for each round: "round", "loss", "accuracy", "train_loss", the clients' own
             metrics, and more.
         figures: Everything else by name, such as "rounds", "stopped_by", "metrics", "adversaries"
             and "model_hash".
@@ -62,7 +62,7 @@ class Result:
         return to_state_dict(tensors)
 
     def save(self, path: str | os.PathLike[str]) -> None:
-        """Writes the members' model as a safetensors file, with hashes that reveal damage.
+        """Writes the clients' model as a safetensors file, with hashes that reveal damage.
 
         `Swarm.train(report=...)` writes the same file as model.safetensors.
 
@@ -70,7 +70,7 @@ class Result:
             path: The file. An earlier one is replaced only when the new one is complete.
 
         Raises:
-            ValueError: The run had no Python members, or ended without a model.
+            ValueError: The run had no Python clients, or ended without a model.
             OSError: The file cannot be written.
         """
         if not self._dtypes:
@@ -97,7 +97,7 @@ class Result:
 
 
 class RunFailed(RuntimeError):
-    """A run ended before its work was done, for example because too few members answered.
+    """A run ended before its work was done, for example because too few nodes responded.
 
     Attributes:
         result: The rounds before the failure. `result.figures["stopped_by"]` names the cause.

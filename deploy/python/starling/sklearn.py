@@ -1,4 +1,4 @@
-"""scikit-learn's linear models and MLPs as members of a swarm."""
+"""scikit-learn's linear models and MLPs as clients of a swarm."""
 from __future__ import annotations
 
 import contextlib
@@ -37,19 +37,19 @@ class Member(NumPyClient):
     `partial_fit`. `LogisticRegression`, `Lasso`, `ElasticNet`, `HuberRegressor` and the generalized
     linear models continue from the swarm's weights for up to `max_iter` iterations.
     `LinearRegression`, `Ridge`, `RidgeClassifier` and `QuantileRegressor` cannot continue: the
-    result combines the sites' separate fits, and one round is enough.
+    result aggregates the sites' separate fits, and one round is enough.
 
     The loss is the log loss of a classifier with probabilities, the hinge loss of any other
     classifier, and the mean squared error of a regressor. Only classifiers have an accuracy.
     Classifiers support the attack `label_flip`; `fedprox` is rejected.
 
     Args:
-        estimator: Gives the settings. It is cloned, so members may share one, and what it has
+        estimator: Gives the settings. It is cloned, so clients may share one, and what it has
             learned is not used. Its `random_state`, or else 0, seeds the training.
         X: The training inputs: an array, a sparse matrix or a DataFrame of numbers. Columns of
             DataFrames are matched by name, also between sites.
         y: The class or the target of each row.
-        test: Held-out `(X, y)`. Without it this member does not evaluate.
+        test: Held-out `(X, y)`. Without it this client does not evaluate.
         classes: The classes of all sites together. A classifier needs them, since a site may lack
             some.
         epochs: Passes over the data in each round, for estimators with `partial_fit`.
@@ -91,7 +91,7 @@ class Member(NumPyClient):
             result: What `Swarm.train` or `starling.load` returned, or its arrays by name.
 
         Raises:
-            ValueError: The weights are of another estimator, or of other columns or classes.
+            ValueError: The weights belong to another estimator, or to other columns or classes.
         """
         arrays = result if isinstance(result, Mapping) else result.arrays()
         estimator = copy.deepcopy(self._estimator)
@@ -155,7 +155,7 @@ class Member(NumPyClient):
         """Restores what `save_state` returned.
 
         Raises:
-            ValueError: The state is damaged, or of another estimator.
+            ValueError: The state is damaged, or belongs to another estimator.
         """
         _estimators.load_state(self._estimator, data)
 

@@ -72,22 +72,22 @@ class Swarm:
         A setting that has no effect gives a UserWarning before the first round.
 
         Args:
-            client: A function that makes the member of a node, a list with one member for each
-                node, or the member itself if this process has one node.
+            client: A function that creates the client of a node, a list with one client for each
+                node, or the client itself if this process has one node.
                 The function is called for the nodes of this process, as `client(node)` or
                 as Flower's `client_fn(context)`. Without it, the nodes train what the sections
-                `model`, `strategy` and `data` say. If the swarm file names a model, clients train
-                that one, beside any members in C++: the same parameters, in the same order.
+                `model`, `strategy` and `data` specify. If the swarm file names a model, clients
+                train it together with any C++ nodes: the same parameters, in the same order.
             rounds: Overrides `rounds.max`.
             on_round: Called with each round's entry of the history.
             on_news: Called with each line that the `starling` command would print as a notice.
-            virtual_time: Uses one thread and a simulated clock, so that a seed decides the result.
-            threads: How many members work at the same time; 0: one for each core.
-            report: A folder for report.html, model.safetensors and the other files of a run.
+            virtual_time: Uses one thread and a simulated clock, so the seed determines the result.
+            threads: How many nodes train at the same time; 0: one for each core.
+            report: A directory for report.html, model.safetensors and the other files of a run.
             metrics: "HOST:PORT" on which to serve metrics for Prometheus.
             resume: A checkpoint to continue from; the section `checkpoint` writes them.
-            start_from: A run's folder or a safetensors file with the model to begin with.
-            host: Runs only the nodes of this one of the swarm's `hosts`.
+            start_from: A run directory or a safetensors file with the initial model.
+            host: The name of a host in `hosts.list`; only its nodes are run.
             callbacks: Instances of `starling.callbacks.Callback`.
             progress: Whether to show a progress bar. Default: in terminals and notebooks.
             initial_parameters: A list or dict of arrays, or a `state_dict`, to begin with.
@@ -96,14 +96,14 @@ class Swarm:
                 round that returns one.
             run_config: What a `client_fn` finds in `context.run_config`.
             **as_host: With `host`: `key`, `listen`, `data`, `certificate`, `tls_key` and
-                `authority`, as `starling node` has them.
+                `authority`, as for `starling node`.
 
         Returns:
             The model, the last evaluation and the history.
 
         Raises:
             TypeError: A keyword is unknown, or a client has the wrong form.
-            ValueError: A setting is wrong or does not work with these members. The message names
+            ValueError: A setting is wrong or does not work with these clients. The message names
                 the key and what is accepted.
             RunFailed: The run ended before its work was done.
         """
@@ -123,7 +123,7 @@ class Swarm:
                  on_round: Callback | None = None, threads: int = 0,
                  callbacks: Sequence[_callbacks.Callback] = (), progress: bool | None = None,
                  **unknown: Any) -> Result:
-        """Searches for the minimum of a function within a box.
+        """Searches for the minimum of a function within bounds.
 
         The section `strategy` names the optimizer; the default is a particle swarm.
 
@@ -144,7 +144,7 @@ class Swarm:
 
         Raises:
             TypeError: A keyword is unknown.
-            ValueError: A setting or the box is wrong.
+            ValueError: A setting or a bound is wrong.
             RunFailed: The run ended before its work was done.
         """
         reject_unknown("minimise", unknown, _MINIMISE, dict.fromkeys(_SWARM, "Swarm"))
@@ -175,7 +175,7 @@ def join(ticket: str, client: ClientMaker | NumPyClient | None = None, **options
 
     Args:
         ticket: What `starling invite` has printed.
-        client: As in `Swarm.train`, or the member itself.
+        client: As in `Swarm.train`, or the client itself.
         **options: The keywords of `Swarm.train`, except `rounds`, `host` and `key`, which the
             ticket decides.
 

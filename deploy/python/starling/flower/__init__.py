@@ -38,7 +38,7 @@ def run(app_dir: _Path, *, nodes: int | None = None, run_config: _Config = None,
     """Runs an app as written: its ServerApp reaches the ClientApps through Starling's actors.
 
     Args:
-        app_dir: The folder with the app's pyproject.toml.
+        app_dir: The directory with the app's pyproject.toml.
         nodes: How many nodes run the ClientApp. Default: that of `hosts`, else the
             `options.num-supernodes` of the app's default federation, else 2.
         run_config: Overrides of [tool.flwr.app.config]: a dict, text in Flower's form
@@ -47,13 +47,13 @@ def run(app_dir: _Path, *, nodes: int | None = None, run_config: _Config = None,
             Each node has "partition-id" and "num-partitions" unless they are overridden.
         threads: How many clients run at once in each process. More than 1 is safe only if the
             app changes no global state; `torch.manual_seed` and a global model are such state.
-        processes: Runs the clients in so many worker processes. 0: in this process.
+        processes: The number of worker processes for the clients. 0: in this process.
         hosts: A swarm file with `hosts.list`. Its first host runs the ServerApp.
-        host: This process is that host of the file.
+        host: The name of this process in that file's `hosts.list`.
         ticket: Instead of `hosts` and `host`, what `starling invite` has printed.
         settings: Dotted keys that override `hosts`, such as {"hosts.start_within": "5min"}.
-        **as_host: `key`, `listen`, `certificate`, `tls_key` and `authority`, as `starling node`
-            has them.
+        **as_host: `key`, `listen`, `certificate`, `tls_key` and `authority`, as for `starling
+            node`.
 
     Returns:
         The ServerApp's Context, with what it has put into `state`; None on other hosts.
@@ -91,14 +91,14 @@ def run(app_dir: _Path, *, nodes: int | None = None, run_config: _Config = None,
 def train(app_dir: _Path, swarm: Swarm | _Path | None = None, *, run_config: _Config = None,
           node_config: _Config = None, threads: int = 1, rounds: int | None = None,
           ticket: str | None = None, **options: Any) -> Result:
-    """Trains an app without a server: its ClientApp is each member of a swarm.
+    """Trains an app without a server: its ClientApp runs on each node of a swarm.
 
     The ServerApp runs only up to its first round. It provides the initial arrays, the train and
     evaluate configs and the number of rounds. Its aggregation, its sampling, its later changes
     to the configs, its central evaluation and whatever it does after training are not used.
 
     Args:
-        app_dir: The folder with the app's pyproject.toml.
+        app_dir: The directory with the app's pyproject.toml.
         swarm: A `Swarm` or a swarm file: nodes, topology, aggregation rule, attacks, checkpoints.
         run_config: As in `run`. Give all hosts the same.
         node_config: As in `run`.
