@@ -26,17 +26,17 @@ group wheel 17 \
   '^(pyproject|cmake/|CMake|deploy/(python/|(environment|packages)\.sh)|tests/python/wheel/)' \
   git
 group torch 2 \
-  '^(optimizers/torch|optimizers/(models|gradient))/|/torch_test' \
+  '^optimizers/(torch|models|gradient)/|/torch_test' \
   'libtorch-dev python3-torch' \
   -DSTARLING_TORCH=ON
 group devices 1 \
-  '^(tests/)?(optimizers/devices|optimizers/kernels)/' \
+  '^(tests/)?optimizers/(devices|kernels)/' \
   'libclblast1 pocl-opencl-icd'
 group serve 4 \
-  '^deploy/(serve|jobs|worker|sandbox|web|live|schedulers|systemd|monitoring|containers)/|/serve/' \
-  'curl chromium systemd clang-14 lld-14'
+  '^deploy/(server|jobs|systemd|monitoring|containers)/|/(serve|schedulers|http)/' \
+  "curl chromium systemd ${packages_clang:+clang-14 lld-14}"
 group ssh 2 \
-  '^deploy/(fleet|provision|cli/fleet)/|/fleet_test' \
+  '^deploy/(fleet|cli/fleet)/|/fleet_test' \
   'openssh-client openssh-server iproute2'
 group network 7 \
   '^(transports|actors/host)/|/(nat|network|listening)_test|/emulated_network' \
@@ -44,9 +44,18 @@ group network 7 \
 group firmware 4 \
   'firmware|^(messages|transports/radio|optimizers/embedded|actors/(agent|gateway))/|/gateway/' \
   "${packages_firmware[*]} mosquitto libmosquitto1 python3-paho-mqtt python3-msgpack"
+group docs 2 \
+  '^(docs/|[A-Z]+\.md|deploy/(site|reference|environment)\.sh|tests/integration/docs/)' \
+  'chromium doxygen python3-venv'
+group options 8 \
+  'CMakeLists\.txt$|^cmake/Starling(Library|Units)|/no_[a-z_]+\.cpp$|/left_out' \
+  ''
 group soak 7 \
-  '^(actors|aggregation|optimizers|transports|messages|deploy/(library|state)|tests)/' \
+  '^(actors|aggregation|optimizers|transports|messages|deploy/library|tests)/' \
   ''
 group install 28 \
   '^(cmake/|CMake|pyproject|README|deploy/[a-z]+\.sh|docs/guides/installing)|/install/|/fetch' \
   "mmdebstrap git libtorch-dev ${packages_package[*]}"
+group debian13 45 \
+  '^deploy/packages\.sh' \
+  mmdebstrap

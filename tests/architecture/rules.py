@@ -41,6 +41,8 @@ FILES_OR_OUTPUT = re.compile(r"#include <(iostream|fstream|cstdio|print)>|\bgete
 FILE_READERS = {
     "optimizers/datasets/": "data sets are files",
     "optimizers/machine/": "Linux tells a process its limits in files",
+    "optimizers/inference/model_tables": "a table to predict is a file, or standard input",
+    "optimizers/onnx/format/external_data": "ONNX keeps large tensors in other files",
     "actors/topology/": "an edge list is a file",
 }
 # What one file may do that its kind may not: (path, what) -> why.
@@ -78,6 +80,8 @@ TESTED_AT = {
     "actors/task/optimizing.cpp": "tests/simulation/particles_test.cpp",
     "actors/topology/graph.cpp": "tests/actors/topology/edge_list_test.cpp",
     "deploy/config/keys/adversaries.cpp": "tests/deploy/config/key_test.cpp",
+    "deploy/config/keys/aggregation.cpp": "tests/deploy/config/key_test.cpp",
+    "deploy/config/keys/data.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/config/keys/federated.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/config/keys/hosts.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/config/keys/learning.cpp": "tests/deploy/config/key_test.cpp",
@@ -85,17 +89,17 @@ TESTED_AT = {
     "deploy/config/keys/optimizing.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/config/keys/radio.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/config/keys/swarm.cpp": "tests/deploy/config/key_test.cpp",
-    "deploy/config/keys/suspicion.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/library/extension/extension.cpp": "tests/deploy/library/extension/extensions_test.cpp",
     **{f"deploy/jobs/queue/{unit}.cpp": "tests/deploy/jobs/queue/job_queue_test.cpp"
        for unit in ("content_store", "queue_views", "queue_workers")},
     **{f"deploy/{unit}.cpp": "tests/integration/serve/site_test.py"
-       for unit in ("jobs/job_json", "live/live_page", "web/web_json")},
+       for unit in ("jobs/job_json", "server/live/live_page", "server/api/web_json")},
     "deploy/jobs/result_check.cpp": "tests/integration/serve/jobs_test.py",
     "deploy/fleet/schedulers/manifests.cpp": "tests/integration/serve/services_test.py",
     "deploy/library/whole_run.cpp": "tests/deploy/library/training_test.cpp",
     "optimizers/datasets/picture/no_pictures.cpp":
         "tests/optimizers/datasets/picture/unpack_picture_test.cpp",
+    "optimizers/onnx/no_onnx.cpp": "tests/optimizers/onnx/onnx_import_test.cpp",
     "optimizers/gradient/adam.cpp": "tests/optimizers/gradient/update_rule_test.cpp",
     "optimizers/gradient/sgd.cpp": "tests/optimizers/gradient/update_rule_test.cpp",
 }
@@ -106,6 +110,9 @@ COLUMNS_MAX = 100
 FUNCTION_LINES_MAX = 70
 PAIRS_MAX = 12
 README_LINES_MAX = 20
+# deploy/ may include everything, so nothing else stops it from collecting what belongs lower down.
+DEPLOY_FOLDERS_MAX = 14
+DEPLOY_PERCENT_MAX = 30
 NAMES_REFUSED = {"util", "utils", "helper", "helpers", "common", "manager", "misc"}
 SLEEP = re.compile(r"\b(sleep_for|sleep_until|usleep|sleep)\(")
 UNFINISHED = re.compile(r"\b(TO" r"DO|FIX" r"ME|XX" r"X)\b")
@@ -225,6 +232,19 @@ def sizes(tree):
             yield f"{folder}: {len(stems)} units, at most {PAIRS_MAX}"
 
 
+def layout(tree):
+    """deploy/ has few folders of C++, and a limited share of its lines."""
+    lines = {path: text.count("\n") for path, text in tree.items()
+             if is_code(path) and top(path) in LIBRARY_FOLDERS}
+    in_deploy = [path for path in lines if top(path) == "deploy"]
+    folders = {path.split("/")[1] for path in in_deploy}
+    if len(folders) > DEPLOY_FOLDERS_MAX:
+        yield f"deploy: {len(folders)} folders of C++, at most {DEPLOY_FOLDERS_MAX}"
+    percent = 100 * sum(lines[path] for path in in_deploy) / max(1, sum(lines.values()))
+    if percent > DEPLOY_PERCENT_MAX:
+        yield f"deploy: {percent:.1f} % of the lines of C++, at most {DEPLOY_PERCENT_MAX} %"
+
+
 def long_functions(path, text):
     """Functions at namespace level; clang-format puts their braces in the first column."""
     start = None
@@ -270,7 +290,7 @@ def readmes(tree):
         text = tree.get(f"{folder}/README.md")
         if text is None:
             yield f"{folder}: has no README.md"
-        elif text.count("\n") > README_LINES_MAX:
+        elif text.count("\n") > README_LINES_MAX and folder != "docs":  # the index of the manual
             yield f"{folder}/README.md: {text.count(chr(10))} lines, at most {README_LINES_MAX}"
     yield from dead_links(tree)
 
@@ -314,4 +334,5 @@ def formatted(tree, root="."):
 
 
 RULES = {rule.__name__: rule for rule in
-         (includes, directions, cores, tests, sizes, names, finished, readmes, commands, formatted)}
+         (includes, directions, cores, tests, sizes, layout, names, finished, readmes, commands,
+          formatted)}

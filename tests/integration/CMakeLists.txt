@@ -6,6 +6,8 @@ if(TARGET starling)
     cli_test.py ${program} ${source})
   starling_script_test("integration: shells complete words, and mistyped ones are understood"
     words_test.py ${program} ${source} TIMEOUT 300)
+  starling_script_test("integration: the troubleshooting page quotes real messages"
+    troubleshooting_test.py ${program} ${source} -k test_the_program -k test_the_other TIMEOUT 120)
   starling_script_test("integration: a trained model predicts, and is compared with the truth"
     model_test.py ${program} ${source} TIMEOUT 300)
   starling_script_test("integration: a saved model keeps its units and figures, and text stays text"
@@ -139,10 +141,17 @@ add_test(NAME "integration: each option is enough by itself"
     -P ${CMAKE_CURRENT_SOURCE_DIR}/options_test.cmake)
 set_tests_properties("integration: each option is enough by itself" PROPERTIES
   LABELS install TIMEOUT 1200)
+if(TARGET starling)
+  starling_script_test("options: the program builds and runs with each optional part off"
+    left_out_test.py ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} GROUP options TIMEOUT 5400 SERIAL)
+endif()
+add_subdirectory(docs)
 add_subdirectory(install)
 if(TARGET starling)
   add_subdirectory(firmware)
 endif()
 if(TARGET starling AND TARGET reverse AND NOT STARLING_SANITIZE)  # no sanitizer runs in a cell
   add_subdirectory(serve)
+  starling_script_test("integration: the troubleshooting page quotes the sandbox's messages"
+    troubleshooting_test.py ${program} ${source} -k test_the_sandbox TIMEOUT 120)
 endif()
