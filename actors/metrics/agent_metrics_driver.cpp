@@ -21,7 +21,7 @@ std::vector<prometheus::MetricFamily> agent_metrics::Collect() const {
   std::vector<prometheus::MetricFamily> families;
   for (auto& [name, metrics] : by_name) {
     families.push_back({"starling_agent_" + name + "_total",
-                        "Of each firmware agent: " + name + '.', prometheus::MetricType::Counter,
+                        "Counter per firmware agent:" + name + '.', prometheus::MetricType::Counter,
                         std::move(metrics)});
   }
   return families;

@@ -24,7 +24,7 @@ std::vector<prometheus::MetricFamily> checkpoint_metrics::Collect() const {
   using prometheus::MetricType;
   const std::chrono::duration<double> age = clock::now() - last_.load();
   return {family("starling_checkpoint_age_seconds",
-                 "Time since the last checkpoint was written; before the first, since the start.",
+                 "Time since the last checkpoint, or since the start if none has been written.",
                  MetricType::Gauge, age.count()),
           family("starling_checkpoints_written_total", "Checkpoints written.", MetricType::Counter,
                  static_cast<double>(written_)),

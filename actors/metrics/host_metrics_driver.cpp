@@ -8,27 +8,27 @@ namespace starling::actors {
 namespace {
 
 const std::map<std::string_view, const char*> host_helps = {
-    {"connections", "Connections with other hosts, made again after a loss included."},
+    {"connections", "Connections established with other hosts, including reconnections."},
     {"connections_lost", "Connections with other hosts that ended."},
-    {"paths_direct", "Paths found with a rendezvous: at an address of the other host's own."},
-    {"paths_nat_pmp", "Paths found with a rendezvous: at a port mapped by NAT-PMP."},
-    {"paths_upnp", "Paths found with a rendezvous: at a port mapped by UPnP."},
-    {"paths_punched", "Paths found with a rendezvous: by UDP hole punching."},
-    {"paths_relayed", "Paths found with a rendezvous: relayed by it."},
-    {"turned_away", "Connections that a channel's listener refused before a greeting."},
-    {"handshakes_failed", "TLS handshakes that failed or took too long."},
-    {"strangers", "Greetings by nobody that the swarm file names, or with another key."},
-    {"banned", "Connections of hosts that are kept out."},
-    {"frames_sent", "Frames sealed for other hosts."},
-    {"frames_received", "Frames of other hosts that were opened."},
-    {"frames_dropped", "Frames that were not sent: too long, no room, or no connection."},
-    {"chunks_spared", "Chunks of large tensors that the other host has had before."},
-    {"bytes_saved", "Bytes by which compression has made tensors shorter."},
-    {"bytes_sent", "Bytes of frames sealed for other hosts."},
-    {"died", "Times that a host was declared dead here."},
-    {"datagrams_sent", "Datagrams of the membership that were sent."},
-    {"datagrams_received", "Datagrams that came, whoever they are from."},
-    {"refused", "What came from other hosts and was refused, by reason."},
+    {"paths_direct", "Paths found through a rendezvous server: direct."},
+    {"paths_nat_pmp", "Paths found through a rendezvous server: port mapped by NAT-PMP."},
+    {"paths_upnp", "Paths found through a rendezvous server: port mapped by UPnP."},
+    {"paths_punched", "Paths found through a rendezvous server: UDP hole punching."},
+    {"paths_relayed", "Paths found through a rendezvous server: relayed."},
+    {"turned_away", "Connections that a channel's listener rejected before the handshake."},
+    {"handshakes_failed", "TLS handshakes that failed or timed out."},
+    {"strangers", "Handshakes from an unknown host or with the wrong key."},
+    {"banned", "Connections from banned hosts."},
+    {"frames_sent", "Frames encrypted for other hosts."},
+    {"frames_received", "Frames from other hosts that were decrypted."},
+    {"frames_dropped", "Frames not sent: too long, queue full, or no connection."},
+    {"chunks_spared", "Tensor chunks not sent because the other host already had them."},
+    {"bytes_saved", "Bytes saved by tensor compression."},
+    {"bytes_sent", "Bytes of encrypted frames sent to other hosts."},
+    {"died", "Times that this host declared another host dead."},
+    {"datagrams_sent", "Membership datagrams sent."},
+    {"datagrams_received", "Membership datagrams received, from any sender."},
+    {"refused", "Messages from other hosts that were rejected, by reason."},
 };
 
 }  // namespace
@@ -74,21 +74,20 @@ void host_metrics::add_each(std::vector<prometheus::MetricFamily>& all) const {
     if (!family.metric.empty()) all.push_back(std::move(family));
   };
   if (counters_->each.empty()) return;
-  add("starling_peer_connected", "1 while another host is connected with this one.",
+  add("starling_peer_connected", "1 while the peer is connected to this host.",
       &one_host::connected, false);
-  add("starling_peer_banned", "1 while another host is kept out.", &one_host::banned, false);
-  add("starling_peer_round", "Round of the last proposal from another host.", &one_host::round,
-      false);
-  add("starling_peer_sent_bytes_total", "Bytes of frames sealed for another host.",
+  add("starling_peer_banned", "1 while the peer is banned.", &one_host::banned, false);
+  add("starling_peer_round", "Round of the last update from the peer.", &one_host::round, false);
+  add("starling_peer_sent_bytes_total", "Bytes of encrypted frames sent to the peer.",
       &one_host::bytes_sent, true);
-  add("starling_peer_received_bytes_total", "Bytes that another host has sent.",
+  add("starling_peer_received_bytes_total", "Bytes received from the peer.",
       &one_host::bytes_received, true);
 }
 
 prometheus::MetricFamily host_metrics::members() const {
   prometheus::MetricFamily family;
   family.name = "starling_hosts";
-  family.help = "Hosts by what this one holds them for; all zero where nobody looks.";
+  family.help = "Hosts by membership state; all zero without the membership protocol.";
   family.type = prometheus::MetricType::Gauge;
   for (std::size_t i = 0; i < standing_names.size(); ++i) {
     prometheus::ClientMetric metric;

@@ -9,11 +9,11 @@ namespace starling::actors {
 namespace {
 
 const std::map<std::string_view, const char*> rendezvous_helps = {
-    {"enrolled", "Hosts that are there to be found now."},
-    {"members", "Members of swarms that others are told of now."},
-    {"introduced", "Pairs of hosts that were told of each other."},
-    {"relayed", "Datagrams relayed between hosts that found no other way."},
-    {"refused", "What came and was refused, by reason."},
+    {"enrolled", "Hosts currently registered."},
+    {"members", "Swarm hosts currently announced to other hosts."},
+    {"introduced", "Pairs of hosts introduced to each other."},
+    {"relayed", "Datagrams relayed between hosts that have no direct path."},
+    {"refused", "Datagrams rejected, by reason."},
 };
 
 }  // namespace

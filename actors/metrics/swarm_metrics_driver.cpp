@@ -36,45 +36,43 @@ struct swarm_metrics::instruments {
           Histogram::BucketBoundaries{0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1,
                                       2.5, 5, 10, 30, 60});
   Counter& rounds = counter("starling_rounds_total", "Rounds closed.");
-  Counter& accepted = counter("starling_proposals_accepted_total",
-                              "Proposals that took part in a round's combination.");
+  Counter& accepted =
+      counter("starling_proposals_accepted_total", "Updates included in a round's aggregation.");
   std::array<Counter*, messages::refusal_kinds> refused = by_reason();
-  Counter& late = counter("starling_proposals_late_total",
-                          "Proposals that came after their round had closed; nobody refused them.");
-  Counter& repeated = counter("starling_proposals_repeated_total",
-                              "Proposals that had come before; nobody refused them.");
+  Counter& late =
+      counter("starling_proposals_late_total",
+              "Updates that arrived after their round closed; not counted as rejected.");
+  Counter& repeated =
+      counter("starling_proposals_repeated_total", "Duplicate updates; not counted as rejected.");
   /// One gauge per node, once it is known how many there are.
   prometheus::Family<Gauge>& shares =
       prometheus::BuildGauge()
           .Name("starling_counted_ratio")
-          .Help(
-              "How much each node counted in the last round; 1 is as in a plain mean, 0 not at "
-              "all.")
+          .Help("Influence of each node in the last round; 1 as in a plain mean, 0 for none.")
           .Register(*registry);
   std::vector<Gauge*> share_of;
   /// One gauge per metric of the program's own, once it is known.
-  prometheus::Family<Gauge>& own =
-      prometheus::BuildGauge()
-          .Name("starling_metric")
-          .Help("The program's own metrics of the honest nodes' mean, last evaluated.")
-          .Register(*registry);
+  prometheus::Family<Gauge>& own = prometheus::BuildGauge()
+                                       .Name("starling_metric")
+                                       .Help("Latest value of each custom metric.")
+                                       .Register(*registry);
   Counter& failed =
-      counter("starling_combinations_failed_total", "Rounds that a member's rule did not combine.");
-  Counter& bytes = counter("starling_link_bytes_total", "Bytes sent, as if encoded, by link kind.",
-                           {{"kind", "in_process"}});
-  Gauge& loss = gauge("starling_loss", "Held-out loss of the honest nodes' mean, last evaluated.");
-  Gauge& accuracy = gauge("starling_accuracy_ratio",
-                          "Held-out accuracy of the honest nodes' mean, last evaluated.");
+      counter("starling_combinations_failed_total", "Aggregations that failed, summed over nodes.");
+  Counter& bytes =
+      counter("starling_link_bytes_total", "Encoded size of all messages sent, by link kind.",
+              {{"kind", "in_process"}});
+  Gauge& loss = gauge("starling_loss", "Latest held-out loss of the honest nodes' mean model.");
+  Gauge& accuracy =
+      gauge("starling_accuracy_ratio", "Latest held-out accuracy of the honest nodes' mean model.");
   Gauge& live_nodes =
-      gauge("starling_live_nodes", "Nodes whose actors ran when the last round closed.");
-  Gauge& guarantee_lost = gauge("starling_guarantee_lost",
-                                "1 while most members hold more peers for liars than the rule is "
-                                "asked to withstand, else 0.");
-  Counter& committed = counter("starling_rounds_committed_total",
-                               "Rounds closed whose model the nodes have agreed on.");
-  Gauge& term =
-      gauge("starling_vote_term",
-            "The attempt in which the last round's model was agreed on; 0: nobody votes.");
+      gauge("starling_live_nodes", "Nodes that were running when the last round closed.");
+  Gauge& guarantee_lost =
+      gauge("starling_guarantee_lost",
+            "1 while most nodes suspect more Byzantine peers than the rule tolerates, else 0.");
+  Counter& committed =
+      counter("starling_rounds_committed_total", "Closed rounds whose model the nodes agreed on.");
+  Gauge& term = gauge("starling_vote_term",
+                      "Voting attempt that decided the last round's model; 0 without voting.");
   Counter& restarts =
       counter("starling_actor_restarts_total", "Node actors restarted by their supervisor.");
   Gauge& build_info = gauge("starling_build_info", "Always 1; the version is in the label.",
@@ -100,7 +98,7 @@ struct swarm_metrics::instruments {
     std::array<Counter*, messages::refusal_kinds> out{};
     for (std::size_t i = 0; i < out.size(); ++i) {
       out[i] = &counter("starling_proposals_refused_total",
-                        "Proposals refused, or counted for less, by reason.",
+                        "Updates rejected or down-weighted, by reason.",
                         {{"reason", std::string(messages::refusal_names[i])}});
     }
     return out;

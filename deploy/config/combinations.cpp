@@ -36,15 +36,15 @@ std::string combinations_markdown() {
   std::string text = R"(
 ## Combinations
 
-Settings combine unless a row below says otherwise. The swarm file, the C++ builder and Python
-consult the same rows.
+Any settings can be combined unless they are listed below. The same checks apply to swarm files, the
+C++ builder and Python.
 
 ### Rejected
 
-These cannot work, or a protection in them cannot apply. The run does not start: exit status 2,
-`invalid_swarm` in C++, `ValueError` in Python.
+These combinations cannot work, or would leave a requested defence without effect. The run does not
+start: the program exits with status 2, C++ throws `invalid_swarm`, and Python raises `ValueError`.
 
-| setting | with | why | remedy |
+| Setting | Combined with | Reason | Remedy |
 |---|---|---|---|
 )";
   for (const auto& row : actors::rejected_combinations()) {
@@ -53,10 +53,11 @@ These cannot work, or a protection in them cannot apply. The run does not start:
   text += R"(
 ### Without effect
 
-The run starts after a warning: on stderr (also with `--quiet`), through `on_news` in C++, as a
-`UserWarning` in Python. A key counts as set when it does not have its default.
+In these combinations a setting has no effect, and the run starts with a warning. The warning goes
+to stderr (even with `--quiet`), to `on_news` in C++, and is a `UserWarning` in Python. A key counts
+as set when its value differs from the default.
 
-| setting | with | why |
+| Setting | Combined with | Reason |
 |---|---|---|
 )";
   for (const auto& row : actors::ineffective_combinations()) {

@@ -81,6 +81,7 @@ std::vector<key> swarm_keys();
 std::vector<key> learning_keys();
 std::vector<key> swarm_strategy_keys();  ///< The rest of the section that learning_keys() begins.
 std::vector<key> federated_strategy_keys();  ///< The same.
+std::vector<key> data_keys();
 std::vector<key> by_loss_keys();
 std::vector<key> server_keys();
 std::vector<key> exchange_keys();

@@ -8,84 +8,92 @@ namespace starling::deploy {
 std::vector<key> federated_strategy_keys() {
   constexpr auto member = &swarm_options::strategy;
   return {held_key("strategy.alpha", real<float>({0, float_max, true}),
-                   "How strongly FedDyn's regulariser pulls.", member,
+                   "The weight of FedDyn's regulariser.", member,
                    [](auto& s) -> decltype(&s.alpha) { return &s.alpha; }),
           held_key("strategy.sharded", flag(),
-                   "The moments are held once for all members, not by each; with local_steps: 1.",
+                   "Keep one copy of the optimizer's moments for all nodes instead of one per "
+                   "node. Requires `local_steps: 1`.",
                    member, [](auto& s) -> decltype(&s.sharded) { return &s.sharded; }),
           held_key(
               "strategy.local_steps_max", whole<std::size_t>(0, count_max),
-              "When not 0: the steps between two exchanges grow from local_steps up to this while "
-              "updates agree, and shrink when they part.",
+              "If not 0, the number of local steps adapts between `local_steps` and this value: it "
+              "grows while updates agree and shrinks when they diverge.",
               member,
               [](auto& s) -> decltype(&s.work.local_steps_max) { return &s.work.local_steps_max; }),
           held_key("strategy.personal", list(text(256, false), 0, 1'000),
-                   "Parts of parameters' names: each member learns these for itself, and they stay "
-                   "at home (FedPer, FedBN).",
+                   "Substrings of parameter names. Each node trains the matching parameters "
+                   "locally and never sends them (FedPer, FedBN).",
                    member, [](auto& s) -> decltype(&s.work.personal) { return &s.work.personal; }),
           held_key("strategy.ditto", real<float>({0, float_max}),
-                   "When not 0: each member also learns a model of its own, which is pulled to the "
-                   "joint one so strongly (Ditto's lambda).",
+                   "Ditto's lambda. If not 0, each node also trains a personal model, regularised "
+                   "towards the global model with this weight.",
                    member, [](auto& s) -> decltype(&s.work.ditto) { return &s.work.ditto; })};
 }
 
 std::vector<key> by_loss_keys() {
   return {
       make_key("aggregation.by_loss.drop", whole<std::size_t>(0, nodes_max),
-               "How many updates are left out before the rule: those with the highest loss; 0: "
-               "none is tried.",
+               "The number of updates with the highest loss to exclude before the rule runs. 0 "
+               "disables the filter.",
                [](auto& o) { return &o.aggregation.by_loss.drop; }),
       make_key("aggregation.by_loss.examples", whole<std::size_t>(1, count_max),
-               "Held-out examples that each is tried on, drawn anew each round.",
+               "The number of held-out examples on which each update is evaluated, sampled in each "
+               "round.",
                [](auto& o) { return &o.aggregation.by_loss.examples; }),
       make_key("aggregation.by_loss.step", real<double>({0, 1, true}),
-               "The share of an update that is tried.",
+               "The fraction of an update that is applied for the evaluation.",
                [](auto& o) { return &o.aggregation.by_loss.step; }),
       make_key("aggregation.by_loss.penalty", real<double>({0, float_max}),
-               "Times its squared length, joins the loss (Zeno's rho).",
+               "Zeno's rho: the weight of the update's squared norm, which is added to the loss.",
                [](auto& o) { return &o.aggregation.by_loss.penalty; }),
-      make_key(
-          "aggregation.by_loss.leave_one_out", flag(),
-          "Tries the mean of all others instead of each update: for few members with unlike data.",
-          [](auto& o) { return &o.aggregation.by_loss.leave_one_out; })};
+      make_key("aggregation.by_loss.leave_one_out", flag(),
+               "Evaluate the mean of all other updates instead of each update itself. Suits few "
+               "nodes with non-IID data.",
+               [](auto& o) { return &o.aggregation.by_loss.leave_one_out; })};
 }
 
 std::vector<key> server_keys() {
   constexpr auto member = [](swarm_options& o) -> server::options& { return o.server.step; };
   const auto decay = real<float>({0, 1, false, true});
-  return {choice_key<server::options>(
-              "server.kind", "What whoever combines makes of combination - model.",
-              [](swarm_options& o) { return &o.server.step; },
-              kind<server::plain>{"plain", "adds it: federated averaging"},
-              kind<server::heavy_ball>{"momentum", "with momentum (FedAvgM)"},
-              kind<server::nesterov>{"nesterov", "with Nesterov's momentum: DiLoCo's outer step"},
-              kind<server::adagrad>{"adagrad", "FedAdagrad"}, kind<server::adam>{"adam", "FedAdam"},
-              kind<server::yogi>{"yogi", "FedYogi"}),
-          held_key("server.learning_rate", real<float>({0, float_max, true}),
-                   "How far the step goes.", member, [](auto& s) { return &s.learning_rate; }),
-          held_key("server.momentum", decay, "The share of the last step in the next.", member,
-                   [](auto& s) -> decltype(&s.momentum) { return &s.momentum; }),
-          held_key("server.beta1", decay, "Decay of the first moment.", member,
-                   [](auto& s) -> decltype(&s.beta1) { return &s.beta1; }),
-          held_key("server.beta2", decay, "Decay of the second moment.", member,
-                   [](auto& s) -> decltype(&s.beta2) { return &s.beta2; }),
-          held_key("server.epsilon", real<float>({0, 1, true}),
-                   "The larger, the less the step adapts (tau).", member,
-                   [](auto& s) -> decltype(&s.epsilon) { return &s.epsilon; }),
-          make_key("server.every_level", flag(),
-                   "In a hierarchy each aggregator takes the step, not the root alone.",
-                   [](auto& o) { return &o.server.every_level; })};
+  return {
+      choice_key<server::options>(
+          "server.kind",
+          "The server optimizer. Its pseudo-gradient is the aggregate minus the current model.",
+          [](swarm_options& o) { return &o.server.step; },
+          kind<server::plain>{"plain", "federated averaging (FedAvg)"},
+          kind<server::heavy_ball>{"momentum", "server momentum (FedAvgM)"},
+          kind<server::nesterov>{"nesterov", "Nesterov momentum, the outer optimizer of DiLoCo"},
+          kind<server::adagrad>{"adagrad", "FedAdagrad"}, kind<server::adam>{"adam", "FedAdam"},
+          kind<server::yogi>{"yogi", "FedYogi"}),
+      held_key("server.learning_rate", real<float>({0, float_max, true}),
+               "The server learning rate.", member, [](auto& s) { return &s.learning_rate; }),
+      held_key("server.momentum", decay, "The momentum factor.", member,
+               [](auto& s) -> decltype(&s.momentum) { return &s.momentum; }),
+      held_key("server.beta1", decay, "The decay rate of the first moment estimate.", member,
+               [](auto& s) -> decltype(&s.beta1) { return &s.beta1; }),
+      held_key("server.beta2", decay, "The decay rate of the second moment estimate.", member,
+               [](auto& s) -> decltype(&s.beta2) { return &s.beta2; }),
+      held_key("server.epsilon", real<float>({0, 1, true}),
+               "The adaptivity parameter (tau). Larger values make the step less adaptive.", member,
+               [](auto& s) -> decltype(&s.epsilon) { return &s.epsilon; }),
+      make_key(
+          "server.every_level", flag(),
+          "In a hierarchy, apply the server step at every aggregator instead of only at the root.",
+          [](auto& o) { return &o.server.every_level; })};
 }
 
 std::vector<key> exchange_keys() {
   return {make_key("exchange.fragments", whole<std::size_t>(1, 10'000),
-                   "The model travels in so many parts, one each round.",
+                   "Split the model into this many fragments and send one per round.",
                    [](auto& o) { return &o.exchange.fragments; }),
-          make_key("exchange.overlap", flag(), "A member works on while its proposal is under way.",
+          make_key("exchange.overlap", flag(),
+                   "Overlap communication with training: a node keeps training while its update is "
+                   "in transit.",
                    [](auto& o) { return &o.exchange.overlap; }),
           make_key("exchange.compression", text(128, false),
-                   "In a star or a hierarchy, how updates go up: a chain such as "
-                   "`top_k:0.05+int4`. What it leaves out goes with the next.",
+                   "In a star or hierarchy, the compression chain for updates sent to the "
+                   "aggregator, such as `top_k:0.05+int4`. The compression error is added to the "
+                   "next update (error feedback).",
                    [](auto& o) { return &o.exchange.compression; })};
 }
 

@@ -9,43 +9,46 @@ namespace {
 value<std::vector<fault_options::absence>> absences() {
   using absence = fault_options::absence;
   const auto round = whole<messages::round_number>(1, count_max);
-  return list(
-      record<absence>({part("node", whole<messages::node_id>(0, nodes_max), &absence::node, "Who."),
-                       part("from", round, &absence::from, "The first round without it."),
-                       part("until", round, &absence::until, "The first round it is back in.")},
-                      [](const absence& a) -> std::string {
-                        return a.until > a.from ? "" : "until does not come after from";
-                      }),
-      0, 10'000);
+  return list(record<absence>(
+                  {part("node", whole<messages::node_id>(0, nodes_max), &absence::node,
+                        "The node that is absent."),
+                   part("from", round, &absence::from, "The first round in which it is absent."),
+                   part("until", round, &absence::until, "The first round in which it is back.")},
+                  [](const absence& a) -> std::string {
+                    return a.until > a.from ? "" : "until does not come after from";
+                  }),
+              0, 10'000);
 }
 
 value<std::vector<fault_options::crash>> crashes() {
   using crash = fault_options::crash;
-  return list(record<crash>({part("node", whole<messages::node_id>(0, nodes_max), &crash::node,
-                                  "Whose actor."),
-                             part("round", whole<messages::round_number>(1, count_max),
-                                  &crash::round, "In which round it ends with an exception.")},
-                            [](const crash&) { return std::string(); }),
-              0, 10'000);
+  return list(
+      record<crash>({part("node", whole<messages::node_id>(0, nodes_max), &crash::node,
+                          "The node that crashes."),
+                     part("round", whole<messages::round_number>(1, count_max), &crash::round,
+                          "The round in which its actor throws an exception.")},
+                    [](const crash&) { return std::string(); }),
+      0, 10'000);
 }
 
 value<std::vector<population_options::event>> events(const char* sentence) {
   using event = population_options::event;
-  return list(
-      record<event>(
-          {part("node", whole<messages::node_id>(0, nodes_max), &event::node, "Whose particle."),
-           part("round", whole<messages::round_number>(1, count_max), &event::round, sentence)},
-          [](const event&) { return std::string(); }),
-      0, 100'000);
+  return list(record<event>({part("node", whole<messages::node_id>(0, nodes_max), &event::node,
+                                  "The node of the particle."),
+                             part("round", whole<messages::round_number>(1, count_max),
+                                  &event::round, sentence)},
+                            [](const event&) { return std::string(); }),
+              0, 100'000);
 }
 
 value<std::vector<population_options::relocation>> moves() {
   using move = population_options::relocation;
   const auto node = whole<messages::node_id>(0, nodes_max);
-  return list(record<move>({part("from", node, &move::from, "Whose particle."),
-                            part("to", node, &move::to, "Where it goes on; idle until then."),
+  return list(record<move>({part("from", node, &move::from, "The node that the particle leaves."),
+                            part("to", node, &move::to,
+                                 "The node that it moves to, which is idle until then."),
                             part("round", whole<messages::round_number>(2, count_max), &move::round,
-                                 "The first in which it works there.")},
+                                 "The first round in which it runs on the new node.")},
                            [](const move& m) -> std::string {
                              return m.from != m.to ? "" : "from and to are the same node";
                            }),
@@ -53,49 +56,49 @@ value<std::vector<population_options::relocation>> moves() {
 }
 
 void add_population(std::vector<key>& all) {
-  all.push_back(make_key("population.spawn", events("The first in which it works."),
-                         "Particles that are spawned while the swarm runs; their nodes are idle "
-                         "before.",
+  all.push_back(make_key("population.spawn", events("The first round in which it runs."),
+                         "Particles that start during the run. Their nodes are idle until then.",
                          [](auto& o) { return &o.population.spawn; }));
-  all.push_back(make_key("population.retire", events("The first in which it no longer works."),
-                         "Particles that retire.", [](auto& o) { return &o.population.retire; }));
+  all.push_back(make_key("population.retire", events("The first round in which it no longer runs."),
+                         "Particles that stop during the run.",
+                         [](auto& o) { return &o.population.retire; }));
   all.push_back(make_key("population.move", moves(),
-                         "Particles that move, with all they know, to another node.",
+                         "Particles that migrate to another node, with all their state.",
                          [](auto& o) { return &o.population.move; }));
   all.push_back(make_key("checkpoint.every", whole<std::uint64_t>(0, count_max),
-                         "Rounds between two checkpoints; 0: none.",
+                         "The number of rounds between checkpoints. 0 disables checkpoints.",
                          [](auto& o) { return &o.checkpoint.every; }));
   all.push_back(make_key("checkpoint.path", path(true),
-                         "The file of the last checkpoint, for `starling run --resume`.",
+                         "The file that holds the latest checkpoint, for `starling run --resume`.",
                          [](auto& o) { return &o.checkpoint.path; }));
   all.push_back(make_key("checkpoint.key", path(true),
-                         "The key that seals it, as `starling keygen --checkpoint` makes it; "
-                         "empty: it is in the clear.",
+                         "The key file that encrypts the checkpoint, created by `starling keygen "
+                         "--checkpoint`. If empty, no key is used.",
                          [](auto& o) { return &o.checkpoint.key; }));
-  all.push_back(
-      make_key("checkpoint.passphrase", path(true),
-               "Instead of a key: a file, for its owner alone, whose first line seals it.",
-               [](auto& o) { return &o.checkpoint.passphrase; }));
+  all.push_back(make_key("checkpoint.passphrase", path(true),
+                         "An alternative to `key`: a file whose first line is the passphrase that "
+                         "encrypts the checkpoint. Only its owner may have access to it.",
+                         [](auto& o) { return &o.checkpoint.passphrase; }));
 }
 
 void add_faults(std::vector<key>& all) {
   all.push_back(make_key("faults.absent", fraction<double>(),
-                         "Fraction of the nodes that is away, drawn anew each round.",
+                         "The fraction of the nodes that drops out, sampled in each round.",
                          [](auto& o) { return &o.faults.absent; }));
-  all.push_back(make_key(
-      "faults.work", duration(std::chrono::microseconds(0)),
-      "How long the local work of a round is made to take. On virtual time, asynchronous peers and "
-      "adversaries that race a quorum need some: 0s then means 10ms, or the links' latency.",
-      [](auto& o) { return &o.faults.work; }));
+  all.push_back(make_key("faults.work", duration(std::chrono::microseconds(0)),
+                         "The simulated duration of a round's local training. On virtual time, "
+                         "asynchronous peers and adversaries that race a quorum need a positive "
+                         "duration; for them, `0s` means 10ms or the link latency.",
+                         [](auto& o) { return &o.faults.work; }));
   all.push_back(make_key("faults.slow", whole<std::size_t>(0, nodes_max),
-                         "How many nodes, from number 0 on, are slow.",
+                         "The number of slow nodes (stragglers), counted from node 0.",
                          [](auto& o) { return &o.faults.slow; }));
   all.push_back(make_key("faults.slow_factor", real<double>({1, 1e6}),
-                         "How many times as long the work of a slow node takes.",
+                         "How many times longer a slow node takes to train.",
                          [](auto& o) { return &o.faults.slow_factor; }));
-  all.push_back(make_key("faults.absences", absences(), "Who is away from when until when.",
+  all.push_back(make_key("faults.absences", absences(), "Scheduled absences of individual nodes.",
                          [](auto& o) { return &o.faults.absences; }));
-  all.push_back(make_key("faults.crashes", crashes(), "Whose actor crashes when.",
+  all.push_back(make_key("faults.crashes", crashes(), "Scheduled crashes of individual nodes.",
                          [](auto& o) { return &o.faults.crashes; }));
 }
 
@@ -105,32 +108,33 @@ std::vector<key> operation_keys() {
   std::vector<key> all;
   add_population(all);
   add_faults(all);
-  all.push_back(make_key("evaluation.every", whole<std::uint64_t>(0, count_max),
-                         "Rounds between two evaluations; 0: only after the last round.",
-                         [](auto& o) { return &o.evaluation.every; }));
   all.push_back(
-      make_key("evaluation.samples", whole<std::size_t>(0, count_max),
-               "How many examples of the test set to evaluate on, from the first; 0: all.",
-               [](auto& o) { return &o.evaluation.samples; }));
+      make_key("evaluation.every", whole<std::uint64_t>(0, count_max),
+               "The number of rounds between evaluations. 0 evaluates only after the last round.",
+               [](auto& o) { return &o.evaluation.every; }));
+  all.push_back(make_key("evaluation.samples", whole<std::size_t>(0, count_max),
+                         "Evaluate on the first this many examples of the test set. 0 uses all.",
+                         [](auto& o) { return &o.evaluation.samples; }));
   all.push_back(make_key("evaluation.threshold", real<float>({0, 1, false, true}),
-                         "The positive class is predicted from this probability on, in the run's "
-                         "accuracy and by the saved model; 0: the likeliest class is.",
+                         "The decision threshold: the positive class is predicted if its "
+                         "probability is at least this. It applies to the run's accuracy and to "
+                         "the saved model. 0 predicts the most probable class.",
                          [](auto& o) { return &o.evaluation.threshold; }));
   all.push_back(make_key("evaluation.positive", text(256, true),
-                         "The class that the threshold and the precision-recall curve are for; "
-                         "empty: the threshold is for `1`, `true` or `yes`.",
+                         "The positive class for the threshold and the precision-recall curve. If "
+                         "empty, the threshold applies to the class `1`, `true` or `yes`.",
                          [](auto& o) { return &o.evaluation.positive; }));
-  all.push_back(make_key("supervision.restarts_max", whole<std::size_t>(0, count_max),
-                         "Restarts of crashed nodes within the window before the run gives up.",
-                         [](auto& o) { return &o.supervision.restarts_max; }));
-  all.push_back(make_key("supervision.window", duration(std::chrono::microseconds(1)),
-                         "The time over which restarts are counted.",
-                         [](auto& o) { return &o.supervision.window; }));
   all.push_back(
-      make_key("heartbeat.interval", duration(std::chrono::microseconds(0)),
-               "The time between two signs of life, which keep a slow node from being given up; "
-               "0s: none are sent.",
-               [](auto& o) { return &o.heartbeat.interval; }));
+      make_key("supervision.restarts_max", whole<std::size_t>(0, count_max),
+               "The maximum number of restarts of one node within `window`. One more ends the run.",
+               [](auto& o) { return &o.supervision.restarts_max; }));
+  all.push_back(make_key("supervision.window", duration(std::chrono::microseconds(1)),
+                         "The period over which restarts are counted.",
+                         [](auto& o) { return &o.supervision.window; }));
+  all.push_back(make_key("heartbeat.interval", duration(std::chrono::microseconds(0)),
+                         "The interval between heartbeats, which keep a slow node from being "
+                         "treated as failed. `0s` disables them.",
+                         [](auto& o) { return &o.heartbeat.interval; }));
   return all;
 }
 

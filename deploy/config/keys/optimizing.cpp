@@ -45,7 +45,7 @@ key variant_key() {
       "pso: " + words_of(strategy::pso{}).accepted +
           "; ant_colony: " + words_of(strategy::ant_colony{}).accepted +
           "; differential_evolution: " + words_of(strategy::differential_evolution{}).accepted,
-      "Which of the family.");
+      "The variant of the algorithm.");
   made.read = [](const node& from, const std::filesystem::path& folder,
                  swarm_options& options) -> outcome {
     return std::visit(
@@ -74,49 +74,52 @@ key variant_key() {
 
 void add_objective(std::vector<key>& all) {
   all.push_back(choice_key<objective::options>(
-      "objective.kind", "What is minimised.", [](swarm_options& o) { return &o.objective; },
-      kind<objective::none>{"none", "nothing: a model is learned"},
-      kind<objective::function>{"function", "a standard test function"},
-      kind<objective::tsp>{"tsp", "the length of a tour through the cities of a TSPLIB file"},
+      "objective.kind", "The objective to minimise.", [](swarm_options& o) { return &o.objective; },
+      kind<objective::none>{"none", "no objective: a model is trained"},
+      kind<objective::function>{"function", "a standard benchmark function"},
+      kind<objective::tsp>{"tsp",
+                           "the tour length of a travelling salesman problem in a TSPLIB file"},
       kind<objective::training_loss>{
           "training_loss",
           "the model's loss on the training data, as a function of its parameters"}));
-  all.push_back(held_key("objective.name", text(64, false), "The function's name.", objective_of,
-                         [](auto& f) -> decltype(&f.name) { return &f.name; }));
+  all.push_back(held_key("objective.name", text(64, false), "The name of the benchmark function.",
+                         objective_of, [](auto& f) -> decltype(&f.name) { return &f.name; }));
   all.push_back(held_key("objective.dimension", whole<std::size_t>(1, 1'000'000),
-                         "How many coordinates a point has.", objective_of,
+                         "The dimension of the search space.", objective_of,
                          [](auto& f) -> decltype(&f.dimension) { return &f.dimension; }));
   all.push_back(held_key("objective.low", real<double>({-real_max, real_max}),
-                         "The box begins here in each coordinate; low = high: the usual box.",
+                         "The lower bound of each coordinate. If it equals `high`, the function's "
+                         "standard bounds apply.",
                          objective_of, [](auto& f) -> decltype(&f.low) { return &f.low; }));
   all.push_back(held_key("objective.high", real<double>({-real_max, real_max}),
-                         "The box ends here in each coordinate.", objective_of,
+                         "The upper bound of each coordinate.", objective_of,
                          [](auto& f) -> decltype(&f.high) { return &f.high; }));
-  all.push_back(held_key("objective.path", path(), "The .tsp file.", objective_of,
+  all.push_back(held_key("objective.path", path(), "The TSPLIB (.tsp) file.", objective_of,
                          [](auto& f) -> decltype(&f.path) { return &f.path; }));
   all.back().required = true;
   all.push_back(held_key("objective.optimum", whole<std::uint64_t>(0, 1'000'000'000'000),
-                         "The length of the shortest tour, where it is known; 0: it is not.",
-                         objective_of, [](auto& f) -> decltype(&f.optimum) { return &f.optimum; }));
+                         "The length of the optimal tour. 0 means unknown.", objective_of,
+                         [](auto& f) -> decltype(&f.optimum) { return &f.optimum; }));
   all.push_back(held_key("objective.width", real<double>({0, 1e6, true}),
-                         "Each parameter lies within ± this.", objective_of,
+                         "Each parameter is bounded by ± this value.", objective_of,
                          [](auto& f) -> decltype(&f.width) { return &f.width; }));
   all.push_back(held_key("objective.examples", whole<std::size_t>(0, count_max),
-                         "The loss is over the first so many; 0: over all.", objective_of,
+                         "Compute the loss on the first this many examples. 0 uses all.",
+                         objective_of,
                          [](auto& f) -> decltype(&f.examples) { return &f.examples; }));
   all.push_back(
       held_key("objective.bounds",
                one_of<enum objective::bounds>({{"clamp", objective::bounds::clamp},
                                                {"reflect", objective::bounds::reflect},
                                                {"resample", objective::bounds::resample}}),
-               "What becomes of a coordinate that leaves the box: it stays at the side, "
-               "is mirrored back, or is drawn anew.",
+               "How a coordinate outside the bounds is handled: clamped to the bound, reflected, "
+               "or resampled.",
                objective_of, [](auto& f) -> decltype(&f.bounds) { return &f.bounds; }));
 }
 
 void add_particle_swarm(std::vector<key>& all) {
   all.push_back(held_key("strategy.particles", whole<std::size_t>(0, 1'000'000),
-                         "Particles of one node; 0: as many as is usual for the optimizer.",
+                         "The population size per node. 0 uses the optimizer's standard size.",
                          strategy_of,
                          [](auto& s) -> decltype(&s.work.particles) { return &s.work.particles; }));
   all.push_back(variant_key());
@@ -126,46 +129,53 @@ void add_particle_swarm(std::vector<key>& all) {
                                          {"everybody", around::everybody},
                                          {"ring", around::ring},
                                          {"adaptive_random", around::adaptive_random}}),
-                         "Who informs whom among the particles of one node.", strategy_of,
+                         "The neighbourhood topology among the particles of one node.", strategy_of,
                          [](auto& s) -> decltype(&s.neighbourhood) { return &s.neighbourhood; }));
   all.push_back(held_key("strategy.informants", whole<std::size_t>(0, 1'000'000),
-                         "Neighbours in a ring, or how many each particle informs; 0: 2 or 3.",
+                         "The number of neighbours in a ring (0 means 2), or the number of "
+                         "particles that each one informs with `adaptive_random` (0 means 3).",
                          strategy_of,
                          [](auto& s) -> decltype(&s.informants) { return &s.informants; }));
   all.push_back(held_key("strategy.inertia", real<double>({0, 10}),
-                         "What is left of the velocity: χ or w, of `inertia` at the start.",
+                         "The constriction coefficient χ or inertia weight w. For the `inertia` "
+                         "variant, this is the initial weight.",
                          strategy_of, [](auto& s) -> decltype(&s.inertia) { return &s.inertia; }));
   all.push_back(held_key("strategy.inertia_end", real<double>({0, 10}),
-                         "Of `inertia`: w at the end of its schedule.", strategy_of,
+                         "`inertia` variant: the final inertia weight.", strategy_of,
                          [](auto& s) -> decltype(&s.inertia_end) { return &s.inertia_end; }));
-  all.push_back(held_key("strategy.inertia_steps", whole<std::uint64_t>(1, count_max),
-                         "Of `inertia`: generations from the one to the other.", strategy_of,
-                         [](auto& s) -> decltype(&s.inertia_steps) { return &s.inertia_steps; }));
-  all.push_back(held_key("strategy.attraction", real<double>({0, 10}),
-                         "How strongly each of the two bests pulls (c).", strategy_of,
-                         [](auto& s) -> decltype(&s.attraction) { return &s.attraction; }));
+  all.push_back(held_key(
+      "strategy.inertia_steps", whole<std::uint64_t>(1, count_max),
+      "`inertia` variant: the number of generations from the initial to the final weight.",
+      strategy_of, [](auto& s) -> decltype(&s.inertia_steps) { return &s.inertia_steps; }));
+  all.push_back(held_key(
+      "strategy.attraction", real<double>({0, 10}),
+      "The acceleration coefficient (c) towards both the personal and the neighbourhood best.",
+      strategy_of, [](auto& s) -> decltype(&s.attraction) { return &s.attraction; }));
   all.push_back(held_key("strategy.velocity_max", real<double>({0, 1e6}),
-                         "Of a coordinate, in widths of the box; 0: no bound.", strategy_of,
+                         "The maximum velocity per coordinate, relative to the width of the search "
+                         "space. 0 means no limit.",
+                         strategy_of,
                          [](auto& s) -> decltype(&s.velocity_max) { return &s.velocity_max; }));
 }
 
 void add_fireflies(std::vector<key>& all) {
   all.push_back(held_key("strategy.randomness", real<double>({0, 1e6}),
-                         "The length of the random step at the start (α).", strategy_of,
+                         "The initial size of the random step (α).", strategy_of,
                          [](auto& s) -> decltype(&s.randomness) { return &s.randomness; }));
   all.push_back(
       held_key("strategy.randomness_decay", real<double>({0, 1, true}),
-               "What it is multiplied by after each generation.", strategy_of,
+               "The factor by which `randomness` decays after each generation.", strategy_of,
                [](auto& s) -> decltype(&s.randomness_decay) { return &s.randomness_decay; }));
   all.push_back(held_key("strategy.attractiveness", real<double>({0, 1e6}),
-                         "Of a firefly at distance 0 (β0).", strategy_of,
+                         "The attractiveness at distance 0 (β0).", strategy_of,
                          [](auto& s) -> decltype(&s.attractiveness) { return &s.attractiveness; }));
-  all.push_back(held_key("strategy.absorption", real<double>({0, 1e6}),
-                         "How it falls with the square of the distance (γ).", strategy_of,
-                         [](auto& s) -> decltype(&s.absorption) { return &s.absorption; }));
+  all.push_back(held_key(
+      "strategy.absorption", real<double>({0, 1e6}),
+      "The light absorption coefficient (γ): how fast attractiveness falls with squared distance.",
+      strategy_of, [](auto& s) -> decltype(&s.absorption) { return &s.absorption; }));
   all.push_back(held_key("strategy.distance_unit", real<double>({0, real_max}),
-                         "What distances and steps are counted in; 0: a tenth of the mean width "
-                         "of the box.",
+                         "The unit of distances and steps. 0 uses the mean distance to the nearest "
+                         "firefly when all are placed at random.",
                          strategy_of,
                          [](auto& s) -> decltype(&s.distance_unit) { return &s.distance_unit; }));
 }
@@ -176,51 +186,58 @@ void add_ants(std::vector<key>& all) {
       "strategy.local_search",
       one_of<search>(
           {{"none", search::none}, {"two_opt", search::two_opt}, {"three_opt", search::three_opt}}),
-      "What shortens each tour before pheromone is left.", strategy_of,
+      "The local search that improves each tour before pheromone is deposited.", strategy_of,
       [](auto& s) -> decltype(&s.local_search) { return &s.local_search; }));
-  all.push_back(
-      held_key("strategy.pheromone_weight", real<double>({0, 100}), "The exponent α.", strategy_of,
-               [](auto& s) -> decltype(&s.pheromone_weight) { return &s.pheromone_weight; }));
-  all.push_back(
-      held_key("strategy.distance_weight", real<double>({0, 100}),
-               "The exponent β; 0: what is usual for the variant.", strategy_of,
-               [](auto& s) -> decltype(&s.distance_weight) { return &s.distance_weight; }));
+  all.push_back(held_key(
+      "strategy.pheromone_weight", real<double>({0, 100}), "The pheromone exponent (α).",
+      strategy_of, [](auto& s) -> decltype(&s.pheromone_weight) { return &s.pheromone_weight; }));
+  all.push_back(held_key(
+      "strategy.distance_weight", real<double>({0, 100}),
+      "The distance heuristic's exponent (β). 0 uses the variant's standard value.", strategy_of,
+      [](auto& s) -> decltype(&s.distance_weight) { return &s.distance_weight; }));
   all.push_back(held_key("strategy.evaporation", real<double>({0, 1}),
-                         "ρ; 0: what is usual for the variant.", strategy_of,
+                         "The pheromone evaporation rate (ρ). 0 uses the variant's standard value.",
+                         strategy_of,
                          [](auto& s) -> decltype(&s.evaporation) { return &s.evaporation; }));
   all.push_back(held_key("strategy.exploitation", fraction<double>(),
-                         "Colony system: how often the best edge is taken (q0).", strategy_of,
+                         "Ant colony system: the probability of taking the best edge (q0).",
+                         strategy_of,
                          [](auto& s) -> decltype(&s.exploitation) { return &s.exploitation; }));
+  all.push_back(held_key(
+      "strategy.local_evaporation", fraction<double>(),
+      "Ant colony system: the evaporation rate of the local pheromone update (ξ).", strategy_of,
+      [](auto& s) -> decltype(&s.local_evaporation) { return &s.local_evaporation; }));
   all.push_back(
-      held_key("strategy.local_evaporation", fraction<double>(),
-               "Colony system: what a step takes off its edge (ξ).", strategy_of,
-               [](auto& s) -> decltype(&s.local_evaporation) { return &s.local_evaporation; }));
-  all.push_back(held_key("strategy.elitists", whole<std::size_t>(0, 1'000'000),
-                         "Elitist: how often the best tour counts; 0: once per city.", strategy_of,
-                         [](auto& s) -> decltype(&s.elitists) { return &s.elitists; }));
+      held_key("strategy.elitists", whole<std::size_t>(0, 1'000'000),
+               "Elitist variant: the weight of the best tour. 0 means the number of cities.",
+               strategy_of, [](auto& s) -> decltype(&s.elitists) { return &s.elitists; }));
   all.push_back(held_key("strategy.ranks", whole<std::size_t>(1, 1'000'000),
-                         "Rank-based: how many tours leave pheromone.", strategy_of,
-                         [](auto& s) -> decltype(&s.ranks) { return &s.ranks; }));
-  all.push_back(held_key("strategy.candidates", whole<std::size_t>(1, 1'000'000),
-                         "Nearest cities that are looked at first.", strategy_of,
-                         [](auto& s) -> decltype(&s.candidates) { return &s.candidates; }));
+                         "Rank-based variant: the number of tours that deposit pheromone.",
+                         strategy_of, [](auto& s) -> decltype(&s.ranks) { return &s.ranks; }));
+  all.push_back(
+      held_key("strategy.candidates", whole<std::size_t>(1, 1'000'000),
+               "The size of the candidate list: the nearest cities, which are considered first.",
+               strategy_of, [](auto& s) -> decltype(&s.candidates) { return &s.candidates; }));
 }
 
 void add_others(std::vector<key>& all) {
   all.push_back(held_key("strategy.weight", real<double>({0, 10, true}),
-                         "What a difference is multiplied by (F).", strategy_of,
+                         "The differential weight (F).", strategy_of,
                          [](auto& s) -> decltype(&s.weight) { return &s.weight; }));
   all.push_back(held_key("strategy.crossover", fraction<double>(),
-                         "How often a coordinate comes from the mutant (CR).", strategy_of,
+                         "The crossover probability (CR).", strategy_of,
                          [](auto& s) -> decltype(&s.crossover) { return &s.crossover; }));
-  all.push_back(held_key("strategy.step", real<double>({0, 10, true}),
-                         "Deviation of a coordinate at the start, in widths of the box.",
-                         strategy_of, [](auto& s) -> decltype(&s.step) { return &s.step; }));
-  all.push_back(held_key("strategy.limit", whole<std::size_t>(0, count_max),
-                         "Trials before a source is left; 0: particles times coordinates.",
-                         strategy_of, [](auto& s) -> decltype(&s.limit) { return &s.limit; }));
+  all.push_back(held_key(
+      "strategy.step", real<double>({0, 10, true}),
+      "The initial standard deviation per coordinate, relative to the width of the search space.",
+      strategy_of, [](auto& s) -> decltype(&s.step) { return &s.step; }));
+  all.push_back(held_key(
+      "strategy.limit", whole<std::size_t>(0, count_max),
+      "The number of failed trials before a food source is abandoned. 0 means sources × dimension.",
+      strategy_of, [](auto& s) -> decltype(&s.limit) { return &s.limit; }));
   all.push_back(held_key("strategy.generations", whole<std::uint64_t>(1, count_max),
-                         "Over which the wolves close in.", strategy_of,
+                         "The number of generations over which the search radius shrinks to zero.",
+                         strategy_of,
                          [](auto& s) -> decltype(&s.generations) { return &s.generations; }));
 }
 

@@ -121,8 +121,7 @@ TEST_CASE("the reference and the keys of the environment know kinds of the progr
   const installed mine(with_net());
   const auto text = deploy::reference_markdown();
   CHECK(text.find("| `my_net` | one hidden layer |") != text.npos);
-  CHECK(text.find("| `width` | whole number | 1 … 100 | `12` | my_net | Hidden units. |") !=
-        text.npos);
+  CHECK(text.find("| `width` | integer | 1 … 100 | `12` | my_net | Hidden units. |") != text.npos);
   const char* const environment[] = {"STARLING_MODEL_WIDTH=7", nullptr};
   CHECK(deploy::environment_overrides(environment));
 }
