@@ -170,5 +170,6 @@ nav:
           - docs/decisions/0012-jobs.md
           - docs/decisions/0013-snapshots-on-virtual-time.md
           - docs/decisions/0014-python-through-the-stable-abi.md
+          - docs/decisions/0015-layout.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md
