@@ -14,15 +14,15 @@ namespace {
 
 using nlohmann::json;
 using ordered = nlohmann::ordered_json;
-using kind = audit_record::kind;
+using audit_kind = audit_record::kind;
 
 constexpr std::size_t line_bytes_max = 4096;
 
 ordered to_object(const audit_record& r) {
   ordered out = {{"what", std::string(to_string(r.what))}, {"round", r.round}};
-  if (r.what != kind::rule_in_force) out["by"] = r.by.value;
+  if (r.what != audit_kind::rule_in_force) out["by"] = r.by.value;
   out["rule"] = printable(r.rule);
-  if (r.what == kind::refused || r.what == kind::unused) {
+  if (r.what == audit_kind::refused || r.what == audit_kind::unused) {
     out["peer"] = r.peer.value;
     out["why"] = std::string(messages::to_string(r.why));
     out["measured"] = json_number<ordered>(r.measured);
@@ -45,8 +45,9 @@ std::optional<std::size_t> index_of(const std::array<std::string_view, N>& names
 /// Throws json::exception where a member is missing or of another type.
 std::optional<audit_record> to_record(const json& line) {
   constexpr std::array<std::string_view, 6> kinds = {
-      to_string(kind::rule_in_force),  to_string(kind::refused),     to_string(kind::round_failed),
-      to_string(kind::guarantee_lost), to_string(kind::two_commits), to_string(kind::unused)};
+      to_string(audit_kind::rule_in_force), to_string(audit_kind::refused),
+      to_string(audit_kind::round_failed),  to_string(audit_kind::guarantee_lost),
+      to_string(audit_kind::two_commits),   to_string(audit_kind::unused)};
   const auto real = [&](const char* key) {
     return line.at(key).is_null() ? std::numeric_limits<double>::quiet_NaN()
                                   : line.at(key).get<double>();
@@ -54,11 +55,11 @@ std::optional<audit_record> to_record(const json& line) {
   const auto what = index_of(kinds, line.at("what").get<std::string>());
   if (!what) return std::nullopt;
   audit_record r;
-  r.what = static_cast<kind>(*what);
+  r.what = static_cast<audit_kind>(*what);
   r.round = line.at("round").get<std::uint64_t>();
   r.rule = line.at("rule").get<std::string>();
-  if (r.what != kind::rule_in_force) r.by.value = line.at("by").get<std::uint32_t>();
-  if (r.what != kind::refused && r.what != kind::unused) {
+  if (r.what != audit_kind::rule_in_force) r.by.value = line.at("by").get<std::uint32_t>();
+  if (r.what != audit_kind::refused && r.what != audit_kind::unused) {
     r.detail = line.at("detail").get<std::string>();
     return r;
   }
@@ -66,7 +67,8 @@ std::optional<audit_record> to_record(const json& line) {
   if (!why) return std::nullopt;
   r.peer.value = line.at("peer").get<std::uint32_t>();
   r.why = static_cast<messages::refusal>(*why);
-  r.what = is_unused(r.why) ? kind::unused : kind::refused;  // older files know no difference
+  r.what = is_unused(r.why) ? audit_kind::unused
+                            : audit_kind::refused;  // older files know no difference
   r.measured = real("measured");
   r.limit = real("limit");
   return r;

@@ -24,7 +24,7 @@ std::string count(std::uint64_t n) {
 }
 
 /// A bar that is filled in eighths of a cell.
-std::string bar(double share, std::size_t cells) {
+std::string progress_bar(double share, std::size_t cells) {
   constexpr std::array<const char*, 8> eighths = {" ", "▏", "▎", "▍", "▌", "▋", "▊", "▉"};
   const auto filled =
       static_cast<std::size_t>(std::clamp(share, 0.0, 1.0) * static_cast<double>(cells * 8));
@@ -178,7 +178,7 @@ std::string progress::bar_line(const round_report& report, std::uint64_t rounds_
   const bool wide = columns_of(fitted(all, room)) + cells_max + 1 <= room;
   const std::size_t cells = wide ? cells_max : cells_max / 2;
   const double share = static_cast<double>(report.round) / static_cast<double>(rounds_max);
-  return bar(share, cells) + ' ' + fitted(all, room - cells - 1);
+  return progress_bar(share, cells) + ' ' + fitted(all, room - cells - 1);
 }
 
 void progress::finish(const run_result& result, std::string_view diagnosis) {

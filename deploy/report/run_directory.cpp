@@ -18,7 +18,7 @@ namespace {
 
 namespace fs = std::filesystem;
 using messages::failure;
-using outcome = messages::result<fs::path, std::string>;
+using write_result = messages::result<fs::path, std::string>;
 
 /// Empty where the file is missing.
 messages::result<std::string, std::string> read_if_present(const fs::path& path) {
@@ -64,7 +64,7 @@ std::optional<std::string> take_objective(const fs::path& path, report_input& ou
 
 }  // namespace
 
-outcome write_whole(const fs::path& path, std::string_view content) {
+write_result write_whole(const fs::path& path, std::string_view content) {
   actors::pending_file next(path);
   auto problem = next.write(content);
   if (problem.empty()) problem = next.publish(true);
@@ -72,7 +72,7 @@ outcome write_whole(const fs::path& path, std::string_view content) {
   return path;
 }
 
-outcome write_run_directory(const fs::path& directory, const report_input& input) {
+write_result write_run_directory(const fs::path& directory, const report_input& input) {
   std::error_code error;
   fs::create_directories(directory, error);
   if (!error && !fs::is_directory(directory, error) && !error) {
@@ -145,7 +145,7 @@ messages::result<std::vector<report_input>, std::string> read_compared(
   return out;
 }
 
-outcome redraw_report(const fs::path& directory) {
+write_result redraw_report(const fs::path& directory) {
   const auto input = read_run_directory(directory);
   if (!input) return failure{input.error()};
   return write_whole(directory / "report.html", html_report(*input));

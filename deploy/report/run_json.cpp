@@ -87,7 +87,7 @@ refusal_counts refused_in_all(const run_result& result) {
   return sum;
 }
 
-ordered head(const run_result& result, std::string_view diagnosis) {
+ordered summary_json(const run_result& result, std::string_view diagnosis) {
   ordered out = {{"name", printable(result.name)},
                  {"seed", result.seed},
                  // Many readers round a number above 2^53.
@@ -296,7 +296,7 @@ void read_head(object_reader& in, run_result& out) {
 }  // namespace
 
 std::string to_json(const run_result& result, std::string_view diagnosis) {
-  std::string text = head(result, diagnosis).dump(2);
+  std::string text = summary_json(result, diagnosis).dump(2);
   text.erase(text.size() - 2);  // "\n}"
   const auto by_peer = [&](const char* open, bool wanted(const refusal_counts&), auto&& counts_of) {
     std::map<node_id, refusal_counts> some;

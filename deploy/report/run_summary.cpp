@@ -56,7 +56,7 @@ refusal_counts counts_of(const run_result& result) {
 }
 
 /// "ant.csv 93.5 %, bee.csv 81.2 %; 90.1 % of all", the least good first.
-std::string by_member(const held_out_figures& f) {
+std::string by_member_text(const held_out_figures& f) {
   constexpr std::size_t shown_max = 4;
   const bool classes = !f.labels.empty();
   std::vector<std::pair<double, std::string>> all;
@@ -192,7 +192,7 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
     line(printable(name), summary_text(measure::real, value));
   }
   if (result.held_out && !result.held_out->members.empty()) {
-    line("members", by_member(*result.held_out));
+    line("members", by_member_text(*result.held_out));
   }
   if (!result.personal.empty()) line("personal", own_beside_joint(result.personal));
   for (const auto& [name, counted] : result.agents)

@@ -21,7 +21,7 @@ double sort_key(const sweep_run& run) {
 }
 
 /// Shortest text that reads back as the same number.
-std::string number(double value) {
+std::string number_cell(double value) {
   if (!std::isfinite(value)) return "";
   std::array<char, 32> buffer{};
   return {buffer.data(), std::to_chars(buffer.data(), buffer.data() + buffer.size(), value).ptr};
@@ -79,10 +79,10 @@ std::string sweep_csv(const sweep& s) {
       continue;
     }
     const auto& r = run.found->result;
-    text += ',' + number(r.loss) + ',' + number(r.accuracy) + ',' + number(r.accuracy_min) + ',' +
-            std::to_string(r.rounds) + ',' +
+    text += ',' + number_cell(r.loss) + ',' + number_cell(r.accuracy) + ',' +
+            number_cell(r.accuracy_min) + ',' + std::to_string(r.rounds) + ',' +
             (r.best_round > 0 ? std::to_string(r.best_round) : std::string()) + ',' +
-            std::string(to_string(r.stopped_by)) + ',' + number(r.seconds) + '\n';
+            std::string(to_string(r.stopped_by)) + ',' + number_cell(r.seconds) + '\n';
   }
   return text;
 }

@@ -8,7 +8,7 @@
 namespace starling::deploy {
 namespace {
 
-std::size_t width(const std::string& text) {
+std::size_t printed_width(const std::string& text) {
   constexpr unsigned continuation_mask = 0xc0;
   constexpr unsigned continuation = 0x80;
   return static_cast<std::size_t>(std::ranges::count_if(text, [](char c) {
@@ -23,7 +23,7 @@ std::string text_table(const std::vector<std::vector<std::string>>& rows) {
   for (const auto& row : rows) {
     widths.resize(std::max(widths.size(), row.size()));
     for (std::size_t i = 0; i < row.size(); ++i) {
-      widths[i] = std::max(widths[i], width(printable(row[i])));
+      widths[i] = std::max(widths[i], printed_width(printable(row[i])));
     }
   }
   std::string text;
@@ -31,7 +31,7 @@ std::string text_table(const std::vector<std::vector<std::string>>& rows) {
     std::string line;
     for (std::size_t i = 0; i < row.size(); ++i) {
       const std::string cell = printable(row[i]);
-      line += cell + std::string(widths[i] - width(cell) + 2, ' ');
+      line += cell + std::string(widths[i] - printed_width(cell) + 2, ' ');
     }
     line.erase(line.find_last_not_of(' ') + 1);
     text += line + '\n';

@@ -19,7 +19,7 @@ namespace {
 using text_rows = std::vector<std::vector<std::string>>;
 
 constexpr std::size_t matrix_classes_max = 20;  // wider ones fit no terminal
-constexpr std::size_t mistakes_max = 20;
+constexpr std::size_t listed_mistakes_max = 20;
 
 std::uint64_t right_in(const held_out_figures& f) {
   std::uint64_t right = 0;
@@ -53,7 +53,7 @@ text_rows class_rows(const held_out_figures& f) {
   return out;
 }
 
-std::string matrix(const held_out_figures& f) {
+std::string matrix_text(const held_out_figures& f) {
   const std::size_t n = f.labels.size();
   text_rows out{{"true class"}};
   for (const auto& label : f.labels) out[0].push_back(label.name);
@@ -65,7 +65,7 @@ std::string matrix(const held_out_figures& f) {
 }
 
 /// Of more classes than a matrix has room for, the most frequent.
-std::string mistakes(const held_out_figures& f) {
+std::string mistakes_text(const held_out_figures& f) {
   const std::size_t n = f.labels.size();
   std::vector<std::size_t> wrong;
   for (std::size_t i = 0; i < f.confusion.size(); ++i) {
@@ -74,7 +74,7 @@ std::string mistakes(const held_out_figures& f) {
   if (wrong.empty()) return "";
   std::ranges::stable_sort(wrong, std::greater(), [&](std::size_t i) { return f.confusion[i]; });
   text_rows out{{"true class", "taken for", "rows"}};
-  for (std::size_t k = 0; k < std::min(wrong.size(), mistakes_max); ++k) {
+  for (std::size_t k = 0; k < std::min(wrong.size(), listed_mistakes_max); ++k) {
     const std::size_t i = wrong[k];
     out.push_back({f.labels[i / n].name, f.labels[i % n].name, grouped(f.confusion[i])});
   }
@@ -100,7 +100,7 @@ std::string ranking_tables(const held_out_figures& f) {
          describe(measure::real, f.best_f1.threshold) + "):\n" + text_table(points);
 }
 
-std::string errors(const held_out_figures& f) {
+std::string errors_text(const held_out_figures& f) {
   text_rows out{{"of the rows", "off by at most"}};
   for (const auto& q : f.errors) {
     out.push_back({fixed(100 * q.share, 0) + " %", describe(measure::real, q.error)});
@@ -116,7 +116,7 @@ std::string to_text(const optimizers::judgement& of) {
   const auto& f = *of.figures;
   std::string out = rows(f.examples);
   if (of.left_out > 0) out += " (" + grouped(of.left_out) + " more without a known label)";
-  if (f.labels.empty()) return out + ": " + errors(f);
+  if (f.labels.empty()) return out + ": " + errors_text(f);
   const auto right = right_in(f);
   out += ": accuracy " + share(right, f.examples) + ", " + grouped(right) + " right";
   if (f.threshold > 0) {
@@ -125,7 +125,7 @@ std::string to_text(const optimizers::judgement& of) {
   }
   out += "\n\n" + text_table(class_rows(f));
   if (f.confusion.empty()) return out;
-  return out + (f.labels.size() <= matrix_classes_max ? matrix(f) : mistakes(f)) +
+  return out + (f.labels.size() <= matrix_classes_max ? matrix_text(f) : mistakes_text(f)) +
          ranking_tables(f);
 }
 

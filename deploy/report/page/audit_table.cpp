@@ -15,12 +15,12 @@ namespace starling::deploy {
 
 namespace {
 
-using kind = audit_record::kind;
+using audit_kind = audit_record::kind;
 
-constexpr std::size_t rows_max = 40;
+constexpr std::size_t audit_rows_max = 40;
 constexpr std::size_t sentences_max = 12;
 
-struct row {
+struct audit_row {
   const audit_record* last = nullptr;
   std::uint64_t count = 0;
 };
@@ -32,32 +32,32 @@ std::string measured(const audit_record& r) {
 }
 
 /// Those that are only stale come last: asynchronous rounds have one for nearly every peer.
-std::vector<row> most_frequent(const run_result& result) {
-  std::map<std::tuple<std::uint32_t, messages::refusal, std::string>, row> by_reason;
+std::vector<audit_row> most_frequent(const run_result& result) {
+  std::map<std::tuple<std::uint32_t, messages::refusal, std::string>, audit_row> by_reason;
   for (const audit_record& r : result.audit) {
-    if (r.what != kind::refused) continue;
-    row& one = by_reason[{r.peer.value, r.why, r.rule}];
+    if (r.what != audit_kind::refused) continue;
+    audit_row& one = by_reason[{r.peer.value, r.why, r.rule}];
     one.last = &r;
     ++one.count;
   }
-  std::vector<row> rows;
+  std::vector<audit_row> rows;
   for (const auto& [key, one] : by_reason) rows.push_back(one);
-  const auto rank = [](const row& r) {
+  const auto rank = [](const audit_row& r) {
     return std::pair(r.last->why != messages::refusal::stale, r.count);
   };
   std::stable_sort(rows.begin(), rows.end(),
-                   [&](const row& a, const row& b) { return rank(a) > rank(b); });
+                   [&](const audit_row& a, const audit_row& b) { return rank(a) > rank(b); });
   return rows;
 }
 
 std::string sentence(const audit_record& r) {
   const std::string detail = escaped(printable(r.detail));
   switch (r.what) {
-    case kind::rule_in_force:
+    case audit_kind::rule_in_force:
       return "<b>" + escaped(printable(r.rule)) + "</b> combines, " + detail;
-    case kind::guarantee_lost:
+    case audit_kind::guarantee_lost:
       return "<b>the guarantee is gone</b>: " + detail;
-    case kind::two_commits:
+    case audit_kind::two_commits:
       return "<b>two models were committed</b>: member " + std::to_string(r.by.value) + " " +
              detail;
     default:
@@ -70,7 +70,7 @@ std::string sentences(const run_result& result) {
   std::size_t count = 0;
   std::size_t more = 0;
   for (const audit_record& r : result.audit) {
-    if (r.what == kind::refused || r.what == kind::unused) continue;
+    if (r.what == audit_kind::refused || r.what == audit_kind::unused) continue;
     if (++count > sentences_max) {
       ++more;
       continue;
@@ -98,7 +98,7 @@ std::string not_needed(const run_result& result) {
 
 std::string audit_figure(const run_result& result) {
   if (result.audit.empty()) return "";
-  const std::vector<row> rows = most_frequent(result);
+  const std::vector<audit_row> rows = most_frequent(result);
   std::string out =
       "<figure class=\"wide\"><figcaption><h2>Rules and refusals</h2><p>Which rule combined, and "
       "each refusal by peer, reason and rule, with what was measured the last time.</p>"
@@ -112,7 +112,7 @@ std::string audit_figure(const run_result& result) {
       "<div class=\"scroll\"><table "
       "class=\"audit\"><thead><tr><th>Peer</th><th>Reason</th><th>Rule</th><th>Times</th>"
       "<th>Last round</th><th>By</th><th>Measured</th><th>Limit</th></tr></thead><tbody>";
-  for (std::size_t i = 0; i < std::min(rows.size(), rows_max); ++i) {
+  for (std::size_t i = 0; i < std::min(rows.size(), audit_rows_max); ++i) {
     const audit_record& r = *rows[i].last;
     out += "<tr><td>" + escaped(node_label(result, r.peer.value)) + "</td><td>" +
            std::string(messages::to_string(r.why)) + "</td><td>" + escaped(printable(r.rule)) +
@@ -123,8 +123,8 @@ std::string audit_figure(const run_result& result) {
   if (const auto others = not_needed(result); !others.empty()) {
     out += "<p class=\"remark\">" + others + "</p>";
   }
-  if (rows.size() > rows_max) {
-    out += "<p class=\"remark\">" + grouped(rows.size() - rows_max) +
+  if (rows.size() > audit_rows_max) {
+    out += "<p class=\"remark\">" + grouped(rows.size() - audit_rows_max) +
            " rarer rows are in <code>audit.jsonl</code>.</p>";
   }
   if (result.audit_left_out > 0) {

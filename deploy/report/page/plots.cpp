@@ -11,13 +11,13 @@ namespace starling::deploy {
 
 namespace {
 
-constexpr double width = 560;
-constexpr double height = 262;
+constexpr double plot_width = 560;
+constexpr double plot_height = 262;
 constexpr double top = 12;
 constexpr double bottom = 218;
 constexpr double right = 546;
-constexpr double character = 6.3;  // px of an axis label's character, on average
-constexpr double nan = std::numeric_limits<double>::quiet_NaN();
+constexpr double character_width = 6.3;  // px of an axis label's character, on average
+constexpr double no_value = std::numeric_limits<double>::quiet_NaN();
 
 /// Length of UTF-8 text in characters.
 std::size_t characters(std::string_view text) {
@@ -35,7 +35,7 @@ class frame {
         title_(x.title) {
     std::size_t longest = 0;
     for (const tick& t : y_.ticks()) longest = std::max(longest, characters(t.label));
-    left_ = std::min(16 + character * static_cast<double>(longest), 120.0);
+    left_ = std::min(16 + character_width * static_cast<double>(longest), 120.0);
   }
 
   [[nodiscard]] double x(double value) const {
@@ -149,7 +149,7 @@ std::string draw_line(const frame& area, const abscissa& x, const series& line) 
 std::string draw_band(const frame& area, const abscissa& x, const series& low, const series& high) {
   std::vector<double> both = low.values;
   for (std::size_t i = 0; i < both.size(); ++i)
-    both[i] += i < high.values.size() ? high.values[i] : nan;
+    both[i] += i < high.values.size() ? high.values[i] : no_value;
   std::string out = "<g class=\"" + low.tone + "\">";
   for (const auto& run : unbroken(x, both)) {
     if (run.size() == 1) {
@@ -186,7 +186,7 @@ nlohmann::json hover_points(const frame& area, const abscissa& x, const std::vec
 }
 
 std::string open_svg(const std::string& name, double h, const std::string& attributes) {
-  return "<svg viewBox=\"0 0 " + px(width) + " " + px(h) + "\" role=\"img\" aria-label=\"" +
+  return "<svg viewBox=\"0 0 " + px(plot_width) + " " + px(h) + "\" role=\"img\" aria-label=\"" +
          escaped(name) + "\"" + attributes + ">";
 }
 
@@ -226,7 +226,7 @@ std::string draw(const line_plot& plot) {
     shown.push_back(*plot.band_low);
     shown.push_back(*plot.band_high);
   }
-  std::string out = open_svg(plot.name, height,
+  std::string out = open_svg(plot.name, plot_height,
                              hover_attribute(hover_points(area, plot.x, shown, plot.y.unit, true)));
   out += area.draw_axes();
   if (plot.band_low && plot.band_high) {
@@ -248,7 +248,7 @@ std::string draw(const bar_plot& plot) {
   if (plot.x.at.empty()) return nothing("No round was closed.");
   if (highest <= 0) return nothing("Nothing to show: zero in every round.");
   const frame area(plot.x, axis(0, highest, plot.y));
-  std::string out = open_svg(plot.name, height,
+  std::string out = open_svg(plot.name, plot_height,
                              hover_attribute(hover_points(area, plot.x, plot.stacks, plot.y.unit,
                                                           plot.stacks.size() == 1)));
   out += area.draw_axes();
@@ -282,7 +282,7 @@ std::string draw(const row_plot& plot) {
   }
   const axis scale(
       0, highest, {.unit = measure::count, .ticks_max = 5, .from_zero = true, .whole_steps = true});
-  const double left = std::min(18 + character * static_cast<double>(longest), 180.0);
+  const double left = std::min(18 + character_width * static_cast<double>(longest), 180.0);
   const double span = right - 44 - left;
   const double floor = 8 + pitch * static_cast<double>(plot.rows.size());
   std::string out = open_svg(plot.name, floor + 26, " class=\"rows\"");

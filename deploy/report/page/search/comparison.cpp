@@ -19,7 +19,7 @@ namespace starling::deploy {
 namespace {
 
 constexpr std::size_t places_max = 300;
-constexpr double nan = std::numeric_limits<double>::quiet_NaN();
+constexpr double not_reached = std::numeric_limits<double>::quiet_NaN();
 
 /// What a run had reached, and by when.
 struct curve {
@@ -101,7 +101,8 @@ std::vector<double> reached_by(const curve& c, const std::vector<double>& places
   for (const double place : places) {
     const auto after = std::upper_bound(c.at.begin(), c.at.end(), place);
     const bool within = after != c.at.begin() && place <= c.at.back();
-    out.push_back(within ? c.reached[static_cast<std::size_t>(after - c.at.begin()) - 1] : nan);
+    out.push_back(within ? c.reached[static_cast<std::size_t>(after - c.at.begin()) - 1]
+                         : not_reached);
   }
   return out;
 }
@@ -186,9 +187,9 @@ std::string comparison_figure(const compared_runs& runs, const std::string& titl
     const std::string tone = "run" + std::to_string(i);
     plot.lines.push_back({names[i], tone, reached_by(curves[i], plot.x.at)});
     legend.push_back(
-        {tone,
-         names[i] + " " +
-             describe(measure::real, curves[i].reached.empty() ? nan : curves[i].reached.back())});
+        {tone, names[i] + " " +
+                   describe(measure::real,
+                            curves[i].reached.empty() ? not_reached : curves[i].reached.back())});
   }
   return figure_block(title, sentence_for(of_particles, minimum), draw_legend(legend), draw(plot));
 }

@@ -13,32 +13,33 @@ namespace {
 constexpr double outside = std::numeric_limits<double>::infinity();
 
 /// The sides of a cell, counter-clockwise; `none` ends a list.
-enum side : unsigned char { bottom, right, top, left, none };
+enum cell_side : unsigned char { bottom_side, right_side, top_side, left_side, none };
 struct segment {
-  side from = none;
-  side to = none;
+  cell_side from = none;
+  cell_side to = none;
 };
 
 /// By which corners are inside: 1 lower left, 2 lower right, 4 upper right, 8 upper left. A segment
 /// has the inside on its left. Saddles, 5 and 10, are entered with their inside apart.
-constexpr std::array<std::array<segment, 2>, 16> segments = {{{{}},
-                                                              {{{bottom, left}}},
-                                                              {{{right, bottom}}},
-                                                              {{{right, left}}},
-                                                              {{{top, right}}},
-                                                              {{{bottom, left}, {top, right}}},
-                                                              {{{top, bottom}}},
-                                                              {{{top, left}}},
-                                                              {{{left, top}}},
-                                                              {{{bottom, top}}},
-                                                              {{{right, bottom}, {left, top}}},
-                                                              {{{right, top}}},
-                                                              {{{left, right}}},
-                                                              {{{bottom, right}}},
-                                                              {{{left, bottom}}},
-                                                              {{}}}};
-constexpr std::array<segment, 2> joined_5 = {{{bottom, right}, {top, left}}};
-constexpr std::array<segment, 2> joined_10 = {{{right, top}, {left, bottom}}};
+constexpr std::array<std::array<segment, 2>, 16> segments = {
+    {{{}},
+     {{{bottom_side, left_side}}},
+     {{{right_side, bottom_side}}},
+     {{{right_side, left_side}}},
+     {{{top_side, right_side}}},
+     {{{bottom_side, left_side}, {top_side, right_side}}},
+     {{{top_side, bottom_side}}},
+     {{{top_side, left_side}}},
+     {{{left_side, top_side}}},
+     {{{bottom_side, top_side}}},
+     {{{right_side, bottom_side}, {left_side, top_side}}},
+     {{{right_side, top_side}}},
+     {{{left_side, right_side}}},
+     {{{bottom_side, right_side}}},
+     {{{left_side, bottom_side}}},
+     {{}}}};
+constexpr std::array<segment, 2> joined_5 = {{{bottom_side, right_side}, {top_side, left_side}}};
+constexpr std::array<segment, 2> joined_10 = {{{right_side, top_side}, {left_side, bottom_side}}};
 
 /// The grid within a frame of what is outside, and the lines that cross it at one level.
 class marcher {
@@ -78,10 +79,10 @@ class marcher {
 
   /// The edge on one side of a cell: twice the number of its lower or left end, one more where it
   /// goes upwards.
-  [[nodiscard]] std::size_t edge(std::size_t column, std::size_t row, side of) const {
-    if (of == top) ++row;
-    if (of == right) ++column;
-    return 2 * (row * columns_ + column) + (of == left || of == right ? 1 : 0);
+  [[nodiscard]] std::size_t edge(std::size_t column, std::size_t row, cell_side of) const {
+    if (of == top_side) ++row;
+    if (of == right_side) ++column;
+    return 2 * (row * columns_ + column) + (of == left_side || of == right_side ? 1 : 0);
   }
 
   void cross(std::size_t column, std::size_t row) {

@@ -17,7 +17,7 @@ constexpr double path_width = 560;
 constexpr double path_height = 512;
 constexpr double square_left = 64;
 constexpr double square_top = 8;
-constexpr double side = 472;
+constexpr double square_side = 472;
 constexpr std::size_t frames_max = 240;
 constexpr std::size_t positions_max = 50'000;
 constexpr std::size_t trail_frames = 3;
@@ -35,13 +35,14 @@ struct point {
   long y = 0;
 };
 
-point place(double across, double upwards) {
-  return {std::lround(10 * (square_left + across * side)),
-          std::lround(10 * (square_top + side - upwards * side))};
+point point_in_square(double across, double upwards) {
+  return {std::lround(10 * (square_left + across * square_side)),
+          std::lround(10 * (square_top + square_side - upwards * square_side))};
 }
 
 point place_in(const value_grid& grid, double x, double y) {
-  return place(share_of(x, grid.low[0], grid.high[0]), share_of(y, grid.low[1], grid.high[1]));
+  return point_in_square(share_of(x, grid.low[0], grid.high[0]),
+                         share_of(y, grid.low[1], grid.high[1]));
 }
 
 /// All rings in one path, in tenths of pixels, each place from the one before.
@@ -53,7 +54,7 @@ std::string path_of(const value_grid& grid, const std::vector<grid_ring>& rings)
     point last;
     bool begun = false;
     for (const grid_place& at : ring) {
-      const point p = place(at.column / columns, at.row / rows);
+      const point p = point_in_square(at.column / columns, at.row / rows);
       if (begun && p.x == last.x && p.y == last.y) continue;
       const std::string dy = std::to_string(begun ? p.y - last.y : p.y);
       out += begun ? "l" : "M";
@@ -77,20 +78,20 @@ std::string draw_contours(const value_grid& grid) {
 }
 
 std::string draw_sides(const value_grid& grid) {
-  std::string out = svg_rect(square_left, square_top, side, side, "sides");
+  std::string out = svg_rect(square_left, square_top, square_side, square_side, "sides");
   for (std::size_t i = 0; i < 2; ++i) {
     const axis scale(grid.low[i], grid.high[i], {.unit = measure::real, .ticks_max = 6});
     for (const tick& t : scale.ticks()) {
       if (t.value < grid.low[i] || t.value > grid.high[i]) continue;
-      const double at = share_of(t.value, grid.low[i], grid.high[i]) * side;
+      const double at = share_of(t.value, grid.low[i], grid.high[i]) * square_side;
       if (i == 0) {
-        out += svg_line(square_left + at, square_top + side, square_left + at,
-                        square_top + side + 4, "base");
-        out += svg_text(square_left + at, square_top + side + 18, "tick mid", t.label);
+        out += svg_line(square_left + at, square_top + square_side, square_left + at,
+                        square_top + square_side + 4, "base");
+        out += svg_text(square_left + at, square_top + square_side + 18, "tick mid", t.label);
       } else {
-        out += svg_line(square_left - 4, square_top + side - at, square_left,
-                        square_top + side - at, "base");
-        out += svg_text(square_left - 8, square_top + side - at + 3.8, "tick end", t.label);
+        out += svg_line(square_left - 4, square_top + square_side - at, square_left,
+                        square_top + square_side - at, "base");
+        out += svg_text(square_left - 8, square_top + square_side - at + 3.8, "tick end", t.label);
       }
     }
   }

@@ -11,8 +11,8 @@ namespace starling::deploy {
 
 namespace {
 
-constexpr double width = 560;
-constexpr double height = 480;
+constexpr double tour_width = 560;
+constexpr double tour_height = 480;
 constexpr double margin = 12;
 constexpr std::size_t dots_max = 2000;
 
@@ -30,15 +30,15 @@ class map {
       middle_[axis] = low / 2 + high / 2;
       half_[axis] = high / 2 - low / 2;
     }
-    constexpr std::array<double, 2> room = {width / 2 - margin, height / 2 - margin};
+    constexpr std::array<double, 2> room = {tour_width / 2 - margin, tour_height / 2 - margin};
     unit_ = std::max({half_[0] / room[0], half_[1] / room[1], 1e-300});
   }
 
   [[nodiscard]] std::string x(std::size_t city) const {
-    return px(width / 2 + (cities_[2 * city] - middle_[0]) / unit_);
+    return px(tour_width / 2 + (cities_[2 * city] - middle_[0]) / unit_);
   }
   [[nodiscard]] std::string y(std::size_t city) const {
-    return px(height / 2 - (cities_[2 * city + 1] - middle_[1]) / unit_);
+    return px(tour_height / 2 - (cities_[2 * city + 1] - middle_[1]) / unit_);
   }
 
  private:
@@ -51,7 +51,7 @@ class map {
 std::string drawn(const std::vector<double>& cities, const std::vector<std::uint32_t>& tour,
                   const std::string& title) {
   const map at(cities);
-  std::string out = "<svg viewBox=\"0 0 " + px(width) + " " + px(height) +
+  std::string out = "<svg viewBox=\"0 0 " + px(tour_width) + " " + px(tour_height) +
                     "\" role=\"img\" aria-label=\"" + escaped(title) +
                     "\"><g class=\"accent\"><polygon class=\"tour\" points=\"";
   for (const std::uint32_t city : tour) {
