@@ -75,7 +75,6 @@ starling_library(actors
     membership/rumours/rumour_seal.cpp
     membership/rumours/suspicion_timeout.cpp
     membership/wire/member_line.cpp
-    metrics/http_answer.cpp
     node/leaf.cpp
     node/node.cpp
     node/node_catch_up.cpp
@@ -151,7 +150,7 @@ starling_library(actors
     metrics/agent_metrics_driver.cpp
     metrics/checkpoint_metrics_driver.cpp
     metrics/host_metrics_driver.cpp
-    metrics/http_server_driver.cpp
+    metrics/metrics_site.cpp
     metrics/metrics_page_driver.cpp
     metrics/swarm_metrics_driver.cpp
     node/member_actor.cpp

@@ -99,6 +99,7 @@ starling_library(deploy
     experiments/sweep/sweep_page.cpp
     experiments/sweep/sweep_results.cpp
     experiments/sweep/variations.cpp
+    server/api/json_parser.cpp
     server/api/web_json.cpp
     cli/texts/bash_completion.cpp
     cli/texts/command_reference.cpp
@@ -136,9 +137,8 @@ starling_library(deploy
     library/state/key_file_driver.cpp
     experiments/sweep/sweep_runs_driver.cpp
     server/api/web_client_driver.cpp
-    server/api/web_line_driver.cpp
     server/api/web_server_driver.cpp
-  DEPENDS starling::actors yaml-cpp $<BUILD_INTERFACE:nlohmann_json::nlohmann_json> crypto simdjson)
+  DEPENDS starling::actors yaml-cpp $<BUILD_INTERFACE:nlohmann_json::nlohmann_json> crypto)
 starling_embed(starling_deploy containers/Containerfile systemd/hardening.conf
   server/live/openapi.yaml server/live/page.css server/live/page.html server/live/page.js
   jobs/queue/schema.sql)

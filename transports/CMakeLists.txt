@@ -64,6 +64,13 @@ starling_optional_part(starling_transports STARLING_DEPLOY
     http/guard.cpp
     http/gzip.cpp
     http/multipart.cpp
+    http/wire_format.cpp
+  SHELLS
+    http/client_driver.cpp
+    http/connection_driver.cpp
+    http/server_driver.cpp
+    http/stream_driver.cpp
+    http/tls_driver.cpp
   DEPENDS ZLIB::ZLIB)
 
 starling_first_run_part(starling_transports emulation)

@@ -3,46 +3,52 @@
 #include <prometheus/collectable.h>
 #include <prometheus/text_serializer.h>
 
+#include <unistd.h>
+
 #include <algorithm>
+#include <array>
+#include <atomic>
 #include <charconv>
+#include <ctime>
 #include <iterator>
 #include <mutex>
 #include <system_error>
 #include <utility>
 #include <vector>
 
-#include "actors/metrics/http_server_driver.hpp"
+#include "actors/metrics/metrics_site.hpp"
+#include "transports/http/server_driver.hpp"
 
 namespace starling::actors {
 namespace {
 
 using families = std::vector<prometheus::MetricFamily>;
 
-struct web_address {
-  std::string host;
-  std::uint16_t port = 0;
-};
+constexpr std::array<std::string_view, 4> rejection_reasons = {"malformed", "too_long", "too_slow",
+                                                               "too_many"};
 
-messages::result<web_address, std::string> parse(const std::string& host_port) {
-  const auto refuse = [&](const std::string& why) {
-    return messages::failure{"cannot serve metrics on \"" + host_port + "\": " + why};
-  };
+/// Returns what is wrong with HOST:PORT, or nothing.
+std::string address_problem(const std::string& host_port) {
   const auto colon = host_port.rfind(':');
-  if (colon == std::string::npos || colon == 0) {
-    return refuse("expected HOST:PORT, for example 127.0.0.1:9464");
-  }
-  web_address out{host_port.substr(0, colon)};
-  if (out.host.size() > 2 && out.host.starts_with('[') && out.host.ends_with(']')) {
-    out.host = out.host.substr(1, out.host.size() - 2);
-  } else if (out.host.find_first_of(":[],") != std::string::npos) {
-    return refuse("HOST must be a name, an IPv4 address, or an IPv6 address in brackets");
-  }
-  const char* begin = host_port.data() + colon + 1;
+  if (colon == std::string::npos || colon == 0)
+    return "expected HOST:PORT, for example 127.0.0.1:9464";
+  const auto host = host_port.substr(0, colon);
+  const bool in_brackets = host.size() > 2 && host.starts_with('[') && host.ends_with(']');
+  if (!in_brackets && host.find_first_of(":[],") != std::string::npos)
+    return "HOST must be a name, an IPv4 address, or an IPv6 address in brackets";
   const char* end = host_port.data() + host_port.size();
-  const auto [stop, error] = std::from_chars(begin, end, out.port);
-  if (error != std::errc{} || stop != end)
-    return refuse("the port must be a number from 0 to 65535");
-  return out;
+  std::uint16_t port = 0;
+  const auto [stop, error] = std::from_chars(host_port.data() + colon + 1, end, port);
+  return error == std::errc{} && stop == end ? "" : "the port must be a number from 0 to 65535";
+}
+
+std::string date_field() {
+  const auto now = std::time(nullptr);
+  std::tm parts{};
+  gmtime_r(&now, &parts);
+  std::array<char, 64> text{};
+  std::strftime(text.data(), text.size(), "Date: %a, %d %b %Y %T GMT\r\n", &parts);
+  return text.data();
 }
 
 /// The text format has each name once: what several collect under one name belongs together.
@@ -52,60 +58,77 @@ void add(families& all, prometheus::MetricFamily&& one) {
   std::ranges::move(one.metric, std::back_inserter(same->metric));
 }
 
-prometheus::MetricFamily refused_by(const http_server& server) {
-  prometheus::MetricFamily family;
-  family.name = "starling_http_refused_total";
-  family.help = "Connections to the metrics that were given none, by reason.";
-  family.type = prometheus::MetricType::Counter;
-  for (std::size_t i = 0; i < http_refusal_names.size(); ++i) {
-    prometheus::ClientMetric metric;
-    metric.label.push_back({"reason", std::string(http_refusal_names[i])});
-    metric.counter.value = static_cast<double>(server.refused(static_cast<http_refusal>(i)));
-    family.metric.push_back(std::move(metric));
-  }
-  return family;
-}
-
 }  // namespace
 
 struct metrics_page::state {
-  [[nodiscard]] std::string text() const {
-    families all;
-    {
-      const std::lock_guard held(guard);
-      for (const auto& one : shown) {
-        for (auto& family : one->Collect()) add(all, std::move(family));
-      }
-      if (server) add(all, refused_by(*server));
-    }
-    return prometheus::TextSerializer{}.Serialize(all);
+  explicit state(const std::string& address)
+      : server({.address = address,
+                .connections_max =
+                    static_cast<std::size_t>(std::clamp(::sysconf(_SC_OPEN_MAX) / 4, 2L, 256L)),
+                .limits = {std::chrono::seconds(10), true, 1 << 20},
+                .prefer_ipv4 = true}) {
+    const auto handler = [this](const transports::http_request& request, const auto&) {
+      return metrics_site(request, [this] { return text(); });
+    };
+    server.serve({{{"", "", handler, transports::http_guard::access::anybody, 0, {.threads = 0}}},
+                  [](const auto& routes, const auto&) -> auto& { return routes.front();
   }
+  , [this](const std::exception& error) { return reject(error); },
+      [this](std::string_view reason) { count(reason); }, date_field});
+}  // namespace starling::actors
 
-  mutable std::mutex guard;
-  std::vector<std::shared_ptr<prometheus::Collectable>> shown;
-  /// Last, so that it stops serving before what it serves is gone.
-  std::unique_ptr<http_server> server;
-};
+transports::http_response reject(const std::exception& error) {
+  const auto* unreadable = dynamic_cast<const transports::http_error*>(&error);
+  if (unreadable == nullptr) return status_page(500);
+  const int status = unreadable->status == 413 ? 400 : unreadable->status;
+  count(status == 414 || status == 431 ? "too_long" : "malformed");
+  return status_page(status);
+}
+
+void count(std::string_view reason) {
+  ++rejected.at(std::ranges::find(rejection_reasons, reason) - rejection_reasons.begin());
+}
+
+[[nodiscard]] std::string text() const {
+  families all;
+  {
+    const std::lock_guard held(guard);
+    for (const auto& one : shown) {
+      for (auto& family : one->Collect()) add(all, std::move(family));
+    }
+  }
+  prometheus::MetricFamily own{"starling_http_refused_total",
+                               "Connections to the metrics endpoint that were rejected, by reason.",
+                               prometheus::MetricType::Counter,
+                               {}};
+  for (std::size_t i = 0; i < rejected.size(); ++i) {
+    auto& metric = own.metric.emplace_back();
+    metric.label.push_back({"reason", std::string(rejection_reasons[i])});
+    metric.counter.value = static_cast<double>(rejected[i]);
+  }
+  add(all, std::move(own));
+  return prometheus::TextSerializer{}.Serialize(all);
+}
+
+mutable std::mutex guard;
+std::vector<std::shared_ptr<prometheus::Collectable>> shown;
+std::array<std::atomic<std::uint64_t>, rejection_reasons.size()> rejected{};
+transports::http_server server;  ///< Last, because its thread uses the other members.
+}
+;
 
 metrics_page::metrics_page(std::unique_ptr<state> of) : state_(std::move(of)) {}
 metrics_page::~metrics_page() = default;
 
 messages::result<std::unique_ptr<metrics_page>, std::string> metrics_page::listen(
     const std::string& host_port) {
-  const auto at = parse(host_port);
-  if (!at) return messages::failure{at.error()};
-  auto made = std::make_unique<state>();
-  auto server = http_server::open(at->host, at->port, [own = made.get()](const auto& asked) {
-    return answer_to(asked, [own] { return own->text(); });
-  });
-  if (!server) {
-    return messages::failure{"cannot serve metrics on " + host_port + ": " + server.error()};
+  if (const auto problem = address_problem(host_port); !problem.empty())
+    return messages::failure{"cannot serve metrics on \"" + host_port + "\": " + problem};
+  try {
+    return std::unique_ptr<metrics_page>(new metrics_page(std::make_unique<state>(host_port)));
+  } catch (const transports::connection_error& error) {
+    return messages::failure{std::string("cannot serve metrics on ") + error.what()};
   }
-  {
-    const std::lock_guard held(made->guard);  // somebody may be asking already
-    made->server = *std::move(server);
-  }
-  return std::unique_ptr<metrics_page>(new metrics_page(std::move(made)));
 }
 
 void metrics_page::show(std::shared_ptr<prometheus::Collectable> what) {
@@ -114,7 +137,7 @@ void metrics_page::show(std::shared_ptr<prometheus::Collectable> what) {
 }
 
 std::uint16_t metrics_page::port() const {
-  return state_->server->port();
+  return state_->server.port();
 }
 
 std::string metrics_page::text() const {

@@ -12,8 +12,10 @@ class Collectable;
 
 namespace starling::actors {
 
-/// What Prometheus scrapes, over HTTP at `/metrics`. Scrapes may come at any time, and anything
-/// else that speaks to the port as well: see `http_server`.
+/// What Prometheus scrapes, over HTTP at `/metrics`. It is served on a thread of its own.
+///
+/// Limits: one request, 8 KiB of header and ten seconds per connection; 256 connections, or a
+///         quarter of the files that the process may open.
 class metrics_page {
  public:
   /// Serves on that one address and no other; a port of 0 picks a free one.

@@ -7,7 +7,7 @@ namespace starling::deploy {
 namespace {
 
 void job_needs(bool fine, const std::string& sentence) {
-  if (!fine) throw web_refusal(400, "invalid", sentence);
+  if (!fine) throw http_error(400, "invalid", sentence);
 }
 
 void each_field(auto& j, auto visit) {
@@ -81,10 +81,10 @@ job job_from(web_json object) {
   return made;
 }
 
-job job_from(const web_request& posted) {
+job job_from(const http_request& posted) {
   if (!posted.field("content-type").starts_with("multipart/form-data"))
     return job_from(parse_object(posted.body));
-  auto parts = form_parts(posted);
+  auto parts = transports::form_parts(posted);
   auto made = parts.contains("metadata") ? job_from(parse_object(parts["metadata"])) : job();
   parts.erase("metadata");
   for (const auto& [name, bytes] : parts) {
@@ -127,7 +127,7 @@ void complete(job& what) {
 
 std::uint64_t item_bytes(const job& what, std::uint64_t size) {
   const auto each = what.sums ? 4 : what.record_bytes;
-  if (size > 32 << 20) throw web_refusal(413, "too_large", "an input has at most 32 MiB");
+  if (size > 32 << 20) throw http_error(413, "too_large", "an input has at most 32 MiB");
   job_needs(each == 0 || size % each == 0, "an input of " + std::to_string(size) +
                                                " bytes is no items of " + std::to_string(each));
   return each;

@@ -3,7 +3,7 @@
 #include "deploy/jobs/job.hpp"
 #include "deploy/server/api/web_json.hpp"
 
-// All throw web_refusal, with the key and what is accepted.
+// All throw http_error, with the key and what is accepted.
 
 namespace starling::deploy {
 
@@ -12,7 +12,7 @@ web_json described(const job& what);
 /// Reads that, and `wasm_base64`, `input_base64` and `dataset`.
 job job_from(web_json object);
 /// Of JSON, or of a form with the parts `metadata`, `wasm` and `input`.
-job job_from(const web_request& posted);
+job job_from(const http_request& posted);
 
 /// Refuses what is no job, and fills in hashes and defaults.
 void complete(job& what);

@@ -8,7 +8,7 @@ namespace starling::deploy {
 
 std::string check_result(web_json result) {
   const auto holds = [](bool fine, const std::string& otherwise) {
-    if (!fine) throw web_refusal(400, "invalid", otherwise);
+    if (!fine) throw http_error(400, "invalid", otherwise);
   };
   const auto seal = verified_json("result", result["seal"]);
   result.erase("seal");

@@ -8,7 +8,7 @@ namespace starling::deploy {
 /// and output, that enough members agree, that the shards have each item once, and the sum. Returns
 /// the peer id of the gateway.
 ///
-/// Throws: web_refusal or web_json::exception, with what does not hold.
+/// Throws: http_error or web_json::exception, with what does not hold.
 std::string check_result(web_json result);
 
 }  // namespace starling::deploy

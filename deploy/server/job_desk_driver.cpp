@@ -2,10 +2,13 @@
 
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/server/api/stamps_driver.hpp"
+#include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy {
 
 namespace {
+
+constexpr auto long_poll_time = std::chrono::seconds(2);
 
 messages::identity identity_in(const std::filesystem::path& folder) {
   if (create_directories(folder)) permissions(folder, std::filesystem::perms::owner_all);
@@ -22,7 +25,7 @@ messages::identity identity_in(const std::filesystem::path& folder) {
 template <class Work>
 auto job_desk::from_queue(Work work) {
   std::invoke_result_t<Work, job_queue&> value{};
-  with_queue([&](job_queue& queue) { return value = std::invoke(work, queue), true; });
+  with_queue([&](job_queue& queue) { value = std::invoke(work, queue); });
   return value;
 }
 
@@ -31,49 +34,46 @@ job_desk::job_desk(const std::filesystem::path& folder, const queue_limits& limi
       limits_(limits),
       file_(folder / "jobs.sqlite"),
       flusher_(folder / "jobs.sqlite") {
-  with_queue([](job_queue& queue) { return queue.forgive_silence(), true; });
+  with_queue(&job_queue::forgive_silence);
 }
 
-void job_desk::with_queue(const std::function<bool(job_queue&)>& work,
-                          std::condition_variable* bell) {
-  const auto done = [&] {
-    bool enough = false;
-    job_queue queue(file_, limits_, milliseconds_since_1970());
-    file_.transaction([&] { enough = work(queue); });
-    return enough || closed_;
-  };
-  std::unique_lock lock(mutex_);
-  bell != nullptr ? bell->wait_for(lock, std::chrono::seconds(2), done) : done();
+void job_desk::with_queue(const std::function<void(job_queue&)>& work) {
+  const std::scoped_lock lock(mutex_);
+  job_queue queue(file_, limits_, milliseconds_since_1970());
+  file_.transaction([&] { work(queue); });
 }
 
-/// The bells also ring for what another gateway has done.
+void job_desk::wake_all(waiters& list) {
+  for (const auto& waiter : std::exchange(list, {})) waiter.second();
+}
+
+/// Waiting requests are also woken for what another server of the same queue may have done.
 std::map<std::string, std::int64_t> job_desk::tend() {
-  auto counts = from_queue([](job_queue& queue) { return queue.tend(), queue.counts(); });
-  if (counts["shards_open"] > 0) new_work_.notify_all();
-  new_answers_.notify_all();
+  std::map<std::string, std::int64_t> counts;
+  with_queue([&](job_queue& queue) {
+    queue.tend();
+    counts = queue.counts();
+    if (counts["shards_open"] > 0) wake_all(new_work_);
+    wake_all(new_answers_);
+  });
   flusher_.flush();
   return counts;
 }
 
-void job_desk::close() {
-  const std::scoped_lock lock(mutex_);
-  closed_ = true;
-  new_work_.notify_all();
-  new_answers_.notify_all();
-}
-
-web_answer job_desk::submit(const web_request& asked) {
+http_response job_desk::submit(const http_request& asked) {
   auto what = job_from(asked);
   complete(what);
   const auto id = fresh_id();
-  with_queue([&](job_queue& queue) { return queue.submit(id, what), true; });
-  new_work_.notify_all();
+  with_queue([&](job_queue& queue) {
+    queue.submit(id, what);
+    wake_all(new_work_);
+  });
   auto answer = json_answer({{"id", id}}, 202);
   answer.fields = "Location: /api/v1/jobs/" + id + "\r\n";
   return answer;
 }
 
-web_answer job_desk::sealed(web_json status) const {
+http_response job_desk::sealed(web_json status) const {
   const int code = status["status"] == "awaiting_telemetry" ? 202
                    : status["status"] == "partial"          ? 206
                                                             : 200;
@@ -82,8 +82,24 @@ web_answer job_desk::sealed(web_json status) const {
   return json_answer(status, code);
 }
 
-work_session job_desk::greet(const web_request& asked, const web_json& document) {
-  auto& visit = *asked.visit;
+http_response job_desk::job_status(const http_request& request, const std::string& id,
+                                   messages::time_point deadline) {
+  web_json status;
+  with_queue([&](job_queue& queue) {
+    new_answers_.erase(request.session);
+    if (transports::now() >= deadline || queue.has_finished(id)) {
+      status = queue.status(id);
+    } else {
+      new_answers_[request.session] = request.session->wake;
+    }
+  });
+  if (!status.is_null()) return sealed(std::move(status));
+  return {.deferred = [=, this, &request] { return job_status(request, id, deadline); },
+          .deferred_for = deadline - transports::now()};
+}
+
+work_session job_desk::greet(const http_request& asked, const web_json& document) {
+  auto& visit = *asked.session;
   const auto& statement = document.at("statement").get_ref<const std::string&>();
   constexpr std::size_t id_digits = 64;
   const bool known =
@@ -91,48 +107,62 @@ work_session job_desk::greet(const web_request& asked, const web_json& document)
   const auto said = known ? parse_object(statement) : verified_json("telemetry", document);
   if (std::abs(said.at("time").get<double>() - static_cast<double>(milliseconds_since_1970())) >
       statement_milliseconds) {
-    throw web_refusal(403, "expired",
-                      "the clocks of worker and gateway differ by more than a minute");
+    throw http_error(403, "expired",
+                     "the clocks of worker and gateway differ by more than a minute");
   }
   work_session who{known ? visit.verified.substr(0, id_digits) : said.value("signer", ""),
                    said.at("session")};
   if (known) return who;
-  with_queue([&](job_queue& queue) { return queue.report(who, said), true; });
+  with_queue([&](job_queue& queue) { queue.report(who, said); });
   visit.verified = who.member + statement;
   // A proxy's connection says nothing of the worker's life.
-  if (asked.field("connection") == "keep-alive" && !asked.fields.contains("x-forwarded-for") &&
+  if (asked.keep_alive && !asked.fields.contains("x-forwarded-for") &&
       !asked.fields.contains("forwarded")) {
-    visit.on_gone = [this, who] {
-      with_queue([&](job_queue& queue) { return queue.lose(who), true; });
-      new_work_.notify_all();
+    visit.on_close = [this, who] {
+      with_queue([&](job_queue& queue) {
+        queue.lose(who);
+        wake_all(new_work_);
+      });
     };
   }
   return who;
 }
 
-web_answer job_desk::hear_worker(const web_request& asked) {
+http_response job_desk::hear_worker(const http_request& asked) {
   const auto said = parse_object(asked.body);
   const auto who = greet(asked, said.at("telemetry"));
   if (said.contains("busy"))
     return json_answer({{"wanted", from_queue([&](job_queue& queue) {
                            return queue.is_wanted(who, said["busy"]);
                          })}});
-  auto receipt = said.contains("receipt") ? verified_json("receipt", said["receipt"]) : web_json();
+  const auto receipt =
+      said.contains("receipt") ? verified_json("receipt", said["receipt"]) : web_json();
   const auto output = from_base64(said.value("output_base64", ""));
+  const auto take_answer = [&](job_queue& queue) {
+    if (receipt.is_null()) return;
+    const bool counts = queue.answer(receipt, said["receipt"], output);
+    ++(counts ? answers_counted_ : answers_unused_);
+    if (counts && queue.has_finished(receipt.at("job"))) wake_all(new_answers_);
+  };
+  return next_shard(asked, who, transports::now() + long_poll_time, take_answer);
+}
+
+http_response job_desk::next_shard(const http_request& request, const work_session& worker,
+                                   messages::time_point deadline,
+                                   const std::function<void(job_queue&)>& before_claim) {
   std::optional<std::pair<web_json, std::string>> next;
-  with_queue(
-      [&](job_queue& queue) {
-        if (!receipt.is_null()) {
-          const bool counts = queue.answer(receipt, said["receipt"], output);
-          ++(counts ? answers_counted_ : answers_unused_);
-          if (counts && queue.has_finished(receipt["job"])) new_answers_.notify_all();
-          receipt = nullptr;
-        }
-        next = queue.claim(who);
-        return next.has_value();
-      },
-      &new_work_);
-  if (!next) return json_answer(web_json::object());
+  const bool may_wait = transports::now() < deadline;
+  with_queue([&](job_queue& queue) {
+    new_work_.erase(request.session);
+    if (before_claim) before_claim(queue);
+    next = queue.claim(worker);
+    if (!next && may_wait) new_work_[request.session] = request.session->wake;
+  });
+  if (!next && !may_wait) return json_answer(web_json::object());
+  if (!next) {
+    return {.deferred = [=, this, &request] { return next_shard(request, worker, deadline); },
+            .deferred_for = deadline - transports::now()};
+  }
   auto& [shard, input] = *next;
   shard["input_hash"] = sha256(input);
   shard["expires"] = milliseconds_since_1970() + statement_milliseconds;
@@ -141,21 +171,13 @@ web_answer job_desk::hear_worker(const web_request& asked) {
                       {"input_base64", to_base64(input)}});
 }
 
-std::vector<web_route> job_desk::routes() {
-  using enum web_guard::access;
-  using asked = const web_request&;
+std::vector<http_route> job_desk::routes() {
+  using enum http_guard::access;
+  using asked = const http_request&;
   using name = const std::string&;
   const auto status = [this](asked a, name id) {
-    web_json found;
-    if (a.query.starts_with("wait")) {
-      const auto finished = [&](job_queue& queue) {
-        if (queue.has_finished(id)) found = queue.status(id);
-        return !found.is_null();
-      };
-      with_queue(finished, &new_answers_);
-    }
-    if (found.is_null()) found = from_queue([&](job_queue& queue) { return queue.status(id); });
-    return sealed(std::move(found));
+    const auto wait = a.query.starts_with("wait") ? long_poll_time : messages::duration{};
+    return job_status(a, id, transports::now() + wait);
   };
   const auto cancel = [this](asked, name id) {
     return sealed(from_queue([&](job_queue& queue) { return queue.cancel(id); }));
@@ -166,14 +188,12 @@ std::vector<web_route> job_desk::routes() {
   };
   const auto put = [this](asked a, name) {
     const auto hash = sha256(a.body);
-    with_queue([&](job_queue& queue) {
-      return queue.store.put(hash, a.body, true, limits_.store_bytes), true;
-    });
+    with_queue([&](job_queue& queue) { queue.store.put(hash, a.body, true, limits_.store_bytes); });
     return json_answer({{"hash", hash}}, 201);
   };
   const auto content = [this](asked, name hash) {
-    return web_answer{200, from_queue([&](job_queue& queue) { return queue.store.read(hash); }),
-                      "application/octet-stream"};
+    return http_response{200, from_queue([&](job_queue& queue) { return queue.store.read(hash); }),
+                         "application/octet-stream"};
   };
   const auto point = [this](asked a, name) {
     return json_answer({{"name", from_queue([&](job_queue& queue) {
@@ -182,20 +202,22 @@ std::vector<web_route> job_desk::routes() {
                        201);
   };
   const auto pointer = [this](asked, name which) {
-    return web_answer{200,
-                      from_queue([&](job_queue& queue) { return queue.store.pointer(which); })};
+    return http_response{200,
+                         from_queue([&](job_queue& queue) { return queue.store.pointer(which); })};
   };
-  return {
+  std::vector<http_route> all{
       {"POST", "/api/v1/jobs", [this](asked a, name) { return submit(a); }, token,
-       web_body_bytes_max},
+       http_body_bytes_max},
       {"GET", "/api/v1/jobs", list},
       {"GET", "/api/v1/jobs/*", status},
       {"DELETE", "/api/v1/jobs/*", cancel},
-      {"POST", "/api/v1/content", put, worker, web_body_bytes_max},
+      {"POST", "/api/v1/content", put, worker, http_body_bytes_max},
       {"GET", "/api/v1/content/*", content, worker},
       {"POST", "/api/v1/pointers", point},
       {"GET", "/api/v1/pointers/*", pointer},
       {"POST", "/api/v1/work", [this](asked a, name) { return hear_worker(a); }, worker, 6 << 20}};
+  for (auto& route : all) route.pool = {"queue", 4};
+  return all;
 }
 
 web_json job_desk::overview() {
@@ -213,15 +235,15 @@ std::string job_desk::metrics() {
             std::to_string(value) + '\n';
   };
   auto counts = from_queue(&job_queue::counts);
-  one("starling_workers", "Workers that are there and believed.",
+  one("starling_workers", "Connected workers that are trusted.",
       counts.extract("workers").mapped());
-  one("starling_shards_open", "Shards that wait or run, and jobs that lack workers.",
+  one("starling_shards_open", "Shards that are queued or running, plus jobs waiting for workers.",
       counts.extract("shards_open").mapped());
-  one("starling_shard_input_bytes_total", "Of inputs sent to workers.", input_bytes_sent_);
-  one("starling_shard_answers_total", "Answers that were taken.", answers_counted_);
-  one("starling_shard_answers_unused_total", "Answers that were late or repeated.",
+  one("starling_shard_input_bytes_total", "Input bytes sent to workers.", input_bytes_sent_);
+  one("starling_shard_answers_total", "Shard results accepted.", answers_counted_);
+  one("starling_shard_answers_unused_total", "Shard results that were late or duplicate.",
       answers_unused_);
-  text += "# HELP starling_jobs Jobs that are not swept yet.\n# TYPE starling_jobs gauge\n";
+  text += "# HELP starling_jobs Stored jobs, by status.\n# TYPE starling_jobs gauge\n";
   for (const auto& [status, count] : counts)
     text += "starling_jobs{status=\"" + status + "\"} " + std::to_string(count) + '\n';
   return text;

@@ -15,11 +15,9 @@ class job_desk {
   /// Throws: std::runtime_error.
   job_desk(const std::filesystem::path& folder, const queue_limits& limits);
 
-  std::vector<web_route> routes();
+  std::vector<http_route> routes();
   /// Four times a second, by one thread. Returns `job_queue::counts`.
   std::map<std::string, std::int64_t> tend();
-  /// From now on no request waits.
-  void close();
 
   /// {"workers", "jobs", "counts"}, for the page.
   web_json overview();
@@ -28,24 +26,32 @@ class job_desk {
   [[nodiscard]] std::string id() const { return messages::to_hex(self_.id().bytes()); }
 
  private:
-  /// A transaction; with `bell`, again whenever that rings, until it is true or two seconds are
-  /// over.
-  void with_queue(const std::function<bool(job_queue&)>& work,
-                  std::condition_variable* bell = nullptr);
+  /// The `wake` function of each request that waits for one kind of event.
+  using waiters = std::map<const transports::http_session*, std::function<void()>>;
+
+  /// Runs `work` in a transaction, with `mutex_` held.
+  void with_queue(const std::function<void(job_queue&)>& work);
   template <class Work>
   auto from_queue(Work work);
-  web_answer submit(const web_request& asked);
-  web_answer sealed(web_json status) const;
-  web_answer hear_worker(const web_request& asked);
-  work_session greet(const web_request& asked, const web_json& document);
+  /// The caller holds `mutex_`.
+  static void wake_all(waiters& list);
+  http_response submit(const http_request& asked);
+  http_response sealed(web_json status) const;
+  http_response hear_worker(const http_request& asked);
+  /// These two defer their response while they have nothing new, until `deadline`.
+  http_response job_status(const http_request& request, const std::string& id,
+                           messages::time_point deadline);
+  http_response next_shard(const http_request& request, const work_session& worker,
+                           messages::time_point deadline,
+                           const std::function<void(job_queue&)>& before_claim = {});
+  work_session greet(const http_request& asked, const web_json& document);
 
   messages::identity self_;
   queue_limits limits_;
   std::mutex mutex_;
-  std::condition_variable new_work_, new_answers_;
+  waiters new_work_, new_answers_;
   database file_;
   database flusher_;  ///< Waits for the disk while others write.
-  bool closed_ = false;
   std::atomic<std::uint64_t> input_bytes_sent_{0}, answers_counted_{0}, answers_unused_{0};
 };
 

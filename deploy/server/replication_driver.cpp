@@ -1,6 +1,7 @@
 #include "deploy/server/replication_driver.hpp"
 
 #include <future>
+#include <list>
 
 #include <sodium/crypto_box.h>
 
@@ -24,10 +25,9 @@ unsigned char* box_bytes(std::string& text) {
 web_json signed_by(const std::string& peer, const char* type, const web_json& document) {
   auto said = verified_json(type, document);
   if (said["signer"] != peer)
-    throw web_refusal(403, "not_approved",
-                      std::string("the ") + type + " is not signed by " + peer);
+    throw http_error(403, "not_approved", std::string("the ") + type + " is not signed by " + peer);
   if (said["expires"] < milliseconds_since_1970())
-    throw web_refusal(403, "expired", std::string("the ") + type + " has expired");
+    throw http_error(403, "expired", std::string("the ") + type + " has expired");
   return said;
 }
 
@@ -82,24 +82,24 @@ std::string await_copy(const std::string& address, const messages::identity_seed
                      {"expires", milliseconds_since_1970() + statement_milliseconds}},
                     self));
   };
-  const auto take = [&](const web_request& asked, const auto&) {
+  const auto take = [&](const http_request& asked, const auto&) {
     try {
       const auto copy = signed_by(from, "copy", parse_object(asked.body));
       if (!signed_by(from, "list", copy.at("list"))["machines"].contains(
               messages::to_hex(self.id().bytes())))
-        throw web_refusal(403, "not_approved", "this machine is not on the list");
+        throw http_error(403, "not_approved", "this machine is not on the list");
       auto box = from_base64(copy.value("ticket", "")), ticket = box;
       if (crypto_box_seal_open(box_bytes(ticket), box_bytes(box), box.size(),
                                messages::sodium_bytes(key.bytes()),
                                messages::sodium_bytes(secret.agreement.bytes())) != 0) {
-        throw web_refusal(403, "not_approved", "the copy is for another");
+        throw http_error(403, "not_approved", "the copy is for another");
       }
-      asked.visit->on_gone = [&came, ticket] {
+      asked.session->on_close = [&came, ticket] {
         came.set_value(ticket.substr(0, ticket.size() - crypto_box_SEALBYTES));
       };  // once it has its answer
-      return web_answer{200, "{}\n"};
-    } catch (const web_refusal& why) {
-      tell("warning: refused a copy from " + asked.visit->address + ": " +
+      return http_response{200, "{}\n"};
+    } catch (const http_error& why) {
+      tell("warning: refused a copy from " + asked.session->address + ": " +
            (why.status == 403 ? why.what() : why.reason));
       throw;
     }
@@ -107,8 +107,8 @@ std::string await_copy(const std::string& address, const messages::identity_seed
   auto ticket = came.get_future();
   // Signatures decide here; nobody has the token.
   web_server door({.address = address, .token = fresh_id(), .requests_per_second = 20});
-  door.serve({{"GET", "/standby", show, web_guard::access::anybody, 0},
-              {"POST", "/standby", take, web_guard::access::anybody, 3 << 20}});
+  door.serve({{"GET", "/standby", show, http_guard::access::anybody, 0},
+              {"POST", "/standby", take, http_guard::access::anybody, 3 << 20}});
   tell("waits at " + door.url());
   return ticket.get();
 }

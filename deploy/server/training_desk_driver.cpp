@@ -15,14 +15,14 @@ override_value harmless_override(const std::string& path, const web_json& value)
   const key* one = find_key(path);
   if (one == nullptr) {
     const auto near = nearest_key(path.substr(0, 100));
-    throw web_refusal(400, "invalid",
-                      path.substr(0, 100) + ": unknown key" +
-                          (near.empty() ? "" : "; did you mean " + near + '?'));
+    throw http_error(400, "invalid",
+                     path.substr(0, 100) + ": unknown key" +
+                         (near.empty() ? "" : "; did you mean " + near + '?'));
   }
   if (one->is_place() || one->name == "command" || one->section == "hosts" ||
       one->section == "radio") {
-    throw web_refusal(403, "not_settable",
-                      path + ": paths, programs and addresses are set in the file alone");
+    throw http_error(403, "not_settable",
+                     path + ": paths, programs and addresses are set in the file alone");
   }
   return {path, value.is_string() ? value.get<std::string>() : as_text(value), "set " + path};
 }
@@ -43,7 +43,7 @@ swarm_file training_desk::read_file(const web_json& sets) const {
   for (const auto& [path, value] : sets.get<web_json::object_t>())
     overrides.push_back(harmless_override(path, value));
   auto file = read_swarm_file(what_.file, overrides);
-  if (!file) throw web_refusal(400, "invalid", to_string(file.error()));
+  if (!file) throw http_error(400, "invalid", to_string(file.error()));
   auto& checkpoint = file->options.checkpoint;
   if (checkpoint.every > 0 && checkpoint.path.empty())
     checkpoint.path = what_.folder / "checkpoint";
@@ -52,9 +52,9 @@ swarm_file training_desk::read_file(const web_json& sets) const {
 
 void training_desk::start(const web_json& sets) {
   const std::scoped_lock lock(mutex_);
-  if (what_.file.empty()) throw web_refusal(409, "no_file", "it was started without a swarm file");
+  if (what_.file.empty()) throw http_error(409, "no_file", "it was started without a swarm file");
   if (running_)
-    throw web_refusal(409, "running", "a training runs; stop it, or submit the next as a job");
+    throw http_error(409, "running", "a training runs; stop it, or submit the next as a job");
   if (trainer_.joinable()) trainer_.join();
   const auto file = read_file(sets);
   // The file may be valid only with `sets`; a restart then has nothing to compare with.
@@ -100,7 +100,7 @@ void training_desk::launch(const swarm_file& file, training_record record, bool 
   try {
     all = std::make_unique<whole_run>(file.options, actors::plug_ins(), std::move(wishes));
   } catch (const invalid_swarm& e) {
-    throw web_refusal(400, "invalid", to_string(error_at(file, e.key(), e.what())));
+    throw http_error(400, "invalid", to_string(error_at(file, e.key(), e.what())));
   }
   belief_ = file.options.aggregation;
   control_.attach(all->ready().run.live);
@@ -147,22 +147,22 @@ void training_desk::tell(run_news::kind what, const std::string& text) const {
 
 std::uint64_t training_desk::change_rule(const web_json& said) {
   const auto liars = said.value("byzantine", aggregation::byzantine_max(belief_.rule));
-  if (liars > 10'000'000) throw web_refusal(400, "invalid", "byzantine: 0 … 10000000");
+  if (liars > 10'000'000) throw http_error(400, "invalid", "byzantine: 0 … 10000000");
   const auto rule = aggregation::rule_options_by_name(said.value("rule", ""), liars);
-  if (!rule) throw web_refusal(400, "invalid", rule.error());
+  if (!rule) throw http_error(400, "invalid", rule.error());
   auto next = belief_;
   next.rule = *rule;
   if (said.contains("byzantine")) next.byzantine_ratio = 0;
   const auto from = control_.change(next);
-  if (!from) throw web_refusal(400, "invalid", from.error());
+  if (!from) throw http_error(400, "invalid", from.error());
   belief_ = std::move(next);
   return *from;
 }
 
-web_answer training_desk::change(const web_json& said) {
+http_response training_desk::change(const web_json& said) {
   expect_keys(said, {"rule", "byzantine"});
   const std::scoped_lock lock(mutex_);
-  if (!running_) throw web_refusal(409, "not_running", "no training runs");
+  if (!running_) throw http_error(409, "not_running", "no training runs");
   const auto from = change_rule(said);
   update_record([&said](training_record& saved) { saved.rule.update(said); });
   return json_answer({{"from_round", from}});
@@ -174,19 +174,24 @@ void training_desk::stop() {
   if (trainer_.joinable()) trainer_.join();
 }
 
-std::vector<web_route> training_desk::routes() {
-  const auto begin = [this](const web_request& asked, const auto&) {
+std::vector<http_route> training_desk::routes() {
+  const auto begin = [this](const http_request& asked, const auto&) {
     const auto said = parse_object(asked.body.empty() ? "{}" : asked.body);
     expect_keys(said, {"set"});
     start(said.value("set", web_json::object()));
-    return web_answer{202, "{}\n"};
+    return http_response{202, "{}\n"};
   };
-  return {{"POST", "/api/v1/training", begin},
-          {"PATCH", "/api/v1/training",
-           [this](const auto& asked, const auto&) { return change(parse_object(asked.body)); }},
-          {"DELETE", "/api/v1/training", [this](const auto&...) {
-             return stop(), web_answer{200, "{}\n"};
-           }}};
+  const auto patch = [this](const http_request& asked, const auto&) {
+    return change(parse_object(asked.body));
+  };
+  const auto end = [this](const auto&...) {
+    stop();
+    return http_response{200, "{}\n"};
+  };
+  const transports::http_pool pool{"training", 1};  // `mutex_` admits one at a time anyway
+  return {{.method = "POST", .path = "/api/v1/training", .handler = begin, .pool = pool},
+          {.method = "PATCH", .path = "/api/v1/training", .handler = patch, .pool = pool},
+          {.method = "DELETE", .path = "/api/v1/training", .handler = end, .pool = pool}};
 }
 
 }  // namespace starling::deploy

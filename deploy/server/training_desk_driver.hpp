@@ -1,5 +1,8 @@
 #pragma once
 
+#include <atomic>
+#include <thread>
+
 #include "actors/control/run_control.hpp"
 #include "deploy/config/overrides.hpp"
 #include "deploy/config/swarm_file.hpp"
@@ -24,11 +27,11 @@ class training_desk {
   training_desk(served what, live_site& site) : what_(std::move(what)), site_(site) {}
   ~training_desk() { stop(); }
 
-  std::vector<web_route> routes();
-  /// Begins at round 1. `sets`: values by key. Throws: web_refusal.
+  std::vector<http_route> routes();
+  /// Begins at round 1. `sets`: values by key. Throws: http_error.
   void start(const web_json& sets);
   /// When the server starts: serves the last training if it has finished, resumes it if it has a
-  /// checkpoint, and else starts the file's. Throws: web_refusal.
+  /// checkpoint, and else starts the file's. Throws: http_error.
   void resume();
 
  private:
@@ -42,7 +45,7 @@ class training_desk {
   /// Changes the record and saves it.
   void update_record(const std::function<void(training_record&)>& change);
   void tell(run_news::kind what, const std::string& text) const;
-  web_answer change(const web_json& said);
+  http_response change(const web_json& said);
   void stop();
 
   served what_;

@@ -56,6 +56,7 @@ starling_fuzz(evidence starling::actors)
 starling_fuzz(member_datagram starling::actors)
 starling_fuzz(council starling::actors)
 if(TARGET starling::deploy)  # not where the cores alone are built
+  starling_fuzz(http starling::transports)
   starling_fuzz(guard_talk starling::deploy)
   starling_fuzz(metrics_text starling::deploy)
   starling_fuzz(checkpoint starling::deploy)

@@ -8,15 +8,19 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   using namespace starling::deploy;
   const std::string body(data, data + size);
   try {
+    if (body.starts_with('{')) {
+      const auto object = parse_object(body);
+      require(object == web_json::parse(body));
+    }
     if (body.find("\"seal\"") != std::string::npos) check_result(parse_object(body));
-    auto what = job_from(web_request{
+    auto what = job_from(http_request{
         "POST",
         "/",
         {{"content-type", body.starts_with("--") ? "multipart/form-data; boundary=x" : ""}},
         body});
     complete(what);
     require(described(job_from(described(what))) == described(what));
-  } catch (const web_refusal& why) {
+  } catch (const http_error& why) {
     require(why.status / 100 == 4);
   }
   return 0;

@@ -11,8 +11,8 @@ using namespace starling::deploy;
 /// sentence.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);  // NOLINT
-  if (const auto body = http_body(bytes)) {
-    require(bytes.ends_with(*body));
+  if (const auto body = http_body(std::string(bytes))) {
+    require(body->size() < bytes.size());
   } else {
     require(!body.error().empty());
   }

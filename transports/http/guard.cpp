@@ -1,8 +1,22 @@
 #include "transports/http/guard.hpp"
 
 #include <sodium/utils.h>
+#include <strings.h>
 
-namespace starling::deploy {
+namespace starling::transports {
+
+namespace {
+
+/// The scheme is case-insensitive, and one or more spaces follow it (RFC 9110, 11.1 and 11.4).
+bool has_token(const std::string& credentials, const std::string& token) {
+  constexpr std::string_view scheme = "bearer ";
+  if (::strncasecmp(credentials.c_str(), scheme.data(), scheme.size()) != 0) return false;
+  const auto first = credentials.find_first_not_of(' ', scheme.size());
+  return first != credentials.npos && credentials.size() - first == token.size() &&
+         sodium_memcmp(&credentials[first], token.data(), token.size()) == 0;
+}
+
+}  // namespace
 
 bool names_loopback(std::string_view host) {
   if (!host.ends_with(']')) host = host.substr(0, host.rfind(':'));
@@ -10,30 +24,26 @@ bool names_loopback(std::string_view host) {
          (host.starts_with("127.") && host.find_first_not_of("0123456789.") == host.npos);
 }
 
-void web_guard::admit(const web_request& head, access needed, messages::time_point now) {
+void http_guard::admit(const http_request& head, access needed, messages::time_point now) {
   const auto host = head.field("host"), origin = head.field("origin"),
              site = head.field("sec-fetch-site");
   const bool foreign =
       (!origin.empty() && origin != "http://" + host && origin != "https://" + host) ||
       (needed != access::anybody && site.ends_with("-site"));
-  if (foreign) throw web_refusal(403, "other_origin", "pages of other origins are not served");
+  if (foreign) throw http_error(403, "other_origin", "pages of other origins are not served");
   // A stranger's name may have been made to lead here (DNS rebinding).
   if (token_.empty() && !names_loopback(host))
-    throw web_refusal(403, "other_host",
-                      "without a token, Host is localhost or a loopback address");
-  const auto shown = head.field("authorization"), right = "Bearer " + token_;
-  const bool known =
-      token_.empty() || (shown.size() == right.size() &&
-                         sodium_memcmp(shown.data(), right.data(), right.size()) == 0);
+    throw http_error(403, "other_host", "without a token, Host is localhost or a loopback address");
+  const bool known = token_.empty() || has_token(head.field("authorization"), token_);
   if (!known || needed != access::worker)
-    spend((known ? "" : "stranger ") + head.visit->address, now);
+    spend((known ? "" : "stranger ") + head.session->address, now);
   if (!known && needed != access::anybody)
-    throw web_refusal(401, "no_token",
-                      "the token is missing or wrong (accepted: Authorization: Bearer TOKEN)");
+    throw http_error(401, "no_token",
+                     "the token is missing or wrong (accepted: Authorization: Bearer TOKEN)");
 }
 
 /// The generic cell rate algorithm, with bursts of one second's worth.
-void web_guard::spend(const std::string& who, messages::time_point now) {
+void http_guard::spend(const std::string& who, messages::time_point now) {
   using namespace std::chrono;
   constexpr std::size_t addresses_max = 10'000;
   if (paid_until_.size() > addresses_max) paid_until_.clear();
@@ -41,11 +51,11 @@ void web_guard::spend(const std::string& who, messages::time_point now) {
   const auto next =
       std::max(paid, now) + duration_cast<messages::duration>(duration<double>(1 / rate_));
   if (next > now + seconds(1)) {
-    throw web_refusal(429, "rate_limited",
-                      "more than " + std::to_string(static_cast<long>(rate_)) +
-                          " requests a second from one address");
+    throw http_error(429, "rate_limited",
+                     "more than " + std::to_string(static_cast<long>(rate_)) +
+                         " requests a second from one address");
   }
   paid = next;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::transports

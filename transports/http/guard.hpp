@@ -1,15 +1,14 @@
 #pragma once
 
-#include "messages/types/time.hpp"
 #include "transports/http/message.hpp"
 
-namespace starling::deploy {
+namespace starling::transports {
 
 /// Whether HOST or HOST:PORT can mean nothing but this machine.
 bool names_loopback(std::string_view host);
 
 /// Who may ask, and how often. It looks at the head of a request alone.
-class web_guard {
+class http_guard {
  public:
   enum class access : unsigned char {
     anybody,
@@ -17,11 +16,11 @@ class web_guard {
     worker,  ///< With the token, at any rate: the gateway sets their pace.
   };
   /// Without a token the server has to listen on loopback.
-  web_guard(std::string token, double requests_per_second)
+  http_guard(std::string token, double requests_per_second)
       : token_(std::move(token)), rate_(requests_per_second) {}
 
-  /// Throws: web_refusal: other_origin, other_host, rate_limited, no_token.
-  void admit(const web_request& head, access needed, messages::time_point now);
+  /// Throws: http_error: other_origin, other_host, rate_limited, no_token.
+  void admit(const http_request& head, access needed, messages::time_point now);
 
  private:
   void spend(const std::string& who, messages::time_point now);
@@ -31,4 +30,4 @@ class web_guard {
   std::map<std::string, messages::time_point> paid_until_;
 };
 
-}  // namespace starling::deploy
+}  // namespace starling::transports

@@ -2,7 +2,7 @@
 
 #include <zlib.h>
 
-namespace starling::actors {
+namespace starling::transports {
 
 std::string gzip(std::string_view text) {
   constexpr int gzip_format = 15 + 16;
@@ -23,4 +23,4 @@ std::string gzip(std::string_view text) {
   return out;
 }
 
-}  // namespace starling::actors
+}  // namespace starling::transports

@@ -3,9 +3,9 @@
 #include <string>
 #include <string_view>
 
-namespace starling::actors {
+namespace starling::transports {
 
 /// What gunzip reads; empty where there is no memory for it.
 std::string gzip(std::string_view text);
 
-}  // namespace starling::actors
+}  // namespace starling::transports

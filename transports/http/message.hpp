@@ -5,26 +5,42 @@
 #include <stdexcept>
 #include <string>
 
-namespace starling::deploy {
+#include "messages/types/time.hpp"
 
-/// Of a request or an answer: a module of 50 MiB and a little beside it.
-inline constexpr std::size_t web_body_bytes_max = 51 << 20;
+namespace starling::transports {
 
-/// What lasts from one request of a connection to the next.
-struct web_visit {
-  std::string address;
-  std::string verified{};  ///< What need not be checked again.
-  /// Called when the other side has gone; not when the server ends.
-  std::function<void()> on_gone{};
+/// A module of 50 MiB and the rest of its request fit.
+inline constexpr std::size_t http_body_bytes_max = 51 << 20;
+
+/// The limits of one connection, at a server or a client.
+struct http_limits {
+  /// For a head, a body or a response; each 64 KiB that is transferred adds a second.
+  messages::duration timeout = std::chrono::seconds(30);
+  /// The connection carries one request, whose body is ignored, and `timeout` covers all of it.
+  bool single_request = false;
+  std::size_t body_bytes_max = http_body_bytes_max;
 };
 
-struct web_request {
+/// The state of a server's connection. Its handlers and `on_close` never run concurrently.
+struct http_session {
+  std::string address;
+  std::string verified{};            ///< What a handler need not check again.
+  std::function<void()> on_close{};  ///< Is not called when the server shuts down.
+  /// Resumes a deferred response. Any thread may call a copy, even after the server is destroyed.
+  std::function<void()> wake{};
+};
+
+struct http_request {
   std::string method;
   std::string path;
   std::map<std::string, std::string> fields{};  ///< By their names in lower case.
   std::string body{};
   std::string query{};
-  web_visit* visit = nullptr;  ///< At a server.
+  http_session* session = nullptr;  ///< This and the flags below are set at a server.
+  bool keep_alive = false;
+  bool chunked = false;
+  bool expects_continue = false;
+  bool has_valid_host = true;  ///< HTTP/1.1 requires exactly one Host field.
 
   [[nodiscard]] std::string field(const std::string& name) const {
     const auto found = fields.find(name);
@@ -32,21 +48,33 @@ struct web_request {
   }
 };
 
-struct web_answer {
+struct http_response {
   int status = 200;
   std::string body{};
   std::string type = "application/json";
-  std::string fields{};  ///< More of them, each with its line end.
-  /// Instead of a body: asked twice a second for what is to be sent, while the connection lasts.
+  std::string fields{};  ///< Further header fields, each with its line end.
+  /// Replaces the body: the server sends what it returns twice a second until the client leaves.
   std::function<std::string()> stream{};
+  /// Replaces the response: the server calls it after `http_session::wake` or `deferred_for`,
+  /// possibly earlier, and it may defer again. The request stays valid and holds no thread.
+  std::function<http_response()> deferred{};
+  messages::duration deferred_for{};
+  std::string status_line{};  ///< Is set at a client.
 };
 
-/// Why a request is not served: its HTTP status, a name to count it by, and a sentence.
-struct web_refusal : std::runtime_error {
-  web_refusal(int code, std::string name, const std::string& sentence)
-      : runtime_error(sentence), status(code), reason(std::move(name)) {}
+/// A rejected request or an unreadable message.
+struct http_error : std::runtime_error {
+  http_error(int code, std::string name, const std::string& message, std::string more = {})
+      : runtime_error(message), status(code), reason(std::move(name)), fields(std::move(more)) {}
   int status;
-  std::string reason;
+  std::string reason;  ///< The name under which it is counted.
+  std::string fields;  ///< For the response.
 };
 
-}  // namespace starling::deploy
+struct connection_error : std::runtime_error {
+  enum class cause : unsigned char { not_opened, timed_out, closed };
+  connection_error(cause what, const std::string& message) : runtime_error(message), why(what) {}
+  cause why;
+};
+
+}  // namespace starling::transports

@@ -2,7 +2,7 @@
 
 #include <cstring>
 
-namespace starling::deploy {
+namespace starling::transports {
 
 namespace {
 
@@ -16,10 +16,10 @@ std::string field_parameter(std::string_view field, const std::string& name) {
 
 }  // namespace
 
-std::map<std::string, std::string_view> form_parts(const web_request& form) {
+std::map<std::string, std::string_view> form_parts(const http_request& form) {
   const auto need = [](bool there, const char* what) {
     if (!there)
-      throw web_refusal(400, "malformed", std::string("multipart/form-data needs ") + what);
+      throw http_error(400, "malformed", std::string("multipart/form-data needs ") + what);
   };
   const auto border = "\r\n--" + field_parameter(form.field("content-type"), "boundary");
   std::string_view rest = form.body;
@@ -40,4 +40,4 @@ std::map<std::string, std::string_view> form_parts(const web_request& form) {
   return parts;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::transports

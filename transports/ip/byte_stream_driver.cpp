@@ -51,6 +51,10 @@ messages::result<std::shared_ptr<tls_context>, std::string> make_tls_context(con
   return made;
 }
 
+std::shared_ptr<tls_context> adopt_tls_context(ssl_ctx_st* native) {
+  return std::make_shared<tls_context>(tls_context{asio::ssl::context(native)});
+}
+
 class byte_stream::layer {
  public:
   virtual ~layer() = default;

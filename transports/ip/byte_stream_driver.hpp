@@ -19,6 +19,8 @@
 #include "messages/types/time.hpp"
 #include "transports/channel/channel_options.hpp"
 
+struct ssl_ctx_st;
+
 namespace starling::transports {
 
 struct tls_context;  ///< What a side of TLS has read from its files.
@@ -27,6 +29,8 @@ struct tls_context;  ///< What a side of TLS has read from its files.
 /// Errors: of a file that is missing or wrong.
 messages::result<std::shared_ptr<tls_context>, std::string> make_tls_context(const tls_files& files,
                                                                              bool server);
+/// Takes ownership of an OpenSSL context.
+std::shared_ptr<tls_context> adopt_tls_context(ssl_ctx_st* native);
 
 /// A TCP connection, plain or through TLS, as one type, so that Beast's code over it is compiled
 /// once: an AsyncStream. Used on the I/O thread.

@@ -70,10 +70,9 @@ int serve(serve_arguments& a) try {
   std::ranges::copy(a.worker_words, std::back_inserter(a.pool.command));
   site.open({routes, [&] { return jobs.overview(); }, [&] { return jobs.metrics(); }});
   log_line("page at " + site.url() + "\nsigns as " + jobs.id());
-  if (!names_loopback(a.page.address) && a.page.certificate.empty())
+  if (!transports::names_loopback(a.page.address) && a.page.certificate.empty())
     log_line("warning: token and data travel in the clear; see --page-certificate");
   tend_until_asked_to_end(jobs, a.pool);
-  jobs.close();
   site.close();
   return exit_success;
 } catch (const std::runtime_error& e) {
@@ -104,35 +103,42 @@ void be_worker(worker_arguments a, const std::vector<std::string>& tasks) {
 }  // namespace
 
 void add_serve(CLI::App& program, int& status) {
-  auto& command = *program.add_subcommand(
-      "serve", "Keep a swarm standing: a live page, a REST interface and a queue of jobs");
+  auto& command =
+      *program.add_subcommand("serve", "Run a server with a job queue, a REST API and a live page");
   auto a = std::make_shared<serve_arguments>();
   command
-      .add_option("FILE", a->file, "A swarm file to train or resume at once, and again on request")
+      .add_option(
+          "FILE", a->file,
+          "Swarm file to train or resume at startup. The REST API can start the training again")
       ->type_name("");
   add_override_flags(command, a->overrides);
   add_log_flag(command);
   add_page_flags(command, a->page);
   command
-      .add_option("--metrics", a->wishes.metrics, "Serve the metrics of a training while it runs")
+      .add_option("--metrics", a->wishes.metrics,
+                  "Serve Prometheus metrics at this address while a training run is in progress")
       ->type_name("HOST:PORT");
   command
       .add_option("--state", a->state,
-                  "Its queue, key and last training; servers on one machine may share it")
+                  "Directory for the job queue, the server's key and the last training run. "
+                  "Servers on the same machine can share it")
       ->capture_default_str()
       ->type_name("DIR");
-  add_count(command, "--store-mb", a->store_mb, "Of modules, inputs and files", 1, 1'000'000'000);
-  add_count(command, "--keep", a->keep_seconds, "Seconds until a finished job is swept", 1,
-            1'000'000'000);
+  add_count(command, "--store-mb", a->store_mb,
+            "Storage limit for modules, inputs and files, in MiB", 1, 1'000'000'000);
+  add_count(command, "--keep", a->keep_seconds, "Seconds to keep a finished job before deleting it",
+            1, 1'000'000'000);
   add_count(command, "--workers-max", a->pool.workers_max,
-            "Workers that it may start on this machine", 0, 1000);
+            "Maximum number of workers that the server starts on this machine", 0, 1000);
   add_count(command, "--load-mark", a->pool.load_mark,
-            "It starts one above so many open shards a worker", 0, 1'000'000);
-  add_count(command, "--idle", a->idle_seconds, "Seconds without work until such a worker stops", 1,
+            "Start another worker when there are more than `N` unfinished shards per worker", 0,
             1'000'000);
+  add_count(command, "--idle", a->idle_seconds,
+            "Idle time in seconds after which a worker started by the server exits", 1, 1'000'000);
   command
       .add_option("--worker-flag", a->worker_words,
-                  "For such workers, as in --worker-flag=--trainings; may be repeated")
+                  "Option to pass to workers started by the server, for example "
+                  "`--worker-flag=--trainings`")
       ->allow_extra_args(false)
       ->type_name("WORD");
   command.callback([a, &command, &status] {
@@ -144,28 +150,45 @@ void add_serve(CLI::App& program, int& status) {
 
 void add_worker(CLI::App& program, const std::vector<std::string>& tasks) {
   auto& command =
-      *program.add_subcommand("worker", "Compute shards of jobs for `starling serve`, on one core");
+      *program.add_subcommand("worker", "Process job shards for a job server, on one core");
   auto a = std::make_shared<worker_arguments>();
-  command.add_option("--server", a->urls, "Again for another of the same queue")
+  command
+      .add_option(
+          "--server", a->urls,
+          "URL of the job server. Additional servers that share the queue are used for failover")
       ->capture_default_str()
       ->type_name("URL");
   add_log_flag(command);
   add_client_flags(command, a->access);
   command
-      .add_option("--signer", a->gateway_id, "Whose shards it takes (default: who signs the first)")
+      .add_option("--signer", a->gateway_id,
+                  "Accept only shards signed by the server with this peer id. Default: the signer "
+                  "of the first shard received")
       ->check(a_peer_id())
       ->type_name("PEER");
-  command.add_option("--key", a->key, "What it signs with (default: a new key)")->type_name("FILE");
-  command.add_option("--name", a->name, "On the page")->type_name("NAME");
-  command.add_option("--has", a->capabilities, "A capability that jobs may need; may be repeated")
+  command
+      .add_option("--key", a->key,
+                  "Private key file that the worker signs with. Default: a newly generated key")
+      ->type_name("FILE");
+  command
+      .add_option(
+          "--name", a->name,
+          "Worker name shown on the live page. Default: the machine's host name and the process id")
+      ->type_name("NAME");
+  command
+      .add_option("--has", a->capabilities,
+                  "Declare a capability that jobs can require with `--needs`")
       ->type_name("WORD");
-  command.add_flag(
-      "--trainings", a->trainings,
-      "Also run, sweep and evaluate. These are in no sandbox: whoever submits acts as this user");
-  command.add_flag("--interpret", a->interprets, "Never compile a module");
-  add_count(command, "--memory-mb", a->memory_mb, "The most that it offers; 0: all that is free", 0,
+  command.add_flag("--trainings", a->trainings,
+                   "Also accept `run`, `sweep` and `evaluate` jobs. They are not sandboxed: anyone "
+                   "who can submit jobs can run programs as this user");
+  command.add_flag("--interpret", a->interprets,
+                   "Always interpret modules instead of compiling them");
+  add_count(command, "--memory-mb", a->memory_mb,
+            "Maximum memory to offer for jobs, in MiB. With 0, all free memory is offered", 0,
             100'000'000);
-  add_count(command, "--idle", a->idle_seconds, "Seconds without work until it stops; 0: never", 0,
+  add_count(command, "--idle", a->idle_seconds,
+            "Idle time in seconds after which the worker exits. With 0, it keeps running", 0,
             1'000'000);
   command.callback([a, tasks] { be_worker(*a, tasks); });
 }

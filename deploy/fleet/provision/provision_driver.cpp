@@ -306,7 +306,7 @@ class provisioner {
       const auto file = made.folder / one.name;
       if (is_there(file)) files.push_back({made.name + '/' + one.name, text_of(file), one.rights});
     }
-    put(into, actors::gzip(tar_archive(files, wishes_.now)), owner_only);
+    put(into, transports::gzip(tar_archive(files, wishes_.now)), owner_only);
   }
 
   void write_fleet() {

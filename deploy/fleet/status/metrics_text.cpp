@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "deploy/report/figures/figures.hpp"
+#include "transports/http/wire_format.hpp"
 
 namespace starling::deploy {
 namespace {
@@ -42,26 +43,20 @@ std::string scrape_request(const std::string& address) {
   return "GET /metrics HTTP/1.0\r\nHost: " + address + "\r\nConnection: close\r\n\r\n";
 }
 
-messages::result<std::string, std::string> http_body(std::string_view answer) {
-  if (!answer.starts_with("HTTP/1.")) return failure{std::string("what answers is no HTTP server")};
-  const auto head = answer.find("\r\n\r\n");
-  if (head == answer.npos) return failure{std::string("the answer was cut short")};
-  const std::string first(answer.substr(0, answer.find("\r\n")));
-  const auto status = first.find(' ');
-  if (status == first.npos || first.compare(status, 5, " 200 ") != 0) {
-    return failure{"the answer is " + printable(first)};
-  }
-  const std::string_view body = answer.substr(head + 4);
-  constexpr std::string_view length = "\r\nContent-Length: ";
-  const auto at = answer.substr(0, head).find(length);
-  if (at != answer.npos) {
-    const auto text = answer.substr(at + length.size());
-    const auto said = number(text.substr(0, text.find("\r\n")));
-    if (!said || *said != static_cast<double>(body.size())) {
-      return failure{std::string("the answer was cut short")};
-    }
-  }
-  return std::string(body);
+messages::result<std::string, std::string> scraped_body(
+    const std::function<std::optional<transports::http_response>()>& read) try {
+  auto response = read();
+  if (!response) return failure{std::string("the answer was cut short")};
+  if (response->status != 200) return failure{"the answer is " + printable(response->status_line)};
+  return std::move(response->body);
+} catch (const transports::http_error& error) {
+  return failure{std::string(error.status == 413 ? "the answer is longer than metrics are"
+                                                 : "what answers is no HTTP server")};
+}
+
+messages::result<std::string, std::string> http_body(std::string answer) {
+  transports::http_response_parser parser(scrape_bytes_max);
+  return scraped_body([&] { return parser.read(answer, true); });
 }
 
 messages::result<metric_values, std::string> read_metrics(std::string_view text) {

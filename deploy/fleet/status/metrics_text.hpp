@@ -2,10 +2,12 @@
 
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "messages/types/result.hpp"
+#include "transports/http/message.hpp"
 
 namespace starling::deploy {
 
@@ -15,8 +17,12 @@ inline constexpr std::size_t samples_max = 4'096;
 /// What a GET of `/metrics` at HOST:PORT consists of; the answer ends with its connection.
 std::string scrape_request(const std::string& address);
 
-/// The body of an HTTP answer. Errors: not HTTP, cut short, or another status than 200.
-messages::result<std::string, std::string> http_body(std::string_view answer);
+/// The body of the response that `read` returns. Errors: not HTTP, cut short, too long, or another
+/// status than 200.
+messages::result<std::string, std::string> scraped_body(
+    const std::function<std::optional<transports::http_response>()>& read);
+/// The same for all the bytes that a connection has carried.
+messages::result<std::string, std::string> http_body(std::string answer);
 
 /// Figures by name, those with labels summed up; histograms' buckets are left out.
 using metric_values = std::map<std::string, double, std::less<>>;

@@ -5,18 +5,14 @@
 #include <cerrno>
 #include <chrono>
 #include <csignal>
-#include <cstring>
 #include <functional>
-#include <memory>
 #include <thread>
 
-#include <netdb.h>
 #include <poll.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
 #include "actors/system/child_driver.hpp"
 #include "deploy/fleet/guard.hpp"
+#include "transports/http/client_driver.hpp"
 
 namespace starling::deploy {
 namespace {
@@ -40,62 +36,18 @@ answer no_answer() {
   return failure{std::string("no answer")};
 }
 
-struct address_list {
-  addrinfo* first = nullptr;
-  ~address_list() {
-    if (first != nullptr) ::freeaddrinfo(first);
-  }
-};
-
-messages::result<actors::descriptor, std::string> connect_to(const std::string& address,
-                                                             clock::time_point until) {
-  const auto colon = address.rfind(':');
-  if (colon == address.npos) return failure{address + " is not HOST:PORT"};
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  address_list found;
-  const auto port = address.substr(colon + 1);
-  if (const int wrong =
-          ::getaddrinfo(address.substr(0, colon).c_str(), port.c_str(), &hints, &found.first)) {
-    return failure{std::string(::gai_strerror(wrong))};
-  }
-  int why = 0;
-  for (const auto* one = found.first; one != nullptr; one = one->ai_next) {
-    actors::descriptor line(
-        ::socket(one->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-    if (!line.open()) continue;
-    why = ::connect(line.number(), one->ai_addr, one->ai_addrlen) == 0 ? 0 : errno;
-    socklen_t size = sizeof why;
-    if (why == EINPROGRESS) {
-      if (!wait_for(line.number(), POLLOUT, until)) return failure{std::string("no answer")};
-      ::getsockopt(line.number(), SOL_SOCKET, SO_ERROR, &why, &size);
-    }
-    if (why == 0) return line;
-  }
-  return failure{std::string(std::strerror(why))};
-}
-
-answer ask_directly(const std::string& address) {
-  const auto until = clock::now() + patience;
-  auto line = connect_to(address, until);
-  if (!line) return failure{line.error()};
-  const auto request = scrape_request(address);
-  // A request is shorter than what any socket takes at once.
-  if (::send(line->number(), request.data(), request.size(), MSG_NOSIGNAL) !=
-      static_cast<ssize_t>(request.size())) {
-    return no_answer();
-  }
-  std::string text;
-  std::string piece(65'536, '\0');
-  while (text.size() <= scrape_bytes_max) {
-    if (!wait_for(line->number(), POLLIN, until)) return no_answer();
-    const auto got = ::recv(line->number(), piece.data(), piece.size(), 0);
-    if (got < 0 && (errno == EAGAIN || errno == EINTR)) continue;
-    if (got < 0) return failure{std::string(std::strerror(errno))};
-    if (got == 0) return http_body(text);
-    text.append(piece, 0, static_cast<std::size_t>(got));
-  }
-  return failure{std::string("the answer is longer than metrics are")};
+answer ask_directly(const std::string& address) try {
+  if (address.find(':') == address.npos) return failure{address + " is not HOST:PORT"};
+  transports::http_client client(address, "", {patience, true, scrape_bytes_max});
+  return scraped_body([&] { return client.send({"GET", "/metrics", {{"connection", "close"}}}); });
+} catch (const transports::connection_error& error) {
+  using enum transports::connection_error::cause;
+  if (error.why == timed_out) return no_answer();
+  if (error.why == closed) return failure{std::string("the answer was cut short")};
+  const std::string message = error.what();  // the table already shows the address
+  return failure{message.substr(message.starts_with(address + ": ") ? address.size() + 2 : 0)};
+} catch (const std::runtime_error& error) {
+  return failure{std::string(error.what())};
 }
 
 /// The last line that SSH said tells why.

@@ -6,7 +6,7 @@ namespace {
 
 database::cell stored_under(const std::string& name, database::rows found) {
   if (found.empty())
-    throw web_refusal(404, "not_found", "nothing has been put under " + name.substr(0, 130));
+    throw http_error(404, "not_found", "nothing has been put under " + name.substr(0, 130));
   return std::move(found[0][0]);
 }
 
@@ -22,8 +22,8 @@ void content_store::put(const std::string& hash, std::string_view bytes, bool ca
     if (sql("DELETE FROM contents WHERE hash = (SELECT hash FROM contents WHERE hash NOT IN "
             "(SELECT hash FROM uses) ORDER BY used LIMIT 1) RETURNING 1")
             .empty()) {
-      throw web_refusal(507, "store_full",
-                        "there is no room for it beside what jobs use; see --store-mb");
+      throw http_error(507, "store_full",
+                       "there is no room for it beside what jobs use; see --store-mb");
     }
   }
   sql("INSERT INTO contents VALUES (?, ?, ?, ?)", {hash, bytes.size(), now, std::int64_t{cached}});
@@ -49,17 +49,17 @@ std::string content_store::point(const web_json& document) {
     return std::isalnum(c) != 0 || c == '.' || c == '-' || c == '_';
   };
   if (own.empty() || !std::ranges::all_of(own, plain) || text.size() > 1000)
-    throw web_refusal(400, "invalid", "a pointer has a short name of letters, digits, ., - and _");
+    throw http_error(400, "invalid", "a pointer has a short name of letters, digits, ., - and _");
   read(said.at("hash"), 0, 0);
   auto name = said.value("signer", "") + '/' + own;
   if (sql("INSERT INTO pointers VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET sequence = ?2, "
           "document = ?3 WHERE sequence < ?2 RETURNING 1",
           {name, said.at("sequence").get<std::int64_t>(), text})
           .empty()) {
-    throw web_refusal(409, "outdated", "the pointer has that sequence already, or a higher one");
+    throw http_error(409, "outdated", "the pointer has that sequence already, or a higher one");
   }
   if (sql("SELECT count(*) FROM pointers")[0][0].number > 100'000)
-    throw web_refusal(507, "store_full", "there are 100,000 pointers");
+    throw http_error(507, "store_full", "there are 100,000 pointers");
   return name;
 }
 

@@ -6,7 +6,7 @@
 namespace starling::deploy {
 
 /// Bytes by their hash, and signed names for them, inside a transaction. What no job uses makes
-/// room, the least recently used first. All throw web_refusal.
+/// room, the least recently used first. All throw http_error.
 struct content_store {
   database& sql;
   std::int64_t now;
@@ -17,7 +17,7 @@ struct content_store {
   /// Keeps it while the job is kept; returns its size.
   std::int64_t use(const std::string& hash, std::int64_t job);
   std::string read(const std::string& hash, std::int64_t first = 0,
-                   std::int64_t size = web_body_bytes_max);
+                   std::int64_t size = http_body_bytes_max);
 
   /// A signed {"name", "hash", "sequence"} replaces its signer's pointer of a lower sequence.
   /// Returns PEER_ID/NAME.

@@ -9,7 +9,7 @@ namespace starling::deploy {
 void job_queue::submit(const std::string& id, const job& what) {
   if (sql_("UPDATE totals SET open_jobs = open_jobs + 1 RETURNING open_jobs")[0][0].number >
       limits_.open_jobs) {
-    throw web_refusal(429, "queue_full", std::to_string(limits_.open_jobs) + " jobs are waiting");
+    throw http_error(429, "queue_full", std::to_string(limits_.open_jobs) + " jobs are waiting");
   }
   const auto number =
       sql_("INSERT INTO jobs (id, task, created, keep) VALUES (?, ?, ?, ?) RETURNING number",
@@ -32,8 +32,8 @@ void job_queue::submit(const std::string& id, const job& what) {
 std::int64_t job_queue::number_of(const std::string& id) {
   const auto found = sql_("SELECT number FROM jobs WHERE id = ?", {id});
   if (found.empty())
-    throw web_refusal(404, "not_found",
-                      "there is no such job; finished ones are swept unless they are kept");
+    throw http_error(404, "not_found",
+                     "there is no such job; finished ones are swept unless they are kept");
   return found[0][0].number;
 }
 

@@ -20,7 +20,7 @@ struct work_session {
 };
 
 /// Who computes what, for the time of one transaction: all state is in the database, so a gateway
-/// may be killed at any moment and several may share it. All throw web_refusal.
+/// may be killed at any moment and several may share it. All throw http_error.
 class job_queue {
  public:
   static constexpr std::int64_t silence_milliseconds_max = 16'000;

@@ -15,8 +15,8 @@ void job_queue::report(const work_session& who, const web_json& telemetry) {
                              {"load", telemetry.value("load", 0.0)},
                              {"capabilities", can}});
   if (free_mb < 0 || free_mb > 1e8 || cpu < 0 || cpu > 100 || text.size() + who.id.size() > 4096) {
-    throw web_refusal(400, "invalid",
-                      "telemetry has free_mb up to 1e8, cpu_percent up to 100, and at most 4 KiB");
+    throw http_error(400, "invalid",
+                     "telemetry has free_mb up to 1e8, cpu_percent up to 100, and at most 4 KiB");
   }
   const bool news = sql_("SELECT 1 FROM members WHERE id = ? AND alive AND capabilities = ?",
                          {who.member, as_text(can)})
@@ -32,7 +32,7 @@ void job_queue::report(const work_session& who, const web_json& telemetry) {
       {now_, who.member, who.id});
   if (!news) return;
   if (sql_("SELECT count(*) FROM members WHERE alive")[0][0].number > 10'000)
-    throw web_refusal(429, "too_many", "there are 10,000 workers");
+    throw http_error(429, "too_many", "there are 10,000 workers");
   for (const auto& row : sql_("SELECT number FROM jobs WHERE wants_members")) place(row[0].number);
 }
 
@@ -115,8 +115,8 @@ bool job_queue::answer(const web_json& receipt, const web_json& document,
       text.size() <= 2048 &&
       (status == "ok" && what.sums ? output.size() == 4 : output.size() <= task_output_bytes_max);
   if (!sound)
-    throw web_refusal(400, "wrong_receipt",
-                      "the receipt is not of this shard and output, or one of them is too long");
+    throw http_error(400, "wrong_receipt",
+                     "the receipt is not of this shard and output, or one of them is too long");
   sql_(
       "UPDATE assignments SET state = 'answered', verdict = ?, receipt = ?, output = ? WHERE rowid "
       "= ?",

@@ -1,5 +1,7 @@
 #include "deploy/jobs/worker/task_runner_driver.hpp"
 
+#include <utility>
+
 #include "deploy/jobs/job_json.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "transports/channel/now_driver.hpp"
@@ -24,9 +26,12 @@ task_outcome task_runner::run(const job& what, std::string_view input) {
         std::tuple(native ? std::nullopt : std::optional(get(what.wasm_hash)), form, may_compile));
     if (sandboxes.size() > 4) sandboxes.pop_back();
   }
+  const auto warn_once = [this](const std::string& text) {
+    if (warn) std::exchange(warn, nullptr)(text);
+  };
   try {
     auto outcome = sandboxes.front().second.run(
-        input, {what.instructions, std::chrono::seconds(what.seconds), meanwhile});
+        input, {what.instructions, std::chrono::seconds(what.seconds), meanwhile, warn_once});
     engine = sandboxes.front().second.engine();
     return outcome;
   } catch (...) {
@@ -53,7 +58,7 @@ task_outcome task_runner::run_command(const job& what) try {
   if (what.command[0] != "evaluate") words.insert(words.end(), {"--report", out});
   actors::bounded_child command(words);
   command->end_input();
-  const auto too_much = [&] { return meanwhile(), command.out.size() > web_body_bytes_max; };
+  const auto too_much = [&] { return meanwhile(), command.out.size() > http_body_bytes_max; };
   if (!command.talk(transports::now() + std::chrono::seconds(what.seconds), too_much))
     return {task_status::out_of_time, "it needs more than `seconds`"};
   if (command->ended() != 0) return {task_status::failed, command.err};
@@ -61,7 +66,7 @@ task_outcome task_runner::run_command(const job& what) try {
   for (const auto& file : std::filesystem::recursive_directory_iterator(out)) {
     if (!file.is_regular_file()) continue;
     const auto name = file.path().lexically_relative(out).string();
-    if (file.file_size() > web_body_bytes_max)
+    if (file.file_size() > http_body_bytes_max)
       return {task_status::failed, name + " has more than 51 MiB"};
     auto bytes = read_whole(file);
     if (!bytes) return {task_status::failed, bytes.error()};

@@ -49,12 +49,12 @@ struct shard_worker {
       auto answer = call();
       note("works for " + options.servers[turn].url);
       return answer;
-    } catch (const line_broken& why) {
+    } catch (const transports::connection_error& why) {
       if (!news.starts_with("warning"))
         note(std::string("warning: waits for a server: ") + why.what());
       turn = (turn + 1) % options.servers.size();
       server = job_client(options.servers[turn]);
-    } catch (const web_refusal& why) {
+    } catch (const http_error& why) {
       if (why.status != 429 && (why.status < 500 || why.status > 504)) throw;
       note(std::string("warning: ") + why.what());
     }
@@ -98,7 +98,7 @@ struct shard_worker {
     if (!what.command.empty() && std::ranges::count(options.capabilities, "trainings") == 0)
       return {task_status::invalid, "this worker takes no trainings"};
     return runner.run(what, input);
-  } catch (const web_refusal& why) {
+  } catch (const http_error& why) {
     return {task_status::failed, why.what()};
   }
 

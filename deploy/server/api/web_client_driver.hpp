@@ -1,26 +1,22 @@
 #pragma once
 
-#include <optional>
-
-#include "deploy/server/api/web_line_driver.hpp"
+#include "transports/http/client_driver.hpp"
 
 namespace starling::deploy {
 
-/// Asks one server, over a connection that it keeps.
+/// A client of the REST API.
 class web_client {
  public:
-  /// `url`: http://HOST:PORT or https://HOST:PORT. Throws: std::runtime_error.
-  web_client(std::string url, std::string token, const std::string& authority);
+  /// See transports::http_client.
+  web_client(std::string url, std::string token, const std::string& authority)
+      : client_(std::move(url), authority), token_(std::move(token)) {}
 
-  /// Returns the body. Throws: web_refusal, as the server has said it; line_broken.
-  std::string ask(web_request asked);
+  /// Returns the body. Throws: http_error, with the server's reason; connection_error.
+  std::string ask(transports::http_request request);
 
  private:
-  std::string address_;
+  transports::http_client client_;
   std::string token_;
-  tls_context tls_;
-  actors::descriptor socket_;
-  std::optional<web_line> line_;
 };
 
 }  // namespace starling::deploy

@@ -2,7 +2,6 @@
 
 #include <openssl/evp.h>
 #include <openssl/sha.h>
-#include <simdjson.h>
 
 #include "deploy/config/value.hpp"
 
@@ -14,58 +13,7 @@ const unsigned char* unsigned_bytes(std::string_view text) {
   return reinterpret_cast<const unsigned char*>(text.data());
 }
 
-/// A value takes many times the memory of its text, and copies recurse: both are bounded.
-web_json converted(simdjson::dom::element from, int levels_left, std::size_t& values) {
-  using enum simdjson::dom::element_type;
-  if (levels_left < 0) throw web_refusal(400, "malformed", "JSON has at most 16 levels");
-  if (++values > 4 << 20)
-    throw web_refusal(413, "too_large",
-                      "JSON has at most four million values; send more as the part `input`");
-  switch (from.type()) {
-    case ARRAY: {
-      web_json::array_t all;
-      all.reserve(std::min<std::size_t>(simdjson::dom::array(from).size(), 4 << 20));
-      for (const auto one : simdjson::dom::array(from))
-        all.push_back(converted(one, levels_left - 1, values));
-      return all;
-    }
-    case OBJECT: {
-      web_json::object_t all;
-      for (const auto [key, one] : simdjson::dom::object(from))
-        all[std::string(key)] = converted(one, levels_left - 1, values);
-      return all;
-    }
-    case INT64:
-      return std::int64_t(from);
-    case UINT64:
-      return std::uint64_t(from);
-    case DOUBLE:
-      return double(from);
-    case STRING:
-      return std::string(std::string_view(from));
-    case BOOL:
-      return bool(from);
-    default:
-      return nullptr;
-  }
-}
-
 }  // namespace
-
-/// By simdjson: the parser of `web_json` takes 20 ms for a megabyte.
-web_json parse_object(std::string_view text) {
-  if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
-  simdjson::dom::parser parser;
-  simdjson::dom::element root;
-  if (const auto wrong = parser.parse(text.data(), text.size()).get(root)) {
-    throw web_refusal(400, "malformed",
-                      std::string("this is no JSON: ") + simdjson::error_message(wrong));
-  }
-  std::size_t values = 0;
-  auto value = converted(root, 16, values);
-  if (!value.is_object()) throw web_refusal(400, "malformed", "a JSON object is expected");
-  return value;
-}
 
 std::string as_text(const web_json& value) {
   return value.dump(-1, ' ', false, web_json::error_handler_t::replace);
@@ -75,7 +23,7 @@ void expect_keys(const web_json& object, const std::vector<std::string>& known) 
   for (auto one = object.begin(); one != object.end(); ++one) {
     if (std::ranges::count(known, one.key()) > 0) continue;
     const auto name = one.key().substr(0, 64);
-    throw web_refusal(
+    throw http_error(
         400, "invalid",
         name + ": unknown key" + did_you_mean(name, known) + " (accepted: " + listed(known) + ')');
   }
@@ -100,8 +48,8 @@ std::string from_base64(std::string_view text) {
       EVP_DecodeUpdate(state.get(), to, &size, unsigned_bytes(text),
                        static_cast<int>(text.size())) < 0 ||
       EVP_DecodeFinal(state.get(), to + size, &more) < 0) {
-    throw web_refusal(400, "malformed",
-                      "this is no base64 (accepted: A-Z, a-z, 0-9, + and /, padded with =)");
+    throw http_error(400, "malformed",
+                     "this is no base64 (accepted: A-Z, a-z, 0-9, + and /, padded with =)");
   }
   bytes.resize(size + more);
   return bytes;
@@ -136,7 +84,7 @@ web_json verified_json(const char* type, const web_json& document) {
     statement["signer"] = messages::to_hex(peer_id_of(*key).bytes());
     if (statement["type"] == std::string("starling ") + type) return statement;
   }
-  throw web_refusal(403, "bad_signature", std::string("this is no signed ") + type);
+  throw http_error(403, "bad_signature", std::string("this is no signed ") + type);
 }
 
 }  // namespace starling::deploy

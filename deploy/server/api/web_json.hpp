@@ -6,17 +6,21 @@
 #include "transports/http/message.hpp"
 
 // JSON as the gateway and those who speak with it read, write and sign it. What is wrong is thrown
-// as web_refusal.
+// as http_error.
 
 namespace starling::deploy {
 
+using transports::http_body_bytes_max;
+using transports::http_error;
+using transports::http_request;
+using transports::http_response;
 using web_json = nlohmann::json;
 
 /// An object of at most 16 levels and four million values.
 web_json parse_object(std::string_view text);
 /// What is no UTF-8 is replaced.
 std::string as_text(const web_json& value);
-inline web_answer json_answer(const web_json& value, int status = 200) {
+inline http_response json_answer(const web_json& value, int status = 200) {
   return {status, as_text(value) + '\n'};
 }
 /// Refuses an object that has other keys.

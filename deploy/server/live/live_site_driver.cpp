@@ -30,22 +30,27 @@ web_json yaml_as_json(const node& value) {
 }
 
 /// Nothing in it is of the swarm.
-web_route fixed_route(const char* path, const std::string& type, std::string_view body) {
-  const web_answer answer{200, std::string(body), type + "; charset=utf-8",
-                          "Content-Security-Policy: default-src 'self'; img-src data:; base-uri "
-                          "'none'; form-action 'none'; frame-ancestors 'none'\r\n"};
-  return {"GET", path, [answer](const auto&...) { return web_answer(answer); },
-          web_guard::access::anybody, 0};
+http_route fixed_route(const char* path, const std::string& type, std::string_view body) {
+  const http_response answer{200, std::string(body), type + "; charset=utf-8",
+                             "Content-Security-Policy: default-src 'self'; img-src data:; base-uri "
+                             "'none'; form-action 'none'; frame-ancestors 'none'\r\n"};
+  return {"GET",
+          path,
+          [answer](const auto&...) { return http_response(answer); },
+          http_guard::access::anybody,
+          0,
+          {.threads = 0}};
 }
 
 }  // namespace
 
 void live_site::open(standing more) {
+  using enum http_guard::access;
   more_ = std::move(more);
   const auto ready = [this](const auto&...) {
     if (overview().is_null() && view().known.result.rounds == 0)
-      throw web_refusal(503, "not_ready", "no round has closed yet");
-    return web_answer{200, "ok\n", "text/plain"};
+      throw http_error(503, "not_ready", "no round has closed yet");
+    return http_response{200, "ok\n", "text/plain"};
   };
   const auto members = [this](const auto&...) {
     const auto workers = more_.overview ? overview()["workers"] : web_json::array();
@@ -55,9 +60,15 @@ void live_site::open(standing more) {
                         {"nodes", now.members()},
                         {"workers", workers}});
   };
+  // Without that field, nginx holds the events back.
   const auto events = [this](const auto&...) {
-    return web_answer{200, "", "text/event-stream", "",
-                      [this, shown = decltype(parts_)()]() mutable { return next_event(shown); }};
+    return http_response{
+        200, "", "text/event-stream", "X-Accel-Buffering: no\r\n",
+        [this, shown = decltype(parts_)()]() mutable { return next_event(shown); }};
+  };
+  // These wait for the job queue, which must not delay the routes that only show the training.
+  const auto overview_route = [](const char* path, auto handler, http_guard::access access) {
+    return http_route{"GET", path, handler, access, access == token ? 1U << 20U : 0, {"overview"}};
   };
   more_.routes.insert(
       more_.routes.end(),
@@ -68,10 +79,11 @@ void live_site::open(standing more) {
        fixed_route("/openapi.json", "application/json",
                    as_text(yaml_as_json(*parse_document(embedded::openapi_yaml, "")))),
        fixed_route("/healthz", "text/plain", "ok\n"),
-       {"GET", "/readyz", ready, web_guard::access::anybody, 0},
-       {"GET", "/metrics", [this, &of = *server_](const auto&...) { return metrics(of); }},
-       {"GET", "/api/v1/events", events},
-       {"GET", "/api/v1/members", members},
+       overview_route("/readyz", ready, anybody),
+       overview_route(
+           "/metrics", [this, &of = *server_](const auto&...) { return metrics(of); }, token),
+       overview_route("/api/v1/events", events, token),
+       overview_route("/api/v1/members", members, token),
        {"GET", "/api/v1/training",
         [this](const auto&...) { return json_answer(view().summary()); }},
        {"GET", "/api/v1/rounds",
@@ -80,11 +92,14 @@ void live_site::open(standing more) {
         }},
        {"GET", "/api/v1/model",
         [this](const auto&...) {
-          return web_answer{200, model_file(), "application/octet-stream"};
+          return http_response{200, model_file(), "application/octet-stream"};
         }},
-       {"POST", "/api/v1/predict",
-        [this](const auto& asked, const auto&) { return predict(asked); }, web_guard::access::token,
-        16 << 20}});
+       {"POST",
+        "/api/v1/predict",
+        [this](const auto& asked, const auto&) { return predict(asked); },
+        token,
+        16 << 20,
+        {"predict"}}});
   server_->serve(std::move(more_.routes));
 }
 
@@ -149,39 +164,40 @@ std::string live_site::model_file() const {
   auto known = view().known;
   const auto& model = known.result.model;
   if (model.empty() || model.precision() != messages::precision::float32)
-    throw web_refusal(404, "not_found", "no model has been evaluated yet");
+    throw http_error(404, "not_found", "no model has been evaluated yet");
   known.inputs.insert({{"format", "starling"}, {"name", known.result.name}});
   return optimizers::to_safetensors(model.values(), known.layout, known.inputs);
 }
 
-web_answer live_site::predict(const web_request& asked) const {
+http_response live_site::predict(const http_request& asked) const {
   const auto said = parse_object(asked.body);
   expect_keys(said, {"inputs", "site"});
   auto read = optimizers::to_trained_model(optimizers::from_safetensors(model_file()).value(), {},
                                            installed_model);
-  if (!read) throw web_refusal(409, "cannot_predict", read.error());
+  if (!read) throw http_error(409, "cannot_predict", read.error());
   const saved_model model(std::in_place, *std::move(read));
   std::vector<float> examples;
   for (const auto& row : said.at("inputs")) {
     if (!row.is_array() || row.size() != model.inputs())
-      throw web_refusal(400, "invalid",
-                        "inputs: each row has " + std::to_string(model.inputs()) + " numbers");
+      throw http_error(400, "invalid",
+                       "inputs: each row has " + std::to_string(model.inputs()) + " numbers");
     for (const auto& x : row) examples.push_back(x.get<float>());
   }
-  if (examples.empty()) throw web_refusal(400, "invalid", "inputs: one row or more");
+  if (examples.empty()) throw http_error(400, "invalid", "inputs: one row or more");
   const auto site = said.value("site", "");
   if (const auto factors =
           optimizers::choose_factors(model.details().units, model.details().schema, site);
       !factors) {
-    throw web_refusal(400, "invalid", "site: " + factors.error());
+    throw http_error(400, "invalid", "site: " + factors.error());
   }
   return {200, to_json(model.predict(std::move(examples), site))};
 }
 
-web_answer live_site::metrics(const web_server& of) const {
-  auto text = (more_.metrics ? more_.metrics() : "") +
-              "# HELP starling_api_refused_total Requests that were not served.\n# TYPE "
-              "starling_api_refused_total counter\n";
+http_response live_site::metrics(const web_server& of) const {
+  auto text =
+      (more_.metrics ? more_.metrics() : "") +
+      "# HELP starling_api_refused_total API requests that were rejected, by reason.\n# TYPE "
+      "starling_api_refused_total counter\n";
   auto refused = of.refused_by_reason();
   refused.emplace("no_token", 0);  // so that the first is an increase
   for (const auto& [reason, count] : refused)

@@ -11,7 +11,7 @@ class live_site {
  public:
   /// What a standing swarm has besides. It must outlive the site.
   struct standing {
-    std::vector<web_route> routes{};
+    std::vector<http_route> routes{};
     std::function<web_json()> overview{};
     std::function<std::string()> metrics{};
   };
@@ -30,8 +30,8 @@ class live_site {
   [[nodiscard]] swarm_view view() const;
   [[nodiscard]] web_json overview() const { return more_.overview ? more_.overview() : web_json(); }
   [[nodiscard]] std::string model_file() const;
-  [[nodiscard]] web_answer predict(const web_request& asked) const;
-  [[nodiscard]] web_answer metrics(const web_server& of) const;
+  [[nodiscard]] http_response predict(const http_request& asked) const;
+  [[nodiscard]] http_response metrics(const web_server& of) const;
   std::string next_event(std::map<std::string, std::string>& shown);
 
   standing more_;

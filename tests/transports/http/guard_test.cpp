@@ -2,18 +2,18 @@
 
 #include <doctest/doctest.h>
 
-using namespace starling::deploy;
+using namespace starling::transports;
 using namespace std::chrono_literals;
 
 TEST_CASE("a rate has a burst of a second, and strangers do not use up that of a token") {
-  web_guard guard("secret", 2);
-  web_visit visit{"here"};
+  http_guard guard("secret", 2);
+  http_session visit{"here"};
   const auto status = [&](const char* shown, std::chrono::milliseconds at) {
     try {
       guard.admit({"GET", "/", {{"authorization", shown}}, "", "", &visit},
-                  web_guard::access::token, starling::messages::time_point(at));
+                  http_guard::access::token, starling::messages::time_point(at));
       return 200;
-    } catch (const web_refusal& why) {
+    } catch (const http_error& why) {
       return why.status;
     }
   };
@@ -27,4 +27,17 @@ TEST_CASE("a name that only begins as loopback does is another's") {
     CHECK(names_loopback(own));
   for (const char* other : {"", "127.0.0.1.example:80", "localhost.example", "[::]:80"})
     CHECK_FALSE(names_loopback(other));
+}
+
+TEST_CASE("the scheme of a token is case-insensitive, and the token is not") {
+  http_guard guard("secret", 100);
+  http_session session{"here"};
+  const auto admit = [&](const char* credentials) {
+    guard.admit({"GET", "/", {{"authorization", credentials}}, "", "", &session},
+                http_guard::access::token, {});
+  };
+  for (const char* right : {"bearer secret", "BEARER  secret"}) CHECK_NOTHROW(admit(right));
+  for (const char* wrong :
+       {"", "Bearer", "Bearer ", "Bearersecret", "Bearer SECRET", "Bearer secret ", "Basic secret"})
+    CHECK_THROWS_AS(admit(wrong), http_error);
 }

@@ -5,7 +5,7 @@
 
 #include <string>
 
-using namespace starling::actors;
+using namespace starling::transports;
 
 namespace {
 

@@ -2,10 +2,10 @@
 
 #include <doctest/doctest.h>
 
-using namespace starling::deploy;
+using namespace starling::transports;
 
 TEST_CASE("the parts of a form are found by name, and one that is cut short is refused") {
-  web_request form{
+  http_request form{
       "POST",
       "/",
       {{"content-type", "multipart/form-data; boundary=\"x\""}},
@@ -14,6 +14,6 @@ TEST_CASE("the parts of a form are found by name, and one that is cut short is r
   CHECK(form_parts(form) == std::map<std::string, std::string_view>{{"a", "1--x\r\n"}, {"b", ""}});
   while (!form.body.empty()) {
     form.body.pop_back();
-    CHECK_THROWS_AS(form_parts(form), web_refusal);
+    CHECK_THROWS_AS(form_parts(form), http_error);
   }
 }

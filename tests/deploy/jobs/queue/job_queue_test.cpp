@@ -156,8 +156,8 @@ TEST_CASE_FIXTURE(queue_on_virtual_time,
   for (const char* name : {"a", "b", "a", "c"})
     content_store{file, ++now}.put(name, "12345", true, 20);
   CHECK(queue().store.read("a", 1, 2) == "23");
-  CHECK_THROWS_AS(queue().store.read("b"), web_refusal);
-  CHECK_THROWS_AS(queue().store.put("d", "12345678901", true, 20), web_refusal);
+  CHECK_THROWS_AS(queue().store.read("b"), http_error);
+  CHECK_THROWS_AS(queue().store.put("d", "12345678901", true, 20), http_error);
   CHECK(queue().store.read(sha256("module")) == "module");
 }
 

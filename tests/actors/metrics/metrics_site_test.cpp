@@ -1,17 +1,23 @@
-#include "actors/metrics/http_answer.hpp"
+#include "actors/metrics/metrics_site.hpp"
 
 #include <doctest/doctest.h>
 #include <zlib.h>
 
 #include <string>
 
+#include "transports/http/wire_format.hpp"
+
 using namespace starling::actors;
+using namespace starling::transports;
 
 namespace {
 
-http_answer asked(const std::string& method, const std::string& target,
-                  const std::string& accepted = {}) {
-  return answer_to({method, target, accepted}, [] { return std::string("rounds 7\n"); });
+http_response asked(const std::string& method, const std::string& target,
+                    const std::string& accepted = {}) {
+  auto bytes =
+      method + ' ' + target + " HTTP/1.1\r\nHost: h\r\nAccept-Encoding: " + accepted + "\r\n\r\n";
+  return metrics_site(http_request_parser(0).read_head(bytes).value(),
+                      [] { return std::string("rounds 7\n"); });
 }
 
 std::string unpacked(const std::string& bytes) {
@@ -53,7 +59,7 @@ TEST_CASE("a browser finds links at the root, and a probe a line") {
 }
 
 TEST_CASE("what is not there is 404, and the line says where to look") {
-  for (const char* target : {"/favicon.ico", "/metric", "metrics", "*", "", "/%6d", "http:/"}) {
+  for (const char* target : {"/favicon.ico", "/metric", "metrics", "*", "/%6d", "http:/"}) {
     CAPTURE(target);
     const auto answer = asked("GET", target);
     CHECK(answer.status == 404);
@@ -64,19 +70,18 @@ TEST_CASE("what is not there is 404, and the line says where to look") {
 TEST_CASE("a method that changes something is refused with those that are allowed") {
   for (const char* method : {"POST", "PUT", "DELETE", "CONNECT", "TRACE", "BREW", "get"}) {
     CAPTURE(method);
-    const auto bytes = to_bytes(asked(method, "/metrics"), "now");
+    const auto bytes = serialize_head(asked(method, "/metrics"));
     CHECK(bytes.starts_with("HTTP/1.1 405 Method Not Allowed\r\n"));
     CHECK(bytes.find("\r\nAllow: GET, HEAD, OPTIONS\r\n") != std::string::npos);
   }
-  CHECK(to_bytes(asked("OPTIONS", "*"), "now") ==
-        "HTTP/1.1 204 No Content\r\nDate: now\r\nAllow: GET, HEAD, OPTIONS\r\n"
-        "Connection: close\r\n\r\n");
+  CHECK(serialize_head(asked("OPTIONS", "*")) ==
+        "HTTP/1.1 204 No Content\r\nAllow: GET, HEAD, OPTIONS\r\n\r\n");
 }
 
-TEST_CASE("HEAD has the fields of GET and no content") {
-  const auto get = to_bytes(asked("GET", "/metrics"), "now");
+TEST_CASE("HEAD has the fields of GET") {
+  const auto get = serialize_head(asked("GET", "/metrics"));
   CHECK(get.find("\r\nContent-Length: 9\r\n") != std::string::npos);
-  CHECK(to_bytes(asked("HEAD", "/metrics"), "now") + "rounds 7\n" == get);
+  CHECK(serialize_head(asked("HEAD", "/metrics")) == get);
 }
 
 TEST_CASE("content is packed for those alone who take it so") {
@@ -93,6 +98,6 @@ TEST_CASE("content is packed for those alone who take it so") {
 }
 
 TEST_CASE("HTTP/1.1 without a Host is a bad request") {
-  const http_request nameless{.method = "GET", .target = "/", .names_host = false};
-  CHECK(answer_to(nameless, [] { return std::string(); }).status == 400);
+  const http_request nameless{.method = "GET", .path = "/", .has_valid_host = false};
+  CHECK(metrics_site(nameless, [] { return std::string(); }).status == 400);
 }

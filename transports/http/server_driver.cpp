@@ -1,0 +1,85 @@
+#include "transports/http/server_driver.hpp"
+
+#include <csignal>
+
+#include "transports/http/connection_driver.hpp"
+#include "transports/ip/last_descriptors_driver.hpp"
+
+namespace starling::transports {
+
+void event_loop::grow_to(std::size_t thread_count) {
+  const auto run = [this] {
+    const auto keep_running = boost::asio::make_work_guard(context);
+    while (!context.stopped()) {
+      try {
+        context.run();
+      } catch (const std::exception&) {
+        // Memory ran out for one connection; the others are still served.
+      }
+    }
+  };
+  while (threads.size() < thread_count) threads.emplace_back(run);
+}
+
+void event_loop::stop() {
+  context.stop();
+  threads.clear();
+}
+
+void http_server::state::accept() {
+  listener.async_wait(boost::asio::socket_base::wait_read, [this](byte_stream::error_code) {
+    const int accepted = ::accept4(listener.native_handle(), nullptr, nullptr, SOCK_CLOEXEC);
+    if (accepted < 0 && errno != EAGAIN) {
+      // The process has no descriptor left; retrying at once would keep a core busy.
+      accept_pause.expires_after(std::chrono::milliseconds(50));
+      return accept_pause.async_wait([this](byte_stream::error_code) { accept(); });
+    }
+    accept();
+    if (accepted < 0) return;
+    byte_stream::tcp::socket socket(io->context, listener.local_endpoint().protocol(), accepted);
+    if (is_among_the_last(accepted)) return service.dropped("too_many");
+    if (make_room()) std::make_shared<http_connection>(std::move(socket), *this)->start();
+  });
+}
+
+bool http_server::state::make_room() {
+  if (connections.size() < settings.connections_max) return true;
+  service.dropped("too_many");
+  auto oldest = std::ranges::find_if(connections, &http_connection::is_evictable);
+  if (oldest == connections.end()) {
+    if (!settings.limits.single_request) return false;
+    oldest = connections.begin();
+  }
+  (*oldest)->close();
+  return true;
+}
+
+http_server::http_server(options settings) : state_(new state{std::move(settings)}) {
+  state_->listener =
+      listen_at(state_->io->context, state_->settings.address, state_->settings.prefer_ipv4);
+  state_->listener.non_blocking(true);
+}
+
+http_server::~http_server() {
+  state_->io->stop();
+}
+
+void http_server::serve(http_service service) {
+  state_->service = std::move(service);
+  for (const auto& route : state_->service.routes) {
+    if (route.pool.threads > 0) state_->pools[route.pool.name].grow_to(route.pool.threads);
+  }
+  boost::asio::post(state_->io->context, [this] {
+    sigset_t all;
+    sigfillset(&all);
+    pthread_sigmask(SIG_SETMASK, &all, nullptr);  // they are for the thread that waits for them
+    state_->accept();
+  });
+  state_->io->grow_to(1);
+}
+
+std::uint16_t http_server::port() const {
+  return state_->listener.local_endpoint().port();
+}
+
+}  // namespace starling::transports
