@@ -15,7 +15,7 @@ namespace {
 using messages::aead_suite;
 
 constexpr messages::wall_time start{std::chrono::seconds(1'800'000'000)};
-constexpr messages::message_kind kind{1};
+constexpr messages::message_kind measured_kind{1};
 
 template <class Secret>
 Secret seed_of(unsigned number) {
@@ -53,7 +53,7 @@ double with_envelopes(messages::envelope_endpoint& from, messages::envelope_endp
                       const messages::peer_id& receiver, bool always_signed, std::size_t count,
                       std::span<const std::byte> payload) {
   std::vector<std::byte> room(payload.size() + messages::envelope_overhead_max);
-  messages::outgoing message{kind, payload};
+  messages::outgoing message{measured_kind, payload};
   message.always_signed = always_signed;
   const double before = thread_cpu_seconds();
   for (std::size_t i = 0; i < count; ++i) {

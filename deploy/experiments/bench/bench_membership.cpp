@@ -30,8 +30,8 @@ std::string text(double x) {
   return digits.back() == '.' ? digits + "0" : digits;
 }
 
-measurement named(const membership_case& c, std::size_t nodes, double loss, const char* unit,
-                  std::string limit_what, double limit) {
+measurement membership_row(const membership_case& c, std::size_t nodes, double loss,
+                           const char* unit, std::string limit_what, double limit) {
   measurement m{"membership", {}, unit, {}, std::move(limit_what), limit};
   m.parameters = {{"nodes", std::to_string(nodes)},
                   {"loss", text(loss)},
@@ -83,11 +83,12 @@ void add_detection(const membership_case& c, double loss, std::vector<measuremen
   const double waits = std::chrono::duration<double>(2 * o.ping_timeout + o.relay_timeout).count();
   const double least =
       std::chrono::duration<double>(suspicion_timeout(o, c.nodes, actors::accusers_max)).count();
-  auto suspected = named(
+  auto suspected = membership_row(
       c, c.nodes, loss, "periods until somebody suspects a crashed member, mean of the crashes",
       "computed: one until somebody probes it, and the waits of the probe", 1 + waits);
-  auto dead = named(c, c.nodes, loss, "s until a crashed member is dead, median of all members",
-                    "computed: the same, and the least time that a suspect has", 1 + waits + least);
+  auto dead = membership_row(
+      c, c.nodes, loss, "s until a crashed member is dead, median of all members",
+      "computed: the same, and the least time that a suspect has", 1 + waits + least);
   for (std::uint64_t seed = 1; seed <= c.seeds; ++seed) {
     const auto d = crash_some(c, seed, loss);
     suspected.values.push_back(mean(d.suspected));
@@ -98,8 +99,8 @@ void add_detection(const membership_case& c, double loss, std::vector<measuremen
 }
 
 measurement false_deaths(const membership_case& c) {
-  auto m = named(c, c.nodes, c.loss, "members declared dead by anybody though they run",
-                 "computed: none", 0);
+  auto m = membership_row(c, c.nodes, c.loss, "members declared dead by anybody though they run",
+                          "computed: none", 0);
   m.parameters.emplace_back("hours", text(c.hours));
   for (std::uint64_t seed = 1; seed <= c.seeds; ++seed) {
     auto swarm = settled(c.nodes, seed, c.loss);
@@ -114,8 +115,8 @@ measurement false_deaths(const membership_case& c) {
 }
 
 measurement message_rate(const membership_case& c, std::size_t nodes, double loss) {
-  auto m = named(c, nodes, loss, "messages per member and period",
-                 "computed: a ping, and an answer to each that arrives", 2 - loss);
+  auto m = membership_row(c, nodes, loss, "messages per member and period",
+                          "computed: a ping, and an answer to each that arrives", 2 - loss);
   constexpr int periods = 120;
   for (std::uint64_t seed = 1; seed <= c.seeds; ++seed) {
     auto swarm = settled(nodes, seed, loss);
@@ -129,8 +130,9 @@ measurement message_rate(const membership_case& c, std::size_t nodes, double los
 
 /// Both halves of a partition have had a minute to bury each other.
 measurement healing(const membership_case& c) {
-  auto m = named(c, c.nodes, 0, "periods until all agree again, after a minute in two halves",
-                 "computed: one until the first of the dead are tried", 1);
+  auto m =
+      membership_row(c, c.nodes, 0, "periods until all agree again, after a minute in two halves",
+                     "computed: one until the first of the dead are tried", 1);
   for (std::uint64_t seed = 1; seed <= c.seeds; ++seed) {
     auto swarm = settled(c.nodes, seed, 0);
     const auto half = c.nodes / 2;

@@ -77,7 +77,7 @@ swarm_options options_of(const optimize_case& c) {
 }
 
 /// What one run came to.
-struct outcome {
+struct search_result {
   double best = 0;
   double evaluations = 0;
   double seconds = 0;
@@ -85,8 +85,8 @@ struct outcome {
   double heap_bytes = 0;  ///< With all particles spawned and at work, none of their letters.
 };
 
-outcome run_once(const swarm_options& o, const optimize_case& c, actors::plug_ins own) {
-  outcome out;
+search_result run_once(const swarm_options& o, const optimize_case& c, actors::plug_ins own) {
+  search_result out;
   const auto heap_before = static_cast<double>(mallinfo2().uordblks);
   auto ready = actors::prepare(o, std::move(own));
   actors::run_settings settings;
