@@ -13,7 +13,9 @@ struct task_runner {
   std::function<std::string(std::string bytes)> put{};  ///< For what a command has written.
   bool may_compile = true;
   std::function<void()> meanwhile = [] {};  ///< Called often; may throw to give up.
-  const char* engine = "";                  ///< Of the last shard.
+  /// Receives one warning, the first time that a task cannot be compiled.
+  std::function<void(const std::string&)> warn{};
+  const char* engine = "";  ///< Of the last shard.
   std::list<std::pair<std::string, sandbox>> sandboxes{};
 
   /// A command is in no sandbox. Its output is a JSON object: the hashes of its files by name.
