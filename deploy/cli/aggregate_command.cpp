@@ -271,42 +271,53 @@ int aggregate(const aggregate_arguments& a) {
 }  // namespace
 
 void add_aggregate(CLI::App& program, int& status) {
-  auto* command = program.add_subcommand(
-      "aggregate", "Apply a rule to the rows of a matrix; computed in 32-bit floats");
+  auto* command =
+      program.add_subcommand("aggregate", "Apply an aggregation rule to the rows of a matrix");
   auto a = std::make_shared<aggregate_arguments>();
-  command->add_option("IN.npy", a->input, "n × d numbers of any type; a row is a proposal")
+  command
+      ->add_option("IN.npy", a->input,
+                   "Matrix of shape (n, d) and any numeric type, with one update per row")
       ->required()
       ->type_name("");
-  command->add_option("--rule", a->rule, "A rule by its name in the swarm file")
+  command->add_option("--rule", a->rule, "Aggregation rule, named as in the key `aggregation.rule`")
       ->required()
       ->type_name("R");
   command
-      ->add_option("--f", a->byzantine, "How many rows may lie; with a point, what share of them")
+      ->add_option("--f", a->byzantine,
+                   "Number of Byzantine rows to tolerate, or their fraction if the value has a "
+                   "decimal point")
       ->type_name("F")
       ->check(count_or_ratio());
-  command->add_option("--before", a->before, "Steps before it, as in nnm,clipping")
+  command
+      ->add_option("--before", a->before,
+                   "Comma-separated pre-aggregation steps, for example `nnm,clipping`")
       ->type_name("STEPS");
   add_override_flags(*command, a->overrides);
   command->get_option("--set")->description(
-      "A setting of the rule, as in --set aggregation.radius=10; may be repeated");
-  command->get_option("--seed")->description("Of everything drawn");
-  command->add_option("--trusted", a->trusted, "The row to believe, for rules that ask")
+      "Set a parameter of the rule, for example `--set aggregation.radius=10`");
+  command->get_option("--seed")->description("Random seed for rules and steps that use sampling");
+  command->add_option("--trusted", a->trusted, "Index of the trusted row, for rules that need one")
       ->type_name("ROW")
       ->check(whole_number(0, rows_max));
-  command->add_option("--origin", a->origin, "d numbers that the rows are changes of; none: zero")
+  command
+      ->add_option("--origin", a->origin,
+                   "The model (d values) that the updates are measured from. Default: all zeros")
       ->type_name("O.npy");
-  command->add_option("--threads", a->threads, "Threads that work")
+  command->add_option("--threads", a->threads, "Number of threads")
       ->capture_default_str()
       ->type_name("T")
       ->check(whole_number(1, 1024));
   command
-      ->add_option("-o,--output", a->output,
-                   "Write the result here, as float32, or as float64 where the input is")
+      ->add_option(
+          "-o,--output", a->output,
+          "Write the result to this file as float32, or as float64 if the input is float64")
       ->type_name("OUT.npy");
-  command->add_flag("--json", a->json, "One JSON object: whom the rule believed, and the result");
+  command->add_flag("--json", a->json,
+                    "Print a JSON object with the result and the rows that the rule selected");
   command->footer(
-      "Without -o the result is printed, a number a line. Rows that hold a NaN, an infinity or\n"
-      "what no 32-bit float can hold are set aside; each counts as one of the F.");
+      "Rules compute in 32-bit floats. Without `-o`, the result is printed with one value per "
+      "line. Rows that contain a NaN, an infinity or a value outside the float32 range are "
+      "excluded, and each counts as one of the `F` Byzantine rows.");
   command->callback([a, &status] { status = aggregate(*a); });
 }
 

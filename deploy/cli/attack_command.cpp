@@ -213,34 +213,42 @@ int attack(const attack_arguments& a) {
 }  // namespace
 
 void add_attack(CLI::App& program, int& status) {
-  auto* command = program.add_subcommand(
-      "attack", "Run a grid of rules against attacks; write tables and a heat map");
+  auto* command =
+      program.add_subcommand("attack", "Evaluate aggregation rules against a grid of attacks");
   auto a = std::make_shared<attack_arguments>();
-  command->add_option("FILE", a->file, "Grid file (YAML); see docs/reference/attack-grid.md")
+  command->add_option("FILE", a->file, "Grid file (YAML). See `docs/reference/attack-grid.md`")
       ->required()
       ->type_name("");
   command
       ->add_option("--set", a->overrides.sets,
-                   "Override one key of the grid's swarm, as in --set data.path=mnist; may be "
-                   "repeated")
+                   "Override a key of the grid's swarm, for example `--set data.path=mnist`")
       ->type_name("KEY=VALUE")
       ->allow_extra_args(false);
   command
       ->add_option("--out", a->out,
-                   "Write into this folder (default: FILE with .results in place of .yaml)")
+                   "Output directory. Default: `FILE` with `.yaml` replaced by `.results`")
       ->type_name("DIR");
-  command->add_option("--jobs", a->jobs, "Cells at once (default: one per core)")
+  command
+      ->add_option("--jobs", a->jobs,
+                   "Number of grid cells to run in parallel. Default: one per core")
       ->check(whole_number(1, 1024))
       ->type_name("N");
-  auto* resume = command->add_flag("--resume", a->resume,
-                                   "Only go on with what the folder holds (without: also begin)");
-  command->add_flag("--restart", a->restart, "Drop the results that the folder holds")
+  auto* resume =
+      command->add_flag("--resume", a->resume,
+                        "Require earlier results in the output directory and resume from them. "
+                        "Without this option, a new grid is started if there are none");
+  command
+      ->add_flag("--restart", a->restart,
+                 "Delete the results in the output directory and start again")
       ->excludes(resume);
   command->add_flag("--json", a->json, "Print a summary as JSON on stdout");
-  command->add_flag("--quiet", a->quiet, "No progress on stderr, no file names on stdout");
+  command->add_flag("--quiet", a->quiet, "Do not print progress on stderr or file names on stdout");
   command->footer(
-      "Runs on virtual time: the same grid gives the same bytes, whatever --jobs. Finished cells\n"
-      "are in cells.jsonl; after Ctrl-C (exit status 1) or a crash the same command goes on.");
+      "The command runs every combination of rule, attack, data partition and seed, and writes "
+      "tables and a heat map. It uses virtual time, so the same grid gives byte-identical output "
+      "for any value of `--jobs`.\n"
+      "Finished cells are saved in `cells.jsonl`. After Ctrl-C (exit status 1) or a crash, run the "
+      "same command again to resume.");
   command->callback([a, &status] { status = attack(*a); });
 }
 

@@ -41,7 +41,7 @@ void add(CLI::App& bench, const std::shared_ptr<output>& out, const char* name, 
   auto* command = bench.add_subcommand(name, what);
   auto c = std::make_shared<Case>();
   options(*command, *c);
-  command->add_flag("--json", out->json, "One JSON object per line");
+  command->add_flag("--json", out->json, "Print each measurement as one line of JSON");
   command->callback([out, c, measure] { out->show([&] { return measure(*c); }); });
 }
 
@@ -51,120 +51,140 @@ constexpr std::uint64_t runs_max = 1000;
 constexpr std::uint64_t frames_max = 100'000;
 
 void threads(CLI::App& command, std::size_t& into) {
-  add_count(command, "--threads", into, "Scheduler threads; 0: one per core", 0, 1024);
+  add_count(command, "--threads", into, "Number of scheduler threads, or 0 for one per core", 0,
+            1024);
 }
 
 void train_options(CLI::App& command, train_case& c) {
-  add_count(command, "--nodes", c.nodes, "Nodes", 1, nodes_max);
-  command.add_option("--topology", c.topology, "star, mesh, ring or gossip")
+  add_count(command, "--nodes", c.nodes, "Number of nodes", 1, nodes_max);
+  command.add_option("--topology", c.topology, "Topology of the swarm")
       ->capture_default_str()
       ->type_name("KIND")
       ->check(one_word_of({"star", "mesh", "ring", "gossip"}));
-  add_count(command, "--local-steps", c.local_steps, "Steps per round", 1, steps_max);
-  add_count(command, "--batch", c.batch, "Examples per step", 1, steps_max);
-  add_count(command, "--rounds", c.rounds, "Rounds per run", 1, steps_max);
-  add_count(command, "--repetitions", c.repetitions, "Runs; the median counts", 1, runs_max);
+  add_count(command, "--local-steps", c.local_steps, "Local training steps per round", 1,
+            steps_max);
+  add_count(command, "--batch", c.batch, "Batch size", 1, steps_max);
+  add_count(command, "--rounds", c.rounds, "Number of rounds per run", 1, steps_max);
+  add_count(command, "--repetitions", c.repetitions, "Number of runs. The median is reported", 1,
+            runs_max);
   threads(command, c.threads);
 }
 
 void models_options(CLI::App& command, models_case& c) {
-  command.add_option("--model", c.models, "A model; may be repeated; all unless given")
+  command
+      .add_option("--model", c.models,
+                  "Model to measure. All models are measured if this option is omitted")
       ->type_name("NAME")
       ->check(one_word_of(bench_model_names()));
-  add_count(command, "--batch", c.batch, "Examples per step", 1, steps_max);
-  add_count(command, "--repetitions", c.repetitions, "Turns; the median counts", 1, runs_max);
-  add_count(command, "--rounds", c.rounds, "Rounds of each swarm; 0: half a second's", 0,
-            steps_max);
-  command.add_flag("--swarms", c.swarms, "Also ten members, averaged after each step");
+  add_count(command, "--batch", c.batch, "Batch size", 1, steps_max);
+  add_count(command, "--repetitions", c.repetitions,
+            "Number of repetitions. The median is reported", 1, runs_max);
+  add_count(command, "--rounds", c.rounds,
+            "Number of rounds per swarm, or 0 for as many as take half a second", 0, steps_max);
+  command.add_flag("--swarms", c.swarms,
+                   "Also measure a swarm of ten nodes that average after every step");
   command
       .add_option("--beside", c.beside,
-                  "A program that takes the same steps in turn: "
-                  "\"tests/benchmarks/models/pytorch.py --serve\"")
+                  "Program to compare with, which runs the same steps in alternation, for example "
+                  "`'tests/benchmarks/models/pytorch.py --serve'`")
       ->type_name("COMMAND");
   threads(command, c.threads);
 }
 
 void actors_options(CLI::App& command, actors_case& c) {
-  add_count(command, "--nodes", c.nodes, "Node actors", 2, nodes_max);
-  add_count(command, "--rounds", c.rounds, "Rounds; the median counts", 1, steps_max);
-  add_count(command, "--fanout", c.fanout, "Nodes that each tells per round", 1, nodes_max);
+  add_count(command, "--nodes", c.nodes, "Number of node actors", 2, nodes_max);
+  add_count(command, "--rounds", c.rounds, "Number of rounds. The median is reported", 1,
+            steps_max);
+  add_count(command, "--fanout", c.fanout, "Number of peers that each node sends to per round", 1,
+            nodes_max);
   threads(command, c.threads);
 }
 
 void virtual_time_options(CLI::App& command, virtual_time_case& c) {
-  add_count(command, "--nodes", c.nodes, "Nodes", 3, nodes_max);
-  command.add_option("--hours", c.hours, "Simulated hours")
+  add_count(command, "--nodes", c.nodes, "Number of nodes", 3, nodes_max);
+  command.add_option("--hours", c.hours, "Simulated duration, in hours")
       ->capture_default_str()
       ->type_name("HOURS")
       ->check(CLI::Range(0.001, 8760.0).description(""));
-  add_count(command, "--repetitions", c.repetitions, "Runs; the median counts", 1, runs_max);
+  add_count(command, "--repetitions", c.repetitions, "Number of runs. The median is reported", 1,
+            runs_max);
 }
 
 void gossip_options(CLI::App& command, gossip_case& c) {
-  add_count(command, "--nodes", c.nodes, "Nodes", 2, nodes_max);
-  add_count(command, "--fanout", c.fanout, "Nodes that each tells per round", 1, nodes_max);
-  command.add_flag("--pull", c.pull, "Those who are told answer");
-  add_count(command, "--seeds", c.seeds, "Runs, each of another seed; the median counts", 1,
-            runs_max);
+  add_count(command, "--nodes", c.nodes, "Number of nodes", 2, nodes_max);
+  add_count(command, "--fanout", c.fanout, "Number of peers that each node sends to per round", 1,
+            nodes_max);
+  command.add_flag("--pull", c.pull, "Use push-pull gossip, in which receivers reply");
+  add_count(command, "--seeds", c.seeds,
+            "Number of runs, each with a different seed. The median is reported", 1, runs_max);
 }
 
 void fedavg_options(CLI::App& command, fedavg_case& c) {
-  command.add_option("--data", c.path, "Folder with the four MNIST files")
+  command.add_option("--data", c.path, "Directory with the four MNIST files")
       ->required()
       ->type_name("DIR");
-  command.add_option("--partition", c.partition, "iid or shards (two labels per node)")
+  command
+      .add_option("--partition", c.partition,
+                  "Data partition. `shards` is non-IID, with two labels per node")
       ->capture_default_str()
       ->type_name("KIND")
       ->check(one_word_of({"iid", "shards"}));
-  command.add_option("--learning-rate", c.learning_rate, "Of SGD")
+  command.add_option("--learning-rate", c.learning_rate, "Learning rate of SGD")
       ->capture_default_str()
       ->type_name("RATE")
       ->check(CLI::Range(1e-6, 1e3).description(""));
-  add_count(command, "--rounds-max", c.rounds_max, "Rounds until it gives up", 1, steps_max);
-  add_count(command, "--seeds", c.seeds, "Runs, each of another seed; the median counts", 1,
-            runs_max);
+  add_count(command, "--rounds-max", c.rounds_max, "Maximum number of rounds", 1, steps_max);
+  add_count(command, "--seeds", c.seeds,
+            "Number of runs, each with a different seed. The median is reported", 1, runs_max);
 }
 
 void federated_options(CLI::App& command, federated_case& c) {
-  command.add_option("--data", c.path, "Folder with the four MNIST files")
+  command.add_option("--data", c.path, "Directory with the four MNIST files")
       ->capture_default_str()
       ->type_name("DIR");
   command
-      .add_option("--group", c.groups, "Some rows; may be repeated; all, for minutes, unless given")
+      .add_option("--group", c.groups,
+                  "Group of experiments to run. If this option is omitted, all groups run, which "
+                  "takes minutes")
       ->type_name("NAME")
       ->check(one_word_of(bench_federated_groups()));
-  add_count(command, "--seeds", c.seeds, "Runs, each of another seed; the median counts", 1,
-            runs_max);
+  add_count(command, "--seeds", c.seeds,
+            "Number of runs, each with a different seed. The median is reported", 1, runs_max);
 }
 
 void aggregation_options_of(CLI::App& command, aggregation_case& c) {
   command
       .add_option("--rule", c.rule,
-                  "A rule; all, growth: the published tables; none: --before alone")
+                  "Aggregation rule to measure. `all` and `growth` reproduce the published tables, "
+                  "and `none` measures only the `--before` steps")
       ->capture_default_str()
       ->type_name("RULE")
       ->check(offered(kinds_of("aggregation.rule")));
-  command.add_option("--before", c.before, "Pre-steps, separated by commas")
+  command.add_option("--before", c.before, "Comma-separated pre-aggregation steps")
       ->delimiter(',')
       ->type_name("STEPS");
-  add_count(command, "--n", c.nodes, "Proposals", 1, 10'000);
-  add_count(command, "--f", c.byzantine, "Liars to withstand", 0, 10'000);
-  add_count(command, "--d", c.dimension, "Parameters of each", 1, 1'000'000'000);
-  add_count(command, "--iterations", c.iterations, "Of the geometric median; 0: to convergence", 0,
-            steps_max);
-  add_count(command, "--bucket", c.bucket, "Of bucketing", 1, 10'000);
-  add_count(command, "--threads", c.threads, "Threads of the kernels", 1, 1024);
-  add_count(command, "--repetitions", c.repetitions, "Runs; the median counts", 1, runs_max);
+  add_count(command, "--n", c.nodes, "Number of updates", 1, 10'000);
+  add_count(command, "--f", c.byzantine, "Number of Byzantine nodes to tolerate", 0, 10'000);
+  add_count(command, "--d", c.dimension, "Number of parameters per update", 1, 1'000'000'000);
+  add_count(command, "--iterations", c.iterations,
+            "Iterations of the geometric median, or 0 to iterate until convergence", 0, steps_max);
+  add_count(command, "--bucket", c.bucket, "Bucket size for the `bucketing` step", 1, 10'000);
+  add_count(command, "--threads", c.threads, "Number of threads for the aggregation kernels", 1,
+            1024);
+  add_count(command, "--repetitions", c.repetitions, "Number of runs. The median is reported", 1,
+            runs_max);
 }
 
 void link_options(CLI::App& command, link_case& c) {
-  command.add_option("--kind", c.kind, "caf, caf_tls, tcp, udp, ws, wss, shm or multi")
+  command.add_option("--kind", c.kind, "Transport to measure")
       ->capture_default_str()
       ->type_name("KIND")
       ->check(one_word_of({"caf", "caf_tls", "tcp", "udp", "ws", "wss", "shm", "multi"}));
-  add_count(command, "--round-trips", c.round_trips, "Of 64 bytes, per run", 1, steps_max);
-  add_count(command, "--frames", c.frames, "Of 400 KB, per run", 1, frames_max);
-  add_count(command, "--repetitions", c.repetitions, "Runs; the median counts", 1, runs_max);
+  add_count(command, "--round-trips", c.round_trips, "Number of 64-byte round trips per run", 1,
+            steps_max);
+  add_count(command, "--frames", c.frames, "Number of 400 KB frames per run", 1, frames_max);
+  add_count(command, "--repetitions", c.repetitions, "Number of runs. The median is reported", 1,
+            runs_max);
 }
 
 void optimize_options(CLI::App& command, optimize_case& c) {
@@ -175,109 +195,143 @@ void optimize_options(CLI::App& command, optimize_case& c) {
         ->type_name(type)
         ->check(offered(kinds_of(key)));
   };
-  word("--algorithm", c.algorithm, "As strategy.kind of the swarm file", "KIND", "strategy.kind");
-  word("--variant", c.variant, "As strategy.variant", "WORD");
-  word("--function", c.function, "As objective.name", "NAME");
-  add_count(command, "--dimension", c.dimension, "Coordinates", 1, 1'000'000);
-  word("--tsp", c.tsp, "A TSPLIB file instead of a function", "FILE");
-  word("--topology", c.topology, "As topology.kind: mesh is gbest, ring is lbest", "KIND",
-       "topology.kind");
-  add_count(command, "--nodes", c.nodes, "Nodes; 0: as many as make the particles in all", 0,
-            nodes_max);
-  add_count(command, "--particles-in-all", c.particles_in_all, "Where --nodes is 0", 1, nodes_max);
+  word("--algorithm", c.algorithm, "Swarm optimizer, named as in the key `strategy.kind`", "KIND",
+       "strategy.kind");
+  word("--variant", c.variant, "Variant of the optimizer, as in the key `strategy.variant`",
+       "WORD");
+  word("--function", c.function, "Objective function, as in the key `objective.name`", "NAME");
+  add_count(command, "--dimension", c.dimension, "Dimension of the search space", 1, 1'000'000);
+  word("--tsp", c.tsp,
+       "Solve the travelling salesman problem in this TSPLIB file instead of minimising a function",
+       "FILE");
+  word("--topology", c.topology,
+       "Topology, as in the key `topology.kind`. `mesh` corresponds to gbest and `ring` to lbest",
+       "KIND", "topology.kind");
+  add_count(command, "--nodes", c.nodes,
+            "Number of nodes, or 0 to derive it from `--particles-in-all`", 0, nodes_max);
+  add_count(command, "--particles-in-all", c.particles_in_all,
+            "Total number of particles, used when `--nodes` is 0", 1, nodes_max);
   command
       .add_option("--particles", c.particles,
-                  "Per node; else as strategy.particles; 0: what is usual for the algorithm")
+                  "Number of particles per node, or 0 for the algorithm's usual number. Default: "
+                  "the value of `strategy.particles`")
       ->type_name("N")
       ->check(whole_number(0, nodes_max));
   add_count(command, "--local-steps", c.local_steps, "Generations per round", 1, steps_max);
   add_count(command, "--evaluations", c.evaluations,
-            "Of all particles; 0: 40,000, or a thousand for each city", 0, 1'000'000'000);
-  command.add_option("--milliseconds", c.milliseconds, "That an evaluation takes, busily")
+            "Total budget of objective evaluations. With 0, the budget is 40,000 for a function "
+            "and 1,000 per city for a tour",
+            0, 1'000'000'000);
+  command
+      .add_option("--milliseconds", c.milliseconds,
+                  "Make each evaluation take this many milliseconds of busy CPU time")
       ->type_name("MS")
       ->check(CLI::Range(0.0, 60'000.0).description(""));
-  add_count(command, "--seeds", c.seeds, "Runs, each of another seed; the median counts", 1,
-            runs_max);
+  add_count(command, "--seeds", c.seeds,
+            "Number of runs, each with a different seed. The median is reported", 1, runs_max);
   threads(command, c.threads);
-  command.add_option("--set", c.set, "Any key of the swarm file")->type_name("KEY=VALUE");
+  command.add_option("--set", c.set, "Set any key of the swarm file")->type_name("KEY=VALUE");
 }
 
 void compress_options(CLI::App& command, compress_case& c) {
-  command.add_option("--chain", c.chains, "Chains, separated by commas; else the published table")
+  command
+      .add_option("--chain", c.chains,
+                  "Comma-separated compression chains. Default: the chains of the published table")
       ->delimiter(',')
       ->type_name("CHAINS");
-  add_count(command, "--elements", c.elements, "float32 of the tensor", 1, 1'000'000'000);
-  add_count(command, "--repetitions", c.repetitions, "Runs; the median counts", 1, runs_max);
+  add_count(command, "--elements", c.elements, "Number of float32 elements in the tensor", 1,
+            1'000'000'000);
+  add_count(command, "--repetitions", c.repetitions, "Number of runs. The median is reported", 1,
+            runs_max);
 }
 
 void firmware_options(CLI::App& command, firmware_case& c) {
-  command.add_option("--images", c.images, "What deploy/firmware/build.sh has built")
+  command
+      .add_option("--images", c.images,
+                  "Directory with the firmware images. Default: the output directory of "
+                  "`deploy/firmware/build.sh`")
       ->type_name("DIR");
 }
 
 void envelope_options(CLI::App& command, envelope_case& c) {
-  add_count(command, "--bytes", c.bytes, "Of the payload", 0, 1U << 24U);
-  add_count(command, "--envelopes", c.envelopes, "Per run", 1, 1'000'000);
-  add_count(command, "--repetitions", c.repetitions, "Runs; the median counts", 1, runs_max);
+  add_count(command, "--bytes", c.bytes, "Payload size, in bytes", 0, 1U << 24U);
+  add_count(command, "--envelopes", c.envelopes, "Number of envelopes per run", 1, 1'000'000);
+  add_count(command, "--repetitions", c.repetitions, "Number of runs. The median is reported", 1,
+            runs_max);
 }
 
 void membership_options(CLI::App& command, membership_case& c) {
   add_count(command, "--nodes", c.nodes,
-            "Members; rates also at a quarter and at eight times as many", 8, 10'000);
-  command.add_option("--loss", c.loss, "Share of the messages that is lost")
+            "Number of nodes. Message rates are also measured with a quarter and with eight times "
+            "as many",
+            8, 10'000);
+  command.add_option("--loss", c.loss, "Fraction of messages that are lost")
       ->capture_default_str()
       ->type_name("SHARE")
       ->check(CLI::Range(0.0, 0.9).description(""));
-  command.add_option("--hours", c.hours, "Simulated hours in which nobody may die")
+  command
+      .add_option("--hours", c.hours,
+                  "Simulated hours without crashes, during which no node should be declared dead")
       ->capture_default_str()
       ->type_name("HOURS")
       ->check(CLI::Range(0.001, 8760.0).description(""));
-  add_count(command, "--crashes", c.crashes, "Per seed", 1, 10'000);
-  add_count(command, "--seeds", c.seeds, "Runs, each of another seed; the median counts", 1,
-            runs_max);
+  add_count(command, "--crashes", c.crashes, "Number of node crashes per seed", 1, 10'000);
+  add_count(command, "--seeds", c.seeds,
+            "Number of runs, each with a different seed. The median is reported", 1, runs_max);
 }
 
 }  // namespace
 
 void add_bench(CLI::App& program, int& status) {
-  auto* bench = program.add_subcommand("bench", "Measure one thing on this machine");
+  auto* bench = program.add_subcommand("bench", "Run a benchmark on this machine");
   bench->require_subcommand(1);
   auto out = std::make_shared<output>();
   out->status = &status;
-  add<train_case>(*bench, out, "train", "784-128-10 MLP on random data: samples per second",
-                  bench_train, train_options);
-  add<models_case>(*bench, out, "models", "A step of each network, beside another library",
+  add<train_case>(*bench, out, "train",
+                  "Measure training throughput of a 784-128-10 MLP on random data", bench_train,
+                  train_options);
+  add<models_case>(*bench, out, "models",
+                   "Time a training step of each network, optionally against another library",
                    bench_models, models_options);
-  add<actors_case>(*bench, out, "actors", "Gossip averaging of one number by many node actors",
-                   bench_actors, actors_options);
-  add<virtual_time_case>(*bench, out, "virtual-time", "Heartbeats and rounds on a simulated clock",
+  add<actors_case>(*bench, out, "actors",
+                   "Measure gossip averaging of one value across many node actors", bench_actors,
+                   actors_options);
+  add<virtual_time_case>(*bench, out, "virtual-time",
+                         "Measure the speed of heartbeats and rounds in virtual time",
                          bench_virtual_time, virtual_time_options);
-  add<gossip_case>(*bench, out, "gossip", "Rounds until a rumour has reached all nodes",
-                   bench_gossip, gossip_options);
-  add<fedavg_case>(*bench, out, "fedavg", "FedAvg on MNIST as published: rounds to 97 %",
-                   bench_fedavg, fedavg_options);
+  add<gossip_case>(*bench, out, "gossip",
+                   "Count the gossip rounds until a message has reached all nodes", bench_gossip,
+                   gossip_options);
+  add<fedavg_case>(
+      *bench, out, "fedavg",
+      "Count the rounds that FedAvg needs for 97 % accuracy on MNIST, as in the original paper",
+      bench_fedavg, fedavg_options);
   add<federated_case>(*bench, out, "federated",
-                      "Federated methods on MNIST, beside plain averaging", bench_federated,
+                      "Compare federated methods with plain averaging on MNIST", bench_federated,
                       federated_options);
   add<aggregation_case>(*bench, out, "aggregation",
-                        "Robust rules on random proposals: milliseconds", bench_aggregation,
+                        "Time robust aggregation rules on random updates", bench_aggregation,
                         aggregation_options_of);
-  add<optimize_case>(*bench, out, "optimize",
-                     "Swarm optimizers on functions and tours: best value, speed, memory",
-                     bench_optimize, optimize_options);
+  add<optimize_case>(
+      *bench, out, "optimize",
+      "Measure the best value, speed and memory use of swarm optimizers on functions and tours",
+      bench_optimize, optimize_options);
   add<compress_case>(*bench, out, "compress",
-                     "Tensors through chains of compression: GB/s, how many times smaller",
-                     bench_compress, compress_options);
+                     "Measure the throughput and ratio of tensor compression", bench_compress,
+                     compress_options);
   add<envelope_case>(*bench, out, "envelope",
-                     "Signing, sealing, opening and verifying: microseconds", bench_envelope,
+                     "Time signing, encrypting, decrypting and verifying a message", bench_envelope,
                      envelope_options);
-  add<firmware_case>(*bench, out, "firmware",
-                     "The agent on emulated boards: bytes and instructions", bench_firmware,
-                     firmware_options);
-  add<link_case>(*bench, out, "link", "Channels between two processes: round trip, throughput",
-                 bench_link, link_options);
+  add<firmware_case>(
+      *bench, out, "firmware",
+      "Measure the size and instruction counts of the firmware agent on emulated boards",
+      bench_firmware, firmware_options);
+  add<link_case>(*bench, out, "link",
+                 "Measure round-trip time and throughput between two processes", bench_link,
+                 link_options);
   add<membership_case>(*bench, out, "membership",
-                       "Failure detection on a simulated network: delays, errors, messages",
+                       "Measure the delay, false positives and message rate of failure detection "
+                       "on a simulated network",
                        bench_membership, membership_options);
 }
 

@@ -109,11 +109,9 @@ int describe_model(const describe_arguments& a) {
 
 void add_describe(CLI::App& program, int& status) {
   auto* command =
-      program.add_subcommand("describe", "Show the layers of a model, and what a step of it costs");
+      program.add_subcommand("describe", "Show a model's layers and the cost of a training step");
   auto a = std::make_shared<describe_arguments>();
-  command
-      ->add_option("FILE", a->file,
-                   "A swarm file, or what a run has left: its folder or model.safetensors")
+  command->add_option("FILE", a->file, "Swarm file, run directory or `model.safetensors`")
       ->required()
       ->type_name("");
   add_override_flags(*command, a->overrides);

@@ -39,22 +39,19 @@ int write_onnx(const export_arguments& a) {
 }  // namespace
 
 void add_export(CLI::App& program, int& status) {
-  auto* command =
-      program.add_subcommand("export", "Write a trained model as ONNX, for other programs");
+  auto* command = program.add_subcommand("export", "Export a trained model to ONNX");
   auto a = std::make_shared<export_arguments>();
   command
       ->add_option("MODEL", a->model,
-                   "The folder of starling run --report, or its model.safetensors")
+                   "Run directory written by `starling run --report`, or its `model.safetensors`")
       ->required()
       ->type_name("");
-  command->add_option("-o,--output", a->output, "The file to write")
-      ->required()
-      ->type_name("OUT.onnx");
-  command->add_option("--site", a->site, "The host whose unit factors the graph applies")
+  command->add_option("-o,--output", a->output, "Output file")->required()->type_name("OUT.onnx");
+  command->add_option("--site", a->site, "Build the unit factors of this host into the graph")
       ->type_name("NAME");
   command->footer(
-      "Its input 'inputs' takes examples as they were before learning, its output says\n"
-      "'probabilities', or a 'value'. Operators of version 17.");
+      "The graph uses ONNX opset 17. Its input, `inputs`, takes examples before unit factors and "
+      "scaling. Its output is `probabilities` for classification or `value` for regression.");
   command->callback([a, &status] { status = write_onnx(*a); });
 }
 

@@ -30,26 +30,30 @@ int write_on(const generate_arguments& a) {
 }  // namespace
 
 void add_generate(CLI::App& program, int& status) {
-  auto* command =
-      program.add_subcommand("generate", "Have a model that has learned a text go on with another");
+  auto* command = program.add_subcommand("generate", "Generate text with a trained language model");
   auto a = std::make_shared<generate_arguments>();
   command
       ->add_option("MODEL", a->model,
-                   "The folder of starling run --report, or its model.safetensors")
+                   "Run directory written by `starling run --report`, or its `model.safetensors`")
       ->required()
       ->type_name("");
-  command->add_option("--prompt", a->prompt, "How the text begins")->required()->type_name("TEXT");
-  command->add_option("--length", a->how.length, "Bytes to write")
+  command->add_option("--prompt", a->prompt, "Text for the model to continue")
+      ->required()
+      ->type_name("TEXT");
+  command->add_option("--length", a->how.length, "Number of bytes to generate")
       ->capture_default_str()
       ->type_name("N")
       ->check(whole_number(1, 1'000'000));
   command
       ->add_option("--temperature", a->how.temperature,
-                   "0: always the likeliest token; above 1: the others more often")
+                   "Sampling temperature. With 0, the most likely token is always chosen. Values "
+                   "above 1 make unlikely tokens more frequent")
       ->capture_default_str()
       ->type_name("T")
       ->check(CLI::Range(0.0, 100.0).description(""));
-  command->add_option("--seed", a->how.seed, "Another seed, another text")
+  command
+      ->add_option("--seed", a->how.seed,
+                   "Random seed for sampling. The same seed gives the same text")
       ->capture_default_str()
       ->type_name("N");
   command->callback([a, &status] { status = write_on(*a); });

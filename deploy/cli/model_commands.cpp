@@ -155,25 +155,26 @@ std::shared_ptr<model_arguments> add_arguments(CLI::App& command) {
   auto a = std::make_shared<model_arguments>();
   command
       .add_option("MODEL", a->model,
-                  "The folder of starling run --report, or its model.safetensors")
+                  "Run directory written by `starling run --report`, its `model.safetensors`, or "
+                  "an `.onnx` file")
       ->required()
       ->type_name("");
   command
       .add_option("FILE", a->from.file,
-                  "A table with the columns that were learned from, in any order (-: on stdin); "
-                  "an array as .npy, .npz or IDX; a picture, or a folder of pictures")
+                  "Input data: a table with the training columns in any order (`-` for stdin), an "
+                  "array (`.npy`, `.npz` or IDX), an image, or a directory of images")
       ->required()
       ->type_name("");
   std::vector<std::string> offers;
   for (const auto& key : writing_keys()) offers.push_back(key + '=');
   command
       .add_option("--set", a->sets,
-                  "How the table is written, where that is ambiguous: --set data.decimal=comma; "
-                  "or its units: --set 'data.columns=[sugar: 0.0555]'")
+                  "Specify the table format if it is ambiguous, as in `--set data.decimal=comma`, "
+                  "or unit factors, as in `--set 'data.columns=[sugar: 0.0555]'`")
       ->type_name("KEY=VALUE")
       ->allow_extra_args(false)
       ->check(offered(offers));
-  command.add_option("--site", a->from.site, "The host whose unit factors apply to these examples")
+  command.add_option("--site", a->from.site, "Apply the unit factors of this host to the input")
       ->type_name("NAME");
   command.add_option("-o,--output", a->output, "Write to this file instead of stdout")
       ->type_name("OUT");
@@ -183,29 +184,30 @@ std::shared_ptr<model_arguments> add_arguments(CLI::App& command) {
 }  // namespace
 
 void add_predict(CLI::App& program, int& status) {
-  auto* command = program.add_subcommand("predict", "Ask a trained model about new examples");
+  auto* command = program.add_subcommand("predict", "Make predictions with a trained model");
   auto a = add_arguments(*command);
-  command->add_flag("--json", a->json, "JSON instead of CSV");
+  command->add_flag("--json", a->json, "Write JSON instead of CSV");
   command->footer(
-      "A line for each row, in the same order: the predicted class and the probability of each,\n"
-      "or the predicted number in the unit that was learned.");
+      "The output has one line per input row, in the same order. For classification, it gives the "
+      "predicted class and the probability of each class. For regression, it gives the predicted "
+      "value in the unit used in training.");
   command->callback([a, &status] { status = show_predictions(*a); });
 }
 
 void add_evaluate(CLI::App& program, int& status) {
-  auto* command =
-      program.add_subcommand("evaluate", "Compare what a trained model predicts with the truth");
+  auto* command = program.add_subcommand("evaluate", "Evaluate a trained model on labelled data");
   auto a = add_arguments(*command);
   command
       ->add_option("--label", a->from.label,
-                   "The column with the truth, where it has another name than in training; for an "
-                   "array the .npy or IDX file that has it")
+                   "Label column, if its name differs from the one used in training. For an array, "
+                   "the `.npy` or IDX file with the labels")
       ->type_name("NAME");
   command->add_flag("--held-out", a->held_out,
-                    "Of a file that the run read, only the rows that it held out: gives the figure "
-                    "that the run reported");
-  command->add_flag("--json", a->json, "The same figures as JSON");
-  command->footer("Rows without a label, or with one that the model does not know, are left out.");
+                    "For a file used in the run, evaluate only the held-out rows. This reproduces "
+                    "the metrics that the run reported");
+  command->add_flag("--json", a->json, "Write the metrics as JSON");
+  command->footer(
+      "Rows with a missing label, or with a class that the model does not know, are skipped.");
   command->callback([a, &status] { status = show_judgement(*a); });
 }
 

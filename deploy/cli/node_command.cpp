@@ -11,51 +11,57 @@
 namespace starling::deploy {
 
 void add_node(CLI::App& program, int& status) {
-  auto* command = program.add_subcommand(
-      "node", "Run one host of a swarm that spans several processes or machines");
+  auto* command =
+      program.add_subcommand("node", "Run one host of a multi-process or multi-machine swarm");
   auto a = std::make_shared<run_arguments>();
   a->host.emplace();
   add_run_flags(*command, *a);
   auto& host = *a->host;
-  command->add_option("--as", host.name, "Which host of hosts.list this one is")
+  command->add_option("--as", host.name, "Name of this host in `hosts.list`")
       ->required()
       ->type_name("NAME");
-  command->add_option("--key", host.key, "Its key file, as `starling keygen` makes it")
+  command
+      ->add_option("--key", host.key, "This host's private key file, created by `starling keygen`")
       ->required()
       ->type_name("FILE");
   command
       ->add_option("--data", host.data,
-                   "This host's own table, which no other host sees: where data.path has {host} "
-                   "in it")
+                   "This host's local data table, used when `data.path` contains `{host}`. It is "
+                   "not shared with other hosts")
       ->envname("STARLING_DATA")
       ->type_name("FILE");
   command
       ->add_option("--listen", host.listen,
-                   "Where to listen, if not at the address in the swarm file")
+                   "Address to listen on. Default: this host's address in the swarm file")
       ->type_name("HOST:PORT");
   command
-      ->add_option("--evidence", host.evidence,
-                   "Keep updates of other hosts that are refused here, as they were signed")
+      ->add_option(
+          "--evidence", host.evidence,
+          "Save rejected updates from other hosts, with their signatures, in this directory")
       ->type_name("DIR");
   command
       ->add_option("--outgoing", host.outgoing,
-                   "Write all that goes to other hosts here, as it is before it is compressed and "
-                   "sealed: msgpack, one message after the other")
+                   "Record all messages sent to other hosts in this file, as a msgpack stream, "
+                   "before compression and encryption")
       ->type_name("FILE");
   command
       ->add_option("--certificate", host.certificate,
-                   "Mutual TLS: this host's certificate (PEM); needed beyond loopback")
+                   "This host's certificate (PEM) for mutual TLS. Required for `wss://` addresses "
+                   "and for non-loopback `HOST:PORT` addresses")
       ->type_name("FILE");
-  command->add_option("--tls-key", host.tls_key, "Mutual TLS: the certificate's key")
+  command->add_option("--tls-key", host.tls_key, "Private key for `--certificate`")
       ->type_name("FILE");
-  command->add_option("--ca", host.authority, "Mutual TLS: the authority of all certificates")
+  command
+      ->add_option("--ca", host.authority,
+                   "Certificate of the CA that signed the certificates of all hosts")
       ->type_name("FILE");
   command
       ->add_option("--replicate", a->replicate.list,
-                   "Give a seat to each waiting machine on this list of `starling approve`")
+                   "Send a copy of the swarm file and a guest slot to each standby machine in this "
+                   "list, created by `starling approve`")
       ->type_name("FILE");
   add_count(*command, "--replicate-above", a->replicate.above,
-            "Once more nodes than these take part in a round", 0, 1023)
+            "Start replicating when more than `N` nodes take part in a round", 0, 1023)
       ->needs("--replicate");
   command->callback([a, &status] {
     if (a->file != standard_input) a->host->bans = actors::default_ban_file(a->file);

@@ -136,42 +136,46 @@ int report(const report_arguments& a) {
 }  // namespace
 
 void add_config(CLI::App& program, int& status) {
-  auto* command =
-      program.add_subcommand("config", "Write a preset, or show what a file amounts to");
+  auto* command = program.add_subcommand(
+      "config", "Print a preset or the effective configuration of a swarm file");
   auto a = std::make_shared<config_arguments>();
   command
       ->add_option("PRESET", a->preset,
-                   "A preset (none: list them); with --print also a swarm file")
+                   "Name of a preset, or with `--print` also a swarm file. If omitted, the presets "
+                   "are listed")
       ->type_name("")
       ->check(offered(preset_names()));
   command->add_option("-o,--output", a->output, "Write to this file instead of stdout")
       ->type_name("FILE");
   command->add_flag("--print", a->print,
-                    "Every effective value: defaults, environment and flags included");
+                    "Print the effective value of every key, after applying defaults, environment "
+                    "variables, `--set` and `--seed`");
   add_override_flags(*command, a->overrides);
-  command->add_flag("--reference", a->reference, "The reference of all keys, as Markdown");
+  command->add_flag("--reference", a->reference,
+                    "Print the reference of all swarm file keys in Markdown");
   command->callback([a, &status] { status = config(*a); });
 }
 
 void add_report(CLI::App& program, int& status) {
-  auto* command = program.add_subcommand("report", "Draw report.html anew from a run directory");
+  auto* command = program.add_subcommand("report", "Regenerate `report.html` from a run directory");
   auto a = std::make_shared<report_arguments>();
-  command->add_option("DIR", a->directory, "What starling run --report DIR wrote")
+  command->add_option("DIR", a->directory, "Run directory written by `starling run --report DIR`")
       ->required()
       ->type_name("");
   command
       ->add_option("--compare", a->compared,
-                   "Draw the convergence of these runs beside that of DIR, in one figure")
+                   "Plot the convergence of these other runs in the same chart")
       ->type_name("DIR");
   command->footer(
-      "Each line of the comparison is named by its topology, or by the name of its run where\n"
-      "topologies coincide. At most 8 runs, all of particles or all of models.");
+      "Each curve in a comparison is labelled with its topology, or with its run name if "
+      "topologies are the same. You can compare up to 8 runs. They must be all swarm optimization "
+      "runs or all model training runs.");
   command->callback([a, &status] { status = report(*a); });
 }
 
 void add_version(CLI::App& program, int& status) {
   auto* command =
-      program.add_subcommand("version", "Print the version, the BLAS kernel and the kind of build");
+      program.add_subcommand("version", "Print the version, the BLAS kernel and the build type");
   command->callback([&status] {
     std::cout << "starling " << STARLING_VERSION << " (BLAS kernel " << optimizers::blas_kernel()
               << "), " << (is_quick_build ? "quick build" : "optimised") << '\n';

@@ -34,7 +34,7 @@ void restart_with_better_blas(char** arguments) {
 int run_program(int count, char** arguments, const extensions& own) {
   std::vector<std::string> tasks;
   for (const auto& task : own.tasks()) tasks.push_back(task.first);
-  CLI::App app("Nodes that learn together, over links that fail, beside members that lie");
+  CLI::App app("Decentralised, Byzantine-tolerant machine learning over unreliable networks");
   app.name("starling");
   app.set_version_flag("--version", "starling " STARLING_VERSION, "Print the version");
   app.require_subcommand(1);
@@ -73,10 +73,12 @@ int run_program(int count, char** arguments, const extensions& own) {
   deploy::add_manual(app, status);
   deploy::add_help(app, status);  // it knows those before it
   deploy::accept_home_folder(app);
+  deploy::use_help_text(app);
   // After the subcommands, which would have it too.
   app.footer(
-      "Exit status: 0 success, 1 the work failed, 2 the command line or the file is wrong.\n"
-      "To begin with: starling config quickstart -o my.yaml, then starling run my.yaml");
+      "To get started, run `starling config quickstart -o my.yaml` and then `starling run "
+      "my.yaml`. Run `starling help COMMAND` for the options of a command.\n"
+      "Exit status: 0 success, 1 the operation failed, 2 invalid command line or input file.");
   try {
     app.parse(count, arguments);
   } catch (const CLI::ParseError& e) {

@@ -188,7 +188,9 @@ int run(const run_arguments& a) {
 }
 
 void add_run_flags(CLI::App& command, run_arguments& a) {
-  command.add_option("FILE", a.file, "Swarm file (YAML); see docs/reference/swarm-file.md")
+  command
+      .add_option("FILE", a.file,
+                  "Swarm file (YAML), or `-` for stdin. See `docs/reference/swarm-file.md`")
       ->required()
       ->type_name("");
   add_more_run_flags(command, a);
@@ -197,53 +199,63 @@ void add_run_flags(CLI::App& command, run_arguments& a) {
 void add_more_run_flags(CLI::App& command, run_arguments& a) {
   add_override_flags(command, a.overrides);
   command
-      .add_option("--threads", a.threads, "Threads that the actors run on (default: one per core)")
+      .add_option("--threads", a.threads,
+                  "Number of threads that run the actors. Default: one per core")
       ->check(whole_number(1, 1024))
       ->type_name("N");
-  command.add_option("--json", a.json, "Write the result as JSON; - is stdout")->type_name("OUT");
+  command
+      .add_option("--json", a.json, "Write the result as JSON to this file, or to stdout with `-`")
+      ->type_name("OUT");
   command
       .add_option("--report", a.report,
-                  "Write run.json, rounds.csv, audit.jsonl, report.html and the model or the "
-                  "objective into this folder")
+                  "Write `run.json`, `rounds.csv`, `audit.jsonl`, `report.html` and the model or "
+                  "objective to this directory")
       ->type_name("DIR");
   command
       .add_option("--metrics", a.metrics,
-                  "Serve Prometheus metrics while it runs; port 0 picks one and says which")
+                  "Serve Prometheus metrics at this address during the run. Port 0 selects a free "
+                  "port and prints it")
       ->type_name("HOST:PORT");
   command
       .add_option("--resume", a.resume,
-                  "Go on from a checkpoint of the same swarm; see checkpoint.every")
+                  "Resume from a checkpoint of the same swarm. See the key `checkpoint.every`")
       ->type_name("FILE");
   command
       .add_option("--start-from", a.start_from,
-                  "Begin with the model of an earlier run: its folder or its model.safetensors")
+                  "Initialise the model from an earlier run, given as its run directory or its "
+                  "`model.safetensors`")
       ->type_name("MODEL");
   command
-      .add_option("--progress", a.progress_seconds,
-                  "Where stderr is no terminal, at most one line in so many seconds (default: 3), "
-                  "beside the first and the last round's; 0: one for each round")
+      .add_option(
+          "--progress", a.progress_seconds,
+          "Minimum interval between progress lines when stderr is not a terminal. The first and "
+          "last rounds are always printed, and 0 prints every round. Default: `3`")
       ->check(whole_number(0, 86'400))
       ->type_name("SECONDS");
-  command.add_flag("--quiet", a.quiet, "No progress on stderr and no summary on stdout");
+  command.add_flag("--quiet", a.quiet, "Do not print progress on stderr or the summary on stdout");
   command.add_flag("--skip-finished", a.skip_finished,
-                   "Exit with 0 at once if --report or --resume shows that this run has finished");
+                   "Exit immediately with status 0 if the `--report` directory or the `--resume` "
+                   "checkpoint shows that this run has already finished");
   command.add_flag("--exit-zero-on-stop", a.exit_zero_on_stop,
-                   "Exit with 0, not 1, when a signal has asked for the end; for services");
+                   "Exit with status 0 instead of 1 when a signal stops the run. Use this under a "
+                   "service manager");
   add_log_flag(command);
   add_page_flags(command, a.page);
   command.footer(
-      "Ctrl-C, SIGTERM and a terminal that closes end the run after writing what there is (exit\n"
-      "status 1); once more, a second later, at once.\n"
-      "Flags override the environment (STARLING_ROUNDS_MAX=20), which overrides the file.");
+      "Ctrl-C, SIGTERM or closing the terminal stops the run, writes the results so far and exits "
+      "with status 1. Another signal at least one second later terminates the program "
+      "immediately.\n"
+      "Options take precedence over environment variables such as `STARLING_ROUNDS_MAX=20`, which "
+      "take precedence over the swarm file.");
 }
 
 void add_run(CLI::App& program, int& status) {
-  auto* command =
-      program.add_subcommand("run", "Run the swarm that a file describes, in one process");
+  auto* command = program.add_subcommand("run", "Run a swarm in a single process");
   auto a = std::make_shared<run_arguments>();
   add_run_flags(*command, *a);
   command->add_flag("--virtual-time", a->virtual_time,
-                    "One thread and a simulated clock: same seed, same trace");
+                    "Run on one thread with a simulated clock, so that the same seed always gives "
+                    "the same trace");
   command->callback([a, &status] { status = run(*a); });
 }
 

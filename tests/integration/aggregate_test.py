@@ -200,7 +200,7 @@ class Aggregate(cli_test.Cli):
     def test_the_commands_of_the_reference(self):
         self.file("updates.npy", matrix(drawn(5, 10, 6)))
         self.file("model.npy", npy((6,), [0.5] * 6))
-        text = (self.source / "docs/reference/commands.md").read_text("utf-8")
+        text = (self.source / "docs/reference/commands/aggregate.md").read_text("utf-8")
         blocks = "".join(re.findall(r"```sh\n(.*?)```", text, re.S)).splitlines()
         lines = [line for line in blocks if line.startswith("starling aggregate ")]
         self.assertEqual(len(lines), 3)

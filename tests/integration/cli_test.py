@@ -131,7 +131,8 @@ class Words(Cli):
             self.assertIn(" ".join(["Usage: starling", *command]), text)
             self.assertNotIn("TEXT REQUIRED", text)
         self.assertIn("Exit status: 0 success, 1", self.call("--help").stdout)
-        self.assertIn("--nodes N=10 ", self.call("bench", "train", "--help").stdout)
+        self.assertRegex(self.call("bench", "train", "--help").stdout,
+                         r"--nodes N +Number of nodes\. Default: 10\.")
 
     def test_wrong_words_are_refused_with_the_right_ones(self):
         for words, says in (
@@ -578,7 +579,7 @@ class Documents(Cli):
         for flags, remark in rows:
             words = ("run", str(self.source / "examples/quickstart.yaml"), *self.SMALL,
                      *shlex.split(flags))
-            if "refused" in remark:
+            if "rejected" in remark or "refused" in remark:
                 self.refused(*words, says="largest legal")
             else:
                 self.call(*words)

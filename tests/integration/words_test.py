@@ -117,6 +117,15 @@ class Meaning(Cli):
                          self.call("bench", "train", "--help").stdout)
         self.assertIn("rounds.quorum: ", self.call("help", "rounds.quorum").stdout)
 
+    def test_every_command_is_in_a_group_in_the_help_and_the_manual_page(self):
+        commands = re.search(r"accepted: (.*)\)", self.refused()).group(1).split(", ")
+        groups = dict(re.findall(r"^(\w.*):\n((?:  .*\n)+)", self.call("--help").stdout, re.M))
+        del groups["Options"]
+        self.assertNotIn("Subcommands", groups, "add a row to deploy/cli/help/command_groups.cpp")
+        self.assertCountEqual(re.findall(r"^  (\w+) ", "".join(groups.values()), re.M), commands)
+        self.assertEqual(re.findall(r"^\.SH COMMANDS: (.*)", self.call("manual").stdout, re.M),
+                         [group.upper() for group in groups])
+
     @unittest.skipUnless(shutil.which("man"), "there is no man")
     def test_the_manual_page_has_no_fault_that_man_tells(self):
         page = self.folder / "starling.1"
@@ -138,17 +147,23 @@ class Documents(Cli):
         cells = [row.split("|")[1] for row in rows.splitlines()]
         return {word for cell in cells for word in re.findall(r"`([^` ]+)[^`]*`", cell)}
 
-    def commands(self, *words):
-        listed = self.call(*words, "--help").stdout.split("Subcommands:")[1]
-        return set(re.findall(r"^  (\w+) ", listed, re.M))
+    def test_the_command_reference_is_current(self):
+        page = (self.source / "docs/reference/commands.md").read_text("utf-8")
+        self.assertEqual(self.call("manual", "--markdown").stdout.splitlines(), page.splitlines(),
+                         "run: starling manual --markdown > docs/reference/commands.md")
 
-    def test_the_table_of_commands_has_each_command_and_no_other(self):
-        shells = {"zsh", "fish"}  # after `completion bash`
-        listed = self.first_table("docs/reference/commands.md") - shells - {"HOST:PORT"}
-        self.assertEqual(listed, self.commands() | self.commands("job") - {"submit"})
+    def test_the_command_reference_links_to_pages_and_headings_that_exist(self):
+        page = self.source / "docs/reference/commands.md"
+        links = re.findall(r"\]\(([^)#]*)#?([^)]*)\)", page.read_text("utf-8"))
+        self.assertGreater(len(links), 60)
+        for name, anchor in links:
+            text = (page.parent / (name or page.name)).read_text("utf-8")
+            headings = re.findall(r"^#+ (.*)", text, re.M)
+            anchors = [re.sub(r"[^\w -]", "", one).lower().replace(" ", "-") for one in headings]
+            self.assertIn(anchor, ["", *anchors], name)
 
     def test_the_table_of_headers_has_each_public_header(self):
-        installed = (self.source / "cmake/StarlingInstall.cmake").read_text("utf-8")
+        installed = (self.source / "cmake/StarlingForwarding.cmake").read_text("utf-8")
         headers = re.findall(r"^starling_forward\((\w+\.hpp) ", installed, re.M)
         self.assertEqual(self.first_table("docs/reference/cpp.md"),
                          {f"<starling/{header}>" for header in headers})

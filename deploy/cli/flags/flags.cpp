@@ -26,11 +26,11 @@ void add_override_flags(CLI::App& command, override_flags& into) {
   // One value each time: what follows is not taken for another.
   command
       .add_option("--set", into.sets,
-                  "Override one key of the file, as in --set rounds.max=20; may be repeated")
+                  "Override a key of the swarm file, for example `--set rounds.max=20`")
       ->type_name("KEY=VALUE")
       ->allow_extra_args(false)
       ->check(offered(override_words()));
-  command.add_option("--seed", into.seed, "Override swarm.seed")->type_name("N");
+  command.add_option("--seed", into.seed, "Override the random seed, `swarm.seed`")->type_name("N");
 }
 
 messages::result<std::vector<override_value>, config_error> collect_overrides(
@@ -78,6 +78,11 @@ std::vector<std::string> offered_words(const CLI::Validator& validator) {
   std::string word;
   if (!(name >> word) || word != offers) return {};
   return {std::istream_iterator<std::string>(name), {}};
+}
+
+bool rejects_other_words(const CLI::Validator& validator) {
+  const std::string never_offered = " ";
+  return !offered_words(validator).empty() && !validator(never_offered).empty();
 }
 
 int refuse(const config_error& error) {

@@ -40,6 +40,9 @@ CLI::Validator offered(const std::vector<std::string>& words);
 /// What either of the two was made with; nothing for other validators.
 std::vector<std::string> offered_words(const CLI::Validator& validator);
 
+/// Returns true for `one_word_of`, and false for `offered` and all other validators.
+bool rejects_other_words(const CLI::Validator& validator);
+
 /// Prints why a configuration, or anything else that was asked for, is refused, and returns the
 /// exit status for it.
 int refuse(const config_error& error);

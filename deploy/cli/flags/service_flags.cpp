@@ -24,7 +24,9 @@ void add_token_flag(CLI::App& command, std::string& into) {
   };
   command
       .add_option_function<std::string>(
-          "--token-file", read, "The token is its first line; of mode 0600. Needed beyond loopback")
+          "--token-file", read,
+          "File (mode 0600) whose first line is the access token. A token is required unless the "
+          "server listens on a loopback address")
       ->type_name("FILE");
 }
 
@@ -33,22 +35,27 @@ void add_token_flag(CLI::App& command, std::string& into) {
 void add_page_flags(CLI::App& command, web_options& into) {
   command
       .add_option("--page", into.address,
-                  "Serve the live page and the REST interface; port 0 picks one and says which")
+                  "Serve the live page and the REST API at this address. Port 0 selects a free "
+                  "port and prints it")
       ->capture_default_str()
       ->type_name("HOST:PORT");
   add_token_flag(command, into.token);
-  command.add_option("--page-certificate", into.certificate, "Serve them over HTTPS (PEM)")
+  command
+      .add_option("--page-certificate", into.certificate,
+                  "Serve the live page and the REST API over HTTPS with this certificate (PEM)")
       ->type_name("FILE");
-  command.add_option("--page-key", into.tls_key, "The key of that certificate")->type_name("FILE");
-  add_count(command, "--page-rate", into.requests_per_second, "Requests a second from one address",
-            1, 1'000'000);
+  command.add_option("--page-key", into.tls_key, "Private key for `--page-certificate`")
+      ->type_name("FILE");
+  add_count(command, "--page-rate", into.requests_per_second,
+            "Maximum number of HTTP requests per second from one client address", 1, 1'000'000);
 }
 
 void add_client_flags(CLI::App& command, job_server& into) {
   add_token_flag(command, into.token);
   command
-      .add_option("--ca", into.authority,
-                  "The authority of an https server (PEM; default: the system's)")
+      .add_option(
+          "--ca", into.authority,
+          "CA certificate (PEM) for verifying an HTTPS server. Default: the system's trust store")
       ->type_name("FILE");
 }
 
@@ -58,7 +65,8 @@ void add_log_flag(CLI::App& command) {
   };
   command
       .add_option_function<std::string>("--log", choose,
-                                        "json: each line on stderr has time, level and message")
+                                        "Log format on stderr. The default is `text`. With `json`, "
+                                        "each line is an object with `time`, `level` and `message`")
       ->check(one_word_of({"text", "json"}))
       ->type_name("FORM");
 }

@@ -90,27 +90,34 @@ int serve(const rendezvous_arguments& a) {
 }  // namespace
 
 void add_rendezvous(CLI::App& program, int& status) {
-  auto* command = program.add_subcommand(
-      "rendezvous", "A server where hosts behind NAT, or without known addresses, find each other");
+  auto* command =
+      program.add_subcommand("rendezvous", "Run a server for NAT traversal and host discovery");
   auto a = std::make_shared<rendezvous_arguments>();
-  command->add_option("--listen", a->listen, "The UDP address that all hosts reach")
+  command
+      ->add_option("--listen", a->listen,
+                   "UDP address to listen on. All hosts must be able to reach it")
       ->required()
       ->type_name("HOST:PORT");
-  command->add_option("--allow", a->allow, "Who may come; nobody else, once one is named")
+  command
+      ->add_option(
+          "--allow", a->allow,
+          "Allow the host with this peer id. If any host is listed, all others are rejected")
       ->type_name("PEER_ID");
-  command->add_option("--swarm", a->swarm, "Whose hosts may come")->type_name("FILE");
-  command->add_option("--metrics", a->metrics, "Serve Prometheus metrics there")
+  command->add_option("--swarm", a->swarm, "Allow the hosts listed in this swarm file")
+      ->type_name("FILE");
+  command->add_option("--metrics", a->metrics, "Serve Prometheus metrics at this address")
       ->type_name("HOST:PORT");
   command
       ->add_option("--relay-ports", a->relay_ports,
-                   "How many ports behind it relay what finds no other way; 0: none")
+                   "Number of ports, following the listening port, that relay traffic between "
+                   "hosts without a direct path. With 0, relaying is disabled")
       ->transform(whole_number(0, 1024))
       ->capture_default_str()
       ->type_name("N");
   command->footer(
-      "Hosts come here by an address that begins with nat://, and by hosts.beacon. Runs until "
-      "Ctrl-C "
-      "or SIGTERM, and then says what it has done. It reads nothing of what it relays.");
+      "Hosts use this server when their address starts with `nat://` or when `hosts.beacon` names "
+      "it. The server runs until Ctrl-C or SIGTERM and then prints its counters. It cannot read "
+      "the traffic that it relays.");
   command->callback([a, &status] { status = serve(*a); });
 }
 

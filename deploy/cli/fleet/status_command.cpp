@@ -57,18 +57,18 @@ int show_status(const status_arguments& a) {
 }  // namespace
 
 void add_status(CLI::App& program, int& status) {
-  auto* command = program.add_subcommand("status", "Ask running nodes how they are");
+  auto* command = program.add_subcommand("status", "Show the status of running hosts");
   auto a = std::make_shared<status_arguments>();
   command
       ->add_option("TARGET", a->targets,
-                   "A fleet file, or where nodes serve their metrics, as HOST:PORT")
+                   "A fleet file, or the metrics addresses (`HOST:PORT`) of one or more hosts")
       ->required()
       ->type_name("");
-  command->add_flag("--json", a->json, "As JSON");
-  command->add_option("--every", a->every_seconds, "Ask again after so many seconds, until Ctrl-C")
+  command->add_flag("--json", a->json, "Print JSON instead of a table");
+  command->add_option("--every", a->every_seconds, "Refresh every `N` seconds until Ctrl-C")
       ->check(whole_number(1, 86'400))
       ->type_name("N");
-  command->footer("Exit status 1: not all of them answered.");
+  command->footer("The exit status is 1 if any host did not respond.");
   command->callback([a, &status] { status = show_status(*a); });
 }
 

@@ -95,33 +95,38 @@ int up(const up_arguments& a) {
 }  // namespace
 
 void add_up(CLI::App& program, int& status) {
-  auto* command = program.add_subcommand(
-      "up", "Start, watch and stop the nodes of a fleet, here and over SSH; tell what it would do");
+  auto* command =
+      program.add_subcommand("up", "Start and supervise the hosts of a fleet, locally or over SSH");
   auto a = std::make_shared<up_arguments>();
-  command->add_option("FILE", a->file, "Fleet file (YAML); see docs/guides/deploy.md")
+  command->add_option("FILE", a->file, "Fleet file (YAML). See `docs/reference/fleet-file.md`")
       ->required()
       ->type_name("");
-  command->add_flag("--yes", a->yes, "Do it; without this nothing is started or changed");
+  command->add_flag(
+      "--yes", a->yes,
+      "Start the hosts. Without this option, the command only prints its plan (a dry run)");
   command
       ->add_option("--report", a->output,
-                   "Bring the nodes' reports and logs to this folder (default: runs/ and the "
-                   "file's name)")
+                   "Collect the hosts' reports and logs in this directory. Default: `runs/NAME` "
+                   "for the fleet file `NAME.yaml`")
       ->type_name("DIR");
-  command->add_option("--json", a->json, "Write how each host ended as JSON; - is stdout")
+  command
+      ->add_option("--json", a->json,
+                   "Write the outcome of each host as JSON to this file, or to stdout with `-`")
       ->type_name("OUT");
-  command->add_flag("--quiet", a->quiet, "Do not show what the nodes say; their logs have it");
+  command->add_flag("--quiet", a->quiet,
+                    "Do not print the hosts' output. It is still written to their logs");
   command
       ->add_option("--services", a->services,
-                   "Start nothing; write systemd units, Kubernetes manifests and a Containerfile "
-                   "into this new folder")
+                   "Write systemd units, Kubernetes manifests and a Containerfile to this new "
+                   "directory instead of starting the hosts")
       ->excludes("--yes")
       ->type_name("DIR");
-  command->add_option("--image", a->image, "The container that the manifests name")
+  command->add_option("--image", a->image, "Container image to use in the Kubernetes manifests")
       ->capture_default_str()
       ->type_name("NAME");
   command->footer(
-      "Ctrl-C asks the nodes to leave, a second one kills them. When this program ends in any\n"
-      "other way, or the connection to a node is lost, the node ends by itself.");
+      "Ctrl-C stops the hosts gracefully, and a second Ctrl-C kills them. A host also stops by "
+      "itself if this command ends in any other way or the connection to the host is lost.");
   command->callback([a, &status] { status = up(*a); });
 }
 

@@ -125,40 +125,46 @@ int invite(const invite_arguments& a) {
 
 void add_invite(CLI::App& program, int& status) {
   auto* command =
-      program.add_subcommand("invite", "Make a ticket with which a guest joins a swarm");
+      program.add_subcommand("invite", "Create a ticket that lets a guest join a swarm");
   auto a = std::make_shared<invite_arguments>();
-  command->add_option("FILE", a->file, "The swarm file, which has a seat")
+  command->add_option("FILE", a->file, "Swarm file that defines at least one guest slot")
       ->required()
       ->type_name("");
-  command->add_option("--key", a->key, "The secret file of the host that invites")
+  command->add_option("--key", a->key, "Private key file of the inviting host")
       ->required()
       ->type_name("FILE");
   command
-      ->add_option("--seat", a->seat, "Which seat; the first without a ticket where none is said")
+      ->add_option("--seat", a->seat,
+                   "Guest slot to assign. Default: the first slot without a valid ticket")
       ->type_name("NAME");
-  command->add_option("--hours", a->hours, "How long the ticket can be used")
+  command->add_option("--hours", a->hours, "Validity period of the ticket, in hours")
       ->check(whole_number(1, 87'600))
       ->capture_default_str()
       ->type_name("N");
   command->footer(
-      "The ticket is printed as one word. It holds a key: whoever has it is the guest.");
+      "The ticket is printed as a single string. Keep it secret: it contains a private key, so "
+      "anyone who has it can join as the guest.");
   command->callback([a, &status] { status = invite(*a); });
 }
 
 void add_approve(CLI::App& program, int& /*status*/) {
-  auto* command = program.add_subcommand(
-      "approve", "Print the signed list of machines that a host may copy its swarm to");
+  auto* command =
+      program.add_subcommand("approve", "Print a signed list of approved standby machines");
   auto a = std::make_shared<invite_arguments>();
   auto words = std::make_shared<std::vector<std::string>>();
   command
       ->add_option("MACHINE", *words,
-                   "PEER@HOST:PORT: the peer id of a `starling standby`, and where it waits")
+                   "A machine that the host may copy its swarm to, as `PEER@HOST:PORT`: the peer "
+                   "id and the listening address of its `starling standby`")
       ->required()
       ->type_name("");
-  command->add_option("--key", a->key, "The secret file of the host")
+  command
+      ->add_option(
+          "--key", a->key,
+          "Private key file of the host that will use the list with `starling node --replicate`")
       ->required()
       ->type_name("FILE");
-  add_count(*command, "--hours", a->hours, "How long the list holds", 1, 87'600);
+  add_count(*command, "--hours", a->hours, "Validity period of the list, in hours", 1, 87'600);
   command->callback([a, words] {
     std::map<std::string, std::string> machines;
     for (const auto& word : *words) {

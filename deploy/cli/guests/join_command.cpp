@@ -34,7 +34,8 @@ void add_guest_flags(CLI::App& command, run_arguments& a) {
   add_more_run_flags(command, a);
   command
       .add_option("--data", a.host.emplace().data,
-                  "The guest's own table, which nobody else sees: where each host has its own")
+                  "The guest's local data table, used when each host has its own. It is not shared "
+                  "with other hosts")
       ->envname("STARLING_DATA")
       ->type_name("FILE");
 }
@@ -42,11 +43,11 @@ void add_guest_flags(CLI::App& command, run_arguments& a) {
 }  // namespace
 
 void add_join(CLI::App& program, int& status) {
-  auto* command = program.add_subcommand("join", "Take part in a running swarm, with a ticket");
+  auto* command = program.add_subcommand("join", "Join a running swarm as a guest, using a ticket");
   auto a = std::make_shared<run_arguments>();
   auto word = std::make_shared<std::string>();
 
-  command->add_option("TICKET", *word, "What `starling invite` has printed")
+  command->add_option("TICKET", *word, "Ticket printed by `starling invite`")
       ->required()
       ->type_name("");
   add_guest_flags(*command, *a);
@@ -58,15 +59,21 @@ void add_standby(CLI::App& program, int& status) {
     std::string listen, key, from;
   };
   auto* command =
-      program.add_subcommand("standby", "Wait for a signed copy of one host's swarm, then join it");
+      program.add_subcommand("standby", "Wait for a signed copy of a host's swarm, then join it");
   auto a = std::make_shared<arguments>();
-  command->add_option("--listen", a->listen, "Where it waits")->required()->type_name("HOST:PORT");
-  command->add_option("--key", a->key, "This machine's key file; the host approves its peer id")
+  command->add_option("--listen", a->listen, "Address to listen on for the copy")
+      ->required()
+      ->type_name("HOST:PORT");
+  command
+      ->add_option(
+          "--key", a->key,
+          "This machine's private key file. The host must list its peer id with `starling approve`")
       ->required()
       ->type_name("FILE");
   command
       ->add_option("--from", a->from,
-                   "The host, whose swarm file may read files and run programs here")
+                   "Peer id of the host to accept a copy from. Use only a host that you trust: its "
+                   "swarm file can read files and run programs on this machine")
       ->required()
       ->check(a_peer_id())
       ->type_name("PEER");

@@ -7,10 +7,10 @@
 namespace starling::deploy {
 namespace {
 
-constexpr auto first_steps = R"(To begin with:
+constexpr auto first_steps = R"(To get started:
   starling config quickstart -o my.yaml   writes a swarm file
-  starling run my.yaml --report out       runs it and draws out/report.html
-  starling help run                       explains a command
+  starling run my.yaml --report out       runs it and writes out/report.html
+  starling help run                       shows the help for a command
 )";
 
 /// The subcommand that the words lead to; the program itself where they lead to none.

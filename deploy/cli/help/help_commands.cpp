@@ -11,7 +11,9 @@
 #include "deploy/cli/help/complaint.hpp"
 #include "deploy/cli/help/program_tree.hpp"
 #include "deploy/cli/texts/bash_completion.hpp"
+#include "deploy/cli/texts/command_reference.hpp"
 #include "deploy/cli/texts/fish_completion.hpp"
+#include "deploy/cli/texts/help_text.hpp"
 #include "deploy/cli/texts/manual.hpp"
 #include "deploy/cli/texts/zsh_completion.hpp"
 #include "deploy/config/reference.hpp"
@@ -47,9 +49,7 @@ int help(CLI::App& program, const std::vector<std::string>& words) {
     above += command->get_name() + ' ';
     command = next;
   }
-  // Not App::help, which explains the subcommand that was typed: this one.
-  return print(command->get_formatter()->make_help(command, above + command->get_name(),
-                                                   CLI::AppFormatMode::Normal));
+  return print(help_text(above + command->get_name(), tree_of(*command)));
 }
 
 int completion(CLI::App& program, const std::string& shell) {
@@ -66,31 +66,39 @@ void add_help(CLI::App& program, int& status) {
   for (const auto* one : program.get_subcommands([](const CLI::App*) { return true; })) {
     known.push_back(one->get_name());
   }
-  auto* command = program.add_subcommand("help", "Explain a command, or a key of the swarm file");
+  auto* command = program.add_subcommand("help", "Show the help for a command or a swarm file key");
   auto words = std::make_shared<std::vector<std::string>>();
-  command->add_option("COMMAND", *words, "As in: starling help bench train, help rounds.quorum")
+  command
+      ->add_option("COMMAND", *words,
+                   "A command such as `bench train`, or a key such as `rounds.quorum`")
       ->type_name("")
       ->check(offered(known));
   command->callback([words, &program, &status] { status = help(program, *words); });
 }
 
 void add_completion(CLI::App& program, int& status) {
-  auto* command = program.add_subcommand("completion", "Print what lets a shell complete commands");
+  auto* command = program.add_subcommand("completion", "Print a shell completion script");
   auto shell = std::make_shared<std::string>();
-  command->add_option("SHELL", *shell, "bash, zsh or fish")
+  command->add_option("SHELL", *shell, "The shell to generate the script for")
       ->required()
       ->type_name("")
       ->check(one_word_of({"bash", "zsh", "fish"}));
   command->footer(
-      "At once: source <(starling completion bash); in fish: starling completion fish | source");
+      "The script completes commands, options, swarm file keys and their values. To enable it in "
+      "the current shell, run `source <(starling completion bash)`, or in fish `starling "
+      "completion fish | source`.");
   command->callback([shell, &program, &status] { status = completion(program, *shell); });
 }
 
 void add_manual(CLI::App& program, int& status) {
-  auto* command = program.add_subcommand("manual", "Print the manual page, in troff's man macros");
-  command->footer("To read it: starling manual | man -l -");
-  command->callback(
-      [&program, &status] { status = print(manual_page(tree_of(program), STARLING_VERSION)); });
+  auto* command = program.add_subcommand("manual", "Print the manual page in troff format");
+  auto markdown = std::make_shared<bool>(false);
+  command->add_flag("--markdown", *markdown, "Print the command reference in Markdown instead");
+  command->footer("To read the manual page, run `starling manual | man -l -`.");
+  command->callback([markdown, &program, &status] {
+    const auto tree = tree_of(program);
+    status = print(*markdown ? command_reference(tree) : manual_page(tree, STARLING_VERSION));
+  });
 }
 
 }  // namespace starling::deploy

@@ -1,20 +1,42 @@
 #include "deploy/cli/help/program_tree.hpp"
 
+#include <algorithm>
+#include <set>
+
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/help/command_groups.hpp"
+#include "deploy/cli/texts/help_text.hpp"
 #include "deploy/config/value.hpp"
 
 namespace starling::deploy {
 namespace {
 
-std::vector<std::string> words_for(CLI::Option& option) {
-  for (int i = 0;; ++i) {
+/// Copies the values that `one_word_of` or `offered` lists for this option.
+void read_offered_words(CLI::Option& option, flag_description& into) {
+  for (int i = 0; into.words.empty(); ++i) {
     try {
-      auto words = offered_words(*option.get_validator(i));
-      if (!words.empty()) return words;
-    } catch (const CLI::OptionNotFound&) {  // so the library says that there are no more
-      return {};
+      const auto& validator = *option.get_validator(i);
+      into.words = offered_words(validator);
+      into.words_are_examples = !rejects_other_words(validator);
+    } catch (const CLI::OptionNotFound&) {  // CLI11 has no other way to count validators
+      return;
     }
   }
+}
+
+/// Sorts by name, because CLI11 orders these sets by address.
+std::vector<std::string> option_names(const std::set<CLI::Option*>& options) {
+  std::vector<std::string> names;
+  for (const auto* option : options) names.push_back(option->get_name());
+  std::ranges::sort(names);
+  return names;
+}
+
+/// CLI11 encloses the default of a repeatable option in brackets.
+std::string default_of(const CLI::Option& option) {
+  std::string text = option.get_default_str();
+  if (text.starts_with('[') && text.ends_with(']')) return text.substr(1, text.size() - 2);
+  return text;
 }
 
 flag_description description_of(CLI::Option& option) {
@@ -29,9 +51,13 @@ flag_description description_of(CLI::Option& option) {
     one.value = option.get_type_name();
   }
   one.sentence = option.get_description();
-  one.words = words_for(option);
+  read_offered_words(option, one);
   one.required = option.get_required();
   one.repeats = option.get_items_expected_max() > 1;
+  if (!one.value.empty()) one.default_value = default_of(option);
+  one.environment = option.get_envname();
+  one.needs = option_names(option.get_needs());
+  one.excludes = option_names(option.get_excludes());
   return one;
 }
 
@@ -59,7 +85,17 @@ command_description tree_of(CLI::App& command) {
   for (CLI::App* below : command.get_subcommands([](CLI::App*) { return true; })) {
     tree.commands.push_back(tree_of(*below));
   }
+  if (command.get_parent() == nullptr) assign_groups(tree.commands);
   return tree;
+}
+
+void use_help_text(CLI::App& command) {
+  command.formatter_fn([&command](const CLI::App*, const std::string& name, CLI::AppFormatMode) {
+    return help_text(name, tree_of(command));
+  });
+  for (CLI::App* below : command.get_subcommands([](CLI::App*) { return true; })) {
+    use_help_text(*below);
+  }
 }
 
 }  // namespace starling::deploy

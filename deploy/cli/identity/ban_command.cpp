@@ -104,26 +104,26 @@ int ban(const ban_arguments& a) {
 }  // namespace
 
 void add_ban(CLI::App& program, int& status) {
-  auto* command = program.add_subcommand("ban", "Keep a host out of a swarm, or let it in again");
+  auto* command = program.add_subcommand("ban", "Ban a host from a swarm, or lift a ban");
   auto a = std::make_shared<ban_arguments>();
-  command->add_option("FILE", a->file, "The swarm file")->required()->type_name("");
+  command->add_option("FILE", a->file, "Swarm file")->required()->type_name("");
   command
-      ->add_option(
-          "HOST", a->who,
-          "Its name in the file, a seat's for its guest, or a peer id; none: who is banned")
+      ->add_option("HOST", a->who,
+                   "Host name from the swarm file, name of a guest slot (to ban its guest), or "
+                   "peer id. If omitted, the banned hosts are listed")
       ->type_name("");
   command
-      ->add_option(
-          "--bans", a->bans,
-          "The file of the banned; else that of hosts.bans, else swarm.bans beside swarm.yaml")
+      ->add_option("--bans", a->bans,
+                   "Ban file. Default: the value of `hosts.bans` if set, otherwise `swarm.bans` "
+                   "next to `swarm.yaml`")
       ->type_name("FILE");
-  command->add_option("--reason", a->reason, "What is written beside it")
+  command->add_option("--reason", a->reason, "Reason to record in the ban file")
       ->capture_default_str()
       ->type_name("TEXT");
-  command->add_flag("--lift", a->lift, "Lets it in again");
+  command->add_flag("--lift", a->lift, "Lift the ban");
   command->footer(
-      "Hosts that run look at the file each second: who is banned is disconnected, and cannot "
-      "return with the same key.");
+      "Running hosts read the ban file every second. A banned host is disconnected and cannot "
+      "reconnect with the same key.");
   command->callback([a, &status] { status = ban(*a); });
 }
 

@@ -56,18 +56,25 @@ int enroll(const enroll_arguments& a) {
 
 void add_enroll(CLI::App& program, int& status) {
   auto* command =
-      program.add_subcommand("enroll", "Write the keys that make a board one of a swarm's agents");
+      program.add_subcommand("enroll", "Write the key page that a board needs to run as an agent");
   auto a = std::make_shared<enroll_arguments>();
-  command->add_option("FILE", a->file, "Swarm file with radio.agents and radio.key")
+  command->add_option("FILE", a->file, "Swarm file that sets `radio.agents` and `radio.key`")
       ->required()
       ->type_name("");
-  command->add_option("--agent", a->agent, "Its name there")->required()->type_name("NAME");
-  command->add_option("--key", a->key, "Its own key file, where its profile is embedded_alloc")
+  command->add_option("--agent", a->agent, "Name of the agent in `radio.agents`")
+      ->required()
+      ->type_name("NAME");
+  command
+      ->add_option("--key", a->key,
+                   "The agent's private key file. Required for the `embedded_alloc` profile")
       ->type_name("FILE");
-  command->add_option("-o,--output", a->output, "The page to flash beside the image; a secret")
+  command
+      ->add_option(
+          "-o,--output", a->output,
+          "Output file: the key page to flash along with the firmware image. Keep it secret")
       ->required()
       ->type_name("FILE");
-  command->add_flag("--force", a->force, "Replace a file that is there");
+  command->add_flag("--force", a->force, "Overwrite the output file if it exists");
   command->callback([a, &status] { status = enroll(*a); });
 }
 

@@ -100,16 +100,21 @@ int check(const evidence_arguments& a) {
 }  // namespace
 
 void add_evidence(CLI::App& program, int& status) {
-  auto* command = program.add_subcommand(
-      "evidence", "Check who has signed an update that was refused, and show it");
+  auto* command =
+      program.add_subcommand("evidence", "Verify which host signed a rejected update, and show it");
   auto a = std::make_shared<evidence_arguments>();
-  command->add_option("FILE", a->file, "As `starling node --evidence` has kept it")->required();
-  command->add_option("--swarm", a->swarm, "Of whose hosts the signer must be one")
+  command->add_option("FILE", a->file, "Evidence file saved by `starling node --evidence`")
+      ->required();
+  command
+      ->add_option("--swarm", a->swarm,
+                   "Require the signer to be a host in this swarm file, and print its name")
       ->type_name("FILE");
-  command->add_option("-o,--output", a->output, "Write the update's numbers (.npy)")
+  command
+      ->add_option("-o,--output", a->output,
+                   "Write the parameters of the update to this `.npy` file")
       ->type_name("FILE");
   command->footer(
-      "Needs no key: whoever knows a host's peer id can check what that host has said.");
+      "No key is needed. Anyone who knows a host's peer id can verify what that host signed.");
   command->callback([a, &status] { status = check(*a); });
 }
 

@@ -43,15 +43,20 @@ int make_keys(const keygen_arguments& a) {
 
 void add_keygen(CLI::App& program, int& status) {
   auto* command = program.add_subcommand(
-      "keygen", "Make the keys of a new peer, or one that seals checkpoints");
+      "keygen", "Generate the keys of a peer, or a checkpoint encryption key");
   auto a = std::make_shared<keygen_arguments>();
-  command->add_option("-o,--output", a->output, "The secret file; the public one is FILE.pub")
+  command
+      ->add_option("-o,--output", a->output,
+                   "Private key file. The public keys are written to `FILE.pub`")
       ->capture_default_str()
       ->type_name("FILE");
-  command->add_flag("--force", a->force, "Replace keys that are there: that peer is lost");
+  command->add_flag("--force", a->force,
+                    "Overwrite existing key files. The previous identity is lost");
   command->add_flag("--checkpoint", a->checkpoint,
-                    "Make a key that seals checkpoints instead; nothing is printed");
-  command->footer("Prints the peer's id. The file that its owner alone may read is the peer.");
+                    "Generate a key for encrypting checkpoints instead. Nothing is printed");
+  command->footer(
+      "The command prints the new peer id. The private key file is readable only by its owner, "
+      "because anyone who has it can act as this peer.");
   command->callback([a, &status] { status = make_keys(*a); });
 }
 

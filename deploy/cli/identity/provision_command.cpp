@@ -201,40 +201,48 @@ int provision_hosts(const provision_arguments& a) {
 
 void add_provision(CLI::App& program, int& status) {
   auto* command = program.add_subcommand(
-      "provision", "Make what each host of a swarm needs: keys, certificates, a start script");
+      "provision", "Create keys, certificates and a start script for each host");
   auto a = std::make_shared<provision_arguments>();
-  command->add_option("FILE", a->file, "A swarm file with hosts.list, or a fleet file")
+  command->add_option("FILE", a->file, "Swarm file with `hosts.list`, or a fleet file")
       ->required()
       ->type_name("");
-  command->add_option("-o,--output", a->output, "In it, a folder for each host")
+  command
+      ->add_option("-o,--output", a->output,
+                   "Output directory, which gets one subdirectory per host")
       ->capture_default_str()
       ->type_name("DIR");
-  command->add_flag("--archive", a->archive, "Write each folder as a .tar.gz, too");
+  command->add_flag("--archive", a->archive,
+                    "Also write each host's directory as a `.tar.gz` archive");
   command->add_flag("--tls", a->tls,
-                    "Make certificates even if all hosts are on this machine; else they are made "
-                    "where they are needed");
-  command->add_option("--days", a->days, "For how long new certificates hold")
+                    "Create certificates even if they are not required, for example when all hosts "
+                    "are on this machine");
+  command->add_option("--days", a->days, "Validity period of new certificates, in days")
       ->check(whole_number(1, 3650))
       ->capture_default_str()
       ->type_name("N");
-  command->add_flag("--renew", a->renew,
-                    "Make new certificates before the old ones end; keys and peer ids stay");
+  command->add_flag(
+      "--renew", a->renew,
+      "Issue new certificates before the old ones expire. Keys and peer ids do not change");
   auto* added =
-      command->add_option("--add", a->added, "Add a host to the swarm file")->type_name("NAME");
-  auto* address = command->add_option("--address", a->address, "Where the others reach that host")
+      command->add_option("--add", a->added, "Add a host with this name to the swarm file")
+          ->type_name("NAME");
+  auto* address = command
+                      ->add_option("--address", a->address,
+                                   "Address at which the other hosts reach the added host")
                       ->type_name("HOST:PORT")
                       ->needs(added);
-  command->add_option("--nodes", a->nodes, "How many nodes it has")
+  command->add_option("--nodes", a->nodes, "Number of nodes on the added host")
       ->check(whole_number(0, 10'000'000))
       ->capture_default_str()
       ->type_name("N")
       ->needs(added);
   added->needs(address);
-  command->add_flag("--force", a->force,
-                    "Make all keys anew, the authority's too: no host can go on with its old ones");
+  command->add_flag(
+      "--force", a->force,
+      "Regenerate all keys, including the CA key. The old keys of every host stop working");
   command->footer(
-      "What is there already stays: a second call makes what is missing, for a host that was\n"
-      "added or has another address.");
+      "Existing files are kept. Running the command again creates only what is missing, for "
+      "example for a host that was added or whose address changed.");
   command->callback([a, &status] { status = provision_hosts(*a); });
 }
 

@@ -3,6 +3,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/jobs/task_flags.hpp"
 #include "deploy/cli/process/end_signals.hpp"
 #include "deploy/fleet/schedulers/manifests.hpp"
@@ -34,7 +35,9 @@ int run_shard(const batch_arguments& a) {
   };
   const auto input = what.input.substr(border(a.shard), border(a.shard + 1) - border(a.shard));
   outlive_readers();
-  task_runner runner{.get = [&](const auto&) { return what.wasm; }, .may_compile = !a.interprets};
+  task_runner runner{.get = [&](const auto&) { return what.wasm; },
+                     .may_compile = !a.interprets,
+                     .warn = log_line};
   // As in a swarm, no task is given a shard without items.
   const auto outcome = each > 0 && input.empty()
                            ? task_outcome{task_status::ok, std::string(what.sums ? 4 : 0, '\0')}
@@ -81,20 +84,23 @@ std::string batch_script(const batch_arguments& a) {
 
 void add_batch_commands(CLI::App& jobs, int& status) {
   auto a = std::make_shared<batch_arguments>();
-  auto* run = jobs.add_subcommand("run", "Run a task in the sandbox here, without a server");
-  auto* script = jobs.add_subcommand("script", "Print the same task for another scheduler");
+  auto* run = jobs.add_subcommand("run", "Run a task in the local sandbox, without a server");
+  auto* script =
+      jobs.add_subcommand("script", "Print a Slurm script or Kubernetes Job that runs a task");
   for (auto* command : {run, script}) {
     a->add_to(*command);
-    add_count(*command, "--shards", a->shards, "Equal parts of the input", 1, 100'000);
+    add_count(*command, "--shards", a->shards, "Number of equal shards to split the input into", 1,
+              100'000);
   }
-  add_count(*run, "--shard", a->shard, "Which of them, from 0", 0, 99'999);
-  run->add_flag("--interpret", a->interprets, "Never compile the module");
+  add_count(*run, "--shard", a->shard, "Index of the shard to run, starting at 0", 0, 99'999);
+  run->add_flag("--interpret", a->interprets,
+                "Always interpret the module instead of compiling it");
   run->callback([a, &status] { status = run_shard(*a); });
-  script->add_option("--for", a->scheduler, "slurm or kubernetes")
+  script->add_option("--for", a->scheduler, "Scheduler to generate the script for")
       ->required()
       ->check(one_word_of({"slurm", "kubernetes"}))
       ->type_name("KIND");
-  script->add_option("--image", a->image, "The container, for Kubernetes")
+  script->add_option("--image", a->image, "Container image for Kubernetes")
       ->capture_default_str()
       ->type_name("NAME");
   script->callback([a] { std::cout << batch_script(*a); });

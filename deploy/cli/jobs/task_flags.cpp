@@ -21,24 +21,34 @@ std::vector<std::int32_t> whole_numbers_in(const std::string& file) {
 }  // namespace
 
 void task_flags::add_to(CLI::App& command) {
-  command.add_option("--wasm", wasm, "A WebAssembly module, binary or text")->type_name("FILE");
-  command.add_option("--entry", what.entry, "Its function (default: run)")->type_name("NAME");
-  command.add_option("--task", what.task, "Instead: a native task of the workers' program")
+  command.add_option("--wasm", wasm, "WebAssembly module, in binary or text format")
+      ->type_name("FILE");
+  command.add_option("--entry", what.entry, "Exported function to call. Default: `run`")
+      ->type_name("NAME");
+  command
+      .add_option("--task", what.task,
+                  "Native task registered in the workers' program, to run instead of a module")
       ->type_name("NAME");
   command
       .add_option("--dataset", dataset,
-                  "Whole numbers; what the shards return is added up. - is stdin")
+                  "Input file of integers, or `-` for stdin. The results of the shards are summed")
       ->type_name("FILE");
-  command.add_option("--input", input, "Instead: bytes; what the shards return is joined")
+  command
+      .add_option(
+          "--input", input,
+          "Input file of raw bytes, or `-` for stdin. The outputs of the shards are concatenated")
       ->excludes("--dataset")
       ->type_name("FILE");
-  add_count(command, "--record-bytes", what.record_bytes, "Where those may be cut; 0: nowhere", 0,
-            32 << 20);
-  add_count(command, "--instructions", what.instructions, "Of each shard", 1,
+  add_count(command, "--record-bytes", what.record_bytes,
+            "Record size in bytes. `--input` is split only between records, and not at all with 0",
+            0, 32 << 20);
+  add_count(command, "--instructions", what.instructions, "Instruction limit per shard", 1,
             1'000'000'000'000'000'000);
-  add_count(command, "--memory-mb", what.memory_mb, "Of each shard", 1, 2048);
+  add_count(command, "--memory-mb", what.memory_mb, "Memory limit per shard, in MiB", 1, 2048);
   add_count(command, "--seconds", what.seconds,
-            "Of each shard; 0: a minute, or for a command a day", 0, 2'592'000);
+            "Time limit per shard, in seconds. With 0, the limit is one minute for a task and one "
+            "day for a command",
+            0, 2'592'000);
 }
 
 job task_flags::read() const {

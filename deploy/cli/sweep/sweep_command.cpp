@@ -152,33 +152,35 @@ int sweep_over(const sweep_arguments& a) {
 
 void add_sweep(CLI::App& program, int& status) {
   auto* command = program.add_subcommand(
-      "sweep", "Run a swarm once for each combination of values, and tell which is best");
+      "sweep", "Run a grid search over swarm file keys and rank the results");
   auto a = std::make_shared<sweep_arguments>();
-  command->add_option("FILE", a->file, "Swarm file (YAML); see docs/reference/swarm-file.md")
+  command->add_option("FILE", a->file, "Swarm file (YAML). See `docs/reference/swarm-file.md`")
       ->required()
       ->type_name("");
   command
-      ->add_option("--over", a->over,
-                   "A key and its values, as in --over strategy.learning_rate=0.01,0.1; again for "
-                   "another key")
+      ->add_option(
+          "--over", a->over,
+          "A key and the values to try, for example `--over strategy.learning_rate=0.01,0.1`")
       ->required()
       ->type_name("KEY=A,B,C")
       ->allow_extra_args(false)
       ->check(offered(override_words()));
   add_override_flags(*command, a->overrides);
   command
-      ->add_option("--report", a->report,
-                   "Write sweep.html, sweep.csv and a folder for each run into this folder")
+      ->add_option(
+          "--report", a->report,
+          "Write `sweep.html`, `sweep.csv` and one run directory per run to this directory")
       ->type_name("DIR");
-  command->add_option("--jobs", a->jobs, "Runs at once (default: one per core)")
+  command->add_option("--jobs", a->jobs, "Number of runs in parallel. Default: one per core")
       ->check(whole_number(1, 1024))
       ->type_name("N");
   command->add_flag("--virtual-time", a->virtual_time,
-                    "One thread and a simulated clock for each run: same seed, same trace");
-  command->add_flag("--quiet", a->quiet, "No progress on stderr");
+                    "Use one thread and a simulated clock for each run, so that the same seed "
+                    "always gives the same trace");
+  command->add_flag("--quiet", a->quiet, "Do not print progress on stderr");
   command->footer(
-      "Ctrl-C ends the runs that have begun with what they have; the table shows them.\n"
-      "Exit status 1: not all runs succeeded.");
+      "Ctrl-C stops the runs in progress, and the table shows their results so far. The exit "
+      "status is 1 if any run did not succeed.");
   command->callback([a, &status] { status = sweep_over(*a); });
 }
 

@@ -14,16 +14,23 @@ struct flag_description {
   std::vector<std::string> words;  ///< What it can be; "KEY=" where more follows. Empty: anything.
   bool required = false;
   bool repeats = false;
+  bool words_are_examples = false;  ///< `words` only serves completion; other values may be valid.
+  std::string default_value{};
+  std::string environment{};  ///< The variable that supplies the value if the flag is absent.
+  std::vector<std::string> needs{};
+  std::vector<std::string> excludes{};
 };
 
 /// A command, with all that can follow it.
 struct command_description {
   std::string name;
   std::string sentence;
-  std::string closing;  ///< What its help ends with.
+  std::string closing;  ///< The paragraphs at the end of its help, one per line.
   std::vector<flag_description> flags;
   std::vector<flag_description> arguments;
   std::vector<command_description> commands;
+  std::string group{};  ///< The heading it is listed under. Commands of one group are adjacent.
+  std::string page{};   ///< The page with details, relative to docs/reference; may be empty.
 };
 
 /// What a shell offers for a value.

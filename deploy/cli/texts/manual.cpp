@@ -2,8 +2,11 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <charconv>
 #include <cstdint>
+
+#include "deploy/cli/texts/help_phrases.hpp"
 
 namespace starling::deploy {
 namespace {
@@ -11,22 +14,23 @@ namespace {
 constexpr auto environment = R"(.SH ENVIRONMENT
 .TP
 .BI STARLING_ SECTION_KEY
-Each key of the swarm file has a variable: STARLING_ROUNDS_MAX=40 is rounds.max: 40.
-Flags override the environment, which overrides the file.
+Overrides a key of the swarm file: STARLING_ROUNDS_MAX=40 sets rounds.max to 40.
+Options take precedence over environment variables, which take precedence over the file.
 .TP
 .B OPENBLAS_CORETYPE
-The kernel for matrices; the program chooses one where OpenBLAS does not know the processor.
+Selects the OpenBLAS kernel for matrix operations.
+The program sets it automatically if OpenBLAS does not recognise the processor.
 )";
 
 constexpr auto examples = R"(.SH EXAMPLES
-A swarm file to begin with, a run, and what became of it:
+Create a swarm file from a preset, run it, and write the results to the directory out:
 .PP
 .nf
 starling config quickstart \-o my.yaml
 starling run my.yaml \-\-report out
 .fi
 .PP
-The same run with another topology and seed:
+Repeat the run with a different topology and seed:
 .PP
 .nf
 starling run my.yaml \-\-set topology.kind=ring \-\-seed 8
@@ -60,9 +64,9 @@ std::string for_troff(std::string_view text) {
       out += static_cast<char>(point);
     } else {
       std::array<char, 8> digits{};
-      const auto [end, error] = std::to_chars(digits.data(), digits.data() + digits.size(),
-                                              static_cast<std::uint32_t>(point), 16);
-      std::string number(digits.data(), end);
+      const auto [last, error] = std::to_chars(digits.data(), digits.data() + digits.size(),
+                                               static_cast<std::uint32_t>(point), 16);
+      std::string number(digits.data(), last);
       for (char& c : number) c = c >= 'a' ? static_cast<char>(c - 'a' + 'A') : c;
       out += "\\[u" + std::string(number.size() < 4 ? 4 - number.size() : 0, '0') + number + ']';
     }
@@ -78,32 +82,26 @@ std::string italic(std::string_view text) {
   return "\\fI" + for_troff(text) + "\\fR";
 }
 
-std::string words_of(const flag_description& one) {
+std::string troff_line(const std::string& text) {
+  return for_troff(plain_text(text)) + '\n';
+}
+
+std::string troff_closing(const command_description& command) {
   std::string text;
-  if (!one.words.empty() && one.sentence.find(one.words.back()) != std::string::npos) return text;
-  for (const auto& word : one.words) {
-    if (word.find('=') != std::string::npos) return "";  // the keys: the reference has them
-    text += (text.empty() ? "One of " : ", ") + word;
-  }
-  return text.empty() ? text : for_troff(text) + ".\n";
+  for (const auto& paragraph : closing_paragraphs(command)) text += ".PP\n" + troff_line(paragraph);
+  return text;
 }
 
 std::string entry(const flag_description& flag) {
   std::string text = ".TP\n";
   for (const auto& name : flag.names) text += (text.size() > 4 ? ", " : "") + bold(name);
   if (!flag.value.empty()) text += ' ' + italic(flag.value);
-  return text + '\n' + for_troff(flag.sentence) + (flag.sentence.ends_with('.') ? "\n" : ".\n") +
-         words_of(flag);
+  return text + '\n' + troff_line(full_description(flag));
 }
 
-std::string command_section(const std::string& path, const command_description& command,
-                            const std::string& program) {
-  std::string text = ".SS " + for_troff(program + path);
-  for (const auto& argument : command.arguments) {
-    const std::string name = for_troff(argument.names.front()) + (argument.repeats ? " ..." : "");
-    text += argument.required ? ' ' + name : " [" + name + ']';
-  }
-  text += '\n' + for_troff(command.sentence) + ".\n";
+std::string command_section(const std::string& full_name, const command_description& command) {
+  std::string text = ".SS " + troff_line(full_name) + troff_line(command.sentence + '.');
+  text += ".PP\n" + troff_line("Usage: " + usage_line(full_name, command));
   for (const auto& argument : command.arguments) {
     flag_description plain = argument;
     plain.value.clear();
@@ -112,22 +110,31 @@ std::string command_section(const std::string& path, const command_description& 
   for (const auto& flag : command.flags) {
     if (flag.names.back() != "--help") text += entry(flag);
   }
-  if (!command.closing.empty()) text += ".PP\n" + for_troff(command.closing) + '\n';
-  return text;
+  return text + troff_closing(command);
+}
+
+std::string group_heading(std::string group) {
+  for (char& c : group) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  return ".SH COMMANDS: " + troff_line(group);
 }
 
 }  // namespace
 
 std::string manual_page(const command_description& program, std::string_view version) {
-  std::string text =
-      ".TH STARLING 1 \"\" \"" + for_troff(program.name) + ' ' + for_troff(version) +
-      "\" \"User Commands\"\n.SH NAME\n" + for_troff(program.name) + " \\- " +
-      for_troff(program.sentence) + "\n.SH SYNOPSIS\n" + bold(program.name) + ' ' +
-      italic("COMMAND") + " [" + italic("WORDS") +
-      "]\n.SH DESCRIPTION\nEach command explains itself: " + bold(program.name + " help") + ' ' +
-      italic("COMMAND") + ".\n.PP\n" + for_troff(program.closing) + "\n.SH COMMANDS\n";
+  std::string text = ".TH STARLING 1 \"\" \"" + for_troff(program.name) + ' ' + for_troff(version) +
+                     "\" \"User Commands\"\n";
+  text += ".SH NAME\n" + for_troff(program.name) + " \\- " + troff_line(program.sentence);
+  text += ".SH SYNOPSIS\n" + bold(program.name) + ' ' + italic("COMMAND") + " [" +
+          italic("OPTIONS") + "] [" + italic("ARGUMENTS") + "]\n";
+  text += ".SH DESCRIPTION\nThe commands are grouped by purpose below.\n" + troff_closing(program);
+  std::string group;
   for (const auto& [path, command] : all_commands(program)) {
-    if (!path.empty()) text += command_section(path, *command, program.name);
+    if (path.empty()) continue;
+    if (!command->group.empty() && command->group != group) {
+      group = command->group;
+      text += group_heading(group);
+    }
+    text += command_section(program.name + path, *command);
   }
   return text + environment + examples;
 }
