@@ -171,5 +171,6 @@ nav:
           - docs/decisions/0013-snapshots-on-virtual-time.md
           - docs/decisions/0014-python-through-the-stable-abi.md
           - docs/decisions/0015-layout.md
+          - docs/decisions/0016-one-library-for-each-format.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md
