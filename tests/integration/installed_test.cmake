@@ -8,11 +8,8 @@ set(headers "${folder}/prefix/include/starling")
 if(EXISTS "${headers}/deploy/cli")
   fail("headers are installed that are not public")
 endif()
-file(WRITE "${folder}/fronts.cpp" "")
-foreach(front extensions layers topics)
-  file(APPEND "${folder}/fronts.cpp" "#include <starling/${front}.hpp>\n")
-endforeach()
-run("${COMPILER}" -std=c++20 -fsyntax-only "-I${headers}/.." "-I${headers}" "${folder}/fronts.cpp")
+run("${COMPILER}" -std=c++20 -fsyntax-only "-I${headers}/.." "-I${headers}"
+  "${CMAKE_CURRENT_LIST_DIR}/released_names.cpp")
 if(NOT COMPILER MATCHES clang AND FLAGS STREQUAL "")  # only the precompiled one gets past this
   file(WRITE "${headers}/deploy/library/starling.hpp" "#error the precompiled header is not used\n")
 endif()
