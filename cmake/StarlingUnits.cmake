@@ -96,6 +96,9 @@ endfunction()
 
 # starling_units(TARGET): all of the above.
 function(starling_units target)
+  if(target MATCHES "^starling_(deploy|program)$")  # little arithmetic, and -O3 compiles slowly
+    target_compile_options(${target} PRIVATE "$<$<CONFIG:Release>:-O2;-ftree-vectorize>")
+  endif()
   starling_quick_options(${target})
   starling_join_later(${target})
   if(STARLING_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
