@@ -10,13 +10,15 @@ from __future__ import annotations
 import hashlib
 import json
 import os
+import platform
 import shutil
 import sys
 import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "cmake"))
-from third_party import SOURCE, add_licences, link_expat, packages_compiled_in, run  # noqa: E402
+from third_party import (SOURCE, add_licences, link_expat, packages_compiled_in, run,  # noqa: E402
+                         shared_libraries)
 
 
 def check_build(build: Path) -> None:
@@ -41,10 +43,15 @@ def stage(build: Path, folder: Path) -> None:
 def link_own_expat(package: Path, folder: Path) -> None:
     """Makes auditwheel bundle Expat, which it expects on every system though slim images lack it.
 
-    The copy is linked from Debian's static library, under a name that auditwheel does not know.
+    The copy has a name that auditwheel does not know. On Debian 12 it is relinked for glibc 2.35;
+    on a later release the other libraries need a newer glibc anyway.
     """
     library = folder / "libstarling_expat.so"
-    link_expat(library)
+    if platform.freedesktop_os_release().get("VERSION_CODENAME") == "bookworm":
+        link_expat(library)
+    else:
+        shutil.copyfile(shared_libraries(package / "bin/starling")["libexpat.so.1"], library)
+        run("patchelf", "--set-soname", library.name, library)
     for binary in "_native.abi3.so", "bin/starling":
         run("patchelf", "--replace-needed", "libexpat.so.1", library.name, package / binary)
     os.environ["LD_LIBRARY_PATH"] = str(folder)
