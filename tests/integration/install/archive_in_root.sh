@@ -46,16 +46,17 @@ grep '^starling_rounds_total ' <&4
 kill -KILL $!
 
 : 'A task is interpreted, and compiled once there is a C compiler.'
-task=(starling job run --wasm "$home/share/starling/examples/jobs/primes.wat" --dataset numbers)
+task=(starling job run --wasm "$home/share/starling/examples/jobs/primes.wat" --dataset numbers
+  --seconds 1000)
 seq 100000 >numbers
-[ "$("${task[@]}" 2>engine)" = 9592 ]
+[ "$("${task[@]}" 2>engine || cat engine)" = 9592 ]
 grep '^interpreter:' engine
 apt-get -qq update
 apt-get -qq install --yes --no-install-recommends gcc libc6-dev libssl3 >/dev/null
 # This cc records the environment in which the program starts its children.
 printf '#!/bin/sh\nenv >/root/work/environment\nexec /usr/bin/cc "$@"\n' >/usr/local/bin/cc
 chmod +x /usr/local/bin/cc
-[ "$("${task[@]}" 2>engine)" = 9592 ]
+[ "$("${task[@]}" 2>engine || cat engine)" = 9592 ]
 grep '^compiled:' engine
 grep -q '^PATH=' environment
 if grep '^LD_' environment; then exit 1; fi
