@@ -32,7 +32,8 @@ TEST_CASE("what names no values is refused with what would be right") {
                                    {"a.b=", "is empty"},
                                    {"a.b=1,,2", "is empty"},
                                    {"a.b=1,2,1", "1 comes twice"}}) {
-    CAPTURE(text);
+    const std::string input = text;  // clang 14 cannot capture a structured binding
+    CAPTURE(input);
     CHECK(values(text)[0].find(says) != std::string::npos);
     CHECK(values(text)[0].find("accepted: KEY=A,B,C") != std::string::npos);
   }

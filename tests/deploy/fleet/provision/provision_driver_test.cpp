@@ -168,7 +168,8 @@ TEST_CASE("what no host could start with is refused, and nothing is written") {
         {one("{name: a, address: '10.0.0.1:76', nodes: 1}, {name: a, address: '10.0.0.1:77', "
              "nodes: 1}"),
          "its name comes twice"}}) {
-    CAPTURE(text);
+    const std::string input = text;  // clang 14 cannot capture a structured binding
+    CAPTURE(input);
     CHECK(shop.problem(text).find(says) != std::string::npos);
   }
   CHECK_FALSE(fs::exists(shop.wishes.output));
