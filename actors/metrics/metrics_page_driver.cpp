@@ -51,6 +51,11 @@ std::string date_field() {
   return text.data();
 }
 
+const transports::http_route& only_route(const std::vector<transports::http_route>& routes,
+                                         const transports::http_request& /*head*/) {
+  return routes.front();
+}
+
 /// The text format has each name once: what several collect under one name belongs together.
 void add(families& all, prometheus::MetricFamily&& one) {
   const auto same = std::ranges::find(all, one.name, &prometheus::MetricFamily::name);
@@ -70,52 +75,55 @@ struct metrics_page::state {
     const auto handler = [this](const transports::http_request& request, const auto&) {
       return metrics_site(request, [this] { return text(); });
     };
-    server.serve({{{"", "", handler, transports::http_guard::access::anybody, 0, {.threads = 0}}},
-                  [](const auto& routes, const auto&) -> auto& { return routes.front();
+    transports::http_service service;
+    service.routes = {
+        {"", "", handler, transports::http_guard::access::anybody, 0, {.threads = 0}}};
+    service.admit = only_route;
+    service.reject = [this](const std::exception& error) { return reject(error); };
+    service.dropped = [this](std::string_view reason) { count(reason); };
+    service.common_fields = date_field;
+    server.serve(std::move(service));
   }
-  , [this](const std::exception& error) { return reject(error); },
-      [this](std::string_view reason) { count(reason); }, date_field});
-}  // namespace starling::actors
 
-transports::http_response reject(const std::exception& error) {
-  const auto* unreadable = dynamic_cast<const transports::http_error*>(&error);
-  if (unreadable == nullptr) return status_page(500);
-  const int status = unreadable->status == 413 ? 400 : unreadable->status;
-  count(status == 414 || status == 431 ? "too_long" : "malformed");
-  return status_page(status);
-}
+  transports::http_response reject(const std::exception& error) {
+    const auto* unreadable = dynamic_cast<const transports::http_error*>(&error);
+    if (unreadable == nullptr) return status_page(500);
+    const int status = unreadable->status == 413 ? 400 : unreadable->status;
+    count(status == 414 || status == 431 ? "too_long" : "malformed");
+    return status_page(status);
+  }
 
-void count(std::string_view reason) {
-  ++rejected.at(std::ranges::find(rejection_reasons, reason) - rejection_reasons.begin());
-}
+  void count(std::string_view reason) {
+    ++rejected.at(std::ranges::find(rejection_reasons, reason) - rejection_reasons.begin());
+  }
 
-[[nodiscard]] std::string text() const {
-  families all;
-  {
-    const std::lock_guard held(guard);
-    for (const auto& one : shown) {
-      for (auto& family : one->Collect()) add(all, std::move(family));
+  [[nodiscard]] std::string text() const {
+    families all;
+    {
+      const std::lock_guard held(guard);
+      for (const auto& one : shown) {
+        for (auto& family : one->Collect()) add(all, std::move(family));
+      }
     }
+    prometheus::MetricFamily own{
+        "starling_http_refused_total",
+        "Connections to the metrics endpoint that were rejected, by reason.",
+        prometheus::MetricType::Counter,
+        {}};
+    for (std::size_t i = 0; i < rejected.size(); ++i) {
+      auto& metric = own.metric.emplace_back();
+      metric.label.push_back({"reason", std::string(rejection_reasons[i])});
+      metric.counter.value = static_cast<double>(rejected[i]);
+    }
+    add(all, std::move(own));
+    return prometheus::TextSerializer{}.Serialize(all);
   }
-  prometheus::MetricFamily own{"starling_http_refused_total",
-                               "Connections to the metrics endpoint that were rejected, by reason.",
-                               prometheus::MetricType::Counter,
-                               {}};
-  for (std::size_t i = 0; i < rejected.size(); ++i) {
-    auto& metric = own.metric.emplace_back();
-    metric.label.push_back({"reason", std::string(rejection_reasons[i])});
-    metric.counter.value = static_cast<double>(rejected[i]);
-  }
-  add(all, std::move(own));
-  return prometheus::TextSerializer{}.Serialize(all);
-}
 
-mutable std::mutex guard;
-std::vector<std::shared_ptr<prometheus::Collectable>> shown;
-std::array<std::atomic<std::uint64_t>, rejection_reasons.size()> rejected{};
-transports::http_server server;  ///< Last, because its thread uses the other members.
-}
-;
+  mutable std::mutex guard;
+  std::vector<std::shared_ptr<prometheus::Collectable>> shown;
+  std::array<std::atomic<std::uint64_t>, rejection_reasons.size()> rejected{};
+  transports::http_server server;  ///< Last, because its thread uses the other members.
+};
 
 metrics_page::metrics_page(std::unique_ptr<state> of) : state_(std::move(of)) {}
 metrics_page::~metrics_page() = default;
