@@ -235,7 +235,7 @@ optimizers::data_split with_shifted_features(const optimizers::data_split& mnist
 federated_run run_federated(swarm_options options, const optimizers::data_split& data,
                             std::uint64_t examples_max) {
   actors::plug_ins own;
-  own.data = data;
+  own.data.emplace(data);
   auto ready = actors::prepare(options, own);
   federated_run out{options, {}};
   std::uint64_t within = 0;
