@@ -4,8 +4,10 @@
 #include <netinet/in.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <future>
 #include <list>
+#include <optional>
 #include <semaphore>
 
 #include "transports/http/client_driver.hpp"
