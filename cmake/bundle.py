@@ -15,13 +15,9 @@ import sys
 from collections.abc import Iterable
 from pathlib import Path
 
-from third_party import (add_licences, link_expat, packages_compiled_in, packages_of, run,
-                         shared_libraries)
+from third_party import (add_licences, libraries_to_bundle, link_expat, owner_of,
+                         packages_compiled_in, run)
 
-#: These stay the system's. glibc must match its loader and name services, and the GPU drivers that
-#: the program loads need the system's C++ library.
-SYSTEM_LIBRARY = re.compile(
-    r"(ld-linux[\w-]*|lib(c|m|mvec|dl|rt|pthread|resolv|stdc\+\+|gcc_s))\.so")
 #: The newest symbol versions of these libraries that a portable archive may need.
 BASELINE = {"GLIBC": "2.35", "GLIBCXX": "3.4.30", "CXXABI": "1.3.13", "GCC": "12.0.0"}
 
@@ -43,18 +39,6 @@ def check_baseline(binaries: Iterable[Path]) -> None:
     if faults:
         allowed = ", ".join(f"{family}_{version}" for family, version in BASELINE.items())
         raise SystemExit("\n".join([*faults, f"the archive may need at most {allowed}"]))
-
-
-def libraries_to_bundle(program: Path) -> dict[str, Path]:
-    return {soname: path for soname, path in sorted(shared_libraries(program).items())
-            if not SYSTEM_LIBRARY.match(soname)}
-
-
-def owner_of(library: Path) -> str:
-    owners = packages_of([library])
-    if not owners:
-        raise SystemExit(f"{library}: is from no Debian package, so its licence is unknown")
-    return min(owners)
 
 
 def copy_libraries(libraries: dict[str, Path], folder: Path, portable: bool) -> None:

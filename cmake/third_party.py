@@ -16,6 +16,10 @@ SOURCE = Path(__file__).resolve().parents[1]
 #: The directories of a build whose objects are distributed. Tests and examples are not.
 DISTRIBUTED = ("messages", "transports", "aggregation", "optimizers", "actors", "deploy",
                "CMakeFiles")
+#: These stay the system's. glibc must match its loader and name services, and the GPU drivers that
+#: the program loads need the system's C++ library.
+SYSTEM_LIBRARY = re.compile(
+    r"(ld-linux[\w-]*|lib(c|m|mvec|dl|rt|pthread|resolv|stdc\+\+|gcc_s))\.so")
 #: Expat's only need of glibc 2.36, which would shut out Ubuntu 22.04. It asks for a few bytes.
 RANDOM_FOR_EXPAT = """#include <stdlib.h>
 #include <unistd.h>
@@ -52,6 +56,18 @@ def packages_of(files: Iterable[Path]) -> set[str]:
                             text=True, env=os.environ | {"LC_ALL": "C.UTF-8"}, check=False).stdout
     return {owner for line in answer.splitlines() if not line.startswith("diversion ")
             for owner in line.split(": ")[0].split(", ")}
+
+
+def libraries_to_bundle(program: Path) -> dict[str, Path]:
+    return {soname: path for soname, path in sorted(shared_libraries(program).items())
+            if not SYSTEM_LIBRARY.match(soname)}
+
+
+def owner_of(library: Path) -> str:
+    owners = packages_of([library])
+    if not owners:
+        raise SystemExit(f"{library}: is from no Debian package, so its licence is unknown")
+    return min(owners)
 
 
 def packages_compiled_in(build: Path) -> set[str]:

@@ -8,7 +8,6 @@ Its tools come from PyPI: wheel_tools.txt.
 from __future__ import annotations
 
 import hashlib
-import json
 import os
 import platform
 import shutil
@@ -17,8 +16,10 @@ import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "cmake"))
-from third_party import (SOURCE, add_licences, link_expat, packages_compiled_in, run,  # noqa: E402
-                         shared_libraries)
+from third_party import (SOURCE, add_licences, libraries_to_bundle, link_expat,  # noqa: E402
+                         owner_of, packages_compiled_in, run)
+
+BINARIES = ("_native.abi3.so", "bin/starling")
 
 
 def check_build(build: Path) -> None:
@@ -50,20 +51,17 @@ def link_own_expat(package: Path, folder: Path) -> None:
     if platform.freedesktop_os_release().get("VERSION_CODENAME") == "bookworm":
         link_expat(library)
     else:
-        shutil.copyfile(shared_libraries(package / "bin/starling")["libexpat.so.1"], library)
+        shutil.copyfile(libraries_to_bundle(package / "bin/starling")["libexpat.so.1"], library)
         run("patchelf", "--set-soname", library.name, library)
-    for binary in "_native.abi3.so", "bin/starling":
+    for binary in BINARIES:
         run("patchelf", "--replace-needed", "libexpat.so.1", library.name, package / binary)
     os.environ["LD_LIBRARY_PATH"] = str(folder)
 
 
-def packages_bundled(wheel: Path) -> set[str]:
-    """The Debian packages whose shared libraries auditwheel copied into an unpacked wheel."""
-    bill = json.loads(next(wheel.glob("*.dist-info/sboms/auditwheel.cdx.json")).read_bytes())
-    names = [part["name"] for part in bill["components"] if part["purl"].startswith("pkg:deb/")]
-    if len(names) < sum("starling_expat" not in one.name for one in wheel.glob("starling.libs/*")):
-        raise SystemExit("a bundled library is from no Debian package: its licence is unknown")
-    return set(names)
+def packages_bundled(package: Path) -> set[str]:
+    """The Debian packages of the shared libraries that auditwheel may copy into the wheel."""
+    return {owner_of(library) for binary in BINARIES
+            for library in libraries_to_bundle(package / binary).values()}
 
 
 def pack(folder: Path, output: Path) -> Path:
@@ -74,12 +72,13 @@ def pack(folder: Path, output: Path) -> Path:
 
 def make_wheel(build: Path, work: Path) -> Path:
     stage(build, work / "staged")
+    bundled = packages_bundled(work / "staged" / "starling")
     link_own_expat(work / "staged" / "starling", work)
     run("auditwheel", "repair", "--zip-compression-level", "0", "--wheel-dir", work / "repaired",
         pack(work / "staged", work / "plain"))
     run("wheel", "unpack", "--dest", work / "unpacked", next(work.glob("repaired/*.whl")))
     unpacked = next(work.glob("unpacked/*"))
-    add_licences(packages_compiled_in(build) | packages_bundled(unpacked),
+    add_licences(packages_compiled_in(build) | bundled,
                  next(unpacked.glob("*.dist-info")) / "licenses" / "third-party")
     run("abi3audit", "--strict", "--assume-minimum-abi3", "3.10",
         unpacked / "starling" / "_native.abi3.so")

@@ -44,6 +44,7 @@ def test_it_has_the_sources_two_binaries_and_the_licences(wheel):
                                         "bin/starling")}
     licensed = {name.split("/")[-2] for name in names if name.endswith("/copyright")}
     assert {"libopenblas0-pthread", "libgfortran5", "libssl3", "librust-blake3-dev"} <= licensed
+    assert {"libbz2-1.0", "libprotozero-dev", "wabt"} <= licensed
     assert any(name.endswith("licenses/third-party/Apache-2.0") for name in names)
 
 
