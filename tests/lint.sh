@@ -28,14 +28,9 @@ lint() {
   [ $# -eq 0 ] || $command "$@" || failed+=("$name")
 }
 tidy() {
-  local torch=OFF
-  if [[ " $* " == *" optimizers/torch/"* ]]; then
-    install_missing libtorch-dev
-    torch=ON
-  fi
-  # Configured each time, for the files there are now.
+  # Configured each time, for the files there are now. Clang 14 cannot parse LibTorch's headers.
   cmake --preset tidy -DSTARLING_TESTS=ON -DSTARLING_EXAMPLES=ON -DSTARLING_PYTHON=ON \
-    -DSTARLING_TORCH=$torch >&2 && tests/tidy.py build/tidy "$since"
+    -DSTARLING_TORCH=OFF >&2 && tests/tidy.py build/tidy "$since"
 }
 # The newest mypy, with the types of the newest NumPy, Flower and PyTorch.
 check_types() {

@@ -45,7 +45,14 @@ def new_lines(commit):
                 found.setdefault(path, []).append([first, first + count - 1])
     for path in git("ls-files", "--others", "--exclude-standard", "--", *PATTERNS).splitlines():
         found[path] = [[1, pathlib.Path(path).read_bytes().count(b"\n") + 1]]
-    return found
+    return {path: runs for path, runs in found.items() if has_code(path, runs)}
+
+
+def has_code(path, runs):
+    """Whether these lines are more than includes, which change wherever a header has moved."""
+    lines = pathlib.Path(path).read_text("utf-8").split("\n")
+    return any(line.strip() and not line.startswith("#include ")
+               for first, last in runs for line in lines[first - 1:last])
 
 
 def compiler_options(build):
