@@ -84,7 +84,9 @@ messages::result<value_grid, std::string> to_grid(const json& root) {
     if (!corner || corner->size() != 2 || !all_finite(*corner)) {
       return must_be(key, "an array of two numbers");
     }
-    (key[0] == 'l' ? out.low : out.high) = {(*corner)[0], (*corner)[1]};
+    auto& bound = key[0] == 'l' ? out.low : out.high;
+    bound[0] = (*corner)[0];
+    bound[1] = (*corner)[1];
   }
   if (out.low[0] >= out.high[0] || out.low[1] >= out.high[1]) {
     return must_be("high", "above \"low\" in both coordinates");
