@@ -72,7 +72,8 @@ if(TARGET starling)
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples/ DESTINATION ${starling_examples}
     FILES_MATCHING PATTERN "project" EXCLUDE PATTERN "own_program" EXCLUDE
       PATTERN "codec" EXCLUDE PATTERN "topics" EXCLUDE
-      PATTERN "*.yaml" PATTERN "*.tsp" PATTERN "*.wat" PATTERN "README.md")
+      PATTERN "*.yaml" PATTERN "*.tsp" PATTERN "*.wat" PATTERN "README.md"
+      REGEX "/jobs/[^/]+$")
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR}
     REGEX "/docs/site$" EXCLUDE)
   install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/CHANGELOG.md
