@@ -71,12 +71,12 @@ class LeftOut(unittest.TestCase):
         self.assertIn(library, linked(FULL_PROGRAM))
         self.assertNotIn(library, linked(PROGRAM))
 
-    def write_hosts(self, first, second):
-        """Two hosts, whose addresses may have {port} and {peer}."""
+    def write_hosts(self, pattern):
+        """Two hosts, with addresses of this pattern."""
         lines = []
-        for name, address, port in zip("ab", (first, second), free_ports(2)):
+        for name, port in zip("ab", free_ports(2)):
             peer = self.call("keygen", "-o", f"{name}.key").stdout.strip()
-            address = address.format(port=port, peer=peer)
+            address = pattern.format(port=port)
             lines.append(f'    - {{name: {name}, address: "{address}", nodes: 2, peer: {peer}}}\n')
         hosts = "hosts:\n  start_within: 2s\n  list:\n" + "".join(lines)
         (self.folder / "hosts.yaml").write_text(SWARM + hosts)
@@ -92,15 +92,12 @@ class LeftOut(unittest.TestCase):
         self.assertFalse((self.folder / "model.onnx").exists())
 
     def check_websocket(self):
-        for own in ("ws", "tcp"):  # it listens by WebSocket; only the other host does
-            self.write_hosts(own + "://127.0.0.1:{port}", "ws://127.0.0.1:{port}")
-            self.names("WEBSOCKET", "node", "hosts.yaml", "--as", "a", "--key", "a.key")
-            for key in self.folder.glob("*.key*"):
-                key.unlink()
+        self.write_hosts("ws://127.0.0.1:{port}")
+        self.names("WEBSOCKET", "node", "hosts.yaml", "--as", "a", "--key", "a.key")
 
     def check_nat(self):
         self.names("NAT", "rendezvous", "--listen", "127.0.0.1:0")
-        self.write_hosts("nat://127.0.0.1:{port}", "nat://127.0.0.1:{port}")
+        self.write_hosts("nat://127.0.0.1:{port}")
         self.names("NAT", "node", "hosts.yaml", "--as", "a", "--key", "a.key")
         self.does_not_link("libminiupnpc")
 

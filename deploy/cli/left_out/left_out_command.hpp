@@ -1,5 +1,6 @@
 #pragma once
 
+#include <stdexcept>
 #include <string>
 
 #include <CLI/App.hpp>
@@ -15,7 +16,7 @@ inline void add_left_out_command(CLI::App& program, const std::string& name,
   auto* command = program.add_subcommand(name, "(" + reason + ")");
   command->prefix_command();
   command->callback(
-      [name, reason] { throw CLI::ValidationError("the command " + name + " is " + reason); });
+      [name, reason] { throw std::runtime_error("the command " + name + " is " + reason); });
 }
 
 }  // namespace starling::deploy
