@@ -44,10 +44,10 @@ group network 7 \
 group firmware 4 \
   'firmware|^(messages|transports/radio|optimizers/embedded|actors/(agent|gateway))/|/gateway/' \
   "${packages_firmware[*]} mosquitto libmosquitto1 python3-paho-mqtt python3-msgpack"
-group docs 2 \
+group docs 3 \
   '^(docs/|[A-Z]+\.md|deploy/(site|reference|environment)\.sh|tests/integration/docs/)' \
   'chromium doxygen python3-venv'
-group options 8 \
+group options 10 \
   'CMakeLists\.txt$|^cmake/Starling(Library|Units)|/no_[a-z_]+\.cpp$|/left_out' \
   ''
 group soak 7 \
