@@ -177,6 +177,19 @@ set_source_files_properties(metrics/swarm_metrics_driver.cpp PROPERTIES
 
 starling_optional_part(starling_actors STARLING_NAT SHELLS metrics/rendezvous_metrics_driver.cpp)
 
+starling_optional_part(starling_actors STARLING_JOBS
+  CORES
+  SHELLS
+    jobs/sandbox/cell_driver.cpp
+    jobs/sandbox/sandbox_driver.cpp
+    jobs/sandbox/wabt_driver.cpp
+  SHELL_DEPENDS wabt)
+if(STARLING_JOBS AND STARLING_SHELLS)
+  include(jobs/sandbox/runtime.cmake)
+endif()
+# The headers of wabt are not valid C++20 for g++ 12.
+set_source_files_properties(jobs/sandbox/wabt_driver.cpp PROPERTIES COMPILE_OPTIONS -std=c++17)
+
 starling_first_run_part(starling_actors adversary agent aggregator checkpoint compatibility control
   external gateway jury link metrics node plan resources round supervisor swarm system task
   topology vote)

@@ -30,7 +30,7 @@ endfunction()
 file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/released_headers.txt public_headers)
 starling_forward(starling.hpp deploy/library/starling.hpp
   deploy/model/predictions.hpp deploy/model/trained_model.hpp)
-starling_forward(extensions.hpp deploy/library/extension/extensions.hpp)
+starling_forward(extensions.hpp deploy/library/extension/extensions.hpp deploy/sandbox/task_run.hpp)
 starling_forward(jobs.hpp deploy/jobs/job_client_driver.hpp)
 starling_forward(layers.hpp optimizers/models/all_layers.hpp)
 starling_forward(topics.hpp actors/host/postings/topics_driver.hpp)

@@ -43,9 +43,6 @@ starling_library(deploy
     fleet/guard_talk.cpp
     fleet/status/metrics_text.cpp
     fleet/status/node_status.cpp
-    jobs/job_json.cpp
-    jobs/integer_list.cpp
-    jobs/result_check.cpp
     server/live/live_page.cpp
     server/live/swarm_view.cpp
     fleet/provision/host_names.cpp
@@ -99,7 +96,7 @@ starling_library(deploy
     experiments/sweep/sweep_page.cpp
     experiments/sweep/sweep_results.cpp
     experiments/sweep/variations.cpp
-    server/api/json_parser.cpp
+    server/api/posted_job.cpp
     server/api/web_json.cpp
     cli/texts/bash_completion.cpp
     cli/texts/command_reference.cpp
@@ -154,20 +151,12 @@ starling_optional_part(starling_deploy STARLING_JOBS
     jobs/queue/queue_workers.cpp
   SHELLS
     jobs/queue/database_driver.cpp
-    jobs/sandbox/cell_driver.cpp
-    jobs/sandbox/sandbox_driver.cpp
-    jobs/sandbox/wabt_driver.cpp
     server/job_desk_driver.cpp
     server/training_desk_driver.cpp
     server/training_record.cpp
     jobs/worker/task_runner_driver.cpp
     jobs/worker/worker_driver.cpp
-  SHELL_DEPENDS sqlite3 wabt crypto)
-if(STARLING_JOBS AND STARLING_SHELLS)
-  include(jobs/sandbox/runtime.cmake)
-endif()
-# Its headers are no C++20 to g++ 12.
-set_source_files_properties(jobs/sandbox/wabt_driver.cpp PROPERTIES COMPILE_OPTIONS -std=c++17)
+  SHELL_DEPENDS sqlite3 crypto)
 
 if(NOT STARLING_SHELLS)
   return()

@@ -8,12 +8,12 @@
 
 #include <CLI/CLI.hpp>
 
+#include "actors/jobs/sandbox/cell_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/help/complaint.hpp"
 #include "deploy/cli/help/program_tree.hpp"
 #include "deploy/cli/process/own_process.hpp"
 #include "deploy/cli/process/terminal_text.hpp"
-#include "deploy/jobs/sandbox/cell_driver.hpp"
 #include "deploy/library/extension/extensions.hpp"
 #include "optimizers/kernels/blas.hpp"
 #include "optimizers/machine/memory.hpp"
@@ -93,8 +93,8 @@ int run_program(int count, char** arguments, const extensions& own) {
 
 int program(int count, char** words, const extensions& own) {
   deploy::open_standard_streams();
-  if (count == 6 && words[1] == deploy::cell_word)
-    deploy::be_cell(std::span<char*, 4>(words + 2, 4), own.tasks());
+  if (count == 6 && words[1] == actors::cell_word)
+    actors::be_cell(std::span<char*, 4>(words + 2, 4), own.tasks());
   restart_with_better_blas(words);
   deploy::filter_terminal_output();
   deploy::explain_uncaught_bad_alloc();

@@ -39,11 +39,12 @@ int run_shard(const batch_arguments& a) {
                      .may_compile = !a.interprets,
                      .warn = log_line};
   // As in a swarm, no task is given a shard without items.
-  const auto outcome = each > 0 && input.empty()
-                           ? task_outcome{task_status::ok, std::string(what.sums ? 4 : 0, '\0')}
-                           : runner.run(what, input);
-  if (outcome.status != task_status::ok)
-    return refuse(task_status_names[static_cast<std::size_t>(outcome.status)] +
+  const auto outcome =
+      each > 0 && input.empty()
+          ? actors::task_outcome{actors::task_status::ok, std::string(what.sums ? 4 : 0, '\0')}
+          : runner.run(what, input);
+  if (outcome.status != actors::task_status::ok)
+    return refuse(actors::task_status_names[static_cast<std::size_t>(outcome.status)] +
                       (": " + printable(outcome.output)),
                   exit_failed);
   std::cerr << runner.engine << ": " << grouped(outcome.instructions) << " instructions, "

@@ -2,8 +2,8 @@
 
 #include <cstdlib>
 
+#include "actors/jobs/sandbox/cell_driver.hpp"
 #include "deploy/cli/left_out/left_out_command.hpp"
-#include "deploy/jobs/sandbox/cell_driver.hpp"
 
 namespace starling::deploy {
 
@@ -23,9 +23,9 @@ void add_verify(CLI::App& program, int& /*status*/) {
   add_left_out_command(program, "verify", "STARLING_JOBS");
 }
 
-/// Only a worker starts a sandbox, and this build has none.
-void be_cell(std::span<char*, 4> /*words*/, const native_tasks& /*own*/) {
-  std::_Exit(exit_usage);
-}
-
 }  // namespace starling::deploy
+
+/// Only a worker starts a sandbox, and this build has none.
+void starling::actors::be_cell(std::span<char*, 4> /*words*/, const native_tasks& /*own*/) {
+  std::_Exit(deploy::exit_usage);
+}

@@ -1,7 +1,7 @@
 // Members report, claim shards, and answer.
 
+#include "actors/jobs/sandbox/task_run.hpp"
 #include "deploy/jobs/queue/job_queue.hpp"
-#include "deploy/jobs/sandbox/task_run.hpp"
 #include "deploy/jobs/shares.hpp"
 
 namespace starling::deploy {
@@ -111,9 +111,10 @@ bool job_queue::answer(const web_json& receipt, const web_json& document,
   const bool sound =
       receipt.at("output_hash") == hash && receipt.at("task_hash") == sha256(row[2].text) &&
       receipt.at("first") == row[3].number && receipt.at("items") == row[4].number &&
-      std::count(task_status_names.begin(), task_status_names.end(), status) > 0 &&
+      std::count(actors::task_status_names.begin(), actors::task_status_names.end(), status) > 0 &&
       text.size() <= 2048 &&
-      (status == "ok" && what.sums ? output.size() == 4 : output.size() <= task_output_bytes_max);
+      (status == "ok" && what.sums ? output.size() == 4
+                                   : output.size() <= actors::task_output_bytes_max);
   if (!sound)
     throw http_error(400, "wrong_receipt",
                      "the receipt is not of this shard and output, or one of them is too long");

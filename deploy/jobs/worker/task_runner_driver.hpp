@@ -2,8 +2,8 @@
 
 #include <list>
 
-#include "deploy/jobs/job.hpp"
-#include "deploy/jobs/sandbox/sandbox_driver.hpp"
+#include "actors/jobs/format/job.hpp"
+#include "actors/jobs/sandbox/sandbox_driver.hpp"
 
 namespace starling::deploy {
 
@@ -16,13 +16,13 @@ struct task_runner {
   /// Receives one warning, the first time that a task cannot be compiled.
   std::function<void(const std::string&)> warn{};
   const char* engine = "";  ///< Of the last shard.
-  std::list<std::pair<std::string, sandbox>> sandboxes{};
+  std::list<std::pair<std::string, actors::sandbox>> sandboxes{};
 
   /// A command is in no sandbox. Its output is a JSON object: the hashes of its files by name.
-  task_outcome run(const job& what, std::string_view input);
+  actors::task_outcome run(const job& what, std::string_view input);
 
  private:
-  task_outcome run_command(const job& what);
+  actors::task_outcome run_command(const job& what);
 };
 
 }  // namespace starling::deploy

@@ -94,12 +94,12 @@ struct shard_worker {
     if (answer && !parse_object(*answer).value("wanted", true)) throw given_up();
   }
 
-  task_outcome outcome_of(const job& what, const std::string& input) try {
+  actors::task_outcome outcome_of(const job& what, const std::string& input) try {
     if (!what.command.empty() && std::ranges::count(options.capabilities, "trainings") == 0)
-      return {task_status::invalid, "this worker takes no trainings"};
+      return {actors::task_status::invalid, "this worker takes no trainings"};
     return runner.run(what, input);
   } catch (const http_error& why) {
-    return {task_status::failed, why.what()};
+    return {actors::task_status::failed, why.what()};
   }
 
   /// Returns what it has to say of it.
@@ -119,13 +119,14 @@ struct shard_worker {
     busy_with = shard["job"];
     asked = transports::now();
     const auto outcome = outcome_of(job_from(shard["task"]), input);
-    web_json receipt{{"task_hash", sha256(as_text(shard["task"]))},
-                     {"time", milliseconds_since_1970()},
-                     {"status", task_status_names[static_cast<std::size_t>(outcome.status)]},
-                     {"output_hash", sha256(outcome.output)},
-                     {"instructions", outcome.instructions},
-                     {"peak_memory_bytes", outcome.peak_memory_bytes},
-                     {"engine", runner.engine}};
+    web_json receipt{
+        {"task_hash", sha256(as_text(shard["task"]))},
+        {"time", milliseconds_since_1970()},
+        {"status", actors::task_status_names[static_cast<std::size_t>(outcome.status)]},
+        {"output_hash", sha256(outcome.output)},
+        {"instructions", outcome.instructions},
+        {"peak_memory_bytes", outcome.peak_memory_bytes},
+        {"engine", runner.engine}};
     for (const char* name : {"job", "shard", "first", "items", "input_hash"})
       receipt[name] = shard[name];
     return {{"receipt", signed_json("receipt", std::move(receipt), self)},

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "deploy/jobs/sandbox/task_run.hpp"
+#include "actors/jobs/sandbox/task_run.hpp"
 #include "deploy/library/extension/extension.hpp"
 #include "deploy/library/extension/setting.hpp"
 #include "messages/compression/own_codec.hpp"
@@ -185,7 +185,7 @@ class extensions {
     tasks_.insert_or_assign(std::move(name), std::move(work));
     return *this;
   }
-  [[nodiscard]] const deploy::native_tasks& tasks() const { return tasks_; }
+  [[nodiscard]] const actors::native_tasks& tasks() const { return tasks_; }
 
   /// From now on all swarm files that this process reads may name these, and none that were
   /// installed before. To be called before other threads read any; `program` does it.
@@ -230,7 +230,7 @@ class extensions {
   static void need_objective(const swarm_options& options, bool needed);
 
   deploy::extension_list all_;
-  deploy::native_tasks tasks_;
+  actors::native_tasks tasks_;
   std::vector<std::pair<messages::own_codec, std::string>> codecs_;
 };
 

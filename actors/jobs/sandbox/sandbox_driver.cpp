@@ -1,13 +1,13 @@
-#include "deploy/jobs/sandbox/sandbox_driver.hpp"
+#include "actors/jobs/sandbox/sandbox_driver.hpp"
 
 #include <cstring>
 #include <fstream>
 
-#include "deploy/jobs/sandbox/cell_driver.hpp"
-#include "deploy/jobs/sandbox/task_sources.hpp"
+#include "actors/jobs/sandbox/cell_driver.hpp"
+#include "actors/jobs/sandbox/task_sources.hpp"
 #include "transports/channel/now_driver.hpp"
 
-namespace starling::deploy {
+namespace starling::actors {
 
 namespace {
 
@@ -50,9 +50,9 @@ void sandbox::start_cell(const std::string& kind, const std::string& name) {
   std::vector<std::string> words{"env", "-i", "OPENBLAS_NUM_THREADS=1"};  // none of our secrets
   if (const char* libraries = std::getenv("LD_LIBRARY_PATH"))
     words.push_back(std::string("LD_LIBRARY_PATH=") + libraries);
-  words.insert(words.end(), {actors::this_program(), std::string(cell_word), kind,
+  words.insert(words.end(), {this_program(), std::string(cell_word), kind,
                              std::to_string(form_.memory_mb), form_.sums ? "sum" : "bytes", name});
-  cell_ = std::make_unique<actors::bounded_child>(words);
+  cell_ = std::make_unique<bounded_child>(words);
 }
 
 task_outcome sandbox::attempt(std::string_view input, const limits& within) {
@@ -114,8 +114,8 @@ std::optional<std::string> sandbox::compile(const limits& within) {
   const std::string_view text = translated.output;
   std::ofstream(folder / "task.h") << text.substr(0, text.find('\0'));
   std::ofstream(folder / "task.c") << text.substr(text.find('\0') + 1);
-  for (const auto& file : embedded::task_sources) std::ofstream(folder / file.name) << file.text;
-  actors::bounded_child compiler({"/bin/sh", "-c", script, folder});
+  for (const auto& file : task_sources()) std::ofstream(folder / file.name) << file.text;
+  bounded_child compiler({"/bin/sh", "-c", script, folder});
   const bool in_time = compiler.talk(deadline, [&] {
     within.meanwhile();
     return false;
@@ -133,4 +133,4 @@ void sandbox::fall_back(const std::string& reason, const limits& within) {
       reason);
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

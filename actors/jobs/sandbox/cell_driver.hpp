@@ -2,12 +2,12 @@
 
 #include <span>
 
-#include "deploy/jobs/sandbox/task_run.hpp"
+#include "actors/jobs/sandbox/task_run.hpp"
 
 // The process in which one task runs. It reads and writes its standard streams and maps memory;
 // the kernel refuses it all else.
 
-namespace starling::deploy {
+namespace starling::actors {
 
 /// PROGRAM --cell ENGINE MEMORY_MB sum|bytes NAME, where ENGINE and NAME are `interpreter` and the
 /// entry, `compiled` and a shared object, or `native` and a task. The engine `translator` ignores
@@ -26,4 +26,4 @@ struct cell_head {
 /// `words`: the four after `cell_word`. Ends the process when its input ends.
 [[noreturn]] void be_cell(std::span<char*, 4> words, const native_tasks& own);
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

@@ -1,10 +1,10 @@
 #pragma once
 
+#include "actors/jobs/sandbox/task_run.hpp"
 #include "actors/system/bounded_child_driver.hpp"
 #include "actors/system/passing_folder_driver.hpp"
-#include "deploy/jobs/sandbox/task_run.hpp"
 
-namespace starling::deploy {
+namespace starling::actors {
 
 /// Runs one task on one input after another, in a cell. A module is interpreted until an input
 /// takes long; then it is compiled, if there is a C compiler, and that input begins again.
@@ -40,8 +40,8 @@ class sandbox {
   module_form form_;
   bool may_compile_;
   std::string metered_;
-  std::optional<actors::passing_folder> compiled_;
-  std::unique_ptr<actors::bounded_child> cell_;
+  std::optional<passing_folder> compiled_;
+  std::unique_ptr<bounded_child> cell_;
 };
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

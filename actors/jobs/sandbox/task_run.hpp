@@ -5,10 +5,11 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <string_view>
 
 // Also read as C++17, which the headers of wabt need.
 
-namespace starling::deploy {
+namespace starling::actors {
 
 inline constexpr std::size_t task_output_bytes_max = 4 << 20;
 
@@ -47,10 +48,10 @@ struct module_end {
   std::uint32_t memory_bytes = 0;
   const char* memory = nullptr;  ///< Until the next run.
 };
-/// Runs a fresh instance: `input`, the length that its entry is told, and the fuel.
+/// Runs a fresh instance of a metered module, given the input, its placement and the fuel.
 using wasm_engine = std::function<module_end(std::string_view, std::uint32_t, std::int64_t)>;
 
 /// Of the program's own, by name.
 using native_tasks = std::map<std::string, std::function<std::string(std::string_view)>>;
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

@@ -1,5 +1,5 @@
 # Embeds the C runtime of the wabt that is linked in, because generated C works only with the
-# runtime of its own version. Its files differ between versions, so the header lists them by name.
+# runtime of its own version. Its files differ between versions, so they are listed by name.
 find_path(WABT_INCLUDE_DIR wabt/c-writer.h REQUIRED)
 file(GLOB wabt_runtime ${WABT_INCLUDE_DIR}/../src/wasm2c/wasm-rt*)  # Debian's complete copy
 if(NOT wabt_runtime)
@@ -17,15 +17,11 @@ foreach(file IN LISTS wabt_runtime ITEMS ${CMAKE_CURRENT_LIST_DIR}/compiled_task
   file(READ ${file} text)
   string(APPEND task_sources "{\"${name}\", R\"embedded(${text})embedded\"},\n")
 endforeach()
-file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/embedded/deploy/jobs/sandbox/task_sources.hpp
-  @ONLY CONTENT [[
-#pragma once
-namespace starling::embedded {
-struct task_source {
-  const char* name;
-  const char* text;
-};
-inline constexpr task_source task_sources[] = {
-@task_sources@};
+set(generated ${CMAKE_CURRENT_BINARY_DIR}/jobs/sandbox/task_sources.cpp)
+file(CONFIGURE OUTPUT ${generated} @ONLY CONTENT [[
+#include "actors/jobs/sandbox/task_sources.hpp"
+std::vector<starling::actors::task_source> starling::actors::task_sources() {
+  return {@task_sources@};
 }
 ]])
+target_sources(starling_actors PRIVATE ${generated})

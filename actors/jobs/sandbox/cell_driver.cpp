@@ -1,4 +1,4 @@
-#include "deploy/jobs/sandbox/cell_driver.hpp"
+#include "actors/jobs/sandbox/cell_driver.hpp"
 
 #include <cstdio>
 #include <fstream>
@@ -15,9 +15,9 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "deploy/jobs/sandbox/wabt_driver.hpp"
+#include "actors/jobs/sandbox/wabt_driver.hpp"
 
-namespace starling::deploy {
+namespace starling::actors {
 
 namespace {
 
@@ -142,4 +142,4 @@ void be_cell(std::span<char*, 4> words, const native_tasks& own) {
   ::_exit(0);
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

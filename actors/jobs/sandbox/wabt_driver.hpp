@@ -1,8 +1,8 @@
 #pragma once
 
-#include "deploy/jobs/sandbox/task_run.hpp"
+#include "actors/jobs/sandbox/task_run.hpp"
 
-namespace starling::deploy {
+namespace starling::actors {
 
 /// Rewrites a module, binary or text, so that it keeps its limits on any engine. Each function and
 /// each turn of a loop pays for its instructions in advance, skipped ones too, and growth beyond
@@ -21,4 +21,4 @@ wasm_engine interpreted(const std::string& module);
 /// Throws: task_outcome if wabt cannot translate it.
 std::string translated_to_c(const std::string& module);
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

@@ -1,4 +1,4 @@
-#include "deploy/jobs/sandbox/wabt_driver.hpp"
+#include "actors/jobs/sandbox/wabt_driver.hpp"
 
 #include <type_traits>
 #include <utility>
@@ -15,7 +15,7 @@
 #include <wabt/validator.h>
 #include <wabt/wast-parser.h>
 
-namespace starling::deploy {
+namespace starling::actors {
 
 namespace {
 
@@ -296,4 +296,4 @@ std::string translated_to_c(const std::string& module) {
   return text_of(header) + '\0' + text;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::actors
