@@ -6,6 +6,12 @@ starling_library(actors
     aggregator/aggregator_async.cpp
     aggregator/aggregator_rewind.cpp
     aggregator/update_buffer.cpp
+    jobs/format/integer_list.cpp
+    jobs/format/job_json.cpp
+    jobs/format/json_parser.cpp
+    jobs/format/json_text.cpp
+    jobs/format/result_check.cpp
+    jobs/format/signed_document.cpp
     aggregator/aggregator_checkpoint.cpp
     calls/call_coordinator.cpp
     calls/call_endpoint.cpp
@@ -169,7 +175,7 @@ starling_library(actors
     swarm/swarm_driver.cpp
     swarm/virtual_run_driver.cpp
   DEPENDS starling::messages starling::transports starling::aggregation starling::optimizers
-  SHELL_DEPENDS CAF::core CAF::io CAF::openssl prometheus-cpp::core)
+  SHELL_DEPENDS CAF::core CAF::io CAF::openssl prometheus-cpp::core crypto)
 target_link_libraries(starling_actors PRIVATE
   $<BUILD_INTERFACE:starling_msgpack> $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 set_source_files_properties(metrics/swarm_metrics_driver.cpp PROPERTIES

@@ -1,7 +1,7 @@
 #include "deploy/jobs/job_client_driver.hpp"
 
+#include "actors/jobs/format/result_check.hpp"
 #include "deploy/jobs/job_json.hpp"
-#include "deploy/jobs/result_check.hpp"
 #include "deploy/server/api/web_client_driver.hpp"
 
 namespace starling {
@@ -47,7 +47,7 @@ job_state job_client::result(const std::string& id) {
   for (;;) {
     auto state = status(id + "?wait");
     if (!state.finished()) continue;
-    deploy::check_result(parse_object(state.json));
+    actors::check_result(parse_object(state.json));
     return state;
   }
 }

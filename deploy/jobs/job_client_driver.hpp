@@ -2,7 +2,7 @@
 
 #include <memory>
 
-#include "deploy/jobs/job.hpp"
+#include "actors/jobs/format/job.hpp"
 
 namespace starling {
 

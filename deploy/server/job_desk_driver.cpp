@@ -61,7 +61,7 @@ std::map<std::string, std::int64_t> job_desk::tend() {
 }
 
 http_response job_desk::submit(const http_request& asked) {
-  auto what = job_from(asked);
+  auto what = posted_job(asked);
   complete(what);
   const auto id = fresh_id();
   with_queue([&](job_queue& queue) {

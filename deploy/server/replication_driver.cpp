@@ -102,6 +102,11 @@ std::string await_copy(const std::string& address, const messages::identity_seed
       tell("warning: refused a copy from " + asked.session->address + ": " +
            (why.status == 403 ? why.what() : why.reason));
       throw;
+    } catch (const job_error& why) {
+      tell("warning: refused a copy from " + asked.session->address + ": " +
+           (why.fault == actors::job_fault::bad_signature ? why.what()
+                                                          : std::string(to_string(why.fault))));
+      throw;
     }
   };
   auto ticket = came.get_future();

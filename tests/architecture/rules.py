@@ -93,8 +93,8 @@ TESTED_AT = {
     **{f"deploy/jobs/queue/{unit}.cpp": "tests/deploy/jobs/queue/job_queue_test.cpp"
        for unit in ("content_store", "queue_views", "queue_workers")},
     **{f"deploy/{unit}.cpp": "tests/integration/serve/site_test.py"
-       for unit in ("jobs/job_json", "server/live/live_page", "server/api/web_json")},
-    "deploy/jobs/result_check.cpp": "tests/integration/serve/jobs_test.py",
+       for unit in ("server/api/posted_job", "server/live/live_page", "server/api/web_json")},
+    "actors/jobs/format/result_check.cpp": "tests/integration/serve/jobs_test.py",
     "deploy/fleet/schedulers/manifests.cpp": "tests/integration/serve/services_test.py",
     "deploy/library/whole_run.cpp": "tests/deploy/library/training_test.cpp",
     "optimizers/datasets/picture/no_pictures.cpp":

@@ -1,10 +1,11 @@
 // Any bytes as a job in JSON, as one in a form, and as a result.
 
-#include "deploy/jobs/job_json.hpp"
-#include "deploy/jobs/result_check.hpp"
+#include "actors/jobs/format/result_check.hpp"
+#include "deploy/server/api/posted_job.hpp"
 #include "tests/fuzz/require.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace starling::actors;
   using namespace starling::deploy;
   const std::string body(data, data + size);
   try {
@@ -13,7 +14,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       require(object == web_json::parse(body));
     }
     if (body.find("\"seal\"") != std::string::npos) check_result(parse_object(body));
-    auto what = job_from(http_request{
+    auto what = posted_job(http_request{
         "POST",
         "/",
         {{"content-type", body.starts_with("--") ? "multipart/form-data; boundary=x" : ""}},
@@ -22,6 +23,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     require(described(job_from(described(what))) == described(what));
   } catch (const http_error& why) {
     require(why.status / 100 == 4);
+  } catch (const job_error& why) {
+    require(to_http_error(why).status / 100 == 4);
   }
   return 0;
 }

@@ -3,9 +3,9 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/jobs/format/result_check.hpp"
 #include "deploy/cli/jobs/task_flags.hpp"
 #include "deploy/jobs/job_json.hpp"
-#include "deploy/jobs/result_check.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/server/api/stamps_driver.hpp"
@@ -184,7 +184,7 @@ void add_verify(CLI::App& program, int& /*status*/) {
       ->type_name("PEER");
   command->callback([a] {
     const auto result = parse_object(bytes_of_file(a->subject));
-    const auto signer = check_result(result);
+    const auto signer = actors::check_result(result);
     if (!a->name.empty() && signer != a->name)
       throw std::runtime_error("it is signed by " + signer);
     std::cout << printable(result.value("status", "")) << ", signed by " << signer << '\n';

@@ -3,14 +3,14 @@
 #include <iostream>
 #include <utility>
 
-#include "deploy/jobs/integer_list.hpp"
+#include "actors/jobs/format/integer_list.hpp"
 
 namespace starling::deploy {
 
 namespace {
 
 std::vector<std::int32_t> whole_numbers_in(const std::string& file) {
-  auto read = read_integer_list(bytes_of_file(file));
+  auto read = actors::read_integer_list(bytes_of_file(file));
   if (!read) {
     throw CLI::ValidationError(file + ':' + std::to_string(read.error().line), read.error().why);
   }

@@ -44,6 +44,7 @@ const http_route& admit_request(http_guard& guard, const std::vector<http_route>
 
 http_error as_http_error(const std::exception& error) {
   if (const auto* known = dynamic_cast<const http_error*>(&error)) return *known;
+  if (const auto* known = dynamic_cast<const job_error*>(&error)) return to_http_error(*known);
   if (dynamic_cast<const web_json::exception*>(&error) != nullptr)
     return {400, "invalid", std::strchr(error.what(), ' ') + 1};
   return {500, "failed", error.what()};

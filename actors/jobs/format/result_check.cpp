@@ -1,14 +1,15 @@
-#include "deploy/jobs/result_check.hpp"
+#include "actors/jobs/format/result_check.hpp"
 
 #include <set>
 
-#include "deploy/jobs/job_json.hpp"
+#include "actors/jobs/format/job_json.hpp"
+#include "actors/jobs/format/signed_document.hpp"
 
-namespace starling::deploy {
+namespace starling::actors {
 
-std::string check_result(web_json result) {
+std::string check_result(json_value result) {
   const auto holds = [](bool fine, const std::string& otherwise) {
-    if (!fine) throw http_error(400, "invalid", otherwise);
+    if (!fine) throw job_error(job_fault::invalid, otherwise);
   };
   const auto seal = verified_json("result", result["seal"]);
   result.erase("seal");
@@ -45,4 +46,4 @@ std::string check_result(web_json result) {
   return seal["signer"];
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

@@ -1,4 +1,4 @@
-#include "deploy/jobs/integer_list.hpp"
+#include "actors/jobs/format/integer_list.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -8,10 +8,10 @@
 #include <string_view>
 #include <utility>
 
-#include "deploy/report/figures/figures.hpp"
+#include "messages/text/printable.hpp"
 #include "optimizers/datasets/table/text_encoding.hpp"
 
-namespace starling::deploy {
+namespace starling::actors {
 
 namespace {
 
@@ -70,7 +70,7 @@ messages::result<integer_list, integer_list_error> read_integer_list(std::string
   if (!decoded) {
     const auto& fault = decoded.error();
     return messages::failure{integer_list_error{
-        fault.line, "expected " + fault.expected + ", found " + printable(fault.found)}};
+        fault.line, "expected " + fault.expected + ", found " + messages::printable(fault.found)}};
   }
   const std::string_view text = decoded->text;
   integer_list list;
@@ -80,7 +80,7 @@ messages::result<integer_list, integer_list_error> read_integer_list(std::string
     if (!item) {
       const auto line = 1 + static_cast<std::size_t>(std::ranges::count(text.substr(0, at), '\n'));
       return messages::failure{integer_list_error{
-          line, "'" + printable(word.substr(0, 40)) + "' is no whole number of 32 bits"}};
+          line, "'" + messages::printable(word.substr(0, 40)) + "' is no whole number of 32 bits"}};
     }
     list.items.push_back(*item);
     at += word.size();
@@ -88,11 +88,11 @@ messages::result<integer_list, integer_list_error> read_integer_list(std::string
   if (list.items.empty()) list.remark = "read no numbers";
   if (const auto ambiguous = first_ambiguous_number(text); !ambiguous.empty()) {
     list.remark = "read " + std::to_string(list.items.size()) + " numbers; in '" +
-                  printable(ambiguous.substr(0, 40)) +
+                  messages::printable(ambiguous.substr(0, 40)) +
                   "' commas and spaces separate numbers and a point is the decimal point: write "
                   "thousands without a separator";
   }
   return list;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

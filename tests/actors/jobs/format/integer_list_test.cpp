@@ -1,8 +1,8 @@
-#include "deploy/jobs/integer_list.hpp"
+#include "actors/jobs/format/integer_list.hpp"
 
 #include <doctest/doctest.h>
 
-using starling::deploy::read_integer_list;
+using starling::actors::read_integer_list;
 
 TEST_CASE("a job's integers may be written as NumPy, JSON and Windows write them") {
   using namespace std::string_literals;

@@ -4,15 +4,16 @@
 // forged, because an array of one integer in the input is itself replaced.
 
 #include <charconv>
+#include <cstring>
 
-#include "deploy/server/api/web_json.hpp"
+#include "actors/jobs/format/json_text.hpp"
 
-namespace starling::deploy {
+namespace starling::actors {
 
 namespace {
 
 /// Appends the number at `first` and returns its end; null if it is invalid or out of range.
-const char* read_number(const char* first, const char* end, web_json::array_t& into) {
+const char* read_number(const char* first, const char* end, json_value::array_t& into) {
   std::int64_t integer = 0;
   const auto [last, error] = std::from_chars(first, end, integer);
   if (error != std::errc() || last == end) return nullptr;
@@ -36,8 +37,8 @@ class json_outline {
   }
 
   /// The result is discarded if the text is invalid, or if a key has been replaced.
-  web_json parse() {
-    auto value = web_json::parse(outline_, nullptr, false);
+  json_value parse() {
+    auto value = json_value::parse(outline_, nullptr, false);
     restore(value);
     return value;
   }
@@ -64,10 +65,10 @@ class json_outline {
 
   std::size_t scan_other(std::string_view text) {
     const char c = text[0];
-    if (c == '\0') throw http_error(400, "malformed", "this is no JSON: it has a null byte");
+    if (c == '\0') throw job_error(job_fault::malformed, "this is no JSON: it has a null byte");
     if (c == '[' || c == '{' || c == ',') expect_room_for(++values_);
     if ((c == '[' || c == '{') && ++levels_ > levels_max)
-      throw http_error(400, "malformed", "JSON has at most 16 levels");
+      throw job_error(job_fault::malformed, "JSON has at most 16 levels");
     const std::size_t array_bytes = c == '[' ? scan_numbers(text) : 0;
     if (c == ']' || c == '}' || array_bytes > 0) --levels_;
     if (array_bytes == 0) outline_ += c;
@@ -81,7 +82,7 @@ class json_outline {
       while (at != end && (*at == ' ' || *at == '\n' || *at == '\r' || *at == '\t')) ++at;
       return at;
     };
-    web_json::array_t items;
+    json_value::array_t items;
     const char* at = text.data();
     do {
       expect_room_for(values_ + items.size());
@@ -97,16 +98,16 @@ class json_outline {
 
   static void expect_room_for(std::size_t values) {
     if (values <= values_max) return;
-    throw http_error(413, "too_large",
-                     "JSON has at most four million values; send more as the part `input`");
+    throw job_error(job_fault::too_large,
+                    "JSON has at most four million values; send more as the part `input`");
   }
 
-  void replace(web_json value) {
+  void replace(json_value value) {
     outline_ += '[' + std::to_string(replaced_.size()) + ']';
     replaced_.push_back(std::move(value));
   }
 
-  void restore(web_json& value) {
+  void restore(json_value& value) {
     if (value.is_array() && value.size() == 1 && value[0].is_number_unsigned() &&
         value[0].get<std::uint64_t>() < replaced_.size()) {
       value = std::move(replaced_[value[0].get<std::size_t>()]);
@@ -116,22 +117,22 @@ class json_outline {
   }
 
   std::string outline_;
-  std::vector<web_json> replaced_;
+  std::vector<json_value> replaced_;
   std::size_t values_ = 1;
   int levels_ = 0;
 };
 
 }  // namespace
 
-web_json parse_object(std::string_view text) try {
+json_value parse_object(std::string_view text) try {
   auto value = json_outline(text).parse();
-  if (value.is_discarded()) value = web_json::parse(text);  // its error has the true position
-  if (!value.is_object()) throw http_error(400, "malformed", "a JSON object is expected");
+  if (value.is_discarded()) value = json_value::parse(text);  // its error has the true position
+  if (!value.is_object()) throw job_error(job_fault::malformed, "a JSON object is expected");
   return value;
-} catch (const web_json::exception& error) {
+} catch (const json_value::exception& error) {
   const std::string message = std::strchr(error.what(), ' ') + 1;
   const auto length = std::min<std::size_t>(message.find("; last read"), 200);
-  throw http_error(400, "malformed", "this is no JSON: " + message.substr(0, length));
+  throw job_error(job_fault::malformed, "this is no JSON: " + message.substr(0, length));
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

@@ -1,13 +1,17 @@
-#include "deploy/jobs/job_json.hpp"
+#include "actors/jobs/format/job_json.hpp"
 
-#include "transports/http/multipart.hpp"
+#include <algorithm>
+#include <cmath>
+#include <cstring>
 
-namespace starling::deploy {
+#include "messages/text/listed.hpp"
+
+namespace starling::actors {
 
 namespace {
 
 void job_needs(bool fine, const std::string& sentence) {
-  if (!fine) throw http_error(400, "invalid", sentence);
+  if (!fine) throw job_error(job_fault::invalid, sentence);
 }
 
 void each_field(auto& j, auto visit) {
@@ -27,11 +31,11 @@ void each_field(auto& j, auto visit) {
   visit("keep", j.keep);
 }
 
-std::vector<std::int32_t> items_in(web_json& dataset) {
+std::vector<std::int32_t> items_in(json_value& dataset) {
   job_needs(dataset.is_array(), "dataset: an array of whole numbers is expected");
   std::vector<std::int32_t> items;
   items.reserve(dataset.size());
-  for (const auto& one : dataset.get_ref<const web_json::array_t&>()) {
+  for (const auto& one : dataset.get_ref<const json_value::array_t&>()) {
     const double x = one.is_number() ? one.get<double>() : 0.5;
     if (x < INT32_MIN || x > INT32_MAX || x != static_cast<std::int32_t>(x))
       job_needs(false,
@@ -44,19 +48,27 @@ std::vector<std::int32_t> items_in(web_json& dataset) {
 
 }  // namespace
 
-web_json described(const job& what) {
-  web_json object;
+const std::vector<std::string>& job_keys() {
+  static const auto keys = [] {
+    std::vector<std::string> names{"dataset", "wasm_base64", "input_base64"};
+    const job any;
+    each_field(any, [&](const char* name, const auto&) { names.emplace_back(name); });
+    return names;
+  }();
+  return keys;
+}
+
+json_value described(const job& what) {
+  json_value object;
   each_field(what, [&]<class T>(const char* name, const T& value) {
     if (value != T()) object[name] = value;
   });
   return object;
 }
 
-job job_from(web_json object) {
+job job_from(json_value object) {
   job made;
-  std::vector<std::string> known{"dataset"};
   const auto read = [&]<class T>(const char* name, T& into) {
-    known.emplace_back(name);
     if (!object.contains(name)) return;
     try {
       if constexpr (std::is_same_v<T, std::uint64_t>) {
@@ -65,35 +77,23 @@ job job_from(web_json object) {
                   std::string(name) + ": a whole number up to 1e18 is expected");
       }
       object[name].get_to(into);
-    } catch (const web_json::exception& e) {
+    } catch (const json_value::exception& e) {
       job_needs(false, std::string(name) + ':' + std::strchr(e.what(), ' '));
     }
   };
   read("wasm_base64", made.wasm);
   read("input_base64", made.input);
   each_field(made, read);
-  expect_keys(object, known);
+  for (const auto& [name, value] : object.items()) {
+    if (std::ranges::count(job_keys(), name) > 0) continue;
+    job_needs(false, name.substr(0, 64) +
+                         ": unknown key (accepted: " + messages::listed(job_keys()) + ')');
+  }
   made.wasm = from_base64(made.wasm);
   made.input = from_base64(made.input);
   job_needs(made.input.empty() || !object.contains("dataset"),
             "a job has dataset or input_base64, not both");
   if (object.contains("dataset")) made.dataset(items_in(object["dataset"]));
-  return made;
-}
-
-job job_from(const http_request& posted) {
-  if (!posted.field("content-type").starts_with("multipart/form-data"))
-    return job_from(parse_object(posted.body));
-  auto parts = transports::form_parts(posted);
-  auto made = parts.contains("metadata") ? job_from(parse_object(parts["metadata"])) : job();
-  parts.erase("metadata");
-  for (const auto& [name, bytes] : parts) {
-    job_needs(name == "wasm" || name == "input",
-              name + ": unknown part (accepted: wasm, metadata, input)");
-    auto& into = name == "wasm" ? made.wasm : made.input;
-    job_needs(into.empty(), name + " is in metadata, too");
-    into = bytes;
-  }
   return made;
 }
 
@@ -127,7 +127,8 @@ void complete(job& what) {
 
 std::uint64_t item_bytes(const job& what, std::uint64_t size) {
   const auto each = what.sums ? 4 : what.record_bytes;
-  if (size > 32 << 20) throw http_error(413, "too_large", "an input has at most 32 MiB");
+  if (size > job_input_bytes_max)
+    throw job_error(job_fault::too_large, "an input has at most 32 MiB");
   job_needs(each == 0 || size % each == 0, "an input of " + std::to_string(size) +
                                                " bytes is no items of " + std::to_string(each));
   return each;
@@ -146,4 +147,4 @@ std::int64_t sum_in(const std::string& output) {
   return sum;
 }
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

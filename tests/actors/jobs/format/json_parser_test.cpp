@@ -1,22 +1,22 @@
 #include <doctest/doctest.h>
 
-#include "deploy/server/api/web_json.hpp"
+#include "actors/jobs/format/json_text.hpp"
 #include "messages/types/random.hpp"
 
-using namespace starling::deploy;
+using namespace starling::actors;
 
 namespace {
 
-/// The object as text, or the status with which it is rejected.
+/// The object as text, or the reason for which it is rejected.
 std::string parsed(const std::string& text) try {
   return parse_object(text).dump();
-} catch (const http_error& error) {
-  return std::to_string(error.status);
+} catch (const job_error& error) {
+  return std::string(to_string(error.fault));
 }
 
 std::string parsed_by_nlohmann(const std::string& text) {
-  const auto value = web_json::parse(text, nullptr, false);
-  return value.is_object() ? value.dump() : "400";
+  const auto value = json_value::parse(text, nullptr, false);
+  return value.is_object() ? value.dump() : "malformed";
 }
 
 const std::string long_string = '"' + std::string(64, 'A') + '"';
@@ -39,7 +39,7 @@ TEST_CASE("JSON is read as nlohmann alone reads it") {
     check('"' + std::string(64, 'A') + end);
   check('{' + long_string + ":[0]}");
   CHECK(parsed("\xef\xbb\xbf{}") == "{}");
-  CHECK(parsed(std::string("{}\0x", 4)) == "400");
+  CHECK(parsed(std::string("{}\0x", 4)) == "malformed");
 }
 
 TEST_CASE("damaged JSON is read or rejected as by nlohmann alone") {
@@ -54,7 +54,7 @@ TEST_CASE("damaged JSON is read or rejected as by nlohmann alone") {
     CAPTURE(text);
     const auto result = parsed(text);
     REQUIRE(result == parsed_by_nlohmann(text));
-    if (result != "400") ++accepted;
+    if (result != "malformed") ++accepted;
   }
   CHECK(accepted > 300);
 }
@@ -65,7 +65,7 @@ TEST_CASE("JSON has at most 16 levels and four million values") {
   };
   CHECK(parsed(nested(15)) == nested(15));
   CHECK_THROWS_WITH(parse_object(nested(16)), "JSON has at most 16 levels");
-  CHECK(parsed("{\"a\":[" + std::string(4 << 20, ',')) == "413");
+  CHECK(parsed("{\"a\":[" + std::string(4 << 20, ',')) == "too_large");
 }
 
 TEST_CASE("a syntax error is reported at its position in the original text") {

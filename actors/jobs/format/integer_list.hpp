@@ -7,7 +7,7 @@
 
 #include "messages/types/result.hpp"
 
-namespace starling::deploy {
+namespace starling::actors {
 
 /// The data set of a job.
 struct integer_list {
@@ -23,4 +23,4 @@ struct integer_list_error {
 /// "2.0", "+2" and "2e+00" are 2. A comma always separates: "1,201" is two numbers, and a remark.
 messages::result<integer_list, integer_list_error> read_integer_list(std::string bytes);
 
-}  // namespace starling::deploy
+}  // namespace starling::actors

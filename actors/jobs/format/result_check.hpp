@@ -1,14 +1,14 @@
 #pragma once
 
-#include "deploy/server/api/web_json.hpp"
+#include "actors/jobs/format/json_text.hpp"
 
-namespace starling::deploy {
+namespace starling::actors {
 
 /// Checks a finished job, as the gateway tells it: its signature, each receipt against task, shard
 /// and output, that enough members agree, that the shards have each item once, and the sum. Returns
 /// the peer id of the gateway.
 ///
-/// Throws: http_error or web_json::exception, with what does not hold.
-std::string check_result(web_json result);
+/// Throws: job_error or json_value::exception, with what does not hold.
+std::string check_result(json_value result);
 
-}  // namespace starling::deploy
+}  // namespace starling::actors
