@@ -9,7 +9,7 @@ import sys
 import tempfile
 
 ALLOWED = {"memcpy", "memmove", "memset", "memcmp"}
-FLAGS = ["-std=c++20", "-Os", "-ffreestanding", "-fno-exceptions", "-fno-rtti", "-fno-pic",
+FLAGS = ["-std=c++20", "-Os", "-fno-builtin", "-fno-exceptions", "-fno-rtti", "-fno-pic",
          "-fno-threadsafe-statics", "-fno-stack-protector", "-fno-asynchronous-unwind-tables",
          "-Wall", "-Wextra", "-Wconversion", "-Wshadow", "-Werror"]
 
