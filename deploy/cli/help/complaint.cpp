@@ -73,7 +73,7 @@ std::string why_wrong(const CLI::App& command, const CLI::ParseError& error) {
   }
   // A mistyped flag comes first: what followed it may have been taken for something else.
   for (const auto& word : words) {
-    if (word.starts_with('-') && word != "-") return unexpected(command, word);
+    if (word.starts_with('-') && word != "-" && word != "--") return unexpected(command, word);
   }
   if (dynamic_cast<const CLI::ExtrasError*>(&error) != nullptr && !words.empty()) {
     return unexpected(command, words.front());
