@@ -2,6 +2,7 @@
 
 #include <stdexcept>
 
+#include "optimizers/onnx/format/external_data.hpp"
 #include "optimizers/onnx/format/onnx_graph.hpp"
 #include "optimizers/onnx/onnx_embedder.hpp"
 #include "optimizers/onnx/onnx_export.hpp"
@@ -23,6 +24,10 @@ messages::result<std::string, std::string> to_onnx(const trained_model& /*model*
 
 messages::result<trained_model, std::string> read_onnx_model(const std::filesystem::path& path) {
   return messages::failure{path.string() + ": " + onnx_left_out};
+}
+
+std::vector<std::filesystem::path> external_data_files(const std::filesystem::path& /*model*/) {
+  return {};
 }
 
 embedder_factory onnx_embedder(std::filesystem::path file) {

@@ -4,9 +4,12 @@
 #include <charconv>
 #include <cstdint>
 #include <fstream>
+#include <set>
 #include <stdexcept>
 #include <system_error>
 #include <utility>
+
+#include "optimizers/datasets/whole_file.hpp"
 
 namespace starling::optimizers {
 
@@ -82,6 +85,23 @@ class external_data_reader {
 
 onnx_data_reader external_data_of(const std::filesystem::path& model) {
   return external_data_reader(model);
+}
+
+std::vector<std::filesystem::path> external_data_files(const std::filesystem::path& model) {
+  const auto bytes = read_whole(model);
+  if (!bytes) return {};
+  std::set<std::filesystem::path> files;
+  external_data_reader read(model);
+  try {
+    read_onnx(*bytes, [&](const std::map<std::string, std::string>& entries) {
+      auto tensor = read(entries);  // rejects a location outside the model's folder
+      files.insert((model.parent_path() / entries.at("location")).lexically_normal());
+      return tensor;
+    });
+  } catch (const std::runtime_error&) {
+    return {files.begin(), files.end()};  // whoever imports the model reports the cause
+  }
+  return {files.begin(), files.end()};
 }
 
 }  // namespace starling::optimizers

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <filesystem>
+#include <vector>
 
 #include "optimizers/onnx/format/onnx_file.hpp"
 
@@ -10,5 +11,9 @@ namespace starling::optimizers {
 /// regular files in its own folder or below are opened, also after symbolic links are resolved; and
 /// its tensors together may not read more than four times the size of a file.
 onnx_data_reader external_data_of(const std::filesystem::path& model);
+
+/// Returns the files that hold the external tensors of `model`, as paths that begin with its
+/// folder. Where the model cannot be read to its end, these are the files that were read before.
+std::vector<std::filesystem::path> external_data_files(const std::filesystem::path& model);
 
 }  // namespace starling::optimizers

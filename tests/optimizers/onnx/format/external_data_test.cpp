@@ -22,6 +22,8 @@ TEST_CASE("a tensor is read from a file beside the model") {
   const auto file = read_onnx(bytes, external_data_of(data.parent_path() / "m.onnx"));
   CHECK(file.constants.at("w").numbers == std::vector<float>{1, 2});
   CHECK_THROWS_WITH(read_onnx(bytes), "its numbers are in another file");
+  CHECK(external_data_files(folder.write("m.onnx", bytes)) == std::vector{data});
+  CHECK(external_data_files(folder.write("broken.onnx", "\xff")).empty());
 }
 
 TEST_CASE("external data stay inside the model's folder and inside their file") {
