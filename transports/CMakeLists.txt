@@ -53,7 +53,7 @@ starling_optional_part(starling_transports STARLING_NAT
   SHELL_DEPENDS miniupnpc natpmp
   OTHERWISE nat/no_nat_driver.cpp)
 starling_optional_part(starling_transports STARLING_WEBSOCKET
-  SHELLS websocket/ws_driver.cpp websocket/ws_session_driver.cpp
+  SHELLS websocket/ws_driver.cpp websocket/ws_session_driver.cpp websocket/ws_upgrade_driver.cpp
   OTHERWISE websocket/no_websocket_driver.cpp)
 starling_optional_part(starling_transports STARLING_RADIO
   SHELLS radio/mqtt_driver.cpp radio/serial_driver.cpp)
@@ -61,11 +61,21 @@ starling_optional_part(starling_transports STARLING_RADIO
 # These throw exceptions, so firmware leaves them out.
 starling_optional_part(starling_transports STARLING_DEPLOY
   CORES
+    http/channel/batches.cpp
     http/guard.cpp
     http/gzip.cpp
     http/multipart.cpp
+    http/url.cpp
     http/wire_format.cpp
   SHELLS
+    http/async/client_driver.cpp
+    http/async/forward_driver.cpp
+    http/channel/dialer_driver.cpp
+    http/channel/polling_client_driver.cpp
+    http/channel/polling_server_driver.cpp
+    http/channel/polling_session_driver.cpp
+    http/channel/routes_driver.cpp
+    http/channel_host_driver.cpp
     http/client_driver.cpp
     http/connection_driver.cpp
     http/server_driver.cpp

@@ -2,6 +2,8 @@
 
 #include <poll.h>
 
+#include <cstdlib>
+
 #include "transports/channel/now_driver.hpp"
 #include "transports/http/stream_driver.hpp"
 #include "transports/http/tls_driver.hpp"
@@ -13,8 +15,8 @@ struct http_client::state {
   static constexpr auto connect_timeout = std::chrono::seconds(5);
 
   http_limits limits;
+  http_target target;
   std::string address;
-  std::shared_ptr<tls_context> tls;
   boost::asio::io_context context{1};
   std::optional<http_stream> stream;
   byte_stream::error_code error;  ///< Of the last operation.
@@ -41,18 +43,33 @@ struct http_client::state {
     }
     const auto start = now();
     const auto timeout = limits.single_request ? limits.timeout : connect_timeout;
-    stream.emplace(connect_to(context, address, timeout), tls, limits, start);
-    stream->next_layer().shake_hands_with(parse_endpoint("tcp://" + address)->host, done);
+    auto socket = connect_to_first_hop(timeout);
+    if (target.proxy && target.tls) {
+      stream.emplace(std::move(socket), nullptr, limits, start);
+      const auto response = exchange(target.tunnel_request());
+      if (response.status / 100 != 2)
+        throw connection_error(connection_error::cause::not_opened,
+                               target.tunnel_refusal(response));
+      socket = std::move(stream->next_layer().socket());
+    }
+    stream.emplace(std::move(socket), target.tls, limits, start);
+    stream->next_layer().shake_hands_with(target.url.host, done);
     if (!complete()) fail();
   }
 
+  byte_stream::tcp::socket connect_to_first_hop(messages::duration timeout) try {
+    return connect_to(context, target.first_hop().address(), timeout);
+  } catch (const connection_error& failure) {
+    if (!target.proxy) throw;
+    throw connection_error(failure.why, std::string("the proxy ") + failure.what());
+  }
+
   http_response exchange(http_request request) {
-    connect();
     auto head = serialize_head(request);
     stream->write(std::move(head), std::move(request.body), done);
     if (!complete()) fail();
     stream->allow(limits.timeout);
-    for (http_response_parser parser(limits.body_bytes_max); !error;) {
+    for (http_response_parser parser(limits.body_bytes_max, request.method == "CONNECT"); !error;) {
       stream->read(done);
       complete();
       auto response = parser.read(stream->received, error == boost::asio::error::eof);
@@ -62,23 +79,32 @@ struct http_client::state {
   }
 };
 
-http_client::http_client(std::string url, const std::string& authority, const http_limits& limits)
+http_target make_http_target(std::string_view url, const std::string& authority) {
+  const auto variable = [](const char* name) {
+    const char* value = std::getenv(name);
+    return std::string(value != nullptr ? value : "");
+  };
+  const bool has_scheme = url.find("://") != url.npos;
+  http_target target{parse_http_url(url)};
+  if (has_scheme) target.proxy = proxy_for(target.url, variable);
+  if (target.url.secure) target.tls = https_client_context(authority);
+  return target;
+}
+
+http_client::http_client(std::string_view url, const std::string& authority,
+                         const http_limits& limits)
     : state_(std::make_shared<state>()) {
   state_->limits = limits;
-  if (url.ends_with('/')) url.pop_back();
-  const bool secure = url.starts_with("https://");
-  if (secure) state_->tls = https_client_context(authority);
-  auto address = url.substr(secure ? 8 : url.starts_with("http://") ? 7 : 0);
-  if (address.empty() || address.find_first_of("/ ") != std::string::npos)
-    throw std::runtime_error("'" + url + "' is not http://HOST:PORT or https://HOST:PORT");
-  if (address.ends_with(']') || address.find(':') == std::string::npos)
-    address += secure ? ":443" : ":80";
-  state_->address = std::move(address);
+  state_->target = make_http_target(url, authority);
+  state_->address = state_->target.url.address();
 }
 
 http_response http_client::send(http_request request) try {
-  request.fields["host"] = state_->address;
-  return state_->exchange(std::move(request));
+  state_->target.direct(request);
+  state_->connect();
+  auto response = state_->exchange(std::move(request));
+  if (!response.keep_alive) state_->stream.reset();
+  return response;
 } catch (...) {
   state_->stream.reset();
   throw;

@@ -2,17 +2,21 @@
 
 #include <memory>
 
-#include "transports/http/message.hpp"
+#include "transports/http/url.hpp"
 
 namespace starling::transports {
+
+/// `url`: http://HOST:PORT or https://HOST:PORT, with or without a path prefix; these use the proxy
+/// that the environment names (see `proxy_for`), and a bare HOST:PORT does not. `authority`: a PEM
+/// file; if it is empty, the system's authorities are trusted. Throws: std::runtime_error.
+http_target make_http_target(std::string_view url, const std::string& authority);
 
 /// A blocking client of one server, for one thread at a time. It keeps its connection, and opens
 /// another when the server has closed that.
 class http_client {
  public:
-  /// `url`: http://HOST:PORT, https://HOST:PORT or HOST:PORT. `authority`: a PEM file; if it is
-  /// empty, the system's authorities are trusted. Throws: std::runtime_error.
-  explicit http_client(std::string url, const std::string& authority = {},
+  /// See `make_http_target`.
+  explicit http_client(std::string_view url, const std::string& authority = {},
                        const http_limits& limits = {});
 
   /// Throws: connection_error; http_error if the response is malformed or too long.

@@ -16,6 +16,7 @@ void http_connection::start() {
   position_ = server_.connections.insert(server_.connections.end(), shared_from_this());
   byte_stream::error_code ignored;
   session_.address = stream_.next_layer().socket().remote_endpoint(ignored).address().to_string();
+  session_.channels = &server_.channels;
   session_.wake = [weak_io = std::weak_ptr(server_.io), weak = weak_from_this()] {
     const auto io = weak_io.lock();
     if (!io) return;
@@ -30,11 +31,17 @@ void http_connection::start() {
 }
 
 void http_connection::close() {
-  if (std::exchange(closed_, true)) return;
-  const auto self = shared_from_this();
-  server_.connections.erase(position_);
-  reserve_body(0);
+  if (closed_) return;
   stream_.next_layer().close();
+  leave_server();
+}
+
+void http_connection::leave_server() {
+  closed_ = true;
+  const auto self = shared_from_this();
+  (channel_slot_ ? server_.channel_connections : server_.connections).erase(position_);
+  channel_slot_.reset();
+  reserve_body(0);
   if (!session_.on_close) return;
   asio::post(*pool_, [this, self] {
     try {
@@ -72,12 +79,19 @@ void http_connection::read_head() {
   request_.session = &session_;
   route_ = &server_.service.admit(server_.service.routes, request_);
   if (route_->access != http_guard::access::anybody) protected_ = true;
+  if (route_->carries_channel && !channel_slot_) count_as_channel();
   if (route_->pool.threads > 0) pool_ = &server_.pools.at(route_->pool.name).context;
   if (server_.settings.limits.single_request) return read_body();
   reserve_body(parser_->body_bytes());
   stream_.allow(server_.settings.limits.timeout);
   if (!request_.expects_continue) return read_body();
   stream_.write("HTTP/1.1 100 Continue\r\n\r\n", "", then(&http_connection::read_body));
+}
+
+void http_connection::count_as_channel() {
+  channel_slot_ = server_.channels.reserve_slot();
+  auto& channels = server_.channel_connections;
+  channels.splice(channels.end(), server_.connections, position_);
 }
 
 void http_connection::read_body() {
@@ -133,10 +147,13 @@ void http_connection::run(task work, void (http_connection::*step)(http_response
 
 void http_connection::respond(http_response response) {
   if (response.deferred) return defer(std::move(response));
+  if (response.upgrade) return upgrade(response);
   in_handler_ = false;
   if (server_.settings.limits.single_request) protected_ = true;
   if (response.stream) keep_alive_ = false;
-  response.fields.insert(0, server_.service.common_fields());
+  // A response that was forwarded has them already.
+  if (const auto common = server_.service.common_fields(); !response.fields.starts_with(common))
+    response.fields.insert(0, common);
   if (!keep_alive_) response.fields += "Connection: close\r\n";
   auto head = serialize_head(response);
   const bool has_body = std::exchange(request_, {}).method != "HEAD";
@@ -145,6 +162,14 @@ void http_connection::respond(http_response response) {
   if (has_body) events_ = std::move(response.stream);
   stream_.write(std::move(head), has_body ? std::move(response.body) : "",
                 then(&http_connection::after_response));
+}
+
+void http_connection::upgrade(const http_response& response) {
+  // RFC 6455, 4.1: a client waits for the response before it sends more.
+  if (!stream_.received.empty()) return close();
+  http_upgrade taken{stream_.release(), channel_slot_};
+  leave_server();
+  response.upgrade(std::move(taken));
 }
 
 void http_connection::defer(http_response response) {

@@ -8,6 +8,7 @@
 #include <list>
 #include <thread>
 
+#include "transports/http/channel_host_driver.hpp"
 #include "transports/http/server_driver.hpp"
 #include "transports/http/wire_format.hpp"
 
@@ -17,7 +18,10 @@ namespace starling::transports {
 
 /// Threads that run what is posted to `context`. Work that is still queued at `stop` is dropped.
 struct event_loop {
-  boost::asio::io_context context;
+  struct stoppable_context : boost::asio::io_context {
+    using io_context::shutdown;  ///< Destroys the handlers that are pending.
+  };
+  stoppable_context context;
   std::vector<std::jthread> threads;
 
   ~event_loop() { stop(); }
@@ -26,6 +30,7 @@ struct event_loop {
 };
 
 class http_connection;
+using connection_list = std::list<std::shared_ptr<http_connection>>;
 
 /// Belongs to the I/O thread. The pools are destroyed first, since their handlers use the rest.
 struct http_server::state {
@@ -34,8 +39,10 @@ struct http_server::state {
   byte_stream::tcp::socket listener{io->context};
   boost::asio::steady_timer accept_pause{io->context};
   http_service service{};
-  std::list<std::shared_ptr<http_connection>> connections{};  ///< The oldest first.
-  std::size_t body_bytes = 0;                                 ///< Of all requests in progress.
+  http_channel_host channels{std::shared_ptr<boost::asio::io_context>(io, &io->context)};
+  connection_list connections{};          ///< The oldest first.
+  connection_list channel_connections{};  ///< Those that have used a route with `carries_channel`.
+  std::size_t body_bytes = 0;             ///< Of all requests in progress.
   std::map<std::string_view, event_loop> pools{};
 
   void accept();
@@ -61,6 +68,9 @@ class http_connection : public std::enable_shared_from_this<http_connection> {
   void reserve_body(std::size_t bytes);
   void run(task work, void (http_connection::*step)(http_response));
   void respond(http_response response);
+  void count_as_channel();
+  void upgrade(const http_response& response);
+  void leave_server();
   void defer(http_response response);
   void after_response();
   void send_event(http_response event);
@@ -68,7 +78,8 @@ class http_connection : public std::enable_shared_from_this<http_connection> {
   void drain();
 
   http_server::state& server_;
-  std::list<std::shared_ptr<http_connection>>::iterator position_;
+  connection_list::iterator position_;
+  std::shared_ptr<void> channel_slot_;  ///< If it is set, it is among `channel_connections`.
   http_stream stream_;
   boost::asio::steady_timer timer_;
   http_session session_;

@@ -34,12 +34,27 @@ void http_guard::admit(const http_request& head, access needed, messages::time_p
   // A stranger's name may have been made to lead here (DNS rebinding).
   if (token_.empty() && !names_loopback(host))
     throw http_error(403, "other_host", "without a token, Host is localhost or a loopback address");
-  const bool known = token_.empty() || has_token(head.field("authorization"), token_);
+  const auto credential = credential_of(head);
+  head.session->credential = credential;
+  const bool known = credential != http_credential::none;
   if (!known || needed != access::worker)
     spend((known ? "" : "stranger ") + head.session->address, now);
   if (!known && needed != access::anybody)
     throw http_error(401, "no_token",
                      "the token is missing or wrong (accepted: Authorization: Bearer TOKEN)");
+  if (credential == http_credential::worker_token && needed == access::token) {
+    throw http_error(403, "worker_token",
+                     "the worker token only fetches work and content; this request needs the "
+                     "server's token");
+  }
+}
+
+http_credential http_guard::credential_of(const http_request& head) const {
+  const auto presented = head.field("authorization");
+  if (!token_.empty() && has_token(presented, token_)) return http_credential::token;
+  if (!worker_token_.empty() && has_token(presented, worker_token_))
+    return http_credential::worker_token;
+  return token_.empty() ? http_credential::token : http_credential::none;
 }
 
 /// The generic cell rate algorithm, with bursts of one second's worth.

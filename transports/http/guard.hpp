@@ -13,19 +13,25 @@ class http_guard {
   enum class access : unsigned char {
     anybody,
     token,
-    worker,  ///< With the token, at any rate: the gateway sets their pace.
+    worker,  ///< With the token or the worker token, and without a rate limit.
   };
-  /// Without a token the server has to listen on loopback.
-  http_guard(std::string token, double requests_per_second)
-      : token_(std::move(token)), rate_(requests_per_second) {}
+  /// Without a token the server has to listen on loopback. The worker token, if there is one,
+  /// opens only routes of access `worker`.
+  http_guard(std::string token, double requests_per_second, std::string worker_token = {})
+      : token_(std::move(token)),
+        worker_token_(std::move(worker_token)),
+        rate_(requests_per_second) {}
 
-  /// Throws: http_error: other_origin, other_host, rate_limited, no_token.
+  /// Sets `head.session->credential`.
+  /// Throws: http_error: other_origin, other_host, rate_limited, no_token, worker_token.
   void admit(const http_request& head, access needed, messages::time_point now);
 
  private:
+  [[nodiscard]] http_credential credential_of(const http_request& head) const;
   void spend(const std::string& who, messages::time_point now);
 
   std::string token_;
+  std::string worker_token_;
   double rate_;
   std::map<std::string, messages::time_point> paid_until_;
 };

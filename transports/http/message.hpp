@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <stdexcept>
 #include <string>
 
@@ -21,6 +22,12 @@ struct http_limits {
   std::size_t body_bytes_max = http_body_bytes_max;
 };
 
+/// What a request has presented. At a server without a token, every request counts as `token`.
+enum class http_credential : unsigned char { none, worker_token, token };
+
+class http_channel_host;
+struct http_upgrade;
+
 /// The state of a server's connection. Its handlers and `on_close` never run concurrently.
 struct http_session {
   std::string address;
@@ -28,6 +35,8 @@ struct http_session {
   std::function<void()> on_close{};  ///< Is not called when the server shuts down.
   /// Resumes a deferred response. Any thread may call a copy, even after the server is destroyed.
   std::function<void()> wake{};
+  http_credential credential = http_credential::none;  ///< Of this request; the guard sets it.
+  http_channel_host* channels = nullptr;               ///< For routes that carry channels.
 };
 
 struct http_request {
@@ -59,7 +68,10 @@ struct http_response {
   /// possibly earlier, and it may defer again. The request stays valid and holds no thread.
   std::function<http_response()> deferred{};
   messages::duration deferred_for{};
-  std::string status_line{};  ///< Is set at a client.
+  std::string status_line{};  ///< This, `type`, `fields` and `keep_alive` are set at a client.
+  bool keep_alive = false;
+  /// Replaces the response: it takes over the connection, on the server's I/O thread.
+  std::function<void(http_upgrade)> upgrade{};
 };
 
 /// A rejected request or an unreadable message.

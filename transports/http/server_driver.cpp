@@ -1,11 +1,38 @@
 #include "transports/http/server_driver.hpp"
 
+#include <sys/resource.h>
+
 #include <csignal>
 
 #include "transports/http/connection_driver.hpp"
 #include "transports/ip/last_descriptors_driver.hpp"
 
 namespace starling::transports {
+
+namespace {
+
+/// For a database, logs and whatever else the process opens.
+constexpr std::size_t other_files_max = 64;
+
+/// Channels leave a quarter of the descriptors to requests, if these may use so many.
+std::size_t channel_connections_possible(const http_server::options& settings) {
+  rlimit files{};
+  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return settings.channel_connections_max;
+  const std::size_t all = files.rlim_cur;
+  const auto kept =
+      std::min(settings.connections_max, all / 4) + std::min(other_files_max, all / 4);
+  return std::min(settings.channel_connections_max, all - kept);
+}
+
+}  // namespace
+
+void raise_open_files_limit() {
+  constexpr rlim_t wanted = 32'768;
+  rlimit files{};
+  if (::getrlimit(RLIMIT_NOFILE, &files) != 0 || files.rlim_cur >= wanted) return;
+  files.rlim_cur = std::min(wanted, files.rlim_max);
+  ::setrlimit(RLIMIT_NOFILE, &files);
+}
 
 void event_loop::grow_to(std::size_t thread_count) {
   const auto run = [this] {
@@ -58,10 +85,15 @@ http_server::http_server(options settings) : state_(new state{std::move(settings
   state_->listener =
       listen_at(state_->io->context, state_->settings.address, state_->settings.prefer_ipv4);
   state_->listener.non_blocking(true);
+  state_->channels.limit_to(channel_connections_possible(state_->settings));
 }
 
 http_server::~http_server() {
   state_->io->stop();
+  state_->pools.clear();
+  state_->channels.close_all();
+  // A channel's handle may keep the context alive; the connections must not wait for it.
+  state_->io->context.shutdown();
 }
 
 void http_server::serve(http_service service) {

@@ -24,6 +24,8 @@ struct http_route {
   http_guard::access access = http_guard::access::token;
   std::size_t body_bytes_max = 1 << 20;
   http_pool pool{};
+  /// Its connections count against `channel_connections_max` and not against `connections_max`.
+  bool carries_channel = false;
 };
 
 /// What a server serves. Only `reject` is called outside the I/O thread.
@@ -52,10 +54,13 @@ class http_server {
     http_limits limits{};
     std::shared_ptr<tls_context> tls{};
     bool prefer_ipv4 = false;  ///< If HOST is a name. "localhost" always prefers it.
+    /// A WebSocket takes one, and a polling channel two; more are answered 503. The server lowers
+    /// it as far as the limit of open files requires.
+    std::size_t channel_connections_max = 20'480;
   };
   /// Listens, but accepts connections only after `serve`. Throws: connection_error.
   explicit http_server(options settings);
-  /// Waits for the handlers that are running, and closes all connections.
+  /// Waits for the handlers that are running, and closes all connections and channels.
   ~http_server();
 
   void serve(http_service service);
@@ -66,5 +71,9 @@ class http_server {
  private:
   std::unique_ptr<state> state_;
 };
+
+/// Raises the process's soft limit of open files as far as a server with many channels needs and
+/// the hard limit allows. Call it before making the server.
+void raise_open_files_limit();
 
 }  // namespace starling::transports

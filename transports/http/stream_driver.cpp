@@ -90,6 +90,11 @@ byte_stream& http_stream::next_layer() {
   return stream_;
 }
 
+byte_stream http_stream::release() {
+  stream_.expires_never();
+  return std::move(stream_);
+}
+
 void http_stream::read(byte_stream::callback done) {
   auto on_read = [this, done = std::move(done)](byte_stream::error_code error, std::size_t size) {
     credit(size);

@@ -26,6 +26,8 @@ class http_stream {
   [[nodiscard]] bool timed_out() const;
   /// The stream below, with the deadline applied to its next operation.
   byte_stream& next_layer();
+  /// Gives up the stream below, without a deadline. Only the destructor may follow.
+  byte_stream release();
 
   /// Appends to `received`.
   void read(byte_stream::callback done);

@@ -56,6 +56,13 @@ void set_target(http_request& request, std::string target) {
   request.query = target.erase(0, request.path.size() + 1);
 }
 
+/// Whether whoever relays a response writes this field anew.
+bool describes_transfer(http::field name) {
+  using enum http::field;
+  return name == connection || name == keep_alive || name == transfer_encoding ||
+         name == content_length || name == content_type;
+}
+
 }  // namespace
 
 struct http_request_parser::state : bounded_parser<true> {};
@@ -93,8 +100,9 @@ std::size_t http_request_parser::body_bytes() const {
   return state_->content_length().value_or(state_->get().body().size());
 }
 
-http_response_parser::http_response_parser(std::size_t body_bytes_max)
+http_response_parser::http_response_parser(std::size_t body_bytes_max, bool head_only)
     : state_(std::make_shared<state>()) {
+  state_->skip(head_only);
   state_->body_limit(body_bytes_max);
 }
 
@@ -105,6 +113,13 @@ std::optional<http_response> http_response_parser::read(std::string& bytes, bool
   http_response response{static_cast<int>(message.result_int()), std::move(message.body())};
   response.status_line = (message.version() == 11 ? "HTTP/1.1 " : "HTTP/1.0 ") +
                          std::to_string(response.status) + ' ' + std::string(message.reason());
+  response.keep_alive = complete && state_->keep_alive();
+  response.type = std::string(message["content-type"]);
+  for (const auto& field : message) {
+    if (describes_transfer(field.name())) continue;
+    response.fields += std::string(field.name_string()) + ": " + std::string(field.value());
+    response.fields += "\r\n";
+  }
   return response;
 }
 
@@ -114,15 +129,18 @@ std::string status_text(int status) {
 }
 
 std::string serialize_head(const http_request& request) {
-  auto head = request.method + ' ' + request.path + " HTTP/1.1\r\n";
+  auto head = request.method + ' ' + request.path;
+  if (!request.query.empty()) head += '?' + request.query;
+  head += " HTTP/1.1\r\n";
   for (const auto& [name, value] : request.fields)
     head.append(name).append(": ").append(value).append("\r\n");
+  if (request.method == "CONNECT") return head + "\r\n";
   return head + "Content-Length: " + std::to_string(request.body.size()) + "\r\n\r\n";
 }
 
 std::string serialize_head(const http_response& response) {
   auto head = "HTTP/1.1 " + status_text(response.status) + "\r\n" + response.fields;
-  if (response.status == 204) return head + "\r\n";
+  if (response.status == 101 || response.status == 204) return head + "\r\n";
   head += "Content-Type: " + response.type + "\r\n";
   if (!response.stream) head += "Content-Length: " + std::to_string(response.body.size()) + "\r\n";
   return head + "\r\n";

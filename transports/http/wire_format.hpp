@@ -25,7 +25,8 @@ class http_request_parser {
 
 class http_response_parser {
  public:
-  explicit http_response_parser(std::size_t body_bytes_max);
+  /// `head_only`: for the response to CONNECT, which has no body whatever its fields say.
+  explicit http_response_parser(std::size_t body_bytes_max, bool head_only = false);
   /// `closed`: no bytes follow, which ends a body that has no length.
   std::optional<http_response> read(std::string& bytes, bool closed);
 

@@ -1,6 +1,7 @@
 // Replaces the WebSocket transport in a build with STARLING_WEBSOCKET=OFF.
 
 #include "transports/websocket/ws_driver.hpp"
+#include "transports/websocket/ws_upgrade_driver.hpp"
 
 namespace starling::transports {
 
@@ -24,5 +25,20 @@ messages::result<std::unique_ptr<listener>, std::string> listen_ws(
     const channel_options& /*options*/) {
   return messages::failure<std::string>{websocket_left_out};
 }
+
+std::string why_no_websocket() {
+  return websocket_left_out;
+}
+
+// NOLINTBEGIN(performance-unnecessary-value-param): as declared
+void accept_upgrade(byte_stream /*stream*/, const header_fields& /*fields*/,
+                    const channel_options& /*options*/, ws_link_callback /*opened*/) {}
+
+void request_upgrade(byte_stream /*stream*/, const ws_request& /*request*/,
+                     const channel_options& /*options*/, ws_link_callback /*opened*/,
+                     std::function<void(const ws_refusal&)> refused) {
+  refused({.error = websocket_left_out});
+}
+// NOLINTEND(performance-unnecessary-value-param)
 
 }  // namespace starling::transports

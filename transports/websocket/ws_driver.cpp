@@ -63,11 +63,13 @@ class connecting final : public std::enable_shared_from_this<connecting> {
   void shake() {
     const bool brackets = to_.host.find(':') != std::string::npos;
     const auto host = (brackets ? "[" + to_.host + "]" : to_.host) + ":" + std::to_string(to_.port);
-    stream_->async_handshake(host, to_.path, [me = shared_from_this()](error_code error) {
+    // With the handler's type erased, ws_upgrade_driver shares this instance of Beast's code.
+    const byte_stream::callback done = [me = shared_from_this()](error_code error) {
       if (me->failed(error)) return;
       me->session_->on_end = {};
       me->session_->start(std::move(me->stream_));
-    });
+    };
+    stream_->async_handshake(host, to_.path, done);
   }
   bool failed(error_code error) {
     if (error) session_->end(error.message());
@@ -143,10 +145,11 @@ void ws_host::take_request(const shared_guest& g) {
   const auto& request = g->parser.get();
   const bool upgrade = websocket::is_upgrade(request);
   if (upgrade && request.target() == at_.path) {
-    return g->stream->async_accept(request, [me = shared_from_this(), g](error_code error) {
+    byte_stream::callback done = [me = shared_from_this(), g](error_code error) {
       if (error) return me->refuse();
       me->open(g);
-    });
+    };
+    return g->stream->async_accept(request, std::move(done));
   }
   refuse();
   g->answer = {upgrade ? http::status::not_found : http::status::upgrade_required,

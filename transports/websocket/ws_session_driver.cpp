@@ -44,14 +44,15 @@ void ws_session::carry_out(unsigned wishes) {
 void ws_session::read() {
   if (reading_ || paused() || over()) return;
   reading_ = true;
-  incoming_.clear();
   auto into =
       std::make_shared<boost::asio::dynamic_vector_buffer<std::byte, std::allocator<std::byte>>>(
           boost::asio::dynamic_buffer(incoming_));
-  stream_->async_read(*into, [me = self(), into](error_code error, std::size_t) {
+  auto on_read = [me = self(), into](error_code error, std::size_t) {
     me->reading_ = false;
     if (!me->over()) me->take(error);
-  });
+  };
+  if (read_bytes_max == 0) return stream_->async_read(*into, std::move(on_read));
+  stream_->async_read_some(*into, read_bytes_max, std::move(on_read));
 }
 
 void ws_session::take(error_code error) {
@@ -67,7 +68,7 @@ void ws_session::take(error_code error) {
     return say_goodbye({websocket::close_code::unknown_data, "binary messages only"},
                        "the other side sent text");
   }
-  say_received(std::exchange(incoming_, {}));
+  if (stream_->is_message_done()) say_received(std::exchange(incoming_, {}));
   read();
 }
 

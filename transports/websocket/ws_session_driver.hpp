@@ -19,11 +19,12 @@ namespace starling::transports {
 using ws_stream = boost::beast::websocket::stream<byte_stream, /*deflate*/ false>;
 
 /// An open WebSocket as a session. Both sides ping, so that one that does not read is still heard.
-/// Used on the I/O thread.
+/// Used on the thread of its executor, which must be that of its stream.
 class ws_session final : public session {
  public:
-  ws_session(const channel_traits& traits, const channel_options& options)
-      : session(traits, options), timer_(io_thread()), pulse_(io_thread()) {}
+  ws_session(const channel_traits& traits, const channel_options& options,
+             const byte_stream::executor_type& executor = io_thread().get_executor())
+      : session(traits, options), executor_(executor), timer_(executor), pulse_(executor) {}
 
   /// For the handshake; `start` has not been called.
   void expect_opening();
@@ -33,6 +34,8 @@ class ws_session final : public session {
   void end(std::string why);
   /// Called once, when it is over.
   std::function<void()> on_end;
+  /// Of one read; 0 reads a whole message at once, and reserves its announced length.
+  std::size_t read_bytes_max = 0;
 
  private:
   using error_code = boost::system::error_code;
@@ -42,7 +45,7 @@ class ws_session final : public session {
     return std::static_pointer_cast<ws_session>(shared_from_this());
   }
   void signal() override {
-    boost::asio::post(io_thread(), [me = self()] { me->carry_out(me->take_wishes()); });
+    boost::asio::post(executor_, [me = self()] { me->carry_out(me->take_wishes()); });
   }
   void carry_out(unsigned wishes);
   void read();
@@ -59,6 +62,7 @@ class ws_session final : public session {
     return queue_.empty();
   }
 
+  const byte_stream::executor_type executor_;
   std::unique_ptr<ws_stream> stream_;
   boost::asio::steady_timer timer_;  ///< Of the handshake and of the close.
   boost::asio::steady_timer pulse_;

@@ -41,3 +41,25 @@ TEST_CASE("the scheme of a token is case-insensitive, and the token is not") {
        {"", "Bearer", "Bearer ", "Bearersecret", "Bearer SECRET", "Bearer secret ", "Basic secret"})
     CHECK_THROWS_AS(admit(wrong), http_error);
 }
+
+TEST_CASE("the worker token opens only the routes of workers, and a handler sees which was shown") {
+  using enum http_guard::access;
+  http_guard guard("secret", 100, "labour");
+  http_session session{"here"};
+  const auto admit = [&](const char* credentials, http_guard::access needed) -> std::string {
+    try {
+      guard.admit({"GET", "/", {{"authorization", credentials}}, "", "", &session}, needed, {});
+      return "";
+    } catch (const http_error& error) {
+      return std::to_string(error.status) + ' ' + error.reason;
+    }
+  };
+  CHECK(admit("Bearer labour", token) == "403 worker_token");
+  CHECK(admit("Bearer labour", worker).empty());
+  CHECK(session.credential == http_credential::worker_token);
+  CHECK(admit("Bearer secret", worker).empty());
+  CHECK(session.credential == http_credential::token);
+  CHECK(admit("Bearer other", worker) == "401 no_token");
+  CHECK(admit("", anybody).empty());
+  CHECK(session.credential == http_credential::none);
+}
