@@ -89,6 +89,23 @@ starling_library(actors
     node/node_hears.cpp
     node/participant.cpp
     node/participant_luggage.cpp
+    peer/content/content_assembly.cpp
+    peer/content/content_cache.cpp
+    peer/content/content_exchange.cpp
+    peer/content/content_fetcher.cpp
+    peer/content/content_server.cpp
+    peer/content/content_source.cpp
+    peer/content/request_window.cpp
+    peer/interface/peer_commands.cpp
+    peer/interface/peer_events.cpp
+    peer/interface/peer_options.cpp
+    peer/interface/peer_ticket.cpp
+    peer/peer_core.cpp
+    peer/session/link_cipher.cpp
+    peer/session/link_hello.cpp
+    peer/session/peer_admission.cpp
+    peer/session/peer_session.cpp
+    peer/topics/topic_table.cpp
     plan/round_roster.cpp
     resources/memory_needs.cpp
     round/arrival_statistics.cpp
@@ -160,11 +177,14 @@ starling_library(actors
     metrics/metrics_page_driver.cpp
     metrics/swarm_metrics_driver.cpp
     node/member_actor.cpp
+    peer/memory_link_actor.cpp
+    peer/peer_actor.cpp
     supervisor/supervisor_actor.cpp
     system/descriptor_driver.cpp
     system/output_directory_driver.cpp
     system/output_place_driver.cpp
     system/passing_folder_driver.cpp
+    system/task_folder_driver.cpp
     system/pending_file_driver.cpp
     system/bounded_child_driver.cpp
     system/child_driver.cpp
@@ -181,20 +201,68 @@ target_link_libraries(starling_actors PRIVATE
 set_source_files_properties(metrics/swarm_metrics_driver.cpp PROPERTIES
   COMPILE_DEFINITIONS STARLING_VERSION="${PROJECT_VERSION}")
 
+# These use the HTTP server and client.
+starling_optional_part(starling_actors STARLING_DEPLOY
+  CORES
+    peer/host/event_queue.cpp
+    peer/runtime/redial_schedule.cpp
+  SHELLS
+    peer/host/host_events_actor.cpp
+    peer/host/host_inbox_driver.cpp
+    peer/host/peer_host_driver.cpp
+    peer/host/peer_listener_driver.cpp
+    peer/runtime/ban_file_driver.cpp
+    peer/runtime/channel_links_driver.cpp
+    peer/runtime/mailbox_probe_actor.cpp
+    peer/runtime/peer_connection_driver.cpp
+    peer/runtime/peer_runtime_driver.cpp)
+
 starling_optional_part(starling_actors STARLING_NAT SHELLS metrics/rendezvous_metrics_driver.cpp)
 
+set(wabt_sources
+  jobs/sandbox/wabt_interpreter_driver.cpp
+  jobs/sandbox/wabt_loop_driver.cpp
+  jobs/sandbox/wabt_meter_driver.cpp
+  jobs/sandbox/wabt_module_driver.cpp
+  jobs/sandbox/wabt_rewrite_driver.cpp
+  jobs/sandbox/wabt_translator_driver.cpp)
 starling_optional_part(starling_actors STARLING_JOBS
   CORES
+    jobs/sandbox/module_run.cpp
+    jobs/scheduler/assignments.cpp
+    jobs/scheduler/interface/reasons.cpp
+    jobs/scheduler/interface/shares.cpp
+    jobs/scheduler/jobs.cpp
+    jobs/scheduler/links.cpp
+    jobs/scheduler/placement.cpp
+    jobs/scheduler/polling.cpp
+    jobs/scheduler/pools.cpp
+    jobs/scheduler/results.cpp
+    jobs/scheduler/scheduler.cpp
+    jobs/scheduler/sessions.cpp
+    jobs/worker/assigned_task.cpp
+    jobs/worker/result_outbox.cpp
+    jobs/worker/runtime/connection_log.cpp
+    jobs/worker/shard_queue.cpp
+    jobs/worker/worker.cpp
   SHELLS
     jobs/sandbox/cell_driver.cpp
     jobs/sandbox/sandbox_driver.cpp
-    jobs/sandbox/wabt_driver.cpp
+    jobs/worker/runtime/command_runner_driver.cpp
+    jobs/worker/runtime/local_workers_driver.cpp
+    jobs/worker/runtime/machine_load_driver.cpp
+    jobs/worker/runtime/remote_worker_driver.cpp
+    jobs/worker/runtime/task_runner_driver.cpp
+    jobs/worker/runtime/worker_process_driver.cpp
+    jobs/worker/sandbox_actor.cpp
+    jobs/worker/worker_actor.cpp
+    ${wabt_sources}
   SHELL_DEPENDS wabt)
 if(STARLING_JOBS AND STARLING_SHELLS)
   include(jobs/sandbox/runtime.cmake)
 endif()
 # The headers of wabt are not valid C++20 for g++ 12.
-set_source_files_properties(jobs/sandbox/wabt_driver.cpp PROPERTIES COMPILE_OPTIONS -std=c++17)
+set_source_files_properties(${wabt_sources} PROPERTIES COMPILE_OPTIONS -std=c++17)
 
 starling_first_run_part(starling_actors adversary agent aggregator checkpoint compatibility control
   external gateway jury link metrics node plan resources round supervisor swarm system task

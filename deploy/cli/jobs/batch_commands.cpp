@@ -3,13 +3,14 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/jobs/worker/runtime/task_runner_driver.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/jobs/task_flags.hpp"
 #include "deploy/cli/process/end_signals.hpp"
 #include "deploy/fleet/schedulers/manifests.hpp"
 #include "deploy/jobs/job_json.hpp"
-#include "deploy/jobs/worker/task_runner_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
+#include "messages/types/text_bytes.hpp"
 
 namespace starling::deploy {
 
@@ -34,20 +35,23 @@ int run_shard(const batch_arguments& a) {
                      : what.input.size() / each * shard / a.shards * each;
   };
   const auto input = what.input.substr(border(a.shard), border(a.shard + 1) - border(a.shard));
+  what.input = std::string();
   outlive_readers();
-  task_runner runner{.get = [&](const auto&) { return what.wasm; },
-                     .may_compile = !a.interprets,
-                     .warn = log_line};
+  const auto shared = [](const std::string& text) {
+    return messages::shared_bytes(messages::bytes_of(text));
+  };
+  const actors::shard_work work{
+      std::make_shared<job>(what), shared(input), {{what.wasm_hash, shared(what.wasm)}}};
   // As in a swarm, no task is given a shard without items.
-  const auto outcome =
-      each > 0 && input.empty()
-          ? actors::task_outcome{actors::task_status::ok, std::string(what.sums ? 4 : 0, '\0')}
-          : runner.run(what, input);
+  actors::shard_outcome computed{{actors::task_status::ok, std::string(what.sums ? 4 : 0, '\0')}};
+  if (each == 0 || !input.empty())
+    computed = actors::task_runner(!a.interprets).run(work, {.warn = log_line});
+  const auto& outcome = computed.result;
   if (outcome.status != actors::task_status::ok)
     return refuse(actors::task_status_names[static_cast<std::size_t>(outcome.status)] +
                       (": " + printable(outcome.output)),
                   exit_failed);
-  std::cerr << runner.engine << ": " << grouped(outcome.instructions) << " instructions, "
+  std::cerr << computed.engine << ": " << grouped(outcome.instructions) << " instructions, "
             << grouped(outcome.peak_memory_bytes) << " bytes\n";
   std::cout << (what.sums ? std::to_string(sum_in(outcome.output)) + '\n' : outcome.output);
   return std::cout.flush() ? exit_success : exit_failed;
@@ -78,7 +82,9 @@ std::string batch_script(const batch_arguments& a) {
                                 {"seconds", what.seconds},
                                 {"shards", a.shards}})
     add(flag, std::to_string(n));
-  return slurm ? slurm_script(task) : kubernetes_job(task, files, a.image);
+  if (!slurm) return kubernetes_job(task, files, a.image);
+  if (const auto warning = slurm_warning(task); !warning.empty()) log_line("warning: " + warning);
+  return slurm_script(task);
 }
 
 }  // namespace

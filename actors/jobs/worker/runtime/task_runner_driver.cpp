@@ -1,0 +1,62 @@
+#include "actors/jobs/worker/runtime/task_runner_driver.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/jobs/worker/runtime/command_runner_driver.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+constexpr std::size_t cached_sandboxes_max = 4;
+
+}  // namespace
+
+shard_outcome task_runner::run(const shard_work& work, const executor_hooks& hooks) {
+  const auto& task = *work.task;
+  if (!task.command.empty()) return run_command(work, hooks);
+  const auto warn_once = [&](const std::string& text) {
+    if (!std::exchange(warned_, true)) hooks.warn(text);
+  };
+  auto& box = sandbox_for(work);
+  try {
+    auto result = box.run(
+        text_of(work.input),
+        {task.instructions, std::chrono::seconds(task.seconds), hooks.check_cancelled, warn_once});
+    return {std::move(result), box.engine()};
+  } catch (...) {
+    sandboxes_.pop_front();  // it may be half compiled
+    throw;
+  }
+}
+
+sandbox& task_runner::sandbox_for(const shard_work& work) {
+  const auto& task = *work.task;
+  const bool native = !task.task.empty();
+  const module_form form{native ? task.task : task.entry, task.sums,
+                         static_cast<std::uint32_t>(task.memory_mb)};
+  auto key =
+      task.wasm_hash + (form.sums ? '+' : ' ') + std::to_string(form.memory_mb) + ' ' + form.entry;
+  const auto cached = std::ranges::find(sandboxes_, key, &cached_sandbox::key);
+  if (cached != sandboxes_.end()) {
+    sandboxes_.splice(sandboxes_.begin(), sandboxes_, cached);
+    return cached->box;
+  }
+  std::optional<std::string> module;
+  if (!native) module = text_of(work.content.at(task.wasm_hash));
+  sandboxes_.emplace_front(std::move(key), std::move(module), form, may_compile_);
+  if (sandboxes_.size() > cached_sandboxes_max) sandboxes_.pop_back();
+  return sandboxes_.front().box;
+}
+
+executor_factory sandbox_executors(bool may_compile) {
+  return [may_compile]() -> shard_executor {
+    return [runner = std::make_shared<task_runner>(may_compile)](const shard_work& work,
+                                                                 const executor_hooks& hooks) {
+      return runner->run(work, hooks);
+    };
+  };
+}
+
+}  // namespace starling::actors
