@@ -152,6 +152,8 @@ if(TARGET starling)
 endif()
 if(TARGET starling AND TARGET reverse AND NOT STARLING_SANITIZE)  # no sanitizer runs in a cell
   add_subdirectory(serve)
+  starling_script_test("integration: both engines of the sandbox agree and keep their limits"
+    sandbox_test.py ${program} TIMEOUT 300)
   starling_script_test("integration: the troubleshooting page quotes the sandbox's messages"
     troubleshooting_test.py ${program} ${source} -k test_the_sandbox TIMEOUT 120)
 endif()

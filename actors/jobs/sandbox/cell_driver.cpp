@@ -10,12 +10,15 @@
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <malloc.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "actors/jobs/sandbox/wabt_driver.hpp"
+#include "actors/jobs/sandbox/wabt_interpreter_driver.hpp"
+#include "actors/jobs/sandbox/wabt_rewrite_driver.hpp"
+#include "actors/jobs/sandbox/wabt_translator_driver.hpp"
 
 namespace starling::actors {
 
@@ -26,6 +29,12 @@ constexpr std::uint32_t own_architecture = AUDIT_ARCH_AARCH64;
 #else
 constexpr std::uint32_t own_architecture = AUDIT_ARCH_X86_64;
 #endif
+
+/// A 32-bit address plus a 32-bit offset, and the width of the access.
+constexpr std::uint64_t guarded_bytes = (std::uint64_t{8} << 30U) + wasm_page_bytes;
+/// What an engine may use beside the module's memory, for example to read the module.
+constexpr std::uint64_t engine_mb_max = 2048;
+constexpr rlim_t compiled_stack_bytes_max = 8 << 20;
 
 void lock_cell(std::uint64_t more_bytes) {
   std::uint64_t data_pages = 0;
@@ -54,34 +63,45 @@ void lock_cell(std::uint64_t more_bytes) {
   }
 }
 
-wasm_engine loaded_engine(const char* path) {
-  void* const library = ::dlopen(path, RTLD_NOW);
-  if (library == nullptr) throw task_outcome{task_status::failed, ::dlerror()};
-  const auto run =
-      reinterpret_cast<module_end (*)(const char*, std::uint32_t, std::uint32_t, std::int64_t)>(
-          ::dlsym(library, "run_task"));
-  return [run](std::string_view input, std::uint32_t length, std::int64_t fuel) {
-    return run(input.data(), static_cast<std::uint32_t>(input.size()), length, fuel);
-  };
+/// Batch systems often limit the address space (`ulimit -v`).
+bool has_room_for_guard_pages() {
+  constexpr std::uint64_t bytes = guarded_bytes + (std::uint64_t{1} << 30U);
+  void* const range = ::mmap(nullptr, bytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  return range != MAP_FAILED && ::munmap(range, bytes) == 0;
 }
 
-task_outcome run_module(const wasm_engine& engine, bool sums, std::string_view input,
-                        std::uint64_t fuel) {
-  const auto end = engine(input, static_cast<std::uint32_t>(input.size() / (sums ? 4 : 1)),
-                          static_cast<std::int64_t>(fuel));
-  const auto as = [&](task_status status, std::string output) {
-    return task_outcome{status, std::move(output), fuel - std::max<std::int64_t>(end.fuel, 0),
-                        end.memory_bytes};
-  };
-  if (end.fuel < 0)
-    return as(task_status::out_of_instructions, "it needs more than `instructions`");
-  if (end.grown < 0) return as(task_status::out_of_memory, "it needs more than `memory_mb`");
-  if (end.trap != nullptr) return as(task_status::trapped, end.trap);
-  if (sums) return as(task_status::ok, {reinterpret_cast<const char*>(&end.value), 4});
-  const std::uint64_t at = end.value >> 32U, size = end.value & 0xffffffffU;
-  if (at + size > end.memory_bytes)
-    return as(task_status::trapped, "its output lies outside of its memory");
-  return as(task_status::ok, {end.memory + at, std::min(size, task_output_bytes_max + 1)});
+std::string c_source_of(const std::string& module) {
+  const std::string checks = has_room_for_guard_pages() ? "0" : "1";
+  return "#define CHECK_BOUNDS " + checks + '\n' + translated_to_c(module);
+}
+
+template <class Function>
+Function* library_function(void* library, const char* name) {
+  void* const function = ::dlsym(library, name);
+  if (function == nullptr) throw task_outcome{task_status::failed, ::dlerror()};
+  return reinterpret_cast<Function*>(function);
+}
+
+/// Loads what was compiled from compiled_task.c.
+task_engine loaded_engine(const char* path, std::uint64_t memory_mb) {
+  // Batch systems often lift the limit of the stack, and endless recursion would take all memory.
+  if (rlimit stack{}; ::getrlimit(RLIMIT_STACK, &stack) == 0) {
+    stack.rlim_cur = std::min(stack.rlim_cur, compiled_stack_bytes_max);
+    ::setrlimit(RLIMIT_STACK, &stack);
+  }
+  void* const library = ::dlopen(path, RTLD_NOW);
+  if (library == nullptr) throw task_outcome{task_status::failed, ::dlerror()};
+  const auto reserve =
+      library_function<bool(std::uint64_t, std::uint64_t)>(library, "reserve_task_memory");
+  if (!reserve(memory_mb << 20U, guarded_bytes))
+    throw task_outcome{task_status::failed, "`memory_mb` exceeds the address space (ulimit -v)"};
+  const auto run =
+      library_function<module_end(const char*, std::uint32_t, std::uint32_t, std::int64_t)>(
+          library, "run_task");
+  return {[run](std::string_view input, std::uint32_t placement, std::int64_t fuel) {
+            return run(input.data(), static_cast<std::uint32_t>(input.size()), placement, fuel);
+          },
+          library_function<void()>(library, "release_task")};
 }
 
 task_outcome with_own_peak(std::string output) {
@@ -114,11 +134,11 @@ void be_cell(std::span<char*, 4> words, const native_tasks& own) {
     ::mallopt(M_MMAP_THRESHOLD, 4 << 20);
     ::mallopt(M_TRIM_THRESHOLD, 8 << 20);
   }
-  wasm_engine engine;
+  task_engine engine;
   const auto locked = however_it_ends([&] {
-    if (kind == "compiled") engine = loaded_engine(words[3]);
-    // A module keeps its limit by itself; an engine needs room to read it, and to let it grow.
-    lock_cell(std::uint64_t{kind == "native" ? form.memory_mb : 3 * form.memory_mb + 2048} << 20U);
+    if (kind == "compiled") engine = loaded_engine(words[3], form.memory_mb);
+    // A module keeps its limit by itself.
+    lock_cell((form.memory_mb + (kind == "native" ? 0 : engine_mb_max)) << 20U);
     return task_outcome();
   });
   for (cell_head head; std::fread(&head, sizeof head, 1, stdin) == 1;) {
@@ -127,8 +147,8 @@ void be_cell(std::span<char*, 4> words, const native_tasks& own) {
       if (std::fread(input.data(), 1, input.size(), stdin) != input.size()) ::_exit(1);
       if (locked.status != task_status::ok) return {locked.status, locked.output};
       if (kind == "native") return with_own_peak(own.at(form.entry)(input));
-      if (kind == "translator") return {task_status::ok, translated_to_c(input)};
-      if (engine) return run_module(engine, form.sums, input, head.instructions);
+      if (kind == "translator") return {task_status::ok, c_source_of(input)};
+      if (engine.run) return run_module(engine.run, form, input, head.instructions);
       input = metered(input, form);
       engine = interpreted(input);
       return {task_status::ok, std::move(input)};
@@ -138,6 +158,7 @@ void be_cell(std::span<char*, 4> words, const native_tasks& own) {
     std::fwrite(&head, sizeof head, 1, answers);
     std::fwrite(outcome.output.data(), 1, outcome.output.size(), answers);
     std::fflush(answers);
+    if (engine.release) engine.release();
   }
   ::_exit(0);
 }

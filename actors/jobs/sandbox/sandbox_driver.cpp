@@ -96,10 +96,11 @@ task_outcome sandbox::ask(std::string_view input, const limits& within) {
 std::optional<std::string> sandbox::compile(const limits& within) {
   constexpr std::chrono::minutes time_max{2};
   constexpr int command_not_found = 127;
-  // The options keep arithmetic and deep recursion as WebAssembly has them.
+  // ulimit fails if the limit is lower already. The options keep arithmetic and deep recursion
+  // as WebAssembly has them.
   constexpr const char* script =
-      "cd \"$0\" && ulimit -v 4000000 && "
-      "cc -O2 -DNDEBUG -w -shared -fPIC -fvisibility=hidden -ffp-contract=off "
+      "cd \"$0\" && { ulimit -v 4000000 2>/dev/null || :; } && "
+      "cc -O2 -ftree-vectorize -DNDEBUG -w -shared -fPIC -fvisibility=hidden -ffp-contract=off "
       "-fsignaling-nans -fno-optimize-sibling-calls -fstack-clash-protection "
       "compiled_task.c -o task.so -lm";
   const auto deadline = transports::now() + time_max;

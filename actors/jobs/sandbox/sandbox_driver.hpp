@@ -2,7 +2,7 @@
 
 #include "actors/jobs/sandbox/task_run.hpp"
 #include "actors/system/bounded_child_driver.hpp"
-#include "actors/system/passing_folder_driver.hpp"
+#include "actors/system/task_folder_driver.hpp"
 
 namespace starling::actors {
 
@@ -40,7 +40,7 @@ class sandbox {
   module_form form_;
   bool may_compile_;
   std::string metered_;
-  std::optional<passing_folder> compiled_;
+  std::optional<task_folder> compiled_;
   std::unique_ptr<bounded_child> cell_;
 };
 

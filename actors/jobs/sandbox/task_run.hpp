@@ -44,11 +44,14 @@ struct module_end {
   const char* trap = nullptr;
   std::uint64_t value = 0;
   std::int64_t fuel = 0;
-  std::int32_t grown = 0;
+  std::int32_t grown = 0;  ///< A `memory_fault`.
   std::uint32_t memory_bytes = 0;
   const char* memory = nullptr;  ///< Until the next run.
+  std::uint32_t input_address = 0;
+  std::int32_t gap_pages = -1;  ///< Unused pages below a hidden input; -1 if it is not hidden.
 };
-/// Runs a fresh instance of a metered module, given the input, its placement and the fuel.
+/// Runs a fresh instance of a metered module, given the input, its placement (see
+/// module_run.hpp) and the fuel.
 using wasm_engine = std::function<module_end(std::string_view, std::uint32_t, std::int64_t)>;
 
 /// Of the program's own, by name.

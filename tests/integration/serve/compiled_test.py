@@ -3,6 +3,7 @@
 
 Usage: compiled_test.py STARLING [UNITTEST OPTION]…
 """
+import json
 import shutil
 
 import standing
@@ -56,6 +57,21 @@ class Compiled(standing.Standing):
             self.run_task(wasm, *flags, status=1)
             self.assertIn(reason, self.said)
             self.assertNotIn(WARNING, self.said)
+
+    def test_a_counted_loop_that_traps_has_counted_alike_on_both_engines(self):
+        api = self.serve()
+        self.worker("--has", "compiled")
+        self.worker("--has", "interpreter", "--interpret")
+        wasm = module(LONG + """(loop (i32.store (local.get 1) (i32.const 1))
+            (br_if 0 (i32.ne (local.tee 1 (i32.add (local.get 1) (i32.const 4)))
+                             (i32.const 0x30000))))
+            (i32.const 0)""")
+        for engine in "compiled", "interpreter":
+            shard, = api.result(api.submit(wasm, dataset=[1], needs=[engine]))["breakdown"]
+            receipt = json.loads(shard["receipts"][0]["statement"])
+            # The store after the last of two pages traps, and a turn has ten instructions.
+            self.assertEqual((receipt["engine"], receipt["status"], receipt["instructions"]),
+                             (engine, "trapped", 3 + 3000000 * 5 + (0x20000 // 4 + 1) * 10))
 
     def test_the_warning_names_why_compiling_failed(self):
         self.allow_only()
