@@ -33,8 +33,12 @@ group devices 1 \
   '^(tests/)?optimizers/(devices|kernels)/' \
   'libclblast1 pocl-opencl-icd'
 group serve 4 \
-  '^deploy/(server|jobs|systemd|monitoring|containers)/|/(serve|schedulers|http)/' \
+  '^actors/jobs/|^deploy/(server|jobs|systemd|monitoring|containers)/|/(serve|schedulers|http)/' \
   "curl chromium systemd ${packages_clang:+clang-14 lld-14}"
+group toolchains 5 \
+  '^actors/jobs/sandbox/|^deploy/server/|^examples/jobs/|^docs/guides/tasks|/integration/serve/' \
+  "emscripten rustc libstd-rust-dev-wasm32 nginx-light python3-venv curl \
+    ${packages_clang:+clang-14 lld-14}"
 group ssh 2 \
   '^deploy/(fleet|cli/fleet)/|/fleet_test' \
   'openssh-client openssh-server iproute2'

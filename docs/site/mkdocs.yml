@@ -74,6 +74,7 @@ nav:
           - docs/guides/deploy.md
           - docs/guides/services.md
           - docs/guides/jobs.md
+          - docs/guides/tasks.md
           - docs/guides/firmware.md
   - Reference:
       - docs/reference/README.md
@@ -172,5 +173,6 @@ nav:
           - docs/decisions/0014-python-through-the-stable-abi.md
           - docs/decisions/0015-layout.md
           - docs/decisions/0016-one-library-for-each-format.md
+          - docs/decisions/0017-jobs-are-actors.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

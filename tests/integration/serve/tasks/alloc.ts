@@ -1,0 +1,3 @@
+export function alloc(size: i32): usize {
+  return heap.alloc(size);
+}
