@@ -240,14 +240,40 @@ starling_optional_part(starling_actors STARLING_JOBS
     jobs/scheduler/results.cpp
     jobs/scheduler/scheduler.cpp
     jobs/scheduler/sessions.cpp
+    jobs/simulation/simulated_jobs.cpp
+    jobs/simulation/simulation_options.cpp
     jobs/worker/assigned_task.cpp
     jobs/worker/result_outbox.cpp
     jobs/worker/runtime/connection_log.cpp
     jobs/worker/shard_queue.cpp
     jobs/worker/worker.cpp
   SHELLS
+    jobs/dispatcher/change_log.cpp
+    jobs/dispatcher/client_requests.cpp
+    jobs/dispatcher/dispatcher.cpp
+    jobs/dispatcher/dispatcher_actor.cpp
+    jobs/dispatcher/job_service_driver.cpp
+    jobs/dispatcher/job_views.cpp
+    jobs/dispatcher/open_jobs.cpp
+    jobs/dispatcher/polling_workers.cpp
+    jobs/dispatcher/receipts.cpp
+    jobs/dispatcher/result_intake.cpp
     jobs/sandbox/cell_driver.cpp
     jobs/sandbox/sandbox_driver.cpp
+    jobs/simulation/job_simulation_driver.cpp
+    jobs/simulation/simulated_cluster_driver.cpp
+    jobs/simulation/virtual_agenda_driver.cpp
+    jobs/store/commit_queue.cpp
+    jobs/store/content_table.cpp
+    jobs/store/database_driver.cpp
+    jobs/store/disk_space_driver.cpp
+    jobs/store/job_queries.cpp
+    jobs/store/job_store_driver.cpp
+    jobs/store/job_table.cpp
+    jobs/store/log_sync_driver.cpp
+    jobs/store/pointer_table.cpp
+    jobs/store/schema.cpp
+    jobs/store/worker_rows.cpp
     jobs/worker/runtime/command_runner_driver.cpp
     jobs/worker/runtime/local_workers_driver.cpp
     jobs/worker/runtime/machine_load_driver.cpp
@@ -257,7 +283,7 @@ starling_optional_part(starling_actors STARLING_JOBS
     jobs/worker/sandbox_actor.cpp
     jobs/worker/worker_actor.cpp
     ${wabt_sources}
-  SHELL_DEPENDS wabt)
+  SHELL_DEPENDS sqlite3 wabt)
 if(STARLING_JOBS AND STARLING_SHELLS)
   include(jobs/sandbox/runtime.cmake)
 endif()

@@ -90,8 +90,6 @@ TESTED_AT = {
     "deploy/config/keys/radio.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/config/keys/swarm.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/library/extension/extension.cpp": "tests/deploy/library/extension/extensions_test.cpp",
-    **{f"deploy/jobs/queue/{unit}.cpp": "tests/deploy/jobs/queue/job_queue_test.cpp"
-       for unit in ("content_store", "queue_views", "queue_workers")},
     **{f"deploy/{unit}.cpp": "tests/integration/serve/site_test.py"
        for unit in ("server/api/posted_job", "server/live/live_page", "server/api/web_json")},
     "actors/jobs/format/result_check.cpp": "tests/integration/serve/jobs_test.py",

@@ -1,0 +1,164 @@
+#include "actors/jobs/store/database_driver.hpp"
+
+#include <algorithm>
+#include <cerrno>
+
+#include <sqlite3.h>
+
+namespace starling::actors {
+
+namespace {
+
+/// SQLite reports a full disk as an I/O error when a file cannot be created, grown or synced.
+bool is_out_of_space(sqlite3* connection, int code) {
+  if (code == SQLITE_FULL || sqlite3_extended_errcode(connection) == SQLITE_IOERR_SHMSIZE)
+    return true;
+  const int cause = sqlite3_system_errno(connection);
+  return (code == SQLITE_IOERR || code == SQLITE_CANTOPEN) &&
+         (cause == ENOSPC || cause == EDQUOT || cause == EFBIG);
+}
+
+void check_sqlite(sqlite3* connection, int code) {
+  if (code == SQLITE_OK) return;
+  if (is_out_of_space(connection, code))
+    throw job_error(job_fault::store_full, "the disk of the job store is full");
+  if (code == SQLITE_BUSY || code == SQLITE_LOCKED || code == SQLITE_PROTOCOL)
+    throw job_error(job_fault::busy, "another program has locked the job store; try again later");
+  throw job_error(job_fault::failed,
+                  std::string("the job store has failed: ") + sqlite3_errmsg(connection));
+}
+
+/// SQLite would bind a null pointer as NULL.
+const char* data_or_empty(std::string_view bytes) {
+  return bytes.empty() ? "" : bytes.data();
+}
+
+}  // namespace
+
+sql_statement::~sql_statement() {
+  sqlite3_reset(prepared_);
+}
+
+void sql_statement::bind_integer(std::int64_t number) {
+  sqlite3_bind_int64(prepared_, ++bound_, number);
+}
+
+void sql_statement::bind(double number) {
+  sqlite3_bind_double(prepared_, ++bound_, number);
+}
+
+void sql_statement::bind(std::string_view text) {
+  sqlite3_bind_text64(prepared_, ++bound_, data_or_empty(text), text.size(), SQLITE_STATIC,
+                      SQLITE_UTF8);
+}
+
+void sql_statement::bind(sql_blob blob) {
+  sqlite3_bind_blob64(prepared_, ++bound_, data_or_empty(blob.bytes), blob.bytes.size(),
+                      SQLITE_STATIC);
+}
+
+bool sql_statement::next() {
+  column_ = 0;
+  const int code = sqlite3_step(prepared_);
+  if (code != SQLITE_ROW && code != SQLITE_DONE) check_sqlite(sqlite3_db_handle(prepared_), code);
+  return code == SQLITE_ROW;
+}
+
+std::int64_t sql_statement::read_integer() {
+  return sqlite3_column_int64(prepared_, column_++);
+}
+
+void sql_statement::read(double& into) {
+  into = sqlite3_column_double(prepared_, column_++);
+}
+
+void sql_statement::read(std::string& into) {
+  const auto* bytes = static_cast<const char*>(sqlite3_column_blob(prepared_, column_));
+  into.assign(bytes, bytes + sqlite3_column_bytes(prepared_, column_));
+  ++column_;
+}
+
+database::database(const std::filesystem::path& file) : connection_(nullptr, sqlite3_close) {
+  sqlite3* opened = nullptr;
+  const int code =
+      sqlite3_open_v2(file.empty() ? ":memory:" : absolute(file).c_str(), &opened,
+                      SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX, nullptr);
+  connection_.reset(opened);
+  check_sqlite(opened, code);
+  sqlite3_busy_timeout(opened, static_cast<int>(lock_wait_max.count()));
+  script(
+      "PRAGMA synchronous = NORMAL; PRAGMA foreign_keys = ON; PRAGMA temp_store = MEMORY; "
+      "PRAGMA secure_delete = OFF");
+}
+
+void database::stop_waiting_for_locks() {
+  sqlite3_busy_timeout(connection_.get(), 0);
+}
+
+sqlite3_stmt* database::prepare(const char* sql) {
+  if (const auto known = prepared_.find(sql); known != prepared_.end()) return known->second.get();
+  sqlite3_stmt* made = nullptr;
+  check_sqlite(connection_.get(), sqlite3_prepare_v3(connection_.get(), sql, -1,
+                                                     SQLITE_PREPARE_PERSISTENT, &made, nullptr));
+  prepared_.try_emplace(sql, made, sqlite3_finalize);
+  return made;
+}
+
+std::int64_t database::changed_rows() const {
+  return sqlite3_changes(connection_.get());
+}
+
+std::int64_t database::total_changes() const {
+  return sqlite3_total_changes64(connection_.get());
+}
+
+void database::script(const std::string& sql) {
+  check_sqlite(connection_.get(),
+               sqlite3_exec(connection_.get(), sql.c_str(), nullptr, nullptr, nullptr));
+}
+
+void database::transaction(const std::function<void()>& work) {
+  execute("BEGIN IMMEDIATE");
+  try {
+    work();
+    execute("COMMIT");
+  } catch (...) {
+    // This fails where SQLite has already rolled back, as it does on a full disk.
+    sqlite3_exec(connection_.get(), "ROLLBACK", nullptr, nullptr, nullptr);
+    throw;
+  }
+}
+
+std::string database::read_blob(const char* table, const char* column, std::int64_t row_id,
+                                std::uint64_t first, std::uint64_t size) {
+  sqlite3_blob* opened = nullptr;
+  check_sqlite(connection_.get(),
+               sqlite3_blob_open(connection_.get(), "main", table, column, row_id, 0, &opened));
+  const std::unique_ptr<sqlite3_blob, int (*)(sqlite3_blob*)> blob(opened, sqlite3_blob_close);
+  const auto whole = static_cast<std::uint64_t>(sqlite3_blob_bytes(blob.get()));
+  first = std::min(first, whole);
+  std::string bytes(std::min(size, whole - first), '\0');
+  check_sqlite(connection_.get(),
+               sqlite3_blob_read(blob.get(), bytes.data(), static_cast<int>(bytes.size()),
+                                 static_cast<int>(first)));
+  return bytes;
+}
+
+void database::limit_log(std::uint64_t bytes_max) {
+  const auto page_bytes = static_cast<std::uint64_t>(number("PRAGMA page_size"));
+  sqlite3_wal_autocheckpoint(connection_.get(), static_cast<int>(bytes_max / page_bytes));
+  // A log that is a little longer than the limit keeps its blocks, and is overwritten in place.
+  script("PRAGMA journal_size_limit = " + std::to_string(bytes_max + bytes_max / 4));
+}
+
+void database::checkpoint() {
+  sqlite3_wal_checkpoint_v2(connection_.get(), nullptr, SQLITE_CHECKPOINT_PASSIVE, nullptr,
+                            nullptr);
+}
+
+void database::truncate_log() {
+  sqlite3_wal_checkpoint_v2(connection_.get(), nullptr, SQLITE_CHECKPOINT_TRUNCATE, nullptr,
+                            nullptr);
+}
+
+}  // namespace starling::actors

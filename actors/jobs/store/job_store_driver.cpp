@@ -1,0 +1,187 @@
+#include "actors/jobs/store/job_store_driver.hpp"
+
+#include <cerrno>
+#include <system_error>
+#include <utility>
+
+#include "actors/jobs/store/log_sync_driver.hpp"
+#include "actors/jobs/store/schema.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+/// The pages that even the smallest transaction writes to the log.
+constexpr std::int64_t transaction_bytes_min = 64 << 10;
+/// Deleting a job or moving a page writes about this much to the log.
+constexpr std::int64_t log_bytes_per_deletion = 16 << 10;
+/// One call of `maintain` deletes at most this many jobs, so that requests are not held up.
+constexpr std::int64_t swept_jobs_max = 1024;
+
+job_error disk_is_full() {
+  return {job_fault::store_full, "the disk of the job store is full"};
+}
+
+database open_job_database(const std::filesystem::path& file) {
+  database sql(file);
+  prepare_schema(sql);
+  sql.stop_waiting_for_locks();
+  return sql;
+}
+
+/// Even reading needs room, for SQLite's index of the log.
+database open_on_full_disk(const std::filesystem::path& file, std::optional<disk_space>& disk) {
+  try {
+    return open_job_database(file);
+  } catch (const job_error& error) {
+    if (error.fault != job_fault::store_full || !disk || !disk->release_reserve()) throw;
+  }
+  return open_job_database(file);
+}
+
+}  // namespace
+
+job_store::job_store(const job_store_options& options) try
+    : keep_(options.keep),
+      disk_(options.file.empty() ? std::nullopt : std::optional(disk_space(options.file))),
+      sql_(open_on_full_disk(options.file, disk_)),
+      content_(sql_, options.content_bytes_max),
+      pointers_(sql_, content_),
+      jobs_(sql_, content_, options.open_jobs_max),
+      page_bytes_(sql_.number("PRAGMA page_size")) {
+  if (!disk_) return;
+  sql_.limit_log(static_cast<std::uint64_t>(disk_->log_limit()));
+  log_sync_ = std::make_unique<log_sync>(options.file);
+  log_sync_->committed();  // A server that was killed may have left commits unsynced.
+  check_health();
+} catch (const job_error& error) {
+  throw job_error(error.fault, options.file.string() + ": " + error.what());
+}
+
+job_store::~job_store() = default;
+
+void job_store::write(write_kind kind, std::uint64_t bytes, const std::function<void()>& work) {
+  if (kind != write_kind::deletion && !make_room(kind, bytes)) {
+    check_health();
+    throw disk_is_full();
+  }
+  commit(kind, work);
+}
+
+void job_store::commit(write_kind kind, const std::function<void()>& work) {
+  const auto changes_before = sql_.total_changes();
+  try {
+    sql_.transaction(work);
+  } catch (const job_error& error) {
+    if (error.fault == job_fault::busy) problem_ = error;
+    if (error.fault != job_fault::store_full || kind == write_kind::admission) throw;
+    sql_.truncate_log();
+    release_reserve();
+    sql_.transaction(work);
+  }
+  if (problem_ && problem_->fault == job_fault::busy) problem_.reset();
+  if (log_sync_ && sql_.total_changes() != changes_before) log_sync_->committed();
+}
+
+std::string job_store::read_content(const std::string& hash) {
+  auto bytes = content_.read(hash);
+  read_since_maintenance_.insert(hash);
+  return bytes;
+}
+
+bool job_store::maintain(std::int64_t now) {
+  try {
+    const bool has_more = sweep(now);
+    commit(write_kind::deletion, [&] {
+      for (const auto& hash : read_since_maintenance_) content_.touch(hash, now);
+    });
+    read_since_maintenance_.clear();
+    // Some free pages stay, for the jobs that come next.
+    shrink(sql_.number("PRAGMA page_count") / 4);
+    check_health();
+    return has_more;
+  } catch (const job_error& error) {
+    problem_ = error;
+    return false;
+  }
+}
+
+bool job_store::sweep(std::int64_t now) {
+  const auto batch = disk_ ? disk_->log_limit() / log_bytes_per_deletion : swept_jobs_max;
+  for (std::int64_t total = 0; total < swept_jobs_max; total += batch) {
+    std::int64_t swept = 0;
+    commit(write_kind::deletion, [&] { swept = jobs_.sweep(now - keep_.count(), batch); });
+    if (swept < batch) return false;
+  }
+  return true;
+}
+
+void job_store::check_health() {
+  problem_.reset();
+  if (!disk_) return;
+  try {
+    if (!make_room(write_kind::admission, small_job_bytes)) throw disk_is_full();
+    if (disk_->reserve_held() == 0) {
+      disk_->hold_reserve();
+      sql_.limit_log(static_cast<std::uint64_t>(disk_->log_limit()));
+    }
+    if (const int error = log_sync_->error(); error != 0) {
+      throw job_error(error == ENOSPC ? job_fault::store_full : job_fault::failed,
+                      "the job store cannot be synced: " + std::generic_category().message(error));
+    }
+  } catch (const job_error& error) {
+    problem_ = error;
+  }
+}
+
+std::int64_t job_store::shortfall(write_kind kind, std::uint64_t bytes) {
+  // Everything is written twice: to the log, and then to the file.
+  auto needed = 2 * static_cast<std::int64_t>(bytes) + transaction_bytes_min;
+  if (kind == write_kind::admission) needed += queries().open_jobs() * open_job_bytes;
+  return needed - disk_->room(kind, sql_.number("PRAGMA page_count") * page_bytes_);
+}
+
+bool job_store::make_room(write_kind kind, std::uint64_t bytes) {
+  if (!disk_ || shortfall(kind, bytes) <= 0) return true;
+  compact();
+  const auto reserve = kind == write_kind::progress ? disk_->reserve_held() : 0;
+  for (auto missing = shortfall(kind, bytes); missing > 0;) {
+    // Nothing is given up for a write that cannot fit anyway.
+    const auto evictable = content_.evictable_bytes();
+    if (missing > evictable + reserve) return false;
+    if (evictable == 0) return release_reserve() && shortfall(kind, bytes) <= 0;
+    commit(write_kind::deletion, [&] { content_.evict(missing); });
+    compact();
+    // Beside a reader of an older state, no space comes back yet.
+    const auto before = std::exchange(missing, shortfall(kind, bytes));
+    if (missing >= before) return reserve > 0 && release_reserve() && shortfall(kind, bytes) <= 0;
+  }
+  return true;
+}
+
+void job_store::shrink(std::int64_t free_pages_max) {
+  const auto batch =
+      (disk_ ? disk_->log_limit() : disk_space::log_bytes_max) / log_bytes_per_deletion;
+  const auto step = "PRAGMA incremental_vacuum(" + std::to_string(batch) + ')';
+  for (auto free_pages = sql_.number("PRAGMA freelist_count"); free_pages > free_pages_max;) {
+    commit(write_kind::deletion, [&] { sql_.script(step); });
+    if (log_sync_) log_sync_->committed();
+    // A copy that another program has made may not allow it.
+    const auto before = std::exchange(free_pages, sql_.number("PRAGMA freelist_count"));
+    if (free_pages >= before) return;
+  }
+}
+
+void job_store::compact() {
+  sql_.truncate_log();
+  shrink(0);
+  sql_.truncate_log();
+}
+
+bool job_store::release_reserve() {
+  if (!disk_ || !disk_->release_reserve()) return false;
+  sql_.limit_log(static_cast<std::uint64_t>(disk_->log_limit()));
+  return true;
+}
+
+}  // namespace starling::actors
