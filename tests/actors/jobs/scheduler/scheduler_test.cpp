@@ -160,7 +160,9 @@ TEST_CASE_FIXTURE(scheduler_fixture,
   for (std::size_t before = 1; std::exchange(before, store.open.size()) != store.open.size();) {
     for (int i = 0; i < 10'000; ++i) {
       const auto name = std::to_string(i);
-      while (i % 10 != 0 && holds(name) > 0) finish(name);
+      if (i % 10 == 0) continue;
+      report(name);
+      while (holds(name) > 0) finish(name);
     }
   }
   CHECK(store.finished.size() == 100'000);
