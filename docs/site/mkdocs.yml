@@ -75,6 +75,7 @@ nav:
           - docs/guides/services.md
           - docs/guides/jobs.md
           - docs/guides/tasks.md
+          - docs/guides/peers.md
           - docs/guides/firmware.md
   - Reference:
       - docs/reference/README.md
@@ -145,11 +146,13 @@ nav:
       - docs/protocols/envelope.md
       - docs/protocols/sealed-file.md
       - docs/protocols/links.md
+      - docs/protocols/http-channels.md
       - docs/protocols/nat.md
       - docs/protocols/hosts.md
       - docs/protocols/membership.md
       - docs/protocols/vote.md
       - docs/protocols/calls.md
+      - docs/protocols/peers.md
       - docs/protocols/jobs.md
       - docs/protocols/radio.md
   - Development:
