@@ -31,6 +31,7 @@ starling_library(transports
     ip/io_thread_driver.cpp
     ip/tcp_driver.cpp
     ip/tcp_dial_driver.cpp
+    ip/tls_stream_driver.cpp
     ip/udp_driver.cpp
     ip/udp_host_driver.cpp
     ip/udp_port_driver.cpp

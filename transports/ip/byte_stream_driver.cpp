@@ -1,12 +1,12 @@
 #include "transports/ip/byte_stream_driver.hpp"
 
 #include <boost/asio/ssl/context.hpp>
-#include <boost/asio/ssl/host_name_verification.hpp>
 #include <boost/beast/core/tcp_stream.hpp>
-#include <boost/beast/ssl/ssl_stream.hpp>
-#include <boost/beast/websocket/ssl.hpp>
+#include <boost/beast/websocket/teardown.hpp>
 
 #include <chrono>
+
+#include "transports/ip/tls_stream_driver.hpp"
 
 namespace starling::transports {
 
@@ -87,33 +87,27 @@ class byte_stream::plain_layer final : public layer {
 class byte_stream::tls_layer final : public layer {
  public:
   tls_layer(tcp::socket socket, std::shared_ptr<tls_context> context)
-      : context_(std::move(context)), stream_(std::move(socket), context_->real) {}
-  beast::tcp_stream& tcp() override { return stream_.next_layer(); }
+      : context_(std::move(context)),
+        stream_(std::make_shared<tls_stream>(std::move(socket), context_->real.native_handle())) {}
+  /// A write of OpenSSL's own may be pending, and keeps the stream alive.
+  ~tls_layer() override { stream_->tcp().close(); }
+  beast::tcp_stream& tcp() override { return stream_->tcp(); }
   void read(asio::mutable_buffer into, count_callback done) override {
-    stream_.async_read_some(into, std::move(done));
+    stream_->read(into, std::move(done));
   }
   void write(const pieces& from, count_callback done) override {
-    stream_.async_write_some(from, std::move(done));
+    stream_->write(from, std::move(done));
   }
   void shake_hands(const std::string& server, callback done) override {
-    if (server.empty()) {
-      return stream_.async_handshake(asio::ssl::stream_base::server, std::move(done));
-    }
-    error_code ignored;
-    stream_.set_verify_callback(asio::ssl::host_name_verification(server), ignored);
-    error_code name;
-    asio::ip::make_address(server, name);
-    // RFC 6066, 3: the server is told the name that it is looked for by, and never an address.
-    if (name) SSL_set_tlsext_host_name(stream_.native_handle(), server.c_str());
-    stream_.async_handshake(asio::ssl::stream_base::client, std::move(done));
+    stream_->handshake(server, std::move(done));
   }
   void shut_down(beast::role_type /*role*/, callback done) override {
-    stream_.async_shutdown(std::move(done));
+    stream_->shutdown(std::move(done));
   }
 
  private:
   std::shared_ptr<tls_context> context_;
-  beast::ssl_stream<beast::tcp_stream> stream_;
+  std::shared_ptr<tls_stream> stream_;
 };
 
 byte_stream::byte_stream(tcp::socket socket, const std::shared_ptr<tls_context>& tls) {

@@ -23,11 +23,19 @@ void ws_session::start(std::unique_ptr<ws_stream> stream) {
   stream_->binary(true);
   stream_->auto_fragment(false);
   stream_->read_message_max(traits().frame_max.value);
-  stream_->control_callback([this](boost::beast::websocket::frame_type, auto) { heard_ = now(); });
+  stream_->control_callback([this](auto kind, auto /*payload*/) { on_control_frame(kind); });
   heard_ = now();
   say_opened();
   beat();
   carry_out(take_wishes() | to_send | to_resume);
+}
+
+void ws_session::on_control_frame(boost::beast::websocket::frame_type kind) {
+  heard_ = now();
+  if (kind != boost::beast::websocket::frame_type::close || !goodbye_said_) return;
+  // Both sides have closed. Beast 1.74 would now deadlock: its read waits for the lock that its
+  // close holds, and the other way round.
+  boost::asio::post(executor_, [me = self()] { me->end(me->goodbye_reason_); });
 }
 
 void ws_session::carry_out(unsigned wishes) {
@@ -137,8 +145,8 @@ void ws_session::begin_to_close() {
 void ws_session::say_goodbye(close_reason reason, std::string why) {
   if (goodbye_said_) return;
   goodbye_said_ = true;
-  stream_->async_close(
-      reason, [me = self(), why = std::move(why)](error_code) mutable { me->end(std::move(why)); });
+  goodbye_reason_ = std::move(why);
+  stream_->async_close(reason, [me = self()](error_code) { me->end(me->goodbye_reason_); });
 }
 
 /// Whether nothing at all has come for too long. On a slow link one message may take longer.

@@ -48,6 +48,7 @@ class ws_session final : public session {
     boost::asio::post(executor_, [me = self()] { me->carry_out(me->take_wishes()); });
   }
   void carry_out(unsigned wishes);
+  void on_control_frame(boost::beast::websocket::frame_type kind);
   void read();
   void take(error_code error);
   void write();
@@ -67,6 +68,7 @@ class ws_session final : public session {
   boost::asio::steady_timer timer_;  ///< Of the handshake and of the close.
   boost::asio::steady_timer pulse_;
   std::vector<std::byte> incoming_;
+  std::string goodbye_reason_;  ///< For `end`.
   messages::time_point heard_{};
   bool reading_ = false;
   bool writing_ = false;

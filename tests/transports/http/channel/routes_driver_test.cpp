@@ -281,3 +281,29 @@ TEST_CASE("requests and upgrades are forwarded, and an unreachable server gives 
   CHECK_FALSE(client->closed.take().empty());
   CHECK(dial_once(front.dialing())->failure.value().status == 503);
 }
+
+TEST_CASE("both ends may close at the same time without waiting for each other") {
+  in_both_ways([](bool websocket) {
+    channel_site site;
+    channel_route_options route;
+    route.channel.linger_max = route.channel.silence_max = 1h;
+    site.serve(site.routes(route));
+    auto options = site.dialing(websocket);
+    options.channel = route.channel;
+    for (int i = 0; i < 200; ++i) {
+      const std::array ends{dial_once(options), site.accepted.take()};
+      for (const auto& end : ends) end->send("bye");
+      for (const auto& end : ends) end->open->close();
+      for (const auto& end : ends) CHECK(end->closed.take() == "");
+    }
+  });
+}
+
+TEST_CASE("a trusted certificate for another address is rejected") {
+  const auto files = starling::conformance::make_certificates("http_channel_address");
+  channel_site site({"127.0.0.2:0", 10, {}, https_server_context(files.certificate, files.key)});
+  site.serve(site.routes());
+  const auto url = "https://127.0.0.2:" + std::to_string(site.server->port());
+  CHECK_THROWS_WITH(http_client(url, files.authority).send({"GET", "/"}),
+                    doctest::Contains("certificate verify failed"));
+}
