@@ -66,7 +66,7 @@ class memory_link_actor : public memory_link_ends_handle::base {
 
   behavior_type make_behavior() override {
     start_ = clock().now();
-    for (const std::uint32_t end : {0U, 1U}) attach(end);
+    for (const std::uint32_t end : {0U, 1U}) open_end(end);
     return {
         [this](cut_link) { cut(); },
         [this](memory_link_frame& frame) { carry(frame); },
@@ -80,7 +80,7 @@ class memory_link_actor : public memory_link_ends_handle::base {
   }
 
  private:
-  void attach(std::uint32_t end) {
+  void open_end(std::uint32_t end) {
     if (transports::emulates(options_.emulate)) {
       lines_[end].emplace(options_.emulate, messages::substream(options_.seed, "memory link", end));
     }

@@ -47,7 +47,7 @@ class peer_actor : public timed_peer_handle::base {
 
   behavior_type make_behavior() override {
     return {
-        [this](attach_link& link) { attach(link); },
+        [this](attach_link& link) { open_link(link); },
         [this](link_frame& frame) {
           carry_out(core_.receive(frame.session, std::move(frame.bytes), now()));
         },
@@ -76,7 +76,7 @@ class peer_actor : public timed_peer_handle::base {
             std::chrono::floor<std::chrono::microseconds>(std::chrono::system_clock::now())};
   }
 
-  void attach(attach_link& link) {
+  void open_link(attach_link& link) {
     if (!sinks_.emplace(link.session, link.sink).second) {
       const auto number = std::to_string(link.session.value);
       return link.sink->close({close_reason::protocol_error, "session " + number + " is in use"});

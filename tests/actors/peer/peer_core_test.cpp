@@ -168,6 +168,22 @@ TEST_CASE("replacing the bans closes the sessions of those added and admits thos
   CHECK(network.statistics(1).sessions == 1);
 }
 
+TEST_CASE("with a full ban list a peer is still disconnected, and the user is warned") {
+  peer_core core(options_of(1));
+  scripted_peer liar(core, {1}, 2);
+  liar.join();
+  replace_bans full;
+  messages::random_source random(1);
+  while (full.bans.size() < peer_bans_max) {
+    full.bans[*messages::peer_id::from(support::noise(messages::peer_id::size, random))];
+  }
+  liar.take(core.step(std::move(full), time_at({})));
+  liar.inject(liar.seal_with_bad_signature(id_of(2)));
+  CHECK(events_in<peer_banned>(liar.events).empty());
+  CHECK(events_in<peer_left>(liar.events).size() == 1);
+  CHECK(events_in<peer_warning>(liar.events).at(0).text.ends_with("100000 peers already are"));
+}
+
 TEST_CASE("sessions and strangers' handshakes are limited, and a closed one makes room") {
   auto options = options_of(1);
   options.sessions_max = options.handshakes_max = 1;
