@@ -109,7 +109,8 @@ void complete(job& what) {
   job_needs(what.instructions > 0, "instructions: 1 or more");
   job_needs(what.memory_mb >= 1 && what.memory_mb <= 2048, "memory_mb: 1 … 2048");
   job_needs(what.redundancy >= 1 && what.redundancy <= 9, "redundancy: 1 … 9");
-  job_needs(as_text(described(what)).size() <= 65'536, "its names and words have at most 64 KiB");
+  job_needs(as_text(described(what)).size() <= job_description_bytes_max,
+            "its names and words have at most 64 KiB");
   for (const auto& file : what.files)
     job_needs(is_inner_path(file.first), "files: '" + file.first + "' is no path inside a folder");
   if (!what.command.empty()) {

@@ -3,12 +3,12 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/jobs/format/job_json.hpp"
 #include "actors/jobs/worker/runtime/task_runner_driver.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/jobs/task_flags.hpp"
 #include "deploy/cli/process/end_signals.hpp"
 #include "deploy/fleet/schedulers/manifests.hpp"
-#include "deploy/jobs/job_json.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "messages/types/text_bytes.hpp"
 
@@ -26,8 +26,8 @@ struct batch_arguments : task_flags {
 
 int run_shard(const batch_arguments& a) {
   auto what = a.read();
-  complete(what);
-  const auto each = item_bytes(what, what.input.size());
+  actors::complete(what);
+  const auto each = actors::item_bytes(what, what.input.size());
   if (a.shard >= a.shards) return refuse("--shard: they count from 0 to --shards less one");
   if (each == 0 && a.shards > 1) return refuse("--shards: bytes are cut by --record-bytes");
   const auto border = [&](std::size_t shard) {
@@ -53,7 +53,7 @@ int run_shard(const batch_arguments& a) {
                   exit_failed);
   std::cerr << computed.engine << ": " << grouped(outcome.instructions) << " instructions, "
             << grouped(outcome.peak_memory_bytes) << " bytes\n";
-  std::cout << (what.sums ? std::to_string(sum_in(outcome.output)) + '\n' : outcome.output);
+  std::cout << (what.sums ? std::to_string(actors::sum_in(outcome.output)) + '\n' : outcome.output);
   return std::cout.flush() ? exit_success : exit_failed;
 }
 
@@ -61,7 +61,7 @@ std::string batch_script(const batch_arguments& a) {
   if (a.wasm == "-" || a.dataset == "-" || a.input == "-")
     throw CLI::ValidationError("a script names files, not stdin");
   auto what = a.read();
-  complete(what);
+  actors::complete(what);
   batch_task task{{"starling", "job", "run"}, a.shards, what.memory_mb, what.seconds};
   const auto add = [&](const std::string& flag, const std::string& value) {
     if (!value.empty()) task.command.push_back("--" + flag + '=' + value);

@@ -3,20 +3,22 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/jobs/format/job_json.hpp"
 #include "actors/jobs/format/result_check.hpp"
+#include "deploy/cli/jobs/command_files.hpp"
+#include "deploy/cli/jobs/job_list_command.hpp"
+#include "deploy/cli/jobs/simulate_command.hpp"
 #include "deploy/cli/jobs/task_flags.hpp"
-#include "deploy/jobs/job_json.hpp"
+#include "deploy/cli/jobs/worker_admission_commands.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/server/api/stamps_driver.hpp"
 #include "deploy/server/api/web_client_driver.hpp"
+#include "deploy/server/api/web_json.hpp"
 
 namespace starling::deploy {
 
 namespace {
-
-/// What the server takes in one request.
-constexpr std::size_t content_mebibytes_max = 51;
 
 struct job_arguments : task_flags {
   job_server server;
@@ -24,12 +26,13 @@ struct job_arguments : task_flags {
   std::vector<std::string> files;
   std::string folder, name, key;
   bool wait = false;
+  job_list_flags list;
 };
 
 /// What a command has written goes into a folder, and what it has printed is printed.
 void fetch_files(job_client& client, const web_json& files, const std::filesystem::path& folder) {
   for (const auto& [name, hash] : files.items()) {
-    if (!is_inner_path(name))
+    if (!actors::is_inner_path(name))
       throw std::runtime_error("the worker names a file outside of its folder");
     const auto bytes = client.get(hash);
     if (name == "stdout.txt") std::cout << bytes;
@@ -41,28 +44,27 @@ void fetch_files(job_client& client, const web_json& files, const std::filesyste
 }
 
 void print_result(job_arguments& a, job_client& client) {
-  if (client.status(a.subject).status == "awaiting_telemetry")
-    std::cerr << "it waits for workers that can take it: starling worker\n";
+  client.on_notice([](const std::string& text) { std::cerr << printable(text) << '\n'; });
   const auto state = client.result(a.subject);
-  if (state.status != "completed")
-    throw std::runtime_error("the job has " + (state.error.empty()
-                                                   ? "been cancelled"
-                                                   : "failed: " + printable(state.error)));
-  const auto task = job_from(parse_object(state.json).at("task"));
+  if (state.status == "cancelled") throw std::runtime_error("the job has been cancelled");
+  if (state.status != "completed") {
+    constexpr std::string_view unspecific = "failed: ";
+    const auto cause =
+        state.error.substr(state.error.starts_with(unspecific) ? unspecific.size() : 0);
+    throw std::runtime_error("the job has failed: " + printable(cause));
+  }
+  const auto task = actors::job_from(parse_object(state.json).at("task"));
   if (!task.command.empty())
     return fetch_files(client, parse_object(state.output),
-                       a.folder.empty() ? "runs/" + a.subject : a.folder);
+                       a.folder.empty() ? "runs/" + state.id : a.folder);
   std::cout << (task.sums ? std::to_string(state.total_sum) + '\n' : state.output);
 }
 
 void submit_job(job_arguments& a, job_client& client) {
   auto what = a.read();
-  for (std::size_t i = 1; i < what.command.size(); ++i) {
-    if (std::error_code none;
-        is_inner_path(what.command[i]) && std::filesystem::is_regular_file(what.command[i], none))
-      a.files.push_back(what.command[i]);
-  }
-  for (const auto& file : a.files)
+  if (what.command.empty() && !a.files.empty())
+    throw CLI::ValidationError("--file", "only a command after `--` has files");
+  for (const auto& file : files_to_upload(what.command, a.files))
     what.files[file] = client.put(bytes_of_file(file, content_mebibytes_max));
   a.subject = client.submit(what);
   (a.wait ? std::cerr << "job " : std::cout) << a.subject << '\n';
@@ -85,7 +87,8 @@ void add_submit_flags(CLI::App& command, job_arguments& a) {
   command
       .add_option("COMMAND", a.what.command,
                   "A `run`, `sweep` or `evaluate` command line to run instead of a task, given "
-                  "after `--`. Files that it names within the current directory are uploaded")
+                  "after `--`. The files that it reads within the current directory are uploaded, "
+                  "including those that its swarm file names")
       ->type_name("");
   a.add_to(command);
   command
@@ -96,7 +99,7 @@ void add_submit_flags(CLI::App& command, job_arguments& a) {
       .add_option("--input-hash", a.what.input_hash,
                   "Hash of an input uploaded with `starling job put`")
       ->type_name("HASH");
-  command.add_option("--file", a.files, "Additional file to upload for `COMMAND`")
+  command.add_option("--file", a.files, "Additional file or directory to upload for `COMMAND`")
       ->allow_extra_args(false)
       ->type_name("FILE");
   command
@@ -134,12 +137,16 @@ void add_job(CLI::App& program, int& status) {
     });
   };
   const auto about = [&](CLI::App* command, const char* name = "ID",
-                         const char* what = "Job id printed by `starling job submit`") {
+                         const char* what =
+                             "Job id printed by `starling job submit`, or a unique prefix of it") {
     command->add_option(name, all->subject, what)->required()->type_name("");
     return command;
   };
   auto* submit = add("submit", "Submit a job and print its id", submit_job);
   add_submit_flags(*submit, *all);
+  add_list_flags(*add("list", "List the latest jobs, with the reason for each wait and failure",
+                      [](auto& a, auto& client) { print_job_list(client, a.list); }),
+                 all->list);
   about(add("status", "Print the status and receipts of a job as JSON",
             [](auto& a, auto& client) { std::cout << client.status(a.subject).json; }));
   auto* result = about(
@@ -164,7 +171,9 @@ void add_job(CLI::App& program, int& status) {
   about(add("get", "Download a stored file to stdout",
             [](auto& a, auto& client) { std::cout << client.get(a.subject); }),
         "HASH", "Hash of the file, or a pointer of the form `PEER/NAME`");
+  add_worker_admission_commands(jobs);
   add_batch_commands(jobs, status);
+  add_job_simulate(jobs);
 }
 
 void add_verify(CLI::App& program, int& /*status*/) {

@@ -8,11 +8,23 @@ namespace starling::deploy {
 std::string web_client::ask(http_request request) {
   if (!token_.empty()) request.fields["authorization"] = "Bearer " + token_;
   auto response = client_.send(std::move(request));
-  if (response.status < 300) return std::move(response.body);
+  if (response.status < 300) {
+    has_answered_ = true;
+    return std::move(response.body);
+  }
   const auto body = parse_object(response.body.starts_with('{') ? response.body : "{}");
-  const auto fallback = client_.address() + " answers " + std::to_string(response.status);
+  auto fallback = client_.address() + " answers " + std::to_string(response.status);
+  if (response.status == 413)
+    fallback += ": a proxy limits the size of requests (in nginx: client_max_body_size)";
   throw http_error(response.status, printable(body.value("error", "")),
                    printable(body.value("message", fallback)));
+}
+
+bool is_temporary(const std::exception& error) {
+  if (dynamic_cast<const transports::connection_error*>(&error) != nullptr) return true;
+  const auto* rejection = dynamic_cast<const http_error*>(&error);
+  return rejection != nullptr &&
+         (rejection->status == 429 || (rejection->status >= 502 && rejection->status <= 504));
 }
 
 }  // namespace starling::deploy

@@ -13,10 +13,16 @@ class web_client {
 
   /// Returns the body. Throws: http_error, with the server's reason; connection_error.
   std::string ask(transports::http_request request);
+  /// Whether any request has succeeded, which shows that the address and the token are right.
+  [[nodiscard]] bool has_answered() const { return has_answered_; }
 
  private:
   transports::http_client client_;
   std::string token_;
+  bool has_answered_ = false;
 };
+
+/// Whether `ask` has thrown this because the server, or its proxy, is down or busy.
+bool is_temporary(const std::exception& error);
 
 }  // namespace starling::deploy
