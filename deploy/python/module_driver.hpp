@@ -12,5 +12,7 @@ PyMethodDef* aggregation_functions();
 PyMethodDef* data_functions();
 PyMethodDef* model_functions();
 PyMethodDef* calls_functions();
+PyMethodDef* jobs_functions();
+PyMethodDef* peer_functions();
 
 }  // namespace starling::python

@@ -7,9 +7,12 @@
 from starling.aggregation import aggregate
 from starling.client import Client, NumPyClient
 from starling.data import Examples, load_data
+from starling.jobs import JobClient, JobFailed
 from starling.model import Model, load
+from starling.peers import Peer, PeerEvent, PeerHost
 from starling.result import Result, RunFailed
 from starling.swarm import Swarm, join
 
-__all__ = ["Client", "Examples", "Model", "NumPyClient", "Result", "RunFailed", "Swarm",
+__all__ = ["Client", "Examples", "JobClient", "JobFailed", "Model", "NumPyClient",
+           "Peer", "PeerEvent", "PeerHost", "Result", "RunFailed", "Swarm",
            "aggregate", "join", "load", "load_data"]
