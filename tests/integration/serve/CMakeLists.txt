@@ -7,7 +7,7 @@ add_test(NAME "serve: npm brings a browser's driver, linters and a compiler"
     dockerfile-utils@0.16.3 assemblyscript@0.27.31)
 set_tests_properties("serve: npm brings a browser's driver, linters and a compiler"
   PROPERTIES FIXTURES_SETUP npm TIMEOUT 600)
-foreach(part compiled http jobs site services)
+foreach(part client command_inputs compiled durability http jobs predict site services store)
   add_test(NAME "serve: ${part}"
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${part}_test.py $<TARGET_FILE:starling>)
   set_tests_properties("serve: ${part}" PROPERTIES FIXTURES_REQUIRED npm TIMEOUT 900 PROCESSORS 2)
@@ -15,3 +15,12 @@ endforeach()
 
 get_property(tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${tests} PROPERTIES LABELS serve)
+
+starling_script_test("toolchains: tasks built by real compilers give the result of Node"
+  toolchains_test.py $<TARGET_FILE:starling> GROUP toolchains TIMEOUT 900)
+set_tests_properties("toolchains: tasks built by real compilers give the result of Node"
+  PROPERTIES FIXTURES_REQUIRED npm)
+starling_script_test("toolchains: workers and clients work through real proxies"
+  proxy_test.py $<TARGET_FILE:starling> GROUP toolchains TIMEOUT 900)
+starling_script_test("toolchains: Schemathesis finds the server as its OpenAPI file describes it"
+  openapi_test.py $<TARGET_FILE:starling> GROUP toolchains TIMEOUT 900)
