@@ -40,10 +40,7 @@ void change_log::enqueue(group changes) {
                      .is_urgent = false,
                      .apply = [this, shared] { write(*shared); },
                      .committed = [this, shared] { on_committed(*shared); }};
-  for (const auto& change : shared->changes) {
-    queued.bytes += stored_bytes_of(change);
-    if (std::holds_alternative<job_change::finished>(change)) queued.is_urgent = true;
-  }
+  for (const auto& change : shared->changes) queued.bytes += stored_bytes_of(change);
   uncommitted_.insert(shared->first);
   state_.commits.push(std::move(queued), state_.now);
 }

@@ -10,8 +10,9 @@ namespace starling::actors {
 
 /// Queues the scheduler's changes for the store, and tells the scheduler how many are committed.
 ///
-/// The changes of one job are committed in order. They are retried until they succeed, and dropped
-/// if a client has ended the job in the meantime.
+/// The changes of one job are committed in order. They are not urgent, so that they can share the
+/// commit of a later request. They are retried until they succeed, and dropped if a client has
+/// ended the job in the meantime.
 class change_log {
  public:
   explicit change_log(dispatcher_state& state) : state_(state) {}

@@ -56,6 +56,8 @@ void client_requests::handle(job_request::status request) {
     }
     request.id = row.id;
   }
+  // The scheduler may have finished the job already.
+  if (state_.scheduler.find_job(request.id) == nullptr) state_.commits.hurry(state_.now);
   // Even without a wait it is answered after the next commit, so that it sees all before it.
   const waiter_key key{std::move(request.id), ++serial_};
   const auto deadline = state_.now + request.wait;
@@ -154,6 +156,11 @@ void client_requests::answer(const waiter_key& key) {
   const auto one = waiters_.extract(key);
   deadlines_.erase({one.mapped().deadline, one.key()});
   one.mapped().reply(report_of(one.key().first));
+}
+
+bool client_requests::is_awaited(const std::string& id) const {
+  const auto first = waiters_.lower_bound({id, 0});
+  return first != waiters_.end() && first->first.first == id;
 }
 
 void client_requests::job_closed(const std::string& id) {

@@ -25,6 +25,7 @@ class client_requests {
   void handle(job_request::put_pointer request);
   void handle(const job_request::read_pointer& request);
 
+  [[nodiscard]] bool is_awaited(const std::string& id) const;
   /// Answers those who wait for this job.
   void job_closed(const std::string& id);
   /// Answers those who wait no longer than this.

@@ -193,7 +193,12 @@ void dispatcher::commit_before_reading() {
 
 void dispatcher::carry_out_effects() {
   auto effects = state_.scheduler.take_effects();
+  const bool is_awaited = std::ranges::any_of(effects.changes, [this](const auto& change) {
+    const auto* end = std::get_if<job_change::finished>(&change);
+    return end != nullptr && clients_.is_awaited(end->id);
+  });
   changes_.append(std::move(effects.changes));
+  if (is_awaited) state_.commits.hurry(state_.now);
   for (auto& orders : effects.orders) send(std::move(orders));
   for (const auto& polled : effects.polled) pollers_.deliver(polled);
 }

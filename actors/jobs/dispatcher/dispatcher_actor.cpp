@@ -1,5 +1,6 @@
 #include "actors/jobs/dispatcher/dispatcher_actor.hpp"
 
+#include <exception>
 #include <set>
 
 #include <caf/actor_system.hpp>
@@ -35,6 +36,15 @@ class dispatcher_actor : public whole_dispatcher_handle::base {
     set_exit_handler([this](const caf::exit_msg& exit) {
       core_->close(clock().now());
       quit(exit.reason);
+    });
+    // All that was accepted is in the store. A process that went on without its dispatcher would
+    // answer nobody, and keep other servers from taking over.
+    set_exception_handler([](std::exception_ptr& bug) -> caf::error {
+      try {
+        std::rethrow_exception(bug);
+      } catch (...) {
+        std::terminate();  // It prints the exception.
+      }
     });
     flush_soon();
     return {[this](to_dispatcher& message) {

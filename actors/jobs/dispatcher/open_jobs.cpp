@@ -25,7 +25,14 @@ std::uint64_t largest_content(const job& what, const content_table& content) {
 }  // namespace
 
 job_record open_jobs::add(const job_row& row, const job& what) {
-  jobs_.emplace(row.id, entry{job_number{row.number}, what.input_hash, row.items * row.item_bytes});
+  entry added{job_number{row.number}, what.input_hash, row.items * row.item_bytes};
+  const auto bytes = row.task.size() + what.input.size();
+  if (what.input.size() == added.input_bytes && bytes <= messages::job_inline_bytes_max &&
+      cached_bytes_ + bytes <= cached_bytes_max) {
+    added.cached = {row.task, what.input};
+    cached_bytes_ += bytes;
+  }
+  jobs_.emplace(row.id, std::move(added));
   job_record record{.number = {row.number},
                     .id = row.id,
                     .task_hash = sha256(row.task),
@@ -55,6 +62,8 @@ scheduler_snapshot open_jobs::restore() {
 void open_jobs::erase(const std::string& id) {
   const auto job = jobs_.extract(id);
   if (!job) return;
+  if (const auto& cached = job.mapped().cached)
+    cached_bytes_ -= cached->task.size() + cached->input.size();
   for (const auto& slice : job.mapped().slice_hashes) slices_.erase({slice.second, id});
 }
 
@@ -65,8 +74,10 @@ std::optional<job_number> open_jobs::find(const std::string& id) const {
 }
 
 messages::shard_assignment open_jobs::assignment(const shard_order& order) {
-  messages::shard_assignment made{
-      .id = order.id, .task = store_.queries().task(order.job), .input = {order.input_bytes}};
+  const auto& cached = jobs_.at(order.id.job).cached;
+  messages::shard_assignment made{.id = order.id,
+                                  .task = cached ? cached->task : store_.queries().task(order.job),
+                                  .input = {order.input_bytes}};
   if (order.input_bytes > messages::job_inline_bytes_max) {
     made.input.hash = slice_hash(order);
   } else if (order.input_bytes > 0) {
@@ -77,8 +88,9 @@ messages::shard_assignment open_jobs::assignment(const shard_order& order) {
 }
 
 std::string open_jobs::input(const shard_order& order) const {
-  return store_.content().read(jobs_.at(order.id.job).input_hash, order.input_offset,
-                               order.input_bytes);
+  const auto& job = jobs_.at(order.id.job);
+  if (job.cached) return job.cached->input.substr(order.input_offset, order.input_bytes);
+  return store_.content().read(job.input_hash, order.input_offset, order.input_bytes);
 }
 
 std::string open_jobs::slice_hash(const shard_order& order) {

@@ -11,9 +11,13 @@
 namespace starling::actors {
 
 /// The jobs that the store has as unfinished, and the parts of their inputs that workers may fetch.
-/// Tasks and inputs stay in the store. Members throw its job_error.
+/// Tasks and inputs are read from the store, except for small ones of new jobs. Members throw the
+/// store's job_error.
 class open_jobs {
  public:
+  /// Of all tasks and inputs that are kept in memory.
+  static constexpr std::size_t cached_bytes_max = 16 << 20;
+
   explicit open_jobs(job_store& store) : store_(store) {}
 
   /// Returns what the scheduler needs to know. `what` is the job that `row.task` describes.
@@ -37,10 +41,15 @@ class open_jobs {
  private:
   using byte_range = std::pair<std::uint64_t, std::uint64_t>;  ///< Offset and size.
 
+  struct cached_job {
+    std::string task;
+    std::string input;
+  };
   struct entry {
     job_number number;
     std::string input_hash;
     std::uint64_t input_bytes = 0;
+    std::optional<cached_job> cached{};
     std::map<byte_range, std::string> slice_hashes{};
     std::vector<std::string> output_files{};
   };
@@ -49,6 +58,7 @@ class open_jobs {
 
   job_store& store_;
   std::map<std::string, entry> jobs_;
+  std::size_t cached_bytes_ = 0;
   /// By hash and job, because jobs may have equal slices.
   std::map<std::pair<std::string, std::string>, byte_range> slices_;
 };

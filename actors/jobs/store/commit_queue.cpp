@@ -25,6 +25,10 @@ void commit_queue::push(store_write write, messages::time_point now) {
   keep({std::move(write), now}, due);
 }
 
+void commit_queue::hurry(messages::time_point now) {
+  if (due_) due_ = std::min(*due_, now);
+}
+
 void commit_queue::keep(entry one, messages::time_point due) {
   bytes_ += one.write.bytes;
   due_ = std::min(due_.value_or(due), due);

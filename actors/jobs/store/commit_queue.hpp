@@ -38,6 +38,8 @@ class commit_queue {
   explicit commit_queue(job_store& store) : store_(store) {}
 
   void push(store_write write, messages::time_point now);
+  /// Makes the writes that are queued urgent.
+  void hurry(messages::time_point now);
   /// Tries all writes now, and calls back. Callbacks may push.
   void commit(messages::time_point now);
   /// Commits once more, and gives up the writes that can fail.

@@ -18,6 +18,9 @@ constexpr std::int64_t log_bytes_per_deletion = 16 << 10;
 /// One call of `maintain` deletes at most this many jobs, so that requests are not held up.
 constexpr std::int64_t swept_jobs_max = 1024;
 
+/// More than small writes can add between two calls of `maintain`.
+constexpr std::uint64_t ample_room_bytes = 512 << 20;
+
 job_error disk_is_full() {
   return {job_fault::store_full, "the disk of the job store is full"};
 }
@@ -61,7 +64,8 @@ job_store::job_store(const job_store_options& options) try
 job_store::~job_store() = default;
 
 void job_store::write(write_kind kind, std::uint64_t bytes, const std::function<void()>& work) {
-  if (kind != write_kind::deletion && !make_room(kind, bytes)) {
+  const bool fits = kind == write_kind::deletion || (has_ample_room_ && bytes <= small_job_bytes);
+  if (!fits && !make_room(kind, bytes)) {
     check_health();
     throw disk_is_full();
   }
@@ -74,6 +78,7 @@ void job_store::commit(write_kind kind, const std::function<void()>& work) {
     sql_.transaction(work);
   } catch (const job_error& error) {
     if (error.fault == job_fault::busy) problem_ = error;
+    if (error.fault == job_fault::store_full) has_ample_room_ = false;
     if (error.fault != job_fault::store_full || kind == write_kind::admission) throw;
     sql_.truncate_log();
     release_reserve();
@@ -120,6 +125,7 @@ void job_store::check_health() {
   problem_.reset();
   if (!disk_) return;
   try {
+    has_ample_room_ = shortfall(write_kind::admission, ample_room_bytes) <= 0;
     if (!make_room(write_kind::admission, small_job_bytes)) throw disk_is_full();
     if (disk_->reserve_held() == 0) {
       disk_->hold_reserve();

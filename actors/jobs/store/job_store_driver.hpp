@@ -79,6 +79,8 @@ class job_store {
   std::unique_ptr<log_sync> log_sync_;
   std::set<std::string> read_since_maintenance_;
   std::optional<job_error> problem_;
+  bool has_ample_room_ =
+      false;  ///< At the last check; small writes then need no check of their own.
 };
 
 }  // namespace starling::actors

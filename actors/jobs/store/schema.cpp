@@ -113,8 +113,10 @@ std::int64_t supported_version(database& sql) {
 }  // namespace
 
 void prepare_schema(database& sql) {
-  if (supported_version(sql) == job_store_version) return;
-  sql.script("PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL");
+  const bool is_current = supported_version(sql) == job_store_version;
+  if (!is_current) sql.script("PRAGMA auto_vacuum = INCREMENTAL");
+  sql.script("PRAGMA journal_mode = WAL");  // A restored backup may have another mode.
+  if (is_current) return;
   sql.transaction([&] {
     const auto version = supported_version(sql);  // Another process may have been quicker.
     if (version == job_store_version) return;

@@ -73,3 +73,12 @@ TEST_CASE_FIXTURE(dispatcher_on_virtual_time,
   restart();
   CHECK(status(id)["total_sum"] == 5);
 }
+
+TEST_CASE_FIXTURE(dispatcher_on_virtual_time,
+                  "the end of a job waits for another commit only until a client asks for it") {
+  report(1);
+  const auto id = submit();
+  answer(1, result_for(shard_of(1), sum_output(5), 1));
+  CHECK(database(file).number("SELECT count(finished) FROM jobs") == 0);
+  CHECK(ask<job_request::status, job_report>(id, 2s).value().status() == job_phase::completed);
+}

@@ -55,3 +55,12 @@ TEST_CASE_FIXTURE(store_in_a_folder,
   CHECK(file_size(folder.path() / "jobs.reserve") >= disk_space::reserve_bytes_min);
   CHECK_FALSE(store.problem());
 }
+
+TEST_CASE_FIXTURE(store_in_a_folder, "a backup of a running store opens with its jobs and a log") {
+  submit("job");
+  const auto backup = folder.path() / "backup.sqlite";
+  database(file).execute("VACUUM INTO ?", backup.string());
+  job_store restored({.file = backup});
+  CHECK(restored.queries().find("job").items == 1);
+  CHECK(database(backup).row<std::string>("PRAGMA journal_mode") == "wal");
+}
