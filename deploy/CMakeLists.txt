@@ -98,6 +98,8 @@ starling_library(deploy
     experiments/sweep/variations.cpp
     server/api/posted_job.cpp
     server/api/web_json.cpp
+    cli/inputs/input_files.cpp
+    cli/inputs/swarm_paths.cpp
     cli/texts/bash_completion.cpp
     cli/texts/command_reference.cpp
     cli/texts/command_tree.cpp
@@ -137,26 +139,23 @@ starling_library(deploy
     server/api/web_server_driver.cpp
   DEPENDS starling::actors yaml-cpp $<BUILD_INTERFACE:nlohmann_json::nlohmann_json> crypto)
 starling_embed(starling_deploy containers/Containerfile systemd/hardening.conf
-  server/live/openapi.yaml server/live/page.css server/live/page.html server/live/page.js
-  jobs/queue/schema.sql)
+  server/live/openapi.yaml server/live/page.css server/live/page.html server/live/page.js)
 
 starling_optional_part(starling_deploy STARLING_RADIO
   SHELLS gateway/agent_lines_driver.cpp gateway/emulator_driver.cpp gateway/enrolment_driver.cpp
   OTHERWISE gateway/no_radio_driver.cpp)
 starling_optional_part(starling_deploy STARLING_JOBS
-  CORES
-    jobs/queue/content_store.cpp
-    jobs/queue/job_queue.cpp
-    jobs/queue/queue_views.cpp
-    jobs/queue/queue_workers.cpp
   SHELLS
-    jobs/queue/database_driver.cpp
-    server/job_desk_driver.cpp
+    server/jobs/admission_routes_driver.cpp
+    server/jobs/client_routes_driver.cpp
+    server/jobs/deferred_response_driver.cpp
+    server/jobs/job_api_driver.cpp
+    server/jobs/leader_lock_driver.cpp
+    server/jobs/polling_route_driver.cpp
+    server/jobs/standby_driver.cpp
     server/training_desk_driver.cpp
     server/training_record.cpp
-    jobs/worker/task_runner_driver.cpp
-    jobs/worker/worker_driver.cpp
-  SHELL_DEPENDS sqlite3 crypto)
+  SHELL_DEPENDS crypto)
 
 if(NOT STARLING_SHELLS)
   return()
@@ -184,6 +183,7 @@ add_library(starling_program STATIC
   cli/identity/evidence_command.cpp
   cli/identity/keygen_command.cpp
   cli/identity/provision_command.cpp
+  cli/inputs/command_inputs.cpp
   cli/model_commands.cpp
   cli/node_command.cpp
   cli/other_commands.cpp
@@ -221,9 +221,14 @@ starling_optional_part(starling_program STARLING_BENCHMARKS
 starling_optional_part(starling_program STARLING_JOBS
   SHELLS
     cli/jobs/batch_commands.cpp
+    cli/jobs/command_files.cpp
     cli/jobs/job_command.cpp
+    cli/jobs/job_list_command.cpp
     cli/jobs/serve_command.cpp
+    cli/jobs/simulate_command.cpp
     cli/jobs/task_flags.cpp
+    cli/jobs/worker_admission_commands.cpp
+    cli/jobs/worker_command.cpp
   OTHERWISE cli/left_out/no_jobs.cpp)
 starling_optional_part(starling_program STARLING_NAT
   SHELLS cli/fleet/rendezvous_command.cpp

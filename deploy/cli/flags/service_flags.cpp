@@ -10,24 +10,26 @@ namespace starling::deploy {
 
 namespace {
 
-void add_token_flag(CLI::App& command, std::string& into) {
-  const auto read = [&into](const std::string& path) {
+CLI::Option* add_token_file(CLI::App& command, const char* flag, std::string& into,
+                            const char* description) {
+  const auto read = [flag, &into](const std::string& path) {
     const auto line = read_passphrase(path);
-    if (!line) throw CLI::ValidationError("--token-file", line.error());
+    if (!line) throw CLI::ValidationError(flag, line.error());
     if (line->size() < 16 ||
         !std::ranges::all_of(*line, [](char c) { return c > ' ' && c <= '~'; })) {
       throw CLI::ValidationError(
-          "--token-file",
+          flag,
           "a token is 16 or more letters, digits and signs; `openssl rand -hex 24` makes one");
     }
     into = *line;
   };
-  command
-      .add_option_function<std::string>(
-          "--token-file", read,
-          "File (mode 0600) whose first line is the access token. A token is required unless the "
-          "server listens on a loopback address")
-      ->type_name("FILE");
+  return command.add_option_function<std::string>(flag, read, description)->type_name("FILE");
+}
+
+void add_token_flag(CLI::App& command, std::string& into) {
+  add_token_file(command, "--token-file", into,
+                 "File (mode 0600) whose first line is the access token. A token is required "
+                 "unless the server listens on a loopback address");
 }
 
 }  // namespace
@@ -48,6 +50,13 @@ void add_page_flags(CLI::App& command, web_options& into) {
       ->type_name("FILE");
   add_count(command, "--page-rate", into.requests_per_second,
             "Maximum number of HTTP requests per second from one client address", 1, 1'000'000);
+}
+
+void add_worker_token_flag(CLI::App& command, web_options& into) {
+  add_token_file(command, "--worker-token-file", into.worker_token,
+                 "File (mode 0600) whose first line is a second token, which only lets workers "
+                 "fetch work and content. Workers pass it as `--token-file`")
+      ->needs("--token-file");
 }
 
 void add_client_flags(CLI::App& command, job_server& into) {

@@ -12,6 +12,8 @@ namespace starling::deploy {
 
 /// --page, and its token, TLS and rate.
 void add_page_flags(CLI::App& command, web_options& into);
+/// --worker-token-file, after `add_page_flags`.
+void add_worker_token_flag(CLI::App& command, web_options& into);
 /// --token-file and --ca.
 void add_client_flags(CLI::App& command, job_server& into);
 void add_log_flag(CLI::App& command);

@@ -1,16 +1,18 @@
 #include <malloc.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/jobs/worker/runtime/local_workers_driver.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/cli/process/end_signals.hpp"
 #include "deploy/cli/process/own_process.hpp"
-#include "deploy/jobs/worker/worker_driver.hpp"
-#include "deploy/library/state/key_file_driver.hpp"
-#include "deploy/server/job_desk_driver.hpp"
+#include "deploy/server/api/stamps_driver.hpp"
+#include "deploy/server/jobs/job_api_driver.hpp"
 #include "deploy/server/training_desk_driver.hpp"
 #include "deploy/server/worker_pool_driver.hpp"
 
@@ -26,18 +28,74 @@ struct serve_arguments {
   std::string state = "runs/serve";
   std::size_t store_mb = 1024;
   std::size_t keep_seconds = 300;
+  std::size_t expire_seconds = 86'400;
+  std::size_t own_workers = 0;
   std::size_t idle_seconds = 60;
   worker_pool pool;
   std::vector<std::string> worker_words;
+  std::vector<std::string> tasks;  ///< The native tasks of this program.
 };
 
-void tend_until_asked_to_end(job_desk& jobs, worker_pool& pool) {
+std::unique_ptr<actors::job_service> start_job_service(const serve_arguments& a,
+                                                       messages::identity_seeds seeds) {
+  return std::make_unique<actors::job_service>(
+      actors::job_service_options{.directory = a.state,
+                                  .seeds = std::move(seeds),
+                                  .store_bytes_max = std::uint64_t{a.store_mb} << 20U,
+                                  .keep = std::chrono::seconds(a.keep_seconds),
+                                  .expire = std::chrono::seconds(a.expire_seconds),
+                                  .log = log_line});
+}
+
+/// A file without a name, so that the token is on no disk and ends with this process.
+actors::descriptor token_in_memory(const std::string& token) {
+  actors::descriptor file(::memfd_create("worker-token", MFD_CLOEXEC));
+  if (!file.open() || ::fchmod(file.number(), S_IRUSR) != 0 ||
+      ::write(file.number(), token.data(), token.size()) != std::ssize(token))
+    throw std::system_error(errno, std::generic_category(), "a token for workers");
+  return file;
+}
+
+std::vector<std::string> pool_command(const serve_arguments& a, const std::string& url,
+                                      const actors::descriptor& token) {
+  std::vector<std::string> words{actors::this_program(),        "worker", "--server", url, "--idle",
+                                 std::to_string(a.idle_seconds)};
+  if (token.open()) {
+    words.push_back("--token-file=/proc/" + std::to_string(::getpid()) + "/fd/" +
+                    std::to_string(token.number()));
+  }
+  std::ranges::copy(a.worker_words, std::back_inserter(words));
+  return words;
+}
+
+actors::worker_process_options own_worker_options(const serve_arguments& a) {
+  actors::worker_process_options options{.name = "server", .log = log_line};
+  for (const auto& task : a.tasks) options.capabilities.push_back("task:" + task);
+  return options;
+}
+
+void run_until_signal(serve_arguments& a, job_api& jobs) {
   work_has_begun();
+  bool is_standby = jobs.service() == nullptr;
+  if (is_standby) {
+    log_line("stands by: another server runs the queue in " + a.state +
+             "; --store-mb, --keep, --expire and --workers apply once this one takes over");
+  }
+  std::optional<actors::local_workers> own_workers;
   for (std::string problem; !asked_to_end();
        std::this_thread::sleep_for(std::chrono::milliseconds(250))) {
     try {
-      auto counts = jobs.tend();
-      pool.adjust(counts["shards_open"], counts["workers"], log_line);
+      jobs.update();
+      if (auto* service = jobs.service()) {
+        if (std::exchange(is_standby, false)) log_line("has taken over the queue in " + a.state);
+        if (a.own_workers > 0 && !own_workers)
+          own_workers.emplace(service->system(), service->peer(), a.own_workers,
+                              own_worker_options(a));
+      }
+      if (a.pool.workers_max > 0) {
+        const auto counts = jobs.counts();
+        a.pool.adjust(counts.at("shards_open"), counts.at("workers"), log_line);
+      }
       problem.clear();
     } catch (const std::exception& e) {
       if (std::exchange(problem, e.what()) != e.what()) log_line("starling: " + problem);
@@ -48,13 +106,20 @@ void tend_until_asked_to_end(job_desk& jobs, worker_pool& pool) {
 int serve(serve_arguments& a) try {
   const auto overrides = collect_overrides(a.overrides);
   if (!overrides) return refuse(overrides.error());
+  if (!a.page.token.empty() && a.page.worker_token == a.page.token)
+    return refuse("--worker-token-file: the worker token must differ from the server's token");
+  actors::descriptor pool_token;
+  if (!a.page.token.empty() && a.pool.workers_max > 0) {
+    if (a.page.worker_token.empty()) a.page.worker_token = fresh_id() + fresh_id();
+    pool_token = token_in_memory(a.page.worker_token);
+  }
   heed_end_signals();
   // Or the pages of each large request are given back, and faulted in again: a third of its time.
   ::mallopt(M_MMAP_THRESHOLD, 16 << 20);
   ::mallopt(M_TRIM_THRESHOLD, 32 << 20);
+  transports::raise_open_files_limit();
   live_site site(a.page);
-  job_desk jobs(a.state, {static_cast<std::int64_t>(a.store_mb << 20U),
-                          static_cast<std::int64_t>(a.keep_seconds * 1000)});
+  job_api jobs(a.state, std::bind_front(start_job_service, std::cref(a)));
   a.wishes.on_news = [](const run_news& news) {
     if (news.what == run_news::kind::warning) return log_line("warning: " + news.text);
     log_line((news.what == run_news::kind::problem ? "starling: " : "") + news.text);
@@ -65,39 +130,53 @@ int serve(serve_arguments& a) try {
   if (!a.file.empty()) training.resume();
   auto routes = jobs.routes();
   std::ranges::move(training.routes(), std::back_inserter(routes));
-  a.pool.command = {actors::this_program(),        "worker", "--server", site.url(), "--idle",
-                    std::to_string(a.idle_seconds)};
-  std::ranges::copy(a.worker_words, std::back_inserter(a.pool.command));
-  site.open({routes, [&] { return jobs.overview(); }, [&] { return jobs.metrics(); }});
+  a.pool.command = pool_command(a, site.url(), pool_token);
+  site.open({routes, [&] { return jobs.overview(); }, [&] { return jobs.metrics(); },
+             [&] { jobs.check_ready(); }});
   log_line("page at " + site.url() + "\nsigns as " + jobs.id());
   if (!transports::names_loopback(a.page.address) && a.page.certificate.empty())
     log_line("warning: token and data travel in the clear; see --page-certificate");
-  tend_until_asked_to_end(jobs, a.pool);
+  run_until_signal(a, jobs);
+  jobs.stop();
   site.close();
   return exit_success;
 } catch (const std::runtime_error& e) {
   return refuse(e.what());
 }
 
-struct worker_arguments : worker_options {
-  std::vector<std::string> urls{job_server().url};
-  job_server access;
-  std::string key;
-  bool trainings = false;
-  bool interprets = false;
-};
+void add_queue_flags(CLI::App& command, serve_arguments& a) {
+  command
+      .add_option("--state", a.state,
+                  "Directory for the job queue, the server's key, its bans and the last training "
+                  "run. Servers on the same machine can share it")
+      ->capture_default_str()
+      ->type_name("DIR");
+  add_count(command, "--store-mb", a.store_mb,
+            "Storage limit for modules, inputs and files, in MiB", 1, 1'000'000'000);
+  add_count(command, "--keep", a.keep_seconds, "Seconds to keep a finished job before deleting it",
+            1, 1'000'000'000);
+  add_count(command, "--expire", a.expire_seconds,
+            "Seconds that a job may wait for workers before it fails. With 0, it waits forever", 0,
+            1'000'000'000);
+}
 
-void be_worker(worker_arguments a, const std::vector<std::string>& tasks) {
-  for (const auto& url : a.urls) a.servers.push_back({url, a.access.token, a.access.authority});
-  for (const auto& task : tasks) a.capabilities.push_back("task:" + task);
-  if (a.trainings) a.capabilities.emplace_back("trainings");
-  a.may_compile = !a.interprets;
-  if (char host[65]{}; a.name.empty() && ::gethostname(host, 64) == 0)
-    a.name = host + ('-' + std::to_string(::getpid()));
-  const auto self = identity_of(a.key.empty() ? fresh_seeds() : seeds_of_key(a.key));
-  heed_end_signals();
-  work_has_begun();
-  work_for(a, self, asked_to_end(), log_line);
+void add_own_worker_flags(CLI::App& command, serve_arguments& a) {
+  add_count(command, "--workers", a.own_workers,
+            "Number of workers that run inside the server's process", 0, 1000);
+  add_count(command, "--workers-max", a.pool.workers_max,
+            "Maximum number of worker processes that the server starts on this machine", 0, 1000);
+  add_count(command, "--load-mark", a.pool.load_mark,
+            "Start another worker when there are more than `N` unfinished shards per worker", 0,
+            1'000'000);
+  add_count(command, "--idle", a.idle_seconds,
+            "Idle time in seconds after which a worker process started by the server exits", 1,
+            1'000'000);
+  command
+      .add_option("--worker-flag", a.worker_words,
+                  "Option to pass to worker processes started by the server, for example "
+                  "`--worker-flag=--trainings`")
+      ->allow_extra_args(false)
+      ->type_name("WORD");
 }
 
 }  // namespace
@@ -114,83 +193,14 @@ void add_serve(CLI::App& program, int& status) {
   add_override_flags(command, a->overrides);
   add_log_flag(command);
   add_page_flags(command, a->page);
+  add_worker_token_flag(command, a->page);
   command
       .add_option("--metrics", a->wishes.metrics,
                   "Serve Prometheus metrics at this address while a training run is in progress")
       ->type_name("HOST:PORT");
-  command
-      .add_option("--state", a->state,
-                  "Directory for the job queue, the server's key and the last training run. "
-                  "Servers on the same machine can share it")
-      ->capture_default_str()
-      ->type_name("DIR");
-  add_count(command, "--store-mb", a->store_mb,
-            "Storage limit for modules, inputs and files, in MiB", 1, 1'000'000'000);
-  add_count(command, "--keep", a->keep_seconds, "Seconds to keep a finished job before deleting it",
-            1, 1'000'000'000);
-  add_count(command, "--workers-max", a->pool.workers_max,
-            "Maximum number of workers that the server starts on this machine", 0, 1000);
-  add_count(command, "--load-mark", a->pool.load_mark,
-            "Start another worker when there are more than `N` unfinished shards per worker", 0,
-            1'000'000);
-  add_count(command, "--idle", a->idle_seconds,
-            "Idle time in seconds after which a worker started by the server exits", 1, 1'000'000);
-  command
-      .add_option("--worker-flag", a->worker_words,
-                  "Option to pass to workers started by the server, for example "
-                  "`--worker-flag=--trainings`")
-      ->allow_extra_args(false)
-      ->type_name("WORD");
-  command.callback([a, &command, &status] {
-    for (const auto& file : command["--token-file"]->results())
-      a->worker_words.push_back("--token-file=" + file);
-    status = serve(*a);
-  });
-}
-
-void add_worker(CLI::App& program, const std::vector<std::string>& tasks) {
-  auto& command =
-      *program.add_subcommand("worker", "Process job shards for a job server, on one core");
-  auto a = std::make_shared<worker_arguments>();
-  command
-      .add_option(
-          "--server", a->urls,
-          "URL of the job server. Additional servers that share the queue are used for failover")
-      ->capture_default_str()
-      ->type_name("URL");
-  add_log_flag(command);
-  add_client_flags(command, a->access);
-  command
-      .add_option("--signer", a->gateway_id,
-                  "Accept only shards signed by the server with this peer id. Default: the signer "
-                  "of the first shard received")
-      ->check(a_peer_id())
-      ->type_name("PEER");
-  command
-      .add_option("--key", a->key,
-                  "Private key file that the worker signs with. Default: a newly generated key")
-      ->type_name("FILE");
-  command
-      .add_option(
-          "--name", a->name,
-          "Worker name shown on the live page. Default: the machine's host name and the process id")
-      ->type_name("NAME");
-  command
-      .add_option("--has", a->capabilities,
-                  "Declare a capability that jobs can require with `--needs`")
-      ->type_name("WORD");
-  command.add_flag("--trainings", a->trainings,
-                   "Also accept `run`, `sweep` and `evaluate` jobs. They are not sandboxed: anyone "
-                   "who can submit jobs can run programs as this user");
-  command.add_flag("--interpret", a->interprets,
-                   "Always interpret modules instead of compiling them");
-  add_count(command, "--memory-mb", a->memory_mb,
-            "Maximum memory to offer for jobs, in MiB. With 0, all free memory is offered", 0,
-            100'000'000);
-  add_count(command, "--idle", a->idle_seconds,
-            "Idle time in seconds after which the worker exits. With 0, it keeps running", 0,
-            1'000'000);
-  command.callback([a, tasks] { be_worker(*a, tasks); });
+  add_queue_flags(command, *a);
+  add_own_worker_flags(command, *a);
+  command.callback([a, &status] { status = serve(*a); });
 }
 
 }  // namespace starling::deploy

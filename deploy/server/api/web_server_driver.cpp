@@ -33,8 +33,11 @@ const http_route& admit_request(http_guard& guard, const std::vector<http_route>
     allow += (allow.empty() ? "" : ", ") + (route.method == "GET" ? "GET, HEAD" : route.method);
     if (route.method == (head.method == "HEAD" ? "GET" : head.method)) found = &route;
   }
-  guard.admit(head, found != nullptr ? found->access : http_guard::access::token,
-              transports::now());
+  auto needed = found != nullptr ? found->access : http_guard::access::token;
+  // A channel needs no token, since a ticket serves too; but a token that is shown must be right.
+  if (found != nullptr && found->carries_channel && head.fields.contains("authorization"))
+    needed = http_guard::access::worker;
+  guard.admit(head, needed, transports::now());
   if (found != nullptr) return *found;
   if (methods.empty())
     throw http_error(404, "not_found", "nothing is served there; see /openapi.json");
@@ -53,7 +56,7 @@ http_error as_http_error(const std::exception& error) {
 }  // namespace
 
 web_server::web_server(const web_options& options)
-    : guard_(options.token, static_cast<double>(options.requests_per_second)),
+    : guard_(options.token, static_cast<double>(options.requests_per_second), options.worker_token),
       server_(http_options(options)) {
   const auto& address = options.address;
   if (options.token.empty() && !transports::names_loopback(address))
@@ -77,7 +80,7 @@ http_response web_server::reject(const http_error& error) {
   auto response = json_answer({{"error", error.reason}, {"message", error.what()}}, error.status);
   response.fields = error.fields;
   if (error.status == 401) response.fields = "WWW-Authenticate: Bearer\r\n";
-  if (error.status == 429) response.fields = "Retry-After: 1\r\n";
+  if (error.status == 429 || error.status == 503) response.fields = "Retry-After: 1\r\n";
   // The API has one status for all oversized heads, and one for all malformed ones.
   if (error.status == 414) response.status = 431;
   if (error.status == 505) response.status = 400;

@@ -15,6 +15,7 @@ struct web_options {
   std::string certificate{};
   std::string tls_key{};
   std::size_t requests_per_second = 5000;  ///< From one address.
+  std::string worker_token{};              ///< Opens only the routes for work and content.
 };
 
 /// A server of the REST API: its routes are guarded, and its errors are JSON and are counted.

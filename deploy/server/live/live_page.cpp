@@ -16,6 +16,16 @@ std::string with_blanks(std::string name) {
   return name;
 }
 
+/// A line of its own below a row that has a "reason", so that it wraps and is not cut off.
+std::string reason_row(const web_json& row, std::size_t columns) {
+  constexpr std::size_t shown_bytes_max = 400;
+  auto reason = row.value("reason", "");
+  if (reason.empty()) return "";
+  if (reason.size() > shown_bytes_max) reason = reason.substr(0, shown_bytes_max) + "...";
+  return "</tr><tr class=\"reason\"><td colspan=\"" + std::to_string(columns) + "\"><p>" +
+         escaped(printable(reason)) + "</p></td>";
+}
+
 /// Its first twelve rows; `keys` are the columns.
 std::string live_table(const char* title, const std::string& sentence, const web_json& rows,
                        const std::vector<std::string>& keys, const char* if_none) {
@@ -34,6 +44,7 @@ std::string live_table(const char* title, const std::string& sentence, const web
       out +=
           "<td>" + escaped(printable(key.starts_with("stat") ? with_blanks(text) : text)) + "</td>";
     }
+    out += reason_row(rows[i], keys.size());
   }
   return figure_block(title, sentence, "", out + "</tr></table></div>");
 }
@@ -100,7 +111,7 @@ std::map<std::string, std::string> live_parts(const swarm_view& view, const web_
     const auto count = [&](const char* name) { return grouped(jobs["counts"].value(name, 0U)); };
     parts["workers"] =
         live_table("Workers", count("workers") + " there and believed.", jobs["workers"],
-                   {"name", "state", "cpu_percent", "free_mb", "reputation"},
+                   {"id", "name", "state", "cpu_percent", "free_mb", "reputation"},
                    "Start one with <code>starling worker</code>");
     parts["jobs"] =
         live_table("Jobs",

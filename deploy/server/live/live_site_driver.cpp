@@ -2,7 +2,6 @@
 
 #include "deploy/config/document.hpp"
 #include "deploy/library/extension/installed_model.hpp"
-#include "deploy/library/saved_model.hpp"
 #include "deploy/report/page/page_assets.hpp"
 #include "deploy/server/live/live_page.hpp"
 #include "deploy/server/live/openapi.yaml.hpp"
@@ -10,6 +9,8 @@
 #include "deploy/server/live/page.html.hpp"
 #include "deploy/server/live/page.js.hpp"
 #include "optimizers/inference/model/safetensors.hpp"
+#include "optimizers/inference/model_loader.hpp"
+#include "optimizers/inference/request/predict_request.hpp"
 #include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy {
@@ -48,8 +49,11 @@ void live_site::open(standing more) {
   using enum http_guard::access;
   more_ = std::move(more);
   const auto ready = [this](const auto&...) {
-    if (overview().is_null() && view().known.result.rounds == 0)
+    if (more_.check_ready) {
+      more_.check_ready();
+    } else if (view().known.result.rounds == 0) {
       throw http_error(503, "not_ready", "no round has closed yet");
+    }
     return http_response{200, "ok\n", "text/plain"};
   };
   const auto members = [this](const auto&...) {
@@ -170,27 +174,13 @@ std::string live_site::model_file() const {
 }
 
 http_response live_site::predict(const http_request& asked) const {
-  const auto said = parse_object(asked.body);
-  expect_keys(said, {"inputs", "site"});
-  auto read = optimizers::to_trained_model(optimizers::from_safetensors(model_file()).value(), {},
-                                           installed_model);
-  if (!read) throw http_error(409, "cannot_predict", read.error());
-  const saved_model model(std::in_place, *std::move(read));
-  std::vector<float> examples;
-  for (const auto& row : said.at("inputs")) {
-    if (!row.is_array() || row.size() != model.inputs())
-      throw http_error(400, "invalid",
-                       "inputs: each row has " + std::to_string(model.inputs()) + " numbers");
-    for (const auto& x : row) examples.push_back(x.get<float>());
-  }
-  if (examples.empty()) throw http_error(400, "invalid", "inputs: one row or more");
-  const auto site = said.value("site", "");
-  if (const auto factors =
-          optimizers::choose_factors(model.details().units, model.details().schema, site);
-      !factors) {
-    throw http_error(400, "invalid", "site: " + factors.error());
-  }
-  return {200, to_json(model.predict(std::move(examples), site))};
+  expect_keys(parse_object(asked.body), {"inputs", "columns", "site"});
+  const auto model = optimizers::to_trained_model(
+      optimizers::from_safetensors(model_file()).value(), {}, installed_model);
+  if (!model) throw http_error(409, "cannot_predict", model.error());
+  const auto answer = optimizers::predict_request(*model, asked.body);
+  if (!answer) throw http_error(400, "invalid", answer.error());
+  return {200, to_json(*answer)};
 }
 
 http_response live_site::metrics(const web_server& of) const {

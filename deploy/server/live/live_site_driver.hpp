@@ -14,6 +14,7 @@ class live_site {
     std::vector<http_route> routes{};
     std::function<web_json()> overview{};
     std::function<std::string()> metrics{};
+    std::function<void()> check_ready{};  ///< Throws http_error.
   };
   /// Throws: std::runtime_error where it cannot listen.
   explicit live_site(const web_options& options) : server_(std::in_place, options) {}

@@ -1,176 +1,635 @@
 openapi: 3.0.3
 info:
   title: Starling
-  version: 1.0.0
-  description: A swarm while it runs. `run` and `node` serve what is tagged watch, `serve` all.
+  version: 1.1.0
+  description: The REST API of a running swarm. `run` and `node` serve the operations tagged watch; `serve` serves all.
+servers: [{url: .}]
 security: [{token: []}, {}]
 paths:
   /healthz:
-    get: {tags: [watch], security: [], responses: {200: {description: The process lives.}}}
-  /readyz:
     get:
+      operationId: getHealth
+      summary: Check that the process is alive.
       tags: [watch]
       security: []
       responses:
-        200: {description: The queue answers; without one a round has closed.}
+        200:
+          description: It is alive.
+          content: {text/plain: {schema: {type: string}}}
+        403: {$ref: "#/components/responses/Forbidden"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        default: {$ref: "#/components/responses/Refusal"}
+  /readyz:
+    get:
+      operationId: getReadiness
+      summary: Check that the server accepts jobs or, without a queue, that a round has closed.
+      tags: [watch]
+      security: []
+      responses:
+        200:
+          description: It is ready.
+          content: {text/plain: {schema: {type: string}}}
+        403: {$ref: "#/components/responses/Forbidden"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Refusal"}
   /metrics:
-    get: {tags: [watch], responses: {200: {description: Jobs and refused requests for Prometheus.}}}
+    get:
+      operationId: getMetrics
+      summary: Get the metrics of jobs, workers and rejected requests.
+      tags: [watch]
+      responses:
+        200:
+          description: The metrics, in Prometheus' text format.
+          content: {text/plain: {schema: {type: string}}}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Refusal"}
   /api/v1/events:
     get:
+      operationId: followEvents
+      summary: Follow what the live page shows.
       tags: [watch]
-      responses: {200: {description: What the page shows., content: {text/event-stream: {}}}}
+      responses:
+        200:
+          description: An endless stream of the parts that have changed.
+          content: {text/event-stream: {schema: {type: string}}}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        default: {$ref: "#/components/responses/Refusal"}
   /api/v1/members:
     get:
+      operationId: listMembers
+      summary: List the hosts, the nodes of a training of up to 1,024, and the workers.
       tags: [watch]
       responses:
         200:
-          description: The nodes of a training of up to 1,024, and the workers.
+          description: The members.
           content: {application/json: {schema: {$ref: "#/components/schemas/Members"}}}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Refusal"}
   /api/v1/rounds:
     get:
+      operationId: listRounds
+      summary: List the latest rounds, up to 4,000.
       tags: [watch]
       responses:
         200:
-          description: The latest, up to 4,000.
+          description: The rounds.
           content: {application/json: {schema: {$ref: "#/components/schemas/Rounds"}}}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        default: {$ref: "#/components/responses/Refusal"}
   /api/v1/model:
     get:
+      operationId: getModel
+      summary: Download the last evaluated model.
       tags: [watch]
       responses:
-        200: {description: The last evaluated as safetensors., content: {application/octet-stream: {}}}
+        200:
+          description: The model, as safetensors.
+          content: {application/octet-stream: {schema: {type: string, format: binary}}}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        404: {$ref: "#/components/responses/NotFound"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/predict:
     post:
+      operationId: predict
+      summary: Apply the last evaluated model to rows.
       tags: [watch]
       requestBody:
-        content:
-          application/json:
-            schema:
-              required: [inputs]
-              properties:
-                inputs: {type: array, items: {type: array, items: {type: number}}}
-                site: {type: string, description: The host whose unit factors apply.}
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/PredictionRequest"}}}
       responses:
         200:
-          description: As `starling predict --json`; `warnings` names inputs far outside the training range.
-          content: {application/json: {}}
+          description: The same as `starling predict --json` prints.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Predictions"}}}
+        400: {$ref: "#/components/responses/Invalid"}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        404: {$ref: "#/components/responses/NotFound"}
+        409: {$ref: "#/components/responses/Conflict"}
+        413: {$ref: "#/components/responses/TooLarge"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/training:
     get:
+      operationId: getTraining
+      summary: Get the state of the running training, or of the last.
       tags: [watch]
       responses:
         200:
-          description: The one that runs, or the last.
+          description: Its state.
           content: {application/json: {schema: {$ref: "#/components/schemas/Training"}}}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        default: {$ref: "#/components/responses/Refusal"}
     post:
-      summary: Start the swarm file that is served, with some keys set; none that names a path or program.
+      operationId: startTraining
+      summary: Start the served swarm file, with some keys set. Keys that name a path or program are rejected.
+      tags: [training]
       requestBody:
-        content:
-          application/json:
-            schema: {properties: {set: {type: object}}, example: {set: {rounds.max: 50}}}
+        content: {application/json: {schema: {$ref: "#/components/schemas/TrainingRequest"}}}
       responses:
-        202: {description: It runs.}
+        202:
+          description: It has started.
+          content: {application/json: {schema: {type: object}}}
+        400: {$ref: "#/components/responses/Invalid"}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        409: {$ref: "#/components/responses/Conflict"}
+        413: {$ref: "#/components/responses/TooLarge"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
         default: {$ref: "#/components/responses/Refusal"}
     patch:
-      summary: Change the rule while it runs.
+      operationId: changeRule
+      summary: Change the aggregation rule of the running training.
+      tags: [training]
       requestBody:
-        content:
-          application/json:
-            schema: {required: [rule], properties: {rule: {type: string}, byzantine: {type: integer}}}
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Rule"}}}
       responses:
-        200: {description: "`from_round` says when it takes effect."}
+        200:
+          description: The rule is accepted.
+          content: {application/json: {schema: {$ref: "#/components/schemas/RuleChange"}}}
+        400: {$ref: "#/components/responses/Invalid"}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        409: {$ref: "#/components/responses/Conflict"}
+        413: {$ref: "#/components/responses/TooLarge"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
         default: {$ref: "#/components/responses/Refusal"}
     delete:
-      responses: {200: {description: It has stopped; its model stays.}}
+      operationId: stopTraining
+      summary: Stop the training and keep its model.
+      tags: [training]
+      responses:
+        200:
+          description: It has stopped.
+          content: {application/json: {schema: {type: object}}}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        default: {$ref: "#/components/responses/Refusal"}
   /api/v1/jobs:
     get:
-      responses: {200: {description: "`jobs`: the latest 1,000, in short."}}
+      operationId: listJobs
+      summary: List the latest jobs, newest first.
+      tags: [jobs]
+      parameters:
+        - name: status
+          in: query
+          description: List only the jobs with this status.
+          schema: {$ref: "#/components/schemas/JobStatus"}
+        - name: limit
+          in: query
+          description: The maximum number of jobs.
+          schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}
+      responses:
+        200:
+          description: The jobs.
+          content: {application/json: {schema: {$ref: "#/components/schemas/JobList"}}}
+        400: {$ref: "#/components/responses/Invalid"}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Refusal"}
     post:
+      operationId: submitJob
+      summary: Submit a job.
+      tags: [jobs]
       requestBody:
         required: true
         content:
           application/json: {schema: {$ref: "#/components/schemas/Job"}}
           multipart/form-data:
             schema:
+              type: object
+              additionalProperties: false
               properties:
                 wasm: {type: string, format: binary}
                 input: {type: string, format: binary}
                 metadata: {$ref: "#/components/schemas/Job"}
+            encoding: {metadata: {contentType: application/json}}
       responses:
         202:
-          description: It is stored.
-          content: {application/json: {schema: {properties: {id: {type: string}}}}}
+          description: The job is stored.
+          content: {application/json: {schema: {$ref: "#/components/schemas/JobId"}}}
+          headers:
+            Location: {description: The relative URL of its status., schema: {type: string}}
+        400: {$ref: "#/components/responses/Invalid"}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        404: {$ref: "#/components/responses/NotFound"}
+        413: {$ref: "#/components/responses/TooLarge"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
+        507: {$ref: "#/components/responses/StoreFull"}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/jobs/{id}:
-    parameters: [{name: id, in: path, required: true, schema: {type: string}}]
+    parameters:
+      - name: id
+        in: path
+        required: true
+        description: A job's id, or a unique prefix of it.
+        schema: {type: string}
     get:
+      operationId: getJob
+      summary: Get the status and results of a job.
+      tags: [jobs]
       parameters:
-        - {name: wait, in: query, schema: {type: string}, description: Up to 2 s for its end.}
+        - name: wait
+          in: query
+          description: With any value or none, wait up to 2 s for the job to finish.
+          schema: {type: string}
       responses:
-        200: {$ref: "#/components/responses/Status"}
-        202: {$ref: "#/components/responses/Status"}
-        206: {$ref: "#/components/responses/Status"}
+        200:
+          description: It has finished, and the status is sealed.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}
+        202:
+          description: It waits for workers.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}
+        206:
+          description: It is running.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}
+        400: {$ref: "#/components/responses/Invalid"}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        404: {$ref: "#/components/responses/NotFound"}
+        409: {$ref: "#/components/responses/Conflict"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Refusal"}
     delete:
-      summary: Cancel it; forget one that has finished.
+      operationId: cancelJob
+      summary: Cancel a job, or delete a finished one.
+      tags: [jobs]
       responses:
-        200: {$ref: "#/components/responses/Status"}
+        200:
+          description: Its last status.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}
+        400: {$ref: "#/components/responses/Invalid"}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        404: {$ref: "#/components/responses/NotFound"}
+        409: {$ref: "#/components/responses/Conflict"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
+        507: {$ref: "#/components/responses/StoreFull"}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/content:
     post:
-      requestBody: {content: {application/octet-stream: {}}}
+      operationId: putContent
+      summary: Store a module, input or file. The worker token suffices.
+      tags: [content]
+      requestBody:
+        content: {application/octet-stream: {schema: {type: string, format: binary}}}
       responses:
-        201: {description: "`hash`: its SHA-256."}
+        201:
+          description: It is stored.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ContentHash"}}}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        413: {$ref: "#/components/responses/TooLarge"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
+        507: {$ref: "#/components/responses/StoreFull"}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/content/{hash}:
+    parameters:
+      - name: hash
+        in: path
+        required: true
+        schema: {$ref: "#/components/schemas/Hash"}
     get:
-      parameters: [{name: hash, in: path, required: true, schema: {type: string}}]
+      operationId: getContent
+      summary: Download stored content. The worker token suffices.
+      tags: [content]
       responses:
-        200: {description: The bytes., content: {application/octet-stream: {}}}
+        200:
+          description: The bytes.
+          content: {application/octet-stream: {schema: {type: string, format: binary}}}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        404: {$ref: "#/components/responses/NotFound"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/pointers:
     post:
-      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Signed"}}}}
+      operationId: putPointer
+      summary: Store a signed pointer to content.
+      tags: [content]
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Signed"}}}
       responses:
-        201: {description: "`name`: PEER/NAME."}
+        201:
+          description: It is stored.
+          content: {application/json: {schema: {$ref: "#/components/schemas/PointerName"}}}
+        400: {$ref: "#/components/responses/Invalid"}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        404: {$ref: "#/components/responses/NotFound"}
+        409: {$ref: "#/components/responses/Conflict"}
+        413: {$ref: "#/components/responses/TooLarge"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
+        507: {$ref: "#/components/responses/StoreFull"}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/pointers/{peer}/{name}:
+    parameters:
+      - name: peer
+        in: path
+        required: true
+        schema: {$ref: "#/components/schemas/Hash"}
+      - name: name
+        in: path
+        required: true
+        schema: {type: string}
     get:
-      parameters:
-        - {name: peer, in: path, required: true, schema: {type: string}}
-        - {name: name, in: path, required: true, schema: {type: string}}
+      operationId: getPointer
+      summary: Get a pointer.
+      tags: [content]
       responses:
-        200: {description: As it was signed.}
+        200:
+          description: The pointer, as it was signed.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Signed"}}}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        404: {$ref: "#/components/responses/NotFound"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/tickets:
+    post:
+      operationId: createTicket
+      summary: Create a ticket that admits a worker without a token.
+      tags: [workers]
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/TicketRequest"}}}
+      responses:
+        201:
+          description: The ticket.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Ticket"}}}
+        400: {$ref: "#/components/responses/Invalid"}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        413: {$ref: "#/components/responses/TooLarge"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/bans:
+    get:
+      operationId: listBans
+      summary: List the banned workers.
+      tags: [workers]
+      responses:
+        200:
+          description: The bans.
+          content: {application/json: {schema: {$ref: "#/components/schemas/BanList"}}}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/bans/{peer}:
+    parameters:
+      - name: peer
+        in: path
+        required: true
+        description: The worker's peer id.
+        schema: {$ref: "#/components/schemas/Hash"}
+    put:
+      operationId: banWorker
+      summary: Disconnect a worker, and reject its key from now on.
+      tags: [workers]
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/BanRequest"}}}
+      responses:
+        200:
+          description: It is banned.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Ban"}}}
+        400: {$ref: "#/components/responses/Invalid"}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        413: {$ref: "#/components/responses/TooLarge"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
+        507: {$ref: "#/components/responses/StoreFull"}
+        default: {$ref: "#/components/responses/Refusal"}
+    delete:
+      operationId: liftBan
+      summary: Lift a ban.
+      tags: [workers]
+      responses:
+        200:
+          description: It is no longer banned.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Ban"}}}
+        400: {$ref: "#/components/responses/Invalid"}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        404: {$ref: "#/components/responses/NotFound"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
+        507: {$ref: "#/components/responses/StoreFull"}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/work:
     post:
-      summary: All that a worker says; see docs/protocols/jobs.md.
-      requestBody: {content: {application/json: {}}}
+      operationId: pollForWork
+      summary: Report, return a result and ask for work, as a worker that polls. The worker token suffices.
+      tags: [workers]
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/WorkRequest"}}}
       responses:
-        200: {description: Its next shard; or nothing after 2 s.}
+        200:
+          description: The next shard, or an empty object after 2 s.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Work"}}}
+        400: {$ref: "#/components/responses/Invalid"}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        404: {$ref: "#/components/responses/NotFound"}
+        413: {$ref: "#/components/responses/TooLarge"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/connect:
+    description: A worker's connection; see docs/protocols/jobs.md. It needs either token, or a ticket in the handshake.
+    get:
+      operationId: connectWorker
+      summary: Open a worker's connection as a WebSocket.
+      tags: [workers]
+      security: []
+      responses:
+        101: {description: The connection is a WebSocket now.}
+        426:
+          description: The request has no Upgrade field.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+        501:
+          description: This build has no WebSocket.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+        400: {$ref: "#/components/responses/Invalid"}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Refusal"}
+    post:
+      operationId: openSession
+      summary: Open a worker's connection as a session of plain requests.
+      tags: [workers]
+      security: []
+      responses:
+        201:
+          description: The id of the session.
+          content: {text/plain: {schema: {type: string}}}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        413: {$ref: "#/components/responses/TooLarge"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/connect/{session}:
+    parameters:
+      - {name: session, in: path, required: true, schema: {type: string}}
+      - name: offset
+        in: query
+        required: true
+        description: The number of bytes that have been transferred in this direction.
+        schema: {type: integer, minimum: 0}
+    get:
+      operationId: receiveFrames
+      summary: Wait for the server's next frames.
+      tags: [workers]
+      security: []
+      responses:
+        200:
+          description: The next bytes.
+          content: {application/octet-stream: {schema: {type: string, format: binary}}}
+        204: {description: There are none yet.}
+        400: {$ref: "#/components/responses/Invalid"}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        404: {$ref: "#/components/responses/NotFound"}
+        409: {$ref: "#/components/responses/Conflict"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Refusal"}
+    post:
+      operationId: sendFrames
+      summary: Send the worker's next frames.
+      tags: [workers]
+      security: []
+      requestBody:
+        content: {application/octet-stream: {schema: {type: string, format: binary}}}
+      responses:
+        202:
+          description: The server is behind. Send the same bytes again.
+          content: {application/octet-stream: {schema: {type: string, format: binary}}}
+        204: {description: The bytes are accepted.}
+        400: {$ref: "#/components/responses/Invalid"}
+        401: {$ref: "#/components/responses/NoToken"}
+        403: {$ref: "#/components/responses/Forbidden"}
+        404: {$ref: "#/components/responses/NotFound"}
+        409: {$ref: "#/components/responses/Conflict"}
+        413: {$ref: "#/components/responses/TooLarge"}
+        429: {$ref: "#/components/responses/TooMany"}
+        500: {$ref: "#/components/responses/Failed"}
+        503: {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Refusal"}
 components:
   securitySchemes: {token: {type: http, scheme: bearer}}
   responses:
+    Invalid:
+      description: The request is malformed, or a value is not accepted.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    NoToken:
+      description: The token is missing or wrong.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    Forbidden:
+      description: The origin, host, credential, signature or key is not accepted.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    NotFound:
+      description: There is no such job, content, pointer, ban or model.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    Conflict:
+      description: The request conflicts with the current state, or an id prefix is ambiguous.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    TooLarge:
+      description: The request exceeds a size limit.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    TooMany:
+      description: There are too many requests, unfinished jobs or workers. Try again later.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    Failed:
+      description: The server has failed.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    Unavailable:
+      description: The server is not ready, or its store is locked or full. Try again later.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    StoreFull:
+      description: The store or its disk is full.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     Refusal:
-      description: >-
-        400 wrong content, 401 no token, 403 another origin or a bad signature, 404 nothing there,
-        409 not now, 413 too large, 429 too often, 503 not ready, 507 no room.
-      content:
-        application/json: {schema: {properties: {error: {type: string}, message: {type: string}}}}
-    Status:
-      description: 202 awaiting_telemetry, 206 partial, 200 finished.
-      content: {application/json: {schema: {$ref: "#/components/schemas/Status"}}}
+      description: Any other rejection, such as 405 or 431.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
   schemas:
+    Error:
+      type: object
+      required: [error, message]
+      properties:
+        error: {type: string, description: "The reason, as one word such as not_found."}
+        message: {type: string}
+    Hash: {type: string, pattern: "^[0-9a-f]{64}$", description: A content hash or a peer id.}
     Job:
       type: object
-      description: One of wasm_base64, wasm_hash, task and command. Limits are of each shard.
+      description: It has one of wasm_base64, wasm_hash, task and command. The limits apply to each shard.
       additionalProperties: false
+      example: {task: reverse, input_base64: YWJj}
       properties:
         wasm_base64: {type: string, format: byte}
         wasm_hash: {type: string}
-        entry: {type: string, default: run}
+        entry: {type: string, description: "The exported function. Default: run, or the only export that fits."}
         task: {type: string, description: A native task of the workers.}
         command: {type: array, items: {type: string}, example: [run, swarm.yaml]}
         files: {type: object, additionalProperties: {type: string}, description: Hashes by name.}
@@ -178,17 +637,45 @@ components:
         input_base64: {type: string, format: byte}
         input_hash: {type: string}
         sums: {type: boolean, description: The input is a dataset in little-endian bytes.}
-        record_bytes: {type: integer, description: Of an item; without it the input is not cut.}
-        instructions: {type: integer, format: int64, default: 10000000000}
-        memory_mb: {type: integer, default: 64, maximum: 2048}
-        seconds: {type: integer, description: A minute by default; of a command a day.}
-        redundancy: {type: integer, default: 1, maximum: 9}
+        record_bytes: {type: integer, minimum: 0, description: The size of an item. Without it the input is not split.}
+        instructions: {type: integer, format: int64, minimum: 1, default: 10000000000}
+        memory_mb: {type: integer, minimum: 1, maximum: 2048, default: 64}
+        seconds: {type: integer, minimum: 0, maximum: 2592000, description: "Default: a minute, and a day for a command."}
+        redundancy: {type: integer, minimum: 1, maximum: 9, default: 1}
         needs: {type: array, items: {type: string}}
         keep: {type: boolean}
+    JobId: {type: object, required: [id], properties: {id: {type: string}}}
+    JobStatus: {type: string, enum: [awaiting_telemetry, partial, completed, failed, cancelled]}
+    Reason: {type: string, description: Why the job waits or has failed. It is absent otherwise.}
+    ReasonCode: {type: string, description: "The reason as one word, such as missing_capability or expired."}
+    JobList:
+      type: object
+      required: [jobs]
+      properties:
+        jobs:
+          type: array
+          items:
+            type: object
+            required: [id, status, kind, items, items_done, seconds]
+            properties:
+              id: {type: string}
+              status: {$ref: "#/components/schemas/JobStatus"}
+              kind: {type: string, description: "wasm, or the name of its task or command."}
+              items: {type: integer}
+              items_done: {type: integer}
+              seconds: {type: number, description: From its submission until now or until it finished.}
+              created: {type: integer, format: int64, description: In milliseconds since 1970.}
+              reason: {$ref: "#/components/schemas/Reason"}
+              reason_code: {$ref: "#/components/schemas/ReasonCode"}
     Status:
+      type: object
+      required: [id, status, task, items, total_sum, missing_shards, breakdown]
       properties:
         id: {type: string}
-        status: {enum: [awaiting_telemetry, partial, completed, failed, cancelled]}
+        status: {$ref: "#/components/schemas/JobStatus"}
+        created: {type: integer, format: int64, description: In milliseconds since 1970.}
+        reason: {$ref: "#/components/schemas/Reason"}
+        reason_code: {$ref: "#/components/schemas/ReasonCode"}
         task: {$ref: "#/components/schemas/Job"}
         items: {type: integer}
         total_sum: {type: integer, format: int64, nullable: true}
@@ -196,6 +683,8 @@ components:
         breakdown: {type: array, items: {$ref: "#/components/schemas/Shard"}}
         seal: {$ref: "#/components/schemas/Signed"}
     Shard:
+      type: object
+      required: [shard, first, items, status, receipts]
       properties:
         shard: {type: integer}
         first: {type: integer}
@@ -207,8 +696,93 @@ components:
         members: {type: array, items: {type: string}}
         receipts: {type: array, items: {$ref: "#/components/schemas/Signed"}}
     Signed:
+      type: object
+      required: [statement, key, signature]
       properties: {statement: {type: string}, key: {type: string}, signature: {type: string}}
+    ContentHash: {type: object, required: [hash], properties: {hash: {$ref: "#/components/schemas/Hash"}}}
+    PointerName: {type: object, required: [name], properties: {name: {type: string, description: PEER/NAME}}}
+    TicketRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        seconds: {type: integer, minimum: 1, maximum: 315360000, default: 86400, description: The validity period.}
+    Ticket:
+      type: object
+      required: [ticket, id]
+      properties:
+        ticket: {type: string, description: It contains the worker's private key.}
+        id: {$ref: "#/components/schemas/Hash"}
+    BanRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        reason: {type: string, maxLength: 200, default: by hand, description: One line without a number sign.}
+    Ban:
+      type: object
+      required: [id]
+      properties: {id: {$ref: "#/components/schemas/Hash"}, reason: {type: string}}
+    BanList:
+      type: object
+      required: [bans]
+      properties: {bans: {type: array, items: {$ref: "#/components/schemas/Ban"}}}
+    WorkRequest:
+      type: object
+      description: See docs/protocols/jobs.md.
+      required: [telemetry]
+      properties:
+        telemetry: {$ref: "#/components/schemas/Signed"}
+        busy: {type: string, description: The id of the job whose shard is in progress.}
+        receipt: {$ref: "#/components/schemas/Signed"}
+        output_base64: {type: string, format: byte}
+    Work:
+      type: object
+      properties:
+        shard: {$ref: "#/components/schemas/Signed"}
+        input_base64: {type: string, format: byte}
+        wanted: {type: boolean, description: The answer to busy.}
+    PredictionRequest:
+      type: object
+      required: [inputs]
+      additionalProperties: false
+      properties:
+        inputs:
+          type: array
+          minItems: 1
+          description: Rows of one form. Objects keyed by column name, arrays of values or of encoded inputs, or texts. null is a missing value.
+          items: {anyOf: [{type: object}, {type: array, items: {}}, {type: string}]}
+        columns: {type: array, minItems: 1, items: {type: string}, description: The column name of each value in a row.}
+        site: {type: string, description: The host whose unit factors apply.}
+    Predictions:
+      type: object
+      required: [rows]
+      properties:
+        target: {type: string, nullable: true}
+        classes: {type: array, items: {type: string}}
+        rows:
+          type: array
+          items:
+            type: object
+            properties:
+              predicted: {description: A class or a number.}
+              probabilities: {type: array, items: {type: number}}
+        warnings: {type: array, items: {type: string}, description: Reasons to doubt the answers.}
+        remarks: {type: array, items: {type: string}, description: What was assumed.}
+    TrainingRequest:
+      type: object
+      additionalProperties: false
+      properties: {set: {type: object}}
+      example: {set: {rounds.max: 50}}
+    Rule:
+      type: object
+      required: [rule]
+      additionalProperties: false
+      properties: {rule: {type: string}, byzantine: {type: integer, minimum: 0}}
+    RuleChange:
+      type: object
+      required: [from_round]
+      properties: {from_round: {type: integer, description: The first round that uses the rule.}}
     Training:
+      type: object
       properties:
         state: {type: string, description: "none, running, or why it has stopped."}
         detail: {type: string}
@@ -223,10 +797,12 @@ components:
         bytes_sent: {type: integer}
         refused: {type: object, additionalProperties: {type: integer}}
     Rounds:
+      type: object
       properties:
         rounds:
           type: array
           items:
+            type: object
             properties:
               round: {type: integer}
               loss: {type: number, nullable: true}
@@ -237,33 +813,37 @@ components:
               bytes: {type: integer}
               metrics: {type: object, additionalProperties: {type: number}}
     Members:
+      type: object
       properties:
         host: {type: string, description: The host that answers; empty in one process.}
         hosts:
           type: array
           items:
+            type: object
             properties:
               host: {type: string}
-              state: {enum: [self, connected, indirect, disconnected, banned, free_seat]}
+              state: {type: string, enum: [self, connected, indirect, disconnected, banned, free_seat]}
               nodes: {type: string, description: "Their numbers, such as 2 to 5."}
         nodes:
           type: array
           items:
+            type: object
             properties:
               node: {type: integer}
               host: {type: string}
               name: {type: string, description: "Of its agent, host or table."}
-              state: {enum: [there, gone, kept_out, connected, banned, free]}
+              state: {type: string, enum: [there, gone, kept_out, connected, banned, free]}
               counted: {type: number, description: 1 as in a plain mean; 0 not at all.}
               last_heard: {type: integer}
               examples: {type: integer}
         workers:
           type: array
           items:
+            type: object
             properties:
               id: {type: string}
               name: {type: string}
-              state: {enum: [there, gone, kept_out]}
+              state: {type: string, enum: [there, gone, kept_out]}
               cpu_percent: {type: number}
               free_mb: {type: number}
               load: {type: number}
