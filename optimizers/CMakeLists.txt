@@ -101,6 +101,8 @@ starling_library(optimizers
     inference/model_tables.cpp
     inference/npy.cpp
     inference/predictions.cpp
+    inference/request/input_columns.cpp
+    inference/request/predict_request.cpp
     kernels/blas.cpp
     kernels/curves.cpp
     kernels/halves.cpp

@@ -34,6 +34,15 @@ std::string json_text(const std::string& text) {
   return nlohmann::json(text).dump(-1, ' ', escape_all, nlohmann::json::error_handler_t::replace);
 }
 
+/// Appends nothing where there are none.
+void append_json_notes(std::string& out, const std::string& field,
+                       const std::vector<std::string>& notes) {
+  for (std::size_t i = 0; i < notes.size(); ++i) {
+    out += (i == 0 ? ", \"" + field + "\": [" : ", ") + json_text(notes[i]);
+  }
+  if (!notes.empty()) out += ']';
+}
+
 /// The words for each class, made once; of a number none.
 template <class Quote>
 std::vector<std::string> quoted_classes(const predictions& said, Quote quote) {
@@ -125,10 +134,9 @@ std::string to_json(const predictions& said) {
     out += '}';
   }
   out += "\n]";
-  for (std::size_t i = 0; i < said.warnings.size(); ++i) {
-    out += (i == 0 ? ", \"warnings\": [" : ", ") + json_text(said.warnings[i]);
-  }
-  return out + (said.warnings.empty() ? "}\n" : "]}\n");
+  append_json_notes(out, "warnings", said.warnings);
+  append_json_notes(out, "remarks", said.remarks);
+  return out + "}\n";
 }
 
 }  // namespace starling::optimizers

@@ -25,7 +25,7 @@ predictions predict(const trained_model& model, const dataset& examples);
 /// A header, then a line for each example: [file,]predicted,p_CLASS,p_CLASS …
 std::string to_csv(const predictions& said);
 /// {"target", "classes", "rows": [{"file", "predicted", "probabilities"}]}, a line for each
-/// example; and "warnings" where there are any.
+/// example; and "warnings" and "remarks" where there are any.
 std::string to_json(const predictions& said);
 
 }  // namespace starling::optimizers

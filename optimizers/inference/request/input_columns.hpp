@@ -1,0 +1,21 @@
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+namespace starling::optimizers {
+
+/// The columns of a table, as far as the names of a model's inputs show them.
+struct input_columns {
+  std::vector<std::string> names;  ///< In the order of the inputs.
+  /// The positions of the inputs that are 0 or 1: a category, or the mark of a missing value.
+  std::vector<std::size_t> indicators;
+  /// False if an input such as "a=b" or "a missing" may as well be a numeric column of that name.
+  bool certain = true;
+};
+
+/// `inputs`: as in `table_schema`, such as "age", "age missing", "sex=f", "sex=m".
+input_columns columns_of_inputs(const std::vector<std::string>& inputs);
+
+}  // namespace starling::optimizers
