@@ -87,6 +87,12 @@ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi}}}
 ---
 )";
 
+/// A client-side apply copies each object into an annotation of at most 256 KiB. Where that fails
+/// for the files, it still creates the Job, which then never starts.
+constexpr const char* apply_comment =
+    "# Apply with: kubectl apply --server-side -f FILE\n"
+    "# Without --server-side, Kubernetes rejects more than about 195 KB of embedded files.\n";
+
 std::string kubernetes_files(const std::string& kind, const std::string& name,
                              const std::vector<archived_file>& files) {
   auto text = "apiVersion: v1\nkind: " + kind + "\nmetadata: {name: starling-" + name + "}\n" +
@@ -132,7 +138,8 @@ std::string kubernetes_host(const fleet& f, const std::string& name, const std::
       "restartPolicy: OnFailure\n      hostNetwork: true\n      "
       "dnsPolicy: ClusterFirstWithHostNet\n      nodeSelector: {starling-host: \"" +
       name + "\"}";
-  return kubernetes_files("Secret", name, files) + filled_in(claim_form, {{"name", name}}) +
+  return apply_comment + kubernetes_files("Secret", name, files) +
+         filled_in(claim_form, {{"name", name}}) +
          filled_in(job_form,
                    {{"name", name},
                     {"job", "backoffLimit: " + std::to_string(f.restarts_max)},
@@ -145,7 +152,9 @@ std::string kubernetes_host(const fleet& f, const std::string& name, const std::
                     {"work", "persistentVolumeClaim: {claimName: starling-" + name + '}'}});
 }
 
-/// The process and its compiler, beside the task.
+constexpr std::size_t slurm_default_array_size = 1'001;
+
+/// The task's memory is reserved once. The rest is for the process, its input and the compiler.
 std::string batch_memory_mb(const batch_task& task) {
   return std::to_string(task.memory_mb + 512);
 }
@@ -178,17 +187,27 @@ std::string slurm_script(const batch_task& task) {
   return "#!/bin/sh\n#SBATCH --job-name=starling\n#SBATCH --array=0-" +
          std::to_string(task.shards - 1) + "\n#SBATCH --mem=" + batch_memory_mb(task) +
          "M\n#SBATCH --time=" + std::to_string(task.seconds / 60 + 3) +
-         "\n#SBATCH --output=shard-%a.out\n#SBATCH --error=shard-%a.log\nexec " +
+         "\n#SBATCH --output=shard-%A-%a.out\n#SBATCH --error=shard-%A-%a.log\nexec " +
          shell_line(task.command) + " --shard \"$SLURM_ARRAY_TASK_ID\"\n";
+}
+
+std::string slurm_warning(const batch_task& task) {
+  if (task.shards <= slurm_default_array_size) return {};
+  const auto count = std::to_string(task.shards);
+  return "Slurm rejects an array of " + count + " shards unless its MaxArraySize is at least " +
+         count + " (default: " + std::to_string(slurm_default_array_size) +
+         "); check with `scontrol show config`, or lower --shards";
 }
 
 std::string kubernetes_job(const batch_task& task, const std::vector<archived_file>& files,
                            const std::string& image) {
   std::vector<std::string> command{"sh", "-c", R"(exec "$0" "$@" --shard "$JOB_COMPLETION_INDEX")"};
   command.insert(command.end(), task.command.begin(), task.command.end());
-  const auto name = sha256(kubernetes_files("ConfigMap", as_text(command), files)).substr(0, 12),
-             count = std::to_string(task.shards);
-  return kubernetes_files("ConfigMap", name, files) +
+  // A Job cannot be changed, so whatever differs between two of them is in the name.
+  const auto identity = as_text(command) + as_text(image);
+  const auto name = sha256(kubernetes_files("ConfigMap", identity, files)).substr(0, 12);
+  const auto count = std::to_string(task.shards);
+  return apply_comment + kubernetes_files("ConfigMap", name, files) +
          filled_in(job_form, {{"name", name},
                               {"job", "completionMode: Indexed\n  completions: " + count +
                                           "\n  parallelism: " + count},

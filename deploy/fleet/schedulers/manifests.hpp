@@ -20,6 +20,8 @@ struct batch_task {
 };
 /// A job array; the files that it names are where all nodes see them.
 std::string slurm_script(const batch_task& task);
+/// Why a cluster with default settings would reject that array; empty where it would not.
+std::string slurm_warning(const batch_task& task);
 /// An indexed Job, with `files` in its working folder; at most 1 MB.
 std::string kubernetes_job(const batch_task& task, const std::vector<archived_file>& files,
                            const std::string& image);

@@ -7,7 +7,9 @@ OLD_STARLING names the program that is upgraded from; by default it is the same.
 import base64
 import json
 import os
+import re
 import signal
+import sys
 
 import yaml
 
@@ -25,6 +27,9 @@ hosts:
 """
 VALIDATE = """for (const one of JSON.parse(require('fs').readFileSync(0))) {
   new (require(`kubernetes-models/${one.apiVersion}`)[one.kind])(one).validate(); }"""
+PEAK_MEMORY = """import resource, subprocess, sys
+subprocess.run(sys.argv[1:], check=True)
+print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss)"""
 
 
 class Services(standing.Standing):
@@ -68,6 +73,36 @@ class Services(standing.Standing):
             (self.folder / name).write_bytes(base64.b64decode(content))
         command = job["spec"]["template"]["spec"]["containers"][0]["command"]
         self.assertEqual(sum(int(self.call(*command, JOB_COMPLETION_INDEX=i)) for i in "012"), 168)
+
+    def test_scripts_say_what_a_cluster_with_default_settings_would_reject(self):
+        (self.folder / "data").write_text("\n".join(map(str, range(50000))))
+        script = ("starling", "job", "script", "--wasm", ROOT / "examples/jobs/primes.wat",
+                  "--dataset=data", "--for")
+        slurm = self.call(*script, "slurm", "--shards=1001")
+        self.assertEqual(self.said, "")
+        self.assertIn("--array=0-1000\n", slurm)
+        self.assertIn("--output=shard-%A-%a.out\n#SBATCH --error=shard-%A-%a.log\n", slurm)
+        self.call(*script, "slurm", "--shards=1002")
+        self.assertIn("MaxArraySize is at least 1002", self.said)
+        texts = [self.call(*script, "kubernetes", f"--image={image}") for image in ("a:1", "a:2")]
+        self.assertTrue(texts[0].startswith("# Apply with: kubectl apply --server-side -f"))
+        names = {one["metadata"]["name"] for text in texts for one in yaml.safe_load_all(text)}
+        self.assertEqual(len(names), 2)
+
+    def test_a_task_that_grows_to_its_limit_fits_the_memory_that_its_script_requests(self):
+        (self.folder / "data").write_text("1")
+        (self.folder / "grow.wat").write_bytes(standing.module(
+            "(drop (memory.grow (i32.const 12000)))"
+            "(memory.fill (i32.const 0) (i32.const 1) (i32.const 786432000))"
+            "(drop (memory.grow (i32.const 100))) (i32.gt_u (memory.size) (i32.const 12100))"))
+        task = ("--wasm=grow.wat", "--dataset=data", "--memory-mb=800")
+        slurm = self.call("starling", "job", "script", "--for=slurm", *task)
+        requested = int(re.search(r"--mem=(\d+)M", slurm)[1])
+        for engine in (), ("--interpret",):
+            result, peak_kib = self.call(sys.executable, "-c", PEAK_MEMORY, "starling", "job",
+                                         "run", *task, *engine).split()
+            self.assertEqual(result, "1")
+            self.assertTrue(750 < int(peak_kib) / 1024 < requested, peak_kib)
 
     def test_a_grown_swarm_copies_itself_to_approved_machines_alone(self):
         fleet = self.fleet_of(2, SWARM.replace("nodes: 3", "nodes: 4").replace("0.6", "1"),
