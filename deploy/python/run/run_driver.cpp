@@ -16,6 +16,7 @@
 #include "deploy/python/run/python_member_driver.hpp"
 #include "deploy/python/run/python_objective_driver.hpp"
 #include "deploy/python/run/run_thread_driver.hpp"
+#include "optimizers/machine/cores_driver.hpp"
 
 namespace starling::python {
 
@@ -163,12 +164,17 @@ object names_model(const object& arguments) {
   return to_python(has_model_section(read_options("[]", arguments[0].as_text())));
 }
 
+object count_usable_cores(const object& /*arguments*/) {
+  return to_python(optimizers::usable_cores());
+}
+
 }  // namespace
 
 PyMethodDef* run_functions() {
   static PyMethodDef functions[] = {function_entry<run>("run"),
                                     function_entry<describe>("describe"),
                                     function_entry<names_model>("names_model"),
+                                    function_entry<count_usable_cores>("usable_cores"),
                                     {}};
   return functions;
 }

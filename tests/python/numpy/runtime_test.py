@@ -12,6 +12,7 @@ import pytest
 import starling
 from hosts import Fleet, free_ports
 from old_checkpoints import remove_client_states
+from starling._members import torch_threads
 
 
 class Momentum(starling.NumPyClient):
@@ -149,3 +150,8 @@ def test_server_momentum_skips_running_statistics(names):
     weights, mean, variance, _ = swarm("star", server={"kind": "momentum"}).train(
         lambda node: Client(), rounds=2).parameters
     assert [*mean, *variance] == pytest.approx([0.1] * 4) and weights[0] > 0.15
+
+
+def test_python_divides_the_cores_that_the_runtime_may_use():
+    cores = starling.Swarm(nodes=3)._describe()["cores"]  # within the CPU quota
+    assert torch_threads.usable_cores() == cores

@@ -1,15 +1,16 @@
 """Divides the cores among members that compute with PyTorch at the same time."""
 from __future__ import annotations
 
-import os
 import sys
 import threading
 from typing import Any
 
+from starling import _native
+
 
 def usable_cores() -> int:
-    """Returns the number of cores that this process may run on."""
-    return len(os.sched_getaffinity(0))
+    """Returns the number of cores that this process may run on, within its CPU quota."""
+    return _native.usable_cores()
 
 
 class ThreadLimit:
