@@ -34,7 +34,7 @@ group devices 1 \
   'libclblast1 pocl-opencl-icd'
 group serve 4 \
   '^actors/jobs/|^deploy/(server|jobs|systemd|monitoring|containers)/|/(serve|schedulers|http)/' \
-  "curl chromium systemd ${packages_clang:+clang-14 lld-14}"
+  "curl chromium strace systemd ${packages_clang:+clang-14 lld-14}"
 group toolchains 5 \
   '^actors/jobs/sandbox/|^deploy/server/|^examples/jobs/|^docs/guides/tasks|/integration/serve/' \
   "emscripten rustc libstd-rust-dev-wasm32 nginx-light python3-venv curl \

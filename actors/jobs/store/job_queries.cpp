@@ -96,9 +96,13 @@ std::vector<job_summary> job_queries::newest(std::size_t count_max, std::optiona
       SELECT id, status, items,
         (SELECT sum(items) FROM shards WHERE job = number AND verdict LIKE 'ok %'),
         created, coalesce(finished, ?1) - created,
-        coalesce(task ->> '$.command[0]', task ->> 'task', 'wasm'), failure, reason
+        coalesce(task ->> '$.command[0]', task ->> 'task', 'wasm'), failure,
+        reason || coalesce(': ' || (
+          SELECT substr(output, 1, ?4) FROM assignments
+          WHERE job = number AND verdict = failure AND length(output) > 0), '')
       FROM jobs WHERE ?2 IN ('', status) ORDER BY number DESC LIMIT ?3)",
-                                now, phase ? to_string(*phase) : "", count_max);
+                                now, phase ? to_string(*phase) : "", count_max,
+                                worker_text_bytes_max);
 }
 
 std::map<std::string, std::int64_t> job_queries::counts() const {

@@ -16,6 +16,8 @@ class job_queries {
  public:
   /// Candidates that the error for an ambiguous prefix lists.
   static constexpr std::size_t candidates_max = 10;
+  /// Of a worker's own text, which follows the reason of a failure in the list of jobs.
+  static constexpr std::size_t worker_text_bytes_max = 300;
 
   explicit job_queries(database& sql) : sql_(sql) {}
 

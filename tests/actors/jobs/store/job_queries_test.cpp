@@ -67,3 +67,17 @@ TEST_CASE_FIXTURE(store_in_a_folder, "a report has only the agreed results, and 
   CHECK(report.results[1].output == "four");
   CHECK(report.output_bytes() == 4);
 }
+
+TEST_CASE_FIXTURE(store_in_a_folder, "the list adds the start of a worker's text to a failure") {
+  const auto job = submit("job");
+  apply(job_change::split{job, {{0, 0, 1}}});
+  apply(
+      job_change::assignment_changed{job,
+                                     {0, worker_id('a'), "", assignment_state::answered, "trapped"},
+                                     "{}",
+                                     std::string(1000, 'x')});
+  apply(job_change::finished{job, "job", job_phase::failed,
+                             job_failure{job_failure_kind::trapped, "why"}});
+  CHECK(store.queries().newest(1, std::nullopt, now).at(0).reason.sentence ==
+        "why: " + std::string(300, 'x'));
+}
