@@ -37,7 +37,7 @@ starling_library(messages
     types/random.cpp
     types/shared_bytes.cpp
     types/tensor.cpp
-    vocabulary/job_messages.cpp
+    protocols/job_messages.cpp
   DEPENDS PkgConfig::SODIUM)
 target_link_libraries(starling_messages
   PRIVATE PkgConfig::LZ4 PkgConfig::ZSTD hwy::hwy $<BUILD_INTERFACE:BLAKE3::blake3>)

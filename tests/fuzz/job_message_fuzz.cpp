@@ -3,7 +3,7 @@
 #include <variant>
 
 #include "actors/jobs/scheduler/scheduler.hpp"
-#include "messages/vocabulary/job_messages.hpp"
+#include "messages/protocols/job_messages.hpp"
 #include "tests/fuzz/require.hpp"
 
 using namespace starling;

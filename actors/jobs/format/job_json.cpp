@@ -4,6 +4,7 @@
 #include <cmath>
 #include <cstring>
 
+#include "messages/protocols/job_messages.hpp"
 #include "messages/text/listed.hpp"
 
 namespace starling::actors {
@@ -128,7 +129,7 @@ void complete(job& what) {
 
 std::uint64_t item_bytes(const job& what, std::uint64_t size) {
   const auto each = what.sums ? 4 : what.record_bytes;
-  if (size > job_input_bytes_max)
+  if (size > messages::job_input_bytes_max)
     throw job_error(job_fault::too_large, "an input has at most 32 MiB");
   job_needs(each == 0 || size % each == 0, "an input of " + std::to_string(size) +
                                                " bytes is no items of " + std::to_string(each));

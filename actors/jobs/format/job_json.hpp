@@ -7,7 +7,6 @@
 
 namespace starling::actors {
 
-inline constexpr std::uint64_t job_input_bytes_max = 32 << 20;
 inline constexpr std::size_t job_description_bytes_max = 64 << 10;
 
 /// The keys that `job_from` accepts.

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "messages/vocabulary/job_messages.hpp"
+#include "messages/protocols/job_messages.hpp"
 
 namespace starling::actors {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "actors/jobs/worker/worker_events.hpp"
-#include "messages/vocabulary/job_messages.hpp"
+#include "messages/protocols/job_messages.hpp"
 
 namespace starling::actors {
 

@@ -8,8 +8,8 @@
 
 #include <sodium/crypto_hash_sha256.h>
 
+#include "messages/protocols/peer_messages.hpp"
 #include "messages/types/shared_bytes.hpp"
-#include "messages/vocabulary/peer_messages.hpp"
 
 namespace starling::actors {
 

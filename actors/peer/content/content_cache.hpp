@@ -4,9 +4,9 @@
 #include <list>
 #include <map>
 
+#include "messages/protocols/peer_messages.hpp"
 #include "messages/types/shared_bytes.hpp"
 #include "messages/types/strong.hpp"
-#include "messages/vocabulary/peer_messages.hpp"
 
 namespace starling::actors {
 

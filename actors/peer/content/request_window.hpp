@@ -6,8 +6,8 @@
 #include <optional>
 #include <vector>
 
+#include "messages/protocols/peer_messages.hpp"
 #include "messages/types/time.hpp"
-#include "messages/vocabulary/peer_messages.hpp"
 
 namespace starling::actors {
 

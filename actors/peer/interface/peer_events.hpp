@@ -9,10 +9,10 @@
 #include <variant>
 #include <vector>
 
+#include "messages/protocols/peer_messages.hpp"
 #include "messages/security/keys.hpp"
 #include "messages/types/shared_bytes.hpp"
 #include "messages/types/strong.hpp"
-#include "messages/vocabulary/peer_messages.hpp"
 
 // What a peer reports to its application.
 

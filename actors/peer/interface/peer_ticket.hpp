@@ -8,9 +8,9 @@
 #include <string>
 #include <string_view>
 
+#include "messages/protocols/peer_messages.hpp"
 #include "messages/security/keys.hpp"
 #include "messages/types/result.hpp"
-#include "messages/vocabulary/peer_messages.hpp"
 
 namespace starling::actors {
 

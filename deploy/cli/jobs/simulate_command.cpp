@@ -5,7 +5,7 @@
 #include "actors/jobs/format/json_text.hpp"
 #include "actors/jobs/simulation/job_simulation_driver.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
-#include "messages/vocabulary/job_messages.hpp"
+#include "messages/protocols/job_messages.hpp"
 
 namespace starling::deploy {
 

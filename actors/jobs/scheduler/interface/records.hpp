@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "messages/protocols/job_messages.hpp"
 #include "messages/security/peer_id.hpp"
 #include "messages/types/strong.hpp"
-#include "messages/vocabulary/job_messages.hpp"
 
 // What the scheduler must know again after a restart.
 

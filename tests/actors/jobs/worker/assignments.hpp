@@ -6,8 +6,8 @@
 
 #include "actors/jobs/format/job_json.hpp"
 #include "actors/jobs/worker/worker_events.hpp"
+#include "messages/protocols/job_messages.hpp"
 #include "messages/types/text_bytes.hpp"
-#include "messages/vocabulary/job_messages.hpp"
 
 // Assignments for the tests of workers, and ways to look at effects.
 

@@ -1,4 +1,4 @@
-#include "messages/vocabulary/peer_messages.hpp"
+#include "messages/protocols/peer_messages.hpp"
 
 #include <string>
 

@@ -1,4 +1,4 @@
-#include "messages/vocabulary/job_messages.hpp"
+#include "messages/protocols/job_messages.hpp"
 
 #include <doctest/doctest.h>
 
