@@ -45,6 +45,14 @@ class CommandInputs(standing.Standing):
         self.assert_same_model("process/swarm.yaml", "--set=topology.kind=edges",
                                "--set", "topology.file=edges.txt")
 
+    def test_an_uploaded_script_can_be_executed(self):
+        script = self.folder / "process/learn.py"
+        script.write_text("#!/usr/bin/python3\n" + script.read_text())
+        script.chmod(0o755)
+        swarm = self.folder / "process/swarm.yaml"
+        swarm.write_text(swarm.read_text().replace("[python3, learn.py]", "[./learn.py]"))
+        self.assert_same_model("process/swarm.yaml")
+
     def test_a_sweep_gets_the_files_of_all_its_runs(self):
         (self.folder / "one.yaml").write_text("swarm: {nodes: 3}\ndata: {kind: csv}\n")
         sweep = ("sweep", "one.yaml", *SHORT,

@@ -41,6 +41,7 @@ class command_run {
       : folder_(folder), in_(folder / "in"), out_(folder / "out"), hooks_(&hooks) {}
 
   shard_outcome run(const shard_work& work) {
+    outcome_.engine = "command";
     try {
       write_inputs(work);
       outcome_.result = execute(*work.task);
@@ -70,9 +71,15 @@ class command_run {
       if (!is_inner_path(name)) throw command_failure(name + " is not a path inside a folder");
       create_directories((in_ / name).parent_path());
       std::ofstream file(in_ / name, std::ios::binary);
-      if (!(file << text_of(work.content.at(hash))).flush()) {
+      const auto content = text_of(work.content.at(hash));
+      if (!(file << content).flush()) {
         throw command_failure(
             name + " cannot be written on the worker: " + std::generic_category().message(errno));
+      }
+      // A job's files have no modes, and a swarm file may name one of them as a node's program.
+      if (content.starts_with("#!") || content.starts_with("\177ELF")) {
+        permissions(in_ / name, std::filesystem::perms::owner_exec,
+                    std::filesystem::perm_options::add);
       }
       hooks_->check_cancelled();
     }
@@ -135,7 +142,7 @@ class command_run {
   std::filesystem::path out_;
   const executor_hooks* hooks_;
   json_value names_;
-  shard_outcome outcome_{.engine = "command"};
+  shard_outcome outcome_;
 };
 
 }  // namespace
