@@ -101,6 +101,7 @@ nav:
           - docs/reference/commands/bench.md
       - File formats:
           - docs/reference/model-file.md
+          - docs/reference/job-store.md
           - docs/reference/checkpoint.md
           - docs/reference/fleet-file.md
           - docs/reference/attack-grid.md

@@ -110,7 +110,7 @@ PAIRS_MAX = 12
 README_LINES_MAX = 20
 # deploy/ may include everything, so nothing else stops it from collecting what belongs lower down.
 DEPLOY_FOLDERS_MAX = 14
-DEPLOY_PERCENT_MAX = 30
+DEPLOY_PERCENT_MAX = 28
 NAMES_REFUSED = {"util", "utils", "helper", "helpers", "common", "manager", "misc"}
 SLEEP = re.compile(r"\b(sleep_for|sleep_until|usleep|sleep)\(")
 UNFINISHED = re.compile(r"\b(TO" r"DO|FIX" r"ME|XX" r"X)\b")

@@ -48,7 +48,7 @@ CASES = [
     ("layout", {f"deploy/{n}/a.cpp": "" for n in range(15)},
      {f"deploy/{n % 14}/{n}/a.cpp": "" for n in range(15)}),
     ("layout", {"deploy/cli/a.cpp": "\n" * 31, "actors/a.cpp": "\n" * 69, "tests/a.cpp": "\n" * 9},
-     {"deploy/cli/a.cpp": "\n" * 30, "actors/a.cpp": "\n" * 70}),
+     {"deploy/cli/a.cpp": "\n" * 28, "actors/a.cpp": "\n" * 72}),
     ("names", {"messages/string_utils.hpp": ""}, {"messages/quantity.hpp": ""}),
     ("names", {"messages/a.hpp": "  int get_size() const;"},
      {"messages/a.hpp": "  auto* p = std::get_if<int>(&v);"}),
