@@ -118,8 +118,9 @@ void complete(job& what) {
     const auto& verb = what.command[0];
     job_needs(verb == "run" || verb == "sweep" || verb == "evaluate",
               "command: it begins with run, sweep or evaluate");
-    job_needs(what.redundancy == 1 && !what.sums && what.record_bytes == 0 && what.input.empty(),
-              "a command has files, and neither input nor redundancy");
+    job_needs(
+        what.redundancy == 1 && !what.sums && what.record_bytes == 0 && what.input.empty(),
+        "a command takes no input, data set, record size or redundancy; send its data as files");
     what.needs.emplace_back("trainings");
   }
   if (!what.task.empty()) what.needs.push_back("task:" + what.task);
@@ -132,7 +133,8 @@ std::uint64_t item_bytes(const job& what, std::uint64_t size) {
   if (size > messages::job_input_bytes_max)
     throw job_error(job_fault::too_large, "an input has at most 32 MiB");
   job_needs(each == 0 || size % each == 0, "an input of " + std::to_string(size) +
-                                               " bytes is no items of " + std::to_string(each));
+                                               " bytes cannot be split into records of " +
+                                               std::to_string(each));
   return each;
 }
 

@@ -44,8 +44,9 @@ void require_uploadable(const local_input& input) {
 local_inputs inputs_or_named_files(const std::vector<std::string>& command) {
   auto known = command_inputs(command);
   if (known) return *std::move(known);
-  std::cerr << "warning: only the files on the command line are uploaded: "
-            << messages::printable(known.error()) << '\n';
+  std::cerr << "warning: " << messages::printable(known.error())
+            << "\nThe job will fail unless the worker's program accepts this. Only the files on "
+               "the command line are uploaded.\n";
   local_inputs named;
   for (const auto& word : std::span(command).subspan(1)) {
     std::error_code unknown;

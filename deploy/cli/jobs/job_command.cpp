@@ -41,6 +41,8 @@ void fetch_files(job_client& client, const web_json& files, const std::filesyste
       throw std::runtime_error(written.error());
   }
   std::cerr << "its files are in " << folder.string() << '\n';
+  if (files.contains("files-left-out.txt"))
+    std::cerr << "warning: some files were too large to return; see files-left-out.txt there\n";
 }
 
 void print_result(job_arguments& a, job_client& client) {
@@ -60,10 +62,27 @@ void print_result(job_arguments& a, job_client& client) {
   std::cout << (task.sums ? std::to_string(state.total_sum) + '\n' : state.output);
 }
 
+/// Rejects or points out what has no effect on a command that runs on a worker.
+void check_command(const job& what) {
+  for (const auto& word : what.command) {
+    if (what.command[0] != "evaluate" && (word == "--report" || word.starts_with("--report=")))
+      throw CLI::ValidationError("--report",
+                                 "put it before `--`, where it names a local directory");
+  }
+  const job defaults;
+  if (what.memory_mb != defaults.memory_mb || what.instructions != defaults.instructions)
+    std::cerr << "warning: --memory-mb and --instructions limit tasks, not commands\n";
+  if (const auto variables = collect_overrides({})) {
+    for (const auto& variable : *variables)
+      std::cerr << "warning: " << variable.origin << " is not sent to the worker; use --set\n";
+  }
+}
+
 void submit_job(job_arguments& a, job_client& client) {
   auto what = a.read();
   if (what.command.empty() && !a.files.empty())
     throw CLI::ValidationError("--file", "only a command after `--` has files");
+  if (!what.command.empty()) check_command(what);
   for (const auto& file : files_to_upload(what.command, a.files))
     what.files[file] = client.put(bytes_of_file(file, content_mebibytes_max));
   a.subject = client.submit(what);

@@ -57,6 +57,11 @@ job task_flags::read() const {
   constexpr std::size_t input_mebibytes_max = 32;
   if (!input.empty()) made.input = bytes_of_file(input, input_mebibytes_max);
   if (!dataset.empty()) made.dataset(whole_numbers_in(dataset));
+  if (!dataset.empty() && made.record_bytes != 0)
+    std::cerr << "warning: --record-bytes has no effect with --dataset\n";
+  const bool is_module = !wasm.empty() || !made.wasm_hash.empty();
+  if (is_module && dataset.empty() && input.empty() && made.input_hash.empty())
+    std::cerr << "without --dataset or --input, the task runs once, on an input of 0 bytes\n";
   return made;
 }
 

@@ -218,6 +218,8 @@ def _plain_number(value: object) -> object:
 
 
 def _int32_bytes(dataset: ArrayLike) -> bytes:
+    if isinstance(dataset, np.ma.MaskedArray) and np.any(dataset.mask):
+        raise ValueError("dataset has masked values; pass dataset.compressed() to leave them out")
     values = np.asarray(dataset)
     if values.ndim != 1 or values.dtype.kind not in "iufb":
         raise ValueError("dataset is a one-dimensional sequence of 32-bit integers, not "

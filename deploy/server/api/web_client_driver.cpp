@@ -5,7 +5,20 @@
 
 namespace starling::deploy {
 
-std::string web_client::ask(http_request request) {
+namespace {
+
+/// OpenSSL's messages do not say what a user can do.
+std::string tls_hint(std::string_view message) {
+  if (message.find("wrong version number") != message.npos)
+    return ": the server does not use TLS; try http://";
+  if (message.find("certificate verify failed") != message.npos)
+    return ": the server's certificate must name its host and come from a trusted authority (--ca)";
+  return "";
+}
+
+}  // namespace
+
+std::string web_client::ask(http_request request) try {
   if (!token_.empty()) request.fields["authorization"] = "Bearer " + token_;
   auto response = client_.send(std::move(request));
   if (response.status < 300) {
@@ -18,6 +31,8 @@ std::string web_client::ask(http_request request) {
     fallback += ": a proxy limits the size of requests (in nginx: client_max_body_size)";
   throw http_error(response.status, printable(body.value("error", "")),
                    printable(body.value("message", fallback)));
+} catch (const transports::connection_error& error) {
+  throw transports::connection_error(error.why, error.what() + tls_hint(error.what()));
 }
 
 bool is_temporary(const std::exception& error) {

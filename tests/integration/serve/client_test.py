@@ -81,6 +81,29 @@ class Client(standing.Standing):
         self.assertEqual(*(json.loads((self.folder / name / "run.json").read_text())["model_hash"]
                            for name in ("out", "local")))
 
+    def test_what_a_command_writes_beside_its_report_comes_back(self):
+        self.serve()
+        self.worker("--trainings")
+        self.write("rows.csv", ROWS)
+        self.write("s.yaml", SWARM % "rows.csv" + "checkpoint: {every: 1, path: c.ckpt}\n")
+        self.job("submit", "--wait", "--report=out", "--", "run", "s.yaml", "--json=result.json")
+        returned = {file.name for file in (self.folder / "out/files").iterdir()}
+        self.assertLessEqual({"c.ckpt", "result.json"}, returned)
+        self.assertFalse({"rows.csv", "s.yaml"} & returned)
+
+    def test_settings_without_effect_are_pointed_out(self):
+        self.serve()
+        self.write("rows.csv", ROWS)
+        self.write("s.yaml", SWARM % "rows.csv")
+        self.job("submit", "--memory-mb=1", "--", "run", "s.yaml", STARLING_ROUNDS_MAX="2")
+        self.assertRegex(self.said, "not commands\n.*STARLING_ROUNDS_MAX is not sent")
+        self.job("submit", "--wasm", PRIMES, "--dataset=-", "--record-bytes=8", given="1 2")
+        self.assertIn("--record-bytes has no effect", self.said)
+        self.job("submit", "--wasm", PRIMES)
+        self.assertIn("without --dataset or --input", self.said)
+        self.job("submit", "--", "run", "s.yaml", "--report", "out", status=2)
+        self.assertIn("put it before `--`", self.said)
+
     def test_a_file_that_cannot_be_uploaded_is_named_before_the_job_is_submitted(self):
         api = self.serve()
         self.write("data/rows.csv", ROWS)

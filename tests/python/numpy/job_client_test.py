@@ -126,6 +126,7 @@ def test_a_command_gets_its_files_and_returns_those_that_it_writes(processes, jo
     ({"dataset": [1, 2**31]}, r"dataset\[1\] is 2147483648"),
     ({"dataset": [1.5]}, r"dataset\[0\] is 1.5"),
     ({"dataset": [float("nan")]}, r"dataset\[0\] is nan"),
+    ({"dataset": np.ma.array([1, 2], mask=[0, 1])}, "masked"),
     ({"dataset": [[1, 2]]}, "one-dimensional"),
     ({"dataset": [1], "input": b"a"}, "not both"),
     ({"redundancy": 10}, "redundancy: 1 … 9"),

@@ -1,5 +1,6 @@
 #include "actors/jobs/worker/runtime/command_runner_driver.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
@@ -21,6 +22,9 @@ namespace {
 constexpr std::size_t command_file_bytes_max = 51 << 20;
 /// A worker holds a command's files in memory until the server has them.
 constexpr std::size_t command_files_bytes_max = std::size_t{1} << 30U;
+/// Of the files that a command has changed in its working directory, beside its report.
+constexpr std::size_t changed_files_max = 100;
+constexpr std::size_t changed_bytes_max = 128 << 20;
 /// What `bounded_child` keeps of standard error.
 constexpr std::size_t command_error_bytes_max = 2000;
 
@@ -102,6 +106,7 @@ class command_run {
       throw command_failure(error_of(std::move(command.err), status.value_or(0)));
     add_file("stdout.txt", relative(std::move(command.out)));
     add_written_files();
+    add_changed_files(task);
     return {task_status::ok, as_text(names_)};
   }
 
@@ -122,13 +127,49 @@ class command_run {
       total += size;
       if (total > command_files_bytes_max)
         throw command_failure("the command wrote more than 1 GiB of files");
-      std::string bytes(size, '\0');
-      std::ifstream in(file.path(), std::ios::binary);
-      if (!in.read(bytes.data(), static_cast<std::streamsize>(size)))
-        throw command_failure(name + " cannot be read on the worker");
-      add_file(name, bytes);
+      add_file(name, read_file(file));
       hooks_->check_cancelled();
     }
+  }
+
+  /// What the command has created or changed in its working directory, such as a checkpoint.
+  /// A job does not fail for these: a file beyond the limits is only named.
+  void add_changed_files(const job& task) {
+    std::size_t count = 0;
+    std::size_t total = 0;
+    std::string left_out;
+    for (const auto& file : std::filesystem::recursive_directory_iterator(in_)) {
+      if (file.is_symlink() || !file.is_regular_file()) continue;
+      if (file.path().parent_path().filename() == "__pycache__") continue;
+      const auto name = file.path().lexically_relative(in_).string();
+      const bool is_small = file.file_size() <= command_file_bytes_max;
+      const auto bytes = is_small ? read_file(file) : "";
+      if (is_small && is_uploaded(task, name, bytes)) continue;
+      if (is_small && count < changed_files_max && total + bytes.size() <= changed_bytes_max) {
+        add_file("files/" + name, bytes);
+        ++count;
+        total += bytes.size();
+      } else if (left_out.size() < command_file_bytes_max / 2) {
+        left_out += name + '\n';
+      }
+      hooks_->check_cancelled();
+    }
+    if (!left_out.empty()) add_file("files-left-out.txt", left_out);
+  }
+
+  static bool is_uploaded(const job& task, const std::string& name, const std::string& bytes) {
+    const auto hash = sha256(bytes);
+    return std::ranges::any_of(task.files, [&](const auto& given) {
+      return given.second == hash && std::filesystem::path(given.first).lexically_normal() == name;
+    });
+  }
+
+  static std::string read_file(const std::filesystem::directory_entry& file) {
+    std::string bytes(file.file_size(), '\0');
+    std::ifstream in(file.path(), std::ios::binary);
+    if (!in.read(bytes.data(), std::ssize(bytes)))
+      throw command_failure(file.path().string() + " cannot be read on the worker");
+    return bytes;
   }
 
   void add_file(const std::string& name, const std::string& bytes) {
