@@ -46,7 +46,7 @@ int run_program(int count, char** arguments, const extensions& own) {
   deploy::add_ban(app, status);
   deploy::add_up(app, status);
   deploy::add_status(app, status);
-  deploy::add_serve(app, status);
+  deploy::add_serve(app, tasks, status);
   deploy::add_worker(app, tasks);
   deploy::add_job(app, status);
   deploy::add_verify(app, status);

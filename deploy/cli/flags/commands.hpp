@@ -26,7 +26,7 @@ void add_invite(CLI::App& program, int& status);
 void add_join(CLI::App& program, int& status);
 void add_standby(CLI::App& program, int& status);
 void add_approve(CLI::App& program, int& status);
-void add_serve(CLI::App& program, int& status);
+void add_serve(CLI::App& program, const std::vector<std::string>& tasks, int& status);
 /// `tasks`: the names of the program's own.
 void add_worker(CLI::App& program, const std::vector<std::string>& tasks);
 void add_job(CLI::App& program, int& status);

@@ -1,3 +1,4 @@
+#include <dlfcn.h>
 #include <malloc.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
@@ -45,6 +46,12 @@ std::unique_ptr<actors::job_service> start_job_service(const serve_arguments& a,
                                   .keep = std::chrono::seconds(a.keep_seconds),
                                   .expire = std::chrono::seconds(a.expire_seconds),
                                   .log = log_line});
+}
+
+/// OpenBLAS starts a thread for each core when it is loaded, and again if it needs them later.
+void stop_idle_blas_threads() {
+  if (void* stop = ::dlsym(RTLD_DEFAULT, "blas_thread_shutdown_"))
+    reinterpret_cast<int (*)()>(stop)();
 }
 
 /// A file without a name, so that the token is on no disk and ends with this process.
@@ -117,6 +124,7 @@ int serve(serve_arguments& a) try {
   // Or the pages of each large request are given back, and faulted in again: a third of its time.
   ::mallopt(M_MMAP_THRESHOLD, 16 << 20);
   ::mallopt(M_TRIM_THRESHOLD, 32 << 20);
+  stop_idle_blas_threads();
   transports::raise_open_files_limit();
   live_site site(a.page);
   job_api jobs(a.state, std::bind_front(start_job_service, std::cref(a)));
@@ -181,10 +189,11 @@ void add_own_worker_flags(CLI::App& command, serve_arguments& a) {
 
 }  // namespace
 
-void add_serve(CLI::App& program, int& status) {
+void add_serve(CLI::App& program, const std::vector<std::string>& tasks, int& status) {
   auto& command =
       *program.add_subcommand("serve", "Run a server with a job queue, a REST API and a live page");
   auto a = std::make_shared<serve_arguments>();
+  a->tasks = tasks;
   command
       .add_option(
           "FILE", a->file,

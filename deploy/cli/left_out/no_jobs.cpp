@@ -7,7 +7,7 @@
 
 namespace starling::deploy {
 
-void add_serve(CLI::App& program, int& /*status*/) {
+void add_serve(CLI::App& program, const std::vector<std::string>& /*tasks*/, int& /*status*/) {
   add_left_out_command(program, "serve", "STARLING_JOBS");
 }
 

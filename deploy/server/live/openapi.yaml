@@ -491,10 +491,10 @@ paths:
         503: {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/connect:
-    description: A worker's connection; see docs/protocols/jobs.md. It needs either token, or a ticket in the handshake.
     get:
       operationId: connectWorker
       summary: Open a worker's connection as a WebSocket.
+      description: The worker needs either token, or a ticket in the handshake. See docs/protocols/http-channels.md.
       tags: [workers]
       security: []
       responses:
@@ -515,6 +515,7 @@ paths:
     post:
       operationId: openSession
       summary: Open a worker's connection as a session of plain requests.
+      description: The worker needs either token, or a ticket in the handshake. See docs/protocols/http-channels.md.
       tags: [workers]
       security: []
       responses:
