@@ -130,6 +130,11 @@ void worker_core::on_closed(session_id session, const close_cause& cause) {
          "the server rejects this worker" + why});
   } else if (cause.reason == close_reason::unexpected_peer && options_.server) {
     end({other_server, other_server_error(*options_.server) + ": " + cause.detail});
+  } else if (cause.reason == close_reason::not_admitted) {
+    // A worker without a ticket trusts the address, so this one has a ticket.
+    end({rejected, "this worker's ticket is for another server: " + cause.detail +
+                       "\nConnect to the server that issued it, or get a ticket for this one with "
+                       "`starling job invite`."});
   } else {
     end({rejected, "this worker rejects the server" + why});
   }

@@ -72,6 +72,21 @@ void require_size(const char* what, std::size_t size, std::size_t size_max) {
                               " bytes, not " + std::to_string(size));
 }
 
+/// Says what to do if this host has dialed one that it has no ground to admit.
+connect_report with_admission_advice(connect_report report, bool has_ticket) {
+  const std::optional<close_cause> cause = report.cause;
+  if (!cause || cause->by_remote || cause->reason != close_reason::not_admitted) return report;
+  if (has_ticket) {
+    report.text += ". Connect to the issuer, or use a ticket from the host at this URL";
+  } else {
+    report.text = "cannot join " + report.url +
+                  ": this host has no ticket and does not know the other side. Give it a ticket "
+                  "from that host; or, if that host admits it without one, give that host's id "
+                  "as `expected`";
+  }
+  return report;
+}
+
 }  // namespace
 
 struct basic_peer_host::state {
@@ -158,11 +173,14 @@ peer_joined basic_peer_host::connect(const std::vector<std::string>& urls,
   state_->require_open();
   auto& inbox = state_->inbox;
   const auto progress = std::make_shared<peer_inbox::connect_progress>();
+  const bool has_ticket = state_->peer.invitation.has_value();
   const auto connection = state_->runtime.connect(
       {.urls = urls,
        .authority = options.authority,
        .terms = {.expected = options.expected},
-       .on_report = [&inbox, progress](const auto& report) { inbox.record(*progress, report); }});
+       .on_report = [&inbox, progress, has_ticket](const connect_report& report) {
+         inbox.record(*progress, with_admission_advice(report, has_ticket));
+       }});
   try {
     if (auto session = inbox.await_session(*progress, options.timeout)) return *std::move(session);
     state_->require_open();

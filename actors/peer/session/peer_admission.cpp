@@ -57,6 +57,15 @@ admission_result admit_by_ticket(const messages::peer_id& peer,
   return admission_grant{invitation.role, clamp_to_calendar(invitation.expires_seconds)};
 }
 
+/// Both sides of the link read this text, so it names them by their ids.
+std::string unknown_peer_text(const messages::peer_id& peer, const peer_options& options) {
+  const auto other = messages::to_hex(peer.bytes());
+  if (!options.invitation) return "peer " + other + " has no ticket and is not on the allow list";
+  const auto inviter = messages::peer_id_of(options.invitation->inviter);
+  return "the ticket of peer " + messages::to_hex(options.identity->id().bytes()) +
+         " was issued by " + messages::to_hex(inviter.bytes()) + ", but the other side is " + other;
+}
+
 admission_result grant_role(const messages::peer_id& peer,
                             const messages::peer_credentials& credentials, const link_terms& terms,
                             const session_context& context) {
@@ -65,9 +74,8 @@ admission_result grant_role(const messages::peer_id& peer,
   if (const auto entry = allowed.find(peer); entry != allowed.end()) {
     return admission_grant{entry->second};
   }
-  admission_result by_ticket = admission_failure(
-      close_reason::not_admitted,
-      "peer " + messages::to_hex(peer.bytes()) + " has no ticket and is not on the allow list");
+  admission_result by_ticket =
+      admission_failure(close_reason::not_admitted, unknown_peer_text(peer, context.options));
   if (!credentials.invitations.empty()) by_ticket = admit_by_ticket(peer, credentials, context);
   if (by_ticket) return by_ticket;
   if (is_own_inviter(peer, context.options)) return admission_grant{"inviter"};

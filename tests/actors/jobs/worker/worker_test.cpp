@@ -238,6 +238,15 @@ TEST_CASE("a ban ends a worker with the server's reason") {
         "the server rejects this worker (banned): it lied");
 }
 
+TEST_CASE("a worker that does not admit the server says that its ticket is for another") {
+  driven_worker worker;
+  worker.connect();
+  const auto effects = worker.leave({close_reason::not_admitted, "who is who"});
+  const auto error = all<worker_ended>(effects).at(0).error;
+  CHECK(error.starts_with("this worker's ticket is for another server: who is who\n"));
+  CHECK(error.ends_with("`starling job invite`."));
+}
+
 TEST_CASE("a worker's options are checked against what a status can hold") {
   CHECK(check_options(driven_worker::completed({})).empty());
   CHECK_FALSE(check_options(worker_options{}).empty());

@@ -61,6 +61,16 @@ TEST_CASE_FIXTURE(admission_fixture, "each ground for admission outranks the one
   CHECK(decide().error().detail.ends_with("is banned: lied"));
 }
 
+TEST_CASE_FIXTURE(admission_fixture, "a ticket holder names its issuer and who came instead") {
+  const auto hex = [](std::uint64_t peer) { return messages::to_hex(id_of(peer).bytes()); };
+  CHECK(decide().error().detail ==
+        "peer " + hex(9) + " has no ticket and is not on the allow list");
+  options.invitation = invitation(2, 1);
+  CHECK(outcome() == "not_admitted");
+  CHECK(decide().error().detail == "the ticket of peer " + hex(1) + " was issued by " + hex(2) +
+                                       ", but the other side is " + hex(9));
+}
+
 TEST_CASE_FIXTURE(admission_fixture, "a ticket counts only if its inviter is trusted") {
   credentials.invitations = {invitation(2)};
   CHECK(outcome() == "ticket_foreign");

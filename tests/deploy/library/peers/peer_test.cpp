@@ -97,6 +97,16 @@ TEST_CASE("a host without a ticket, or with another's, is rejected with the reas
   CHECK(hub.peers().empty());
 }
 
+TEST_CASE("a host that dials a stranger says whether its ticket is another's or missing") {
+  peer_host hub, other_hub, stranger;
+  const auto url = hub.listen("127.0.0.1:0");
+  CHECK_THROWS_WITH(stranger.connect(url), Contains("this host has no ticket and does not know"));
+  peer_host foreign({.ticket = other_hub.invite()});
+  const auto ids = "was issued by " + messages::to_hex(other_hub.id().bytes()) +
+                   ", but the other side is " + messages::to_hex(hub.id().bytes());
+  CHECK_THROWS_WITH(foreign.connect(url), Contains(ids.c_str()));
+}
+
 TEST_CASE("a key file and a ban file outlast the host, and a guest reconnects by itself") {
   const support::scratch_folder folder;
   const peer_host_options options{.key_file = folder.path() / "key",
