@@ -150,6 +150,10 @@ add_subdirectory(install)
 if(TARGET starling)
   add_subdirectory(firmware)
 endif()
+if(TARGET starling AND STARLING_JOBS)
+  starling_script_test("integration: a job simulation has its exit statuses and repeats its trace"
+    job_simulation_test.py ${program} TIMEOUT 300)
+endif()
 if(TARGET starling AND TARGET reverse AND NOT STARLING_SANITIZE)  # no sanitizer runs in a cell
   add_subdirectory(serve)
   starling_script_test("integration: both engines of the sandbox agree and keep their limits"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <stdexcept>
 
 #include "actors/jobs/dispatcher/job_views.hpp"
@@ -17,6 +18,8 @@ constexpr std::uint64_t simulated_open_jobs_max = 64;
 constexpr std::uint64_t simulated_open_bytes_max = 128 << 20;
 constexpr std::chrono::seconds simulated_status_wait{60};
 constexpr std::chrono::milliseconds simulated_fault_retry{250};
+constexpr std::chrono::milliseconds simulated_connect_poll{50};
+constexpr std::chrono::seconds simulated_connect_wait_max{60};
 
 enum class simulated_fault : std::uint8_t { crash, disconnect, restart };
 
@@ -35,6 +38,7 @@ class job_simulation {
   }
 
   job_simulation_result run() {
+    wait_for_workers();
     const auto start = agenda_.now();
     note_progress();
     while (finished_ < options_.jobs && agenda_.now() - progress_at_ < patience()) {
@@ -46,11 +50,22 @@ class job_simulation {
     }
     result_.time = std::chrono::floor<std::chrono::microseconds>(agenda_.now() - start);
     result_.trace = cluster_.trace_hash();
-    count_excluded_workers();
+    result_.workers_excluded = count_workers([](const worker_view& view) { return view.excluded; });
     return result_;
   }
 
  private:
+  /// Otherwise the first worker to connect would get the first jobs whole.
+  void wait_for_workers() {
+    const auto deadline = agenda_.now() + simulated_connect_wait_max;
+    const auto is_connected = [](const worker_view& view) { return view.sessions > 0; };
+    while (count_workers(is_connected) < options_.workers && agenda_.now() < deadline) {
+      bool due = false;
+      agenda_.after(simulated_connect_poll, [&due] { due = true; });
+      while (!due) agenda_.advance();
+    }
+  }
+
   void plan_faults(simulated_fault kind, std::uint64_t count) {
     for (; count > 0; --count) faults_.emplace(random_.below(options_.jobs), kind);
   }
@@ -151,13 +166,14 @@ class job_simulation {
     result_.first_problem = "job " + std::to_string(index) + ": " + problem;
   }
 
-  void count_excluded_workers() {
-    cluster_.send(job_request::workers{[this](const job_result<std::vector<worker_view>>& views) {
-      if (!views) return;
-      const auto count = std::ranges::count(*views, true, &worker_view::excluded);
-      result_.workers_excluded = static_cast<std::uint64_t>(count);
+  /// 0 if the server is down.
+  std::uint64_t count_workers(bool (*matches)(const worker_view&)) {
+    const auto count = std::make_shared<std::uint64_t>(0);
+    cluster_.send(job_request::workers{[=](const job_result<std::vector<worker_view>>& views) {
+      if (views) *count = static_cast<std::uint64_t>(std::ranges::count_if(*views, matches));
     }});
     agenda_.deliver_messages();
+    return *count;
   }
 
   job_simulation_options options_;

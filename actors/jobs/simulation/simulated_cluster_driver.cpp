@@ -1,5 +1,7 @@
 #include "actors/jobs/simulation/simulated_cluster_driver.hpp"
 
+#include <numeric>
+#include <span>
 #include <utility>
 
 #include <caf/exit_reason.hpp>
@@ -37,8 +39,12 @@ simulated_cluster::simulated_cluster(const job_simulation_options& options,
   start_server();
   for (std::size_t index = 0; index < options.workers; ++index) {
     machines_.push_back({identity_from(entropy_from_seed(random_()))});
-    start_worker(index);
   }
+  // The liars have the lowest indices, and the scheduler sees who connects first.
+  std::vector<std::size_t> order(options.workers);
+  std::iota(order.begin(), order.end(), std::size_t{0});
+  random_.shuffle(std::span(order));
+  for (const auto index : order) start_worker(index);
 }
 
 simulated_cluster::~simulated_cluster() {

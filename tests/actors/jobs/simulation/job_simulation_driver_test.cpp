@@ -1,5 +1,7 @@
 #include "actors/jobs/simulation/job_simulation_driver.hpp"
 
+#include <set>
+
 #include <doctest/doctest.h>
 
 using namespace starling::actors;
@@ -59,6 +61,35 @@ TEST_CASE("the simulation notices the wrong results of a lying majority") {
       simulate_jobs({.jobs = 1, .workers = 3, .liars = 3, .lie_rate = 1, .redundancy = 3});
   CHECK(result.wrong == 1);
   CHECK(result.first_problem.starts_with("job 0: the sum is "));
+}
+
+TEST_CASE("one liar among four workers spoils some jobs, and the seed decides how many") {
+  std::set<std::uint64_t> counts;
+  for (std::uint64_t seed = 0; seed < 4; ++seed) {
+    CAPTURE(seed);
+    const auto result =
+        simulate_jobs({.jobs = 10, .workers = 4, .liars = 1, .lie_rate = 1, .seed = seed});
+    CHECK(result.shards > 10);
+    CHECK(result.lies < result.executions / 2);
+    counts.insert(result.wrong);
+  }
+  CHECK(counts.size() > 1);
+}
+
+TEST_CASE("two liars among ten workers are outvoted in most jobs at redundancy 3") {
+  const auto result = simulate_jobs({.jobs = 20, .liars = 2, .lie_rate = 1, .redundancy = 3});
+  CHECK(result.right > result.wrong);
+}
+
+TEST_CASE("a liar is not always the first to get work") {
+  std::set<std::uint64_t> counts;
+  for (std::uint64_t seed = 0; seed < 12; ++seed) {
+    counts.insert(
+        simulate_jobs(
+            {.jobs = 1, .workers = 2, .liars = 1, .lie_rate = 1, .input_bytes = 8, .seed = seed})
+            .wrong);
+  }
+  CHECK(counts == std::set<std::uint64_t>{0, 1});
 }
 
 TEST_CASE("inputs that travel as content arrive under loss and crashes") {
