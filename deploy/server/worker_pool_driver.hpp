@@ -16,8 +16,8 @@ struct worker_pool {
   std::list<actors::bounded_child> running{};
   messages::time_point next_start{};
 
-  /// Starts one a second at most.
-  void adjust(std::size_t shards_open, std::size_t workers,
+  /// Starts one a second at most. `needs_another`: a job cannot go on without one more worker.
+  void adjust(std::size_t shards_open, std::size_t workers, bool needs_another,
               const std::function<void(const std::string&)>& tell) {
     const auto now = transports::now();
     running.remove_if([&](actors::bounded_child& one) {
@@ -27,8 +27,8 @@ struct worker_pool {
         tell(status == 0 ? "an idle worker has stopped" : "warning: a worker has failed: " + said);
       return status.has_value();
     });
-    if (now < next_start || running.size() >= workers_max || shards_open <= load_mark * workers)
-      return;
+    if (now < next_start || running.size() >= workers_max) return;
+    if (!needs_another && shards_open <= load_mark * workers) return;
     next_start = now + std::chrono::seconds(1);
     running.emplace_back(command);
     tell("starts worker " + std::to_string(running.size()) + " of at most " +

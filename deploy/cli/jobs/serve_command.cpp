@@ -81,6 +81,29 @@ actors::worker_process_options own_worker_options(const serve_arguments& a) {
   return options;
 }
 
+/// Servers that share a state directory must not replace each other's checkpoints and models.
+locked_directory training_directory(const serve_arguments& a) {
+  const auto usual = std::filesystem::path(a.state) / "training";
+  if (a.file.empty()) return {usual};
+  auto own = lock_free_directory(usual);
+  if (own.path != usual) {
+    log_line("warning: another server trains in " + usual.string() + ", so this one uses " +
+             own.path.string());
+  }
+  return own;
+}
+
+void warn_of_unused_flags(const CLI::App& command, const serve_arguments& a) {
+  const auto warn = [&](std::initializer_list<std::string> flags, const char* without) {
+    for (const auto& flag : flags) {
+      if (command.count(flag) > 0)
+        log_line("warning: " + flag + " has no effect without " + without);
+    }
+  };
+  if (a.file.empty()) warn({"--set", "--seed", "--metrics"}, "a swarm file");
+  if (a.pool.workers_max == 0) warn({"--worker-flag", "--idle", "--load-mark"}, "--workers-max");
+}
+
 void run_until_signal(serve_arguments& a, job_api& jobs) {
   work_has_begun();
   bool is_standby = jobs.service() == nullptr;
@@ -88,11 +111,17 @@ void run_until_signal(serve_arguments& a, job_api& jobs) {
     log_line("stands by: another server runs the queue in " + a.state +
              "; --store-mb, --keep, --expire and --workers apply once this one takes over");
   }
+  bool has_warned = false;
   std::optional<actors::local_workers> own_workers;
   for (std::string problem; !asked_to_end();
        std::this_thread::sleep_for(std::chrono::milliseconds(250))) {
     try {
       jobs.update();
+      if (jobs.is_shared() && a.page.token.empty() && !std::exchange(has_warned, true)) {
+        log_line("warning: this server has no token and shares " + a.state +
+                 " with another: through it, every user of this machine has full access to the "
+                 "queue, whatever token the other server has; see --token-file");
+      }
       if (auto* service = jobs.service()) {
         if (std::exchange(is_standby, false)) log_line("has taken over the queue in " + a.state);
         if (a.own_workers > 0 && !own_workers)
@@ -101,7 +130,8 @@ void run_until_signal(serve_arguments& a, job_api& jobs) {
       }
       if (a.pool.workers_max > 0) {
         const auto counts = jobs.counts();
-        a.pool.adjust(counts.at("shards_open"), counts.at("workers"), log_line);
+        a.pool.adjust(counts.at("shards_open"), counts.at("workers"),
+                      counts.at("needs_another_worker"), log_line);
       }
       problem.clear();
     } catch (const std::exception& e) {
@@ -132,9 +162,8 @@ int serve(serve_arguments& a) try {
     if (news.what == run_news::kind::warning) return log_line("warning: " + news.text);
     log_line((news.what == run_news::kind::problem ? "starling: " : "") + news.text);
   };
-  training_desk training({a.file, *overrides, a.wishes, threads_to_use(0),
-                          std::filesystem::path(a.state) / "training"},
-                         site);
+  const auto directory = training_directory(a);
+  training_desk training({a.file, *overrides, a.wishes, threads_to_use(0), directory.path}, site);
   if (!a.file.empty()) training.resume();
   auto routes = jobs.routes();
   std::ranges::move(training.routes(), std::back_inserter(routes));
@@ -209,7 +238,10 @@ void add_serve(CLI::App& program, const std::vector<std::string>& tasks, int& st
       ->type_name("HOST:PORT");
   add_queue_flags(command, *a);
   add_own_worker_flags(command, *a);
-  command.callback([a, &status] { status = serve(*a); });
+  command.callback([a, &command, &status] {
+    warn_of_unused_flags(command, *a);
+    status = serve(*a);
+  });
 }
 
 }  // namespace starling::deploy

@@ -23,6 +23,8 @@ struct admission_arguments {
 };
 
 void invite_worker(const admission_arguments& a, web_client& client) {
+  if (std::error_code unknown; std::filesystem::is_regular_file(a.out, unknown))
+    throw CLI::ValidationError("--out", a.out + " exists already (accepted: a new file)");
   const auto issued = parse_object(
       client.ask({"POST", "/api/v1/tickets", {}, as_text({{"seconds", a.hours * 3600}})}));
   const auto line = printable(issued.value("ticket", "")) + '\n';
@@ -32,21 +34,25 @@ void invite_worker(const admission_arguments& a, web_client& client) {
     using std::filesystem::perms;
     actors::pending_file file(a.out);
     auto error = file.write(line, perms::owner_read | perms::owner_write);
-    if (error.empty()) error = file.publish(true);
+    if (error.empty()) error = file.publish(false);
     if (!error.empty()) throw std::runtime_error(error);
   }
   std::cerr << "valid for " << a.hours << (a.hours == 1 ? " hour" : " hours")
-            << ": starling worker --server " << a.server.url << " --ticket "
+            << ": starling worker --server " << a.server.url
+            << (a.server.authority.empty() ? "" : " --ca " + a.server.authority) << " --ticket "
             << (a.out.empty() ? "FILE" : a.out) << '\n'
             << "its peer id, for starling job ban: " << printable(issued.value("id", "")) << '\n';
 }
 
-/// The peer id of the one entry that has `word` as its name, or as the beginning of its id.
+/// The peer id of the one entry that has `word` as its name, or as the beginning of its id. A
+/// ban has the name at the beginning of its reason.
 std::string unique_worker(const web_json& entries, const std::string& word, const char* among) {
   std::set<std::string> ids;
   for (const auto& entry : entries) {
     const std::string id = entry.at("id");
-    if (id.starts_with(word) || entry.value("name", "") == word) ids.insert(id);
+    const bool is_named =
+        entry.value("name", "") == word || entry.value("reason", "").starts_with(word + ": ");
+    if (is_named || id.starts_with(word)) ids.insert(id);
   }
   if (ids.size() == 1) return *ids.begin();
   throw std::runtime_error("'" + word + "' matches " + std::to_string(ids.size()) + " of the " +
@@ -68,9 +74,10 @@ void ban_worker(const admission_arguments& a, web_client& client) {
     id = a.lift ? unique_worker(bans(), a.worker, "banned workers")
                 : unique_worker(workers(), a.worker, "server's workers");
   }
+  const auto reason = id.starts_with(a.worker) ? a.reason : a.worker + ": " + a.reason;
   const auto path = "/api/v1/bans/" + id;
   client.ask(a.lift ? http_request{"DELETE", path}
-                    : http_request{"PUT", path, {}, as_text({{"reason", a.reason}})});
+                    : http_request{"PUT", path, {}, as_text({{"reason", reason}})});
   std::cout << printable(id) << (a.lift ? " is no longer banned\n" : " is banned\n");
 }
 
@@ -94,7 +101,9 @@ void add_worker_admission_commands(CLI::App& jobs) {
   auto* invite =
       add("invite", "Create a ticket that admits a worker without a token", invite_worker);
   add_count(*invite, "--hours", a->hours, "Validity period of the ticket, in hours", 1, 87'600);
-  invite->add_option("--out", a->out, "Write the ticket to this file (mode 0600) instead of stdout")
+  invite
+      ->add_option("--out", a->out,
+                   "Write the ticket to this new file (mode 0600) instead of stdout")
       ->type_name("FILE");
   invite->footer(
       "Keep the ticket secret: it contains the worker's private key. Workers that share a ticket "

@@ -27,6 +27,21 @@ std::string peer_id_text(const messages::identity_seeds& seeds) {
   return messages::to_hex(messages::identity(seeds.signing, seeds.agreement).id().bytes());
 }
 
+/// Whether one of the newest unfinished jobs waits for a worker with another key.
+bool needs_another_worker(actors::job_service& service) {
+  constexpr std::size_t jobs_examined = 100;
+  using enum actors::job_wait_kind;
+  for (const char* status : {"awaiting_telemetry", "partial"}) {
+    for (const auto& one : service.list(jobs_examined, status)) {
+      const auto code = one.value("reason_code", "");
+      for (const auto kind : {too_few_workers, disagreement, shard_lost}) {
+        if (code == to_string(kind)) return true;
+      }
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 job_api::job_api(std::filesystem::path directory, service_factory start_service)
@@ -138,7 +153,9 @@ web_json job_api::overview() {
 
 web_json job_api::counts() {
   if (service() == nullptr) return parse_object(fetch_from_leader(lock_, "/counts"));
-  return service()->counts();
+  web_json all = service()->counts();
+  all["needs_another_worker"] = needs_another_worker(*service());
+  return all;
 }
 
 std::string job_api::metrics() {

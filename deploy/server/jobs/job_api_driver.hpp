@@ -33,6 +33,8 @@ class job_api {
 
   /// Null on a standby.
   [[nodiscard]] actors::job_service* service() const { return leading_; }
+  /// Whether another server uses the directory, or has used it. For the thread of `update`.
+  [[nodiscard]] bool is_shared() const { return service() == nullptr || leader_port_; }
   /// The peer id that results are signed with.
   [[nodiscard]] const std::string& id() const { return id_; }
 
@@ -40,7 +42,7 @@ class job_api {
 
   /// {"workers", "jobs", "counts"}, for the page.
   web_json overview();
-  /// Jobs by status, "workers" and "shards_open".
+  /// Jobs by status, "workers", "shards_open", and whether a job "needs_another_worker".
   web_json counts();
   /// In Prometheus' text format.
   std::string metrics();

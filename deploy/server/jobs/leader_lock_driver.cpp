@@ -66,4 +66,13 @@ std::optional<leader_address> leader_lock::leader() const {
   return leader_address{line.substr(0, space), line.substr(space + 1, line.size() - space - 2)};
 }
 
+locked_directory lock_free_directory(const std::filesystem::path& path) {
+  for (int number = 1;; ++number) {
+    const auto name = path.string() + (number == 1 ? "" : '-' + std::to_string(number));
+    auto lock = open_lock_file(name + ".lock");
+    if (::flock(lock.number(), LOCK_EX | LOCK_NB) == 0) return {name, std::move(lock)};
+    if (errno != EWOULDBLOCK) throw_lock_file_error(name + ".lock");
+  }
+}
+
 }  // namespace starling::deploy

@@ -39,4 +39,13 @@ class leader_lock {
   actors::descriptor standby_file_;  ///< Each standby holds a shared lock on it.
 };
 
+/// A directory that no other server uses while `lock` is open.
+struct locked_directory {
+  std::filesystem::path path;
+  actors::descriptor lock{};
+};
+
+/// Locks the first of PATH, PATH-2, PATH-3 and so on that is free. Throws: std::system_error.
+locked_directory lock_free_directory(const std::filesystem::path& path);
+
 }  // namespace starling::deploy
