@@ -3,13 +3,14 @@
 
 Usage: http_test.py STARLING [UNITTEST OPTION]…
 """
+import collections
 import contextlib
 import hashlib
 import http.client
 import json
 import os
 import socket
-import sqlite3
+import urllib.parse
 
 import standing
 from standing import hosts
@@ -89,17 +90,55 @@ class Http(standing.Standing):
         polls = [self.begin(f"GET /api/v1/jobs/{job}?wait HTTP/1.1") for _ in range(200)]
         self.assertEqual(api("DELETE", f"jobs/{job}")["status"], "cancelled")
         self.assertEqual({self.response(poll).status for poll in polls} - {202}, {200})
-        self.assertLess(len(os.listdir(f"/proc/{self.server.pid}/task")), 17 + os.cpu_count())
+        self.assertLessEqual(len(os.listdir(f"/proc/{self.server.pid}/task")), 16)
 
-    def test_a_locked_queue_delays_only_the_routes_that_read_it(self):
+    def test_location_leads_to_the_job_below_any_prefix(self):
         api = self.serve()
-        with contextlib.closing(sqlite3.connect(self.folder / "runs/serve/jobs.sqlite")) as queue:
-            queue.execute("BEGIN IMMEDIATE")
-            blocked = [self.begin(f"GET {path} HTTP/1.1")
-                       for path in ["/api/v1/jobs", "/readyz"] * 20]
-            self.assertEqual(api("GET", "/healthz"), b"ok\n")
-            self.assertEqual(api("GET", "training")["state"], "none")
-        self.assertEqual({self.response(request).status for request in blocked}, {200})
+        job = api.submit(dataset=[1])
+        self.assertEqual(urllib.parse.urljoin("https://proxy.example/starling/api/v1/jobs",
+                                              api.fields["Location"]),
+                         f"https://proxy.example/starling/api/v1/jobs/{job}")
+
+    def test_a_unique_prefix_names_a_job(self):
+        api = self.serve()
+        first = api.submit(dataset=[1])
+        for method in "GET", "DELETE":
+            for word in "", "%", "_", "*", first + "0":
+                self.assertEqual((api(method, f"jobs/{word}")["error"], api.status),
+                                 ("not_found", 404), word)
+        jobs = [first, *(api.submit(dataset=[1]) for _ in range(16))]
+        shared = collections.Counter(job[0] for job in jobs).most_common(1)[0][0]
+        for method in "GET", "DELETE":
+            self.assertEqual((api(method, f"jobs/{shared}")["error"], api.status),
+                             ("ambiguous", 409))
+        self.assertEqual(api("GET", f"jobs/{first[:12]}")["id"], first)
+        self.assertEqual(api("DELETE", f"jobs/{first[:12]}")["id"], first)
+        self.assertEqual([job["id"] for job in api("GET", "jobs?status=cancelled")["jobs"]],
+                         [first])
+
+    def test_the_list_of_jobs_is_filtered_and_limited_and_gives_reasons(self):
+        api = self.serve()
+        self.worker()
+        failed = api.submit(standing.module("(unreachable)"), dataset=[1])
+        completed = api.submit(dataset=[1])
+        api.result(failed)
+        api.result(completed)
+        waiting = [api.submit(dataset=[1], needs=["gpu"]), api.submit(dataset=[1], redundancy=3)]
+
+        def listed(query):
+            return {job["id"]: job.get("reason") for job in api("GET", f"jobs?{query}")["jobs"]}
+
+        self.assertEqual(list(listed("")), [*waiting[::-1], completed, failed])
+        self.assertEqual(list(listed("limit=1&status=awaiting_telemetry")), waiting[1:])
+        self.assertEqual(listed("status=completed"), {completed: None})
+        reasons = listed("limit=1000")
+        for job, words in (failed, "unreachable"), (waiting[0], "gpu"), (waiting[1], "3"):
+            self.assertIn(words, reasons[job])
+        for query, words in (("limit=0", "1 to 1000"), ("limit=1001", "1 to 1000"),
+                             ("limit=2x", "1 to 1000"), ("limit", "1 to 1000"),
+                             ("status=done", "completed")):
+            self.assertIn(words, api("GET", f"jobs?{query}")["message"])
+            self.assertEqual(api.status, 400)
 
 
 if __name__ == "__main__":

@@ -10,6 +10,7 @@ import pathlib
 import random
 import re
 import signal
+import time
 
 import standing
 from standing import PRIMES, ROOT, Puppet, module, until
@@ -30,8 +31,8 @@ class Jobs(standing.Standing):
         self.says(self.start(*server.split()), "page at http://127.0.0.1:7800")
         self.start(*worker.split())
         self.assertEqual(self.call("sh", "-ec", submit), "9592\n")
-        printed = self.call("sh", "-ec", "".join(others).replace("npx -p assemblyscript ", ""))
-        self.assertRegex(printed, "(?s)^25\nHELLO\n50\n.*completed, signed by")
+        printed = self.call("sh", "-ec", "".join(others))
+        self.assertRegex(printed, "(?s)^25\n.*reason.*completed, signed by.*\n2\n$")
 
     def test_work_waits_for_members_and_is_cut_by_what_they_can_carry(self):
         api = self.serve()
@@ -85,6 +86,37 @@ class Jobs(standing.Standing):
         first.kill()
         self.assertEqual(other.result(other.submit(dataset=[7], needs=["both"]))["total_sum"], 1)
 
+    def test_workers_run_inside_the_server_and_inside_a_standby_that_takes_over(self):
+        api, first = self.serve("--workers=2"), self.server
+        said = api.result(api.submit(dataset=THOUSAND, redundancy=2))
+        self.assertEqual((said["total_sum"], len(set(said["breakdown"][0]["members"]))), (168, 2))
+        standby = self.serve("--workers=3")
+        self.says(self.server, "stands by")
+        job = standby.submit(dataset=THOUSAND, redundancy=3)
+        first.terminate()
+        self.assertEqual(first.wait(60), 0)
+        self.assertEqual(standby.result(job)["total_sum"], 168)
+        self.says(self.server, "has taken over")
+        self.server.terminate()
+        self.assertEqual(self.server.wait(60), 0)
+
+    def test_a_polling_worker_keeps_its_shard_when_it_reconnects(self):
+        api, puppet = self.serve(), Puppet(self.api.url)
+        job = api.submit(dataset=[7])
+        shard = puppet.claim()
+        puppet.api.line.close()
+        self.assertEqual(puppet.say(busy=job), {"wanted": True})
+        self.assertEqual(puppet.claim()["job"], job)
+        puppet.answer(shard, 1)
+        self.assertEqual(api.result(job)["total_sum"], 1)
+
+    def test_a_large_shard_is_valid_long_enough_for_a_slow_line(self):
+        api, puppet = self.serve(), Puppet(self.api.url)
+        submitted = time.time()
+        api.submit(input_hash=api("POST", "content", bytes(16 << 20))["hash"])
+        seconds_at_one_megabit = (16 << 20) * 4 / 3 * 8 / 1e6
+        self.assertGreater(puppet.claim()["expires"] / 1000, submitted + seconds_at_one_megabit)
+
     def test_a_liar_is_outvoted_and_a_changed_result_does_not_verify(self):
         api = self.serve()
         signer = self.says(self.server, r"signs as (\w{64})")[1]
@@ -110,9 +142,8 @@ class Jobs(standing.Standing):
             "result", liar.key, hash=hashlib.sha256(standing.canonical(said).encode()).hexdigest())
         self.call(*check, given=json.dumps(said), status=1)
         self.assertIn("a receipt is of another output", self.said)
-        wary = self.worker("--signer", "0" * 64, "--has", "doubts")
-        api.submit(dataset=[7], needs=["doubts"])
-        self.says(wary, "not signed by the gateway")
+        self.call("starling", "worker", "--server", api.url, "--signer", "0" * 64, status=1)
+        self.assertIn("not signed by the gateway", self.said)
 
     def test_both_engines_agree_where_accesses_of_different_types_overlap(self):
         draw = random.Random(1)
@@ -157,7 +188,7 @@ class Jobs(standing.Standing):
         hog = "(loop (drop (memory.grow (i32.const 9))) (br 0)) (i32.const 0)"
         deep = "(func $f (result i32) (i32.div_u (call $f) (call $f)))"
         for wasm, more, status in (
-                (PRIMES, {"dataset": THOUSAND * 100}, "ok"),
+                (PRIMES, {"dataset": THOUSAND * 200}, "ok"),
                 (LOOP, {"instructions": 11e6}, "out_of_instructions"),
                 (LOOP, {"instructions": 1e18, "seconds": 1}, "out_of_time"),
                 (module(WARM + hog), {}, "out_of_memory"),
@@ -178,7 +209,7 @@ class Jobs(standing.Standing):
             if status == "ok":
                 one, other = (json.loads(one["receipts"][0]["statement"]) for one in shards)
                 self.assertEqual((one["engine"], one["instructions"], shards[0]["sum"]),
-                                 ("compiled", other["instructions"], 16800))
+                                 ("compiled", other["instructions"], 33600))
         beyond = api.submit(module("(i64.const -1)", result="i64"))
         self.assertIn("outside of its memory", api.result(beyond)["breakdown"][0]["error"])
         self.job("cancel", api.submit(LOOP, dataset=[1, 2], instructions=1e18, seconds=999))
@@ -194,6 +225,12 @@ class Jobs(standing.Standing):
         for task, why in ("hog", "out_of_memory"), ("crash", "trapped"), ("spin", "out_of_time"):
             self.job("submit", "--task", task, "--seconds=3", "--wait", status=1)
             self.assertIn(why, self.said)
+
+    def test_workers_inside_a_server_have_the_native_tasks_of_its_program(self):
+        program = pathlib.Path(self.starling).parents[1] / "examples/reverse"
+        server = self.start(program, "serve", "--page=127.0.0.1:0", "--workers=1")
+        url = self.says(server, r"page at (\S+)\n")[1]
+        self.assertEqual(self.call(program, "ask", url, "abc"), "cba\n")
 
     def test_content_is_named_by_its_hash_or_a_signed_pointer(self):
         api = self.serve()
@@ -217,20 +254,32 @@ class Jobs(standing.Standing):
         (self.folder / "rows.csv").write_text("x,label\n" + "-1,0\n1,1\n" * 50)
         (self.folder / "s.yaml").write_text(
             "rounds: {max: 3}\nmodel: {kind: softmax}\ndata: {kind: csv, path: rows.csv}\n")
-        jobs = [self.job("submit", "--file=rows.csv", "--", *words, "s.yaml")
+        jobs = [self.job("submit", "--", *words, "s.yaml")
                 for words in (["run"], ["sweep", "--over=swarm.seed=1,2", "--quiet"])]
         self.assertIn("rounds_done", self.job("result", jobs[0], "--report=out"))
         self.job("result", jobs[1])
         self.assertIn("sweep.csv", os.listdir(self.folder / "runs" / jobs[1]))
         self.assertEqual(json.loads(self.job("submit", "--wait", "--", "evaluate", "--json",
                                              "out/model.safetensors", "rows.csv"))["accuracy"], 1)
-        self.job("submit", "--wait", "--", "run", "s.yaml", status=1)
+        files = {"s.yaml": self.job("put", "s.yaml")}
+        lacking = self.api("POST", "jobs", {"command": ["run", "s.yaml"], "files": files})
+        self.job("result", lacking["id"], status=1)
         self.assertIn("rows.csv", self.said)
+
+    def test_the_server_starts_as_many_workers_as_a_redundant_job_needs(self):
+        api = self.serve("--workers-max=3")
+        self.assertEqual(api.result(api.submit(dataset=[7], redundancy=2))["total_sum"], 1)
+
+    def test_flags_of_the_server_that_have_no_effect_are_reported(self):
+        self.serve("--workers=1", "--worker-flag=--has=gpu", "--set=rounds.max=2", "--seed=4")
+        self.assertEqual(re.findall("warning: (.*) has no effect without (.*)", self.server.log()),
+                         [("--set", "a swarm file"), ("--seed", "a swarm file"),
+                          ("--worker-flag", "--workers-max")])
 
     def test_load_starts_workers_up_to_a_cap_and_idle_ones_stop(self):
         api = self.serve("--workers-max=2", "--idle=1", "--log=json")
         jobs = [api.submit(LOOP, dataset=[1], instructions=1e18, seconds=999) for _ in range(9)]
-        until(lambda: api.metric("shard_input_bytes_total") == 8)
+        until(lambda: api.metric("workers") == 2)
         for job in jobs:
             api("DELETE", f"jobs/{job}")
         self.says(self.server, "(?s)idle worker has stopped.*idle worker has stopped")

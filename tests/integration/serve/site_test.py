@@ -38,6 +38,8 @@ class Site(standing.Standing):
         api = self.serve("swarm.yaml")
         self.worker("--name", "<b>worker</b>")
         api.result(api.submit(dataset=[2, 3]))
+        api.result(api.submit(standing.module("(unreachable)"), dataset=[2]))
+        waiting = api.submit(dataset=[2], needs=["<u>gpu</u>"])
         until(lambda: api("GET", "training")["round"] > 20)
         found = self.in_chromium("page")
         self.assertEqual((found["errors"], found["narrow_width"]), ([], 380))
@@ -45,10 +47,11 @@ class Site(standing.Standing):
                          (["member10", "member11"], ["member3"]))
         for words in "<i>digits</i>", "<b>worker</b>", "1 completed", "outvoted", "a second":
             self.assertIn(words, found["text"])
+        self.assertRegex(found["text"], rf"(?s){waiting[:8]}.*<u>gpu</u>.*failed.*unreachable")
         self.assertEqual(found["read_by_stranger"], [""] * 3)
         self.assertEqual(api.metric('api_refused_total{reason="other_origin"}'), 3)
         self.assertEqual((len(api("GET", "jobs")["jobs"]), api("GET", "training")["state"]),
-                         (1, "running"))
+                         (3, "running"))
 
     def test_a_run_shows_a_thousand_members_to_whoever_has_the_token(self):
         self.serve("swarm.yaml", self.token(), "--set=swarm.nodes=1000", "--set=topology.kind=star",
@@ -132,6 +135,8 @@ class Site(standing.Standing):
         self.worker("--ca=ours.pem")
         self.assertEqual(self.job("submit", "--ca=ours.pem", "--wait", "--dataset=-", "--wasm",
                                   ROOT / "examples/jobs/primes.wat", given="7 " * 99999), "99999")
+        self.job("invite", "--ca=ours.pem")
+        self.assertIn(f"starling worker --server {api.url} --ca ours.pem --ticket", self.said)
         self.job("status", "x", status=1)
         self.assertIn("certificate verify failed", self.said)
         api.url = api.url.replace("localhost", "127.0.0.1")

@@ -35,6 +35,11 @@ def canonical(value):
     return json.dumps(value, sort_keys=True, separators=(",", ":"))
 
 
+def bearer(name="token"):
+    """The header field for what `Standing.token` writes."""
+    return {"Authorization": f"Bearer a-{name}-for-this-test"}
+
+
 def until(probe, seconds=120):
     """Its first true value."""
     deadline = time.monotonic() + seconds
@@ -53,7 +58,7 @@ def signed(kind, key, **statement):
 
 class Api:
     def __init__(self, url, **headers):
-        self.url, self.headers, self.status, self.used = url, headers, None, 0
+        self.url, self.headers, self.status, self.fields, self.used = url, headers, None, {}, 0
         self.line = http.client.HTTPConnection(url.partition("//")[2], timeout=60)
 
     def __call__(self, method, path, body=None, **headers):
@@ -64,7 +69,7 @@ class Api:
                           json.dumps(body).encode() if isinstance(body, dict) else body,
                           {**self.headers, **headers})
         answer = self.line.getresponse()
-        self.status, content = answer.status, answer.read()
+        self.status, self.fields, content = answer.status, answer.headers, answer.read()
         return json.loads(content) if "json" in answer.headers["Content-Type"] else content
 
     def submit(self, wasm=PRIMES, **job):
@@ -82,8 +87,8 @@ class Api:
 class Puppet:
     """A worker by docs/protocols/jobs.md, which answers what it is told to."""
 
-    def __init__(self, url, free_mb=1000, name="puppet"):
-        self.api, self.key = Api(url), ed25519.Ed25519PrivateKey.generate()
+    def __init__(self, url, free_mb=1000, name="puppet", **headers):
+        self.api, self.key = Api(url, **headers), ed25519.Ed25519PrivateKey.generate()
         self.own = {"session": "one", "free_mb": free_mb, "cpu_percent": 0, "name": name}
         self.say(busy="")
 
@@ -136,8 +141,8 @@ class Standing(unittest.TestCase):
         self.assertRegex(process.log(), pattern)
         return re.search(pattern, process.log())
 
-    def serve(self, *words, at="127.0.0.1:0", command="serve"):
-        self.server = self.start("starling", command, "--page", at, *words)
+    def serve(self, *words, at="127.0.0.1:0", command="serve", wrapper=()):
+        self.server = self.start(*wrapper, "starling", command, "--page", at, *words)
         self.api = Api(self.says(self.server, r'page at ([^\s"]+)[\n"]')[1])
         return self.api
 
@@ -149,10 +154,10 @@ class Standing(unittest.TestCase):
     def job(self, verb, *words, **more):
         return self.call("starling", "job", verb, "--server", self.api.url, *words, **more).strip()
 
-    def token(self):
-        (self.folder / "token").touch(0o600)
-        (self.folder / "token").write_text("a-token-for-this-test\n")
-        return "--token-file=token"
+    def token(self, name="token"):
+        (self.folder / name).touch(0o600)
+        (self.folder / name).write_text(f"a-{name}-for-this-test\n")
+        return f"--token-file={name}"
 
 
 def main():
