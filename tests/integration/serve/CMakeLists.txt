@@ -7,7 +7,8 @@ add_test(NAME "serve: npm brings a browser's driver, linters and a compiler"
     dockerfile-utils@0.16.3 assemblyscript@0.27.31)
 set_tests_properties("serve: npm brings a browser's driver, linters and a compiler"
   PROPERTIES FIXTURES_SETUP npm TIMEOUT 600)
-foreach(part client command_inputs compiled durability http jobs predict site services store)
+foreach(part client command_inputs compiled durability http jobs predict site services store
+    worker)
   add_test(NAME "serve: ${part}"
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${part}_test.py $<TARGET_FILE:starling>)
   set_tests_properties("serve: ${part}" PROPERTIES FIXTURES_REQUIRED npm TIMEOUT 900 PROCESSORS 2)

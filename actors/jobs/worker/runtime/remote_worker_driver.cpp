@@ -109,6 +109,9 @@ void run_remote_worker(const remote_worker_options& options, const std::atomic<b
   const auto peer = remote_peer_options(options);
   auto setup = machine_worker_setup(options.process, peer.identity);
   setup.options.server = options.signer;
+  // The peer also admits other holders of the issuer's tickets, who must not pose as the server.
+  if (!options.signer && options.ticket)
+    setup.options.server = messages::peer_id_of(options.ticket->invitation.inviter);
   setup.options.idle_max = options.idle_max;
   setup.on_registered = [&watch](session_id session) { watch.on_registered(session); };
   setup.on_end = [&watch](const worker_ended& ended) { watch.on_end(ended); };
