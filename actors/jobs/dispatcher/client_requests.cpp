@@ -1,6 +1,8 @@
 #include "actors/jobs/dispatcher/client_requests.hpp"
 
+#include <algorithm>
 #include <memory>
+#include <utility>
 
 namespace starling::actors {
 
@@ -35,8 +37,8 @@ void client_requests::handle(job_request::submit request) {
     one->row = state_.store.jobs().insert(one->row.id, one->what, state_.wall_ms());
   };
   const auto accept = [this, one, reply = request.reply] {
-    if (!is_finished(one->row.phase))
-      state_.step(job_event::submitted{state_.open.add(one->row, one->what)});
+    if (!is_finished(one->row.phase)) accepted_.push_back(state_.open.add(one->row, one->what));
+    schedule_due();
     reply(one->row.id);
   };
   state_.commits.push({.kind = write_kind::admission,
@@ -45,6 +47,16 @@ void client_requests::handle(job_request::submit request) {
                        .committed = accept,
                        .failed = reply_with_error(std::move(request.reply))},
                       state_.now);
+}
+
+void client_requests::schedule_accepted() {
+  for (auto& job : std::exchange(accepted_, {})) state_.step(job_event::submitted{std::move(job)});
+}
+
+void client_requests::schedule_due() {
+  if (accepted_.empty() || state_.now < next_batch_) return;
+  next_batch_ = state_.now + state_.options.batch_interval;
+  schedule_accepted();
 }
 
 void client_requests::handle(job_request::status request) {
@@ -56,6 +68,7 @@ void client_requests::handle(job_request::status request) {
     }
     request.id = row.id;
   }
+  schedule_accepted();
   // The scheduler may have finished the job already.
   if (state_.scheduler.find_job(request.id) == nullptr) state_.commits.hurry(state_.now);
   // Even without a wait it is answered after the next commit, so that it sees all before it.
@@ -68,6 +81,7 @@ void client_requests::handle(job_request::status request) {
 void client_requests::handle(job_request::cancel request) {
   // The prefix is resolved now: a job that is submitted meanwhile must not be hit.
   const auto id = state_.store.queries().find(request.id).id;
+  schedule_accepted();
   const auto report = std::make_shared<job_report>();
   const auto end_job = [this, id, report] {
     const auto queries = state_.store.queries();
@@ -174,8 +188,10 @@ void client_requests::answer_until(messages::time_point time) {
 }
 
 std::optional<messages::time_point> client_requests::next_deadline() const {
-  if (deadlines_.empty()) return std::nullopt;
-  return deadlines_.begin()->first;
+  std::optional<messages::time_point> earliest;
+  if (!deadlines_.empty()) earliest = deadlines_.begin()->first;
+  if (!accepted_.empty()) earliest = std::min(earliest.value_or(next_batch_), next_batch_);
+  return earliest;
 }
 
 }  // namespace starling::actors

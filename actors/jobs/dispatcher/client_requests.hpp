@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "actors/jobs/dispatcher/dispatcher_state.hpp"
 
@@ -25,6 +26,10 @@ class client_requests {
   void handle(job_request::put_pointer request);
   void handle(const job_request::read_pointer& request);
 
+  /// Passes the accepted jobs that wait for their batch to the scheduler.
+  void schedule_accepted();
+  /// Does that if their batch is due.
+  void schedule_due();
   [[nodiscard]] bool is_awaited(const std::string& id) const;
   /// Answers those who wait for this job.
   void job_closed(const std::string& id);
@@ -47,6 +52,8 @@ class client_requests {
 
   dispatcher_state& state_;
   std::uint64_t serial_ = 0;
+  std::vector<job_record> accepted_;  ///< Committed, and unknown to the scheduler so far.
+  messages::time_point next_batch_ = messages::time_point::min();
   std::map<waiter_key, waiter> waiters_;
   std::set<std::pair<messages::time_point, waiter_key>> deadlines_;
 };

@@ -37,8 +37,10 @@ void dispatcher::route(Request request) {
 void dispatcher::handle(dispatcher_request request, messages::time_point now) {
   state_.now = now;
   if (std::holds_alternative<job_request::list>(request) ||
-      std::holds_alternative<job_request::figures>(request))
+      std::holds_alternative<job_request::figures>(request)) {
+    clients_.schedule_accepted();
     commit_before_reading();
+  }
   const auto route_and_report_errors = [this]<class Request>(Request& one) {
     if constexpr (requires { one.reply; }) {
       const auto reply = one.reply;
@@ -163,6 +165,7 @@ void dispatcher::on(const content_wanted& wanted) {
 
 std::vector<peer_command> dispatcher::flush(messages::time_point now) {
   state_.now = now;
+  clients_.schedule_due();
   if (is_due_at(state_.scheduler.next_deadline(), now)) state_.step(job_event::deadline_passed{});
   carry_out_effects();
   while (is_due_at(state_.commits.next_deadline(), now)) commit();

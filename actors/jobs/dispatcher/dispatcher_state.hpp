@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <optional>
 #include <string>
@@ -23,6 +24,9 @@ inline constexpr std::uint64_t job_file_bytes_max = 51 << 20;
 struct dispatcher_options {
   job_store_options store{};
   scheduler_options scheduler{};
+  /// Jobs that arrive in quick succession reach the scheduler this often, so that their shards
+  /// share messages. A job that a client asks about does not wait.
+  messages::duration batch_interval = std::chrono::milliseconds(10);
   peer_entropy entropy{};  ///< Job ids derive from it, so it must be secret.
   /// The wall time at an instant of the dispatcher's clock.
   std::function<messages::wall_time(messages::time_point now)> wall_clock{};

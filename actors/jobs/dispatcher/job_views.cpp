@@ -1,6 +1,7 @@
 #include "actors/jobs/dispatcher/job_views.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <span>
 
 #include "actors/jobs/format/job_json.hpp"
@@ -23,28 +24,51 @@ std::string status_of_verdict(const std::string& verdict) {
   return verdict.substr(0, verdict.find(' '));
 }
 
-/// A decided shard, with the results that agree on it.
-json_value shard_json(const shard_row& shard, std::span<const result_row> results, bool sums) {
-  const auto status = status_of_verdict(shard.verdict);
-  auto one = json_value::object();
-  one["shard"] = shard.shard;
-  one["first"] = shard.first;
-  one["items"] = shard.items;
-  one["status"] = status;
-  one["receipts"] = json_value::array();
-  for (const auto& result : results) {
-    one["members"].push_back(result.worker);
-    one["receipts"].push_back(parse_object(result.receipt));
+/// Writes the canonical text of an object from values that are canonical text already, such as
+/// stored receipts. Parsing those only to print them again would take most of a request's time.
+class object_text {
+ public:
+  /// Keys are plain words, and come in sorted order.
+  void add(std::string_view key, std::string_view value) {
+    text_.append(text_.empty() ? "{\"" : ",\"").append(key).append("\":").append(value);
   }
+  std::string finish() { return std::move(text_) + '}'; }
+
+ private:
+  std::string text_;
+};
+
+/// `list` is the text between the brackets of an array.
+void append_element(std::string& list, std::string_view element) {
+  list.append(list.empty() ? "" : ",").append(element);
+}
+
+/// A decided shard, with the results that agree on it. Adds its sum to `total`, if there is one.
+std::string shard_text(const shard_row& shard, std::span<const result_row> results,
+                       std::optional<std::int64_t>& total) {
   static const std::string given_up = "the gateway has given it up";
   const auto& output = results.empty() ? given_up : results.back().output;
-  if (status != "ok") {
-    one["error"] = output.substr(0, shard_error_bytes_max);
-    return one;
+  const auto status = status_of_verdict(shard.verdict);
+  std::string members;
+  std::string receipts;
+  for (const auto& result : results) {
+    append_element(members, '"' + result.worker + '"');
+    append_element(receipts, result.receipt);
   }
-  one["output_base64"] = to_base64(output);
-  if (sums) one["sum"] = sum_in(output);
-  return one;
+  object_text one;
+  if (status != "ok") one.add("error", as_text(output.substr(0, shard_error_bytes_max)));
+  one.add("first", std::to_string(shard.first));
+  one.add("items", std::to_string(shard.items));
+  if (!members.empty()) one.add("members", '[' + members + ']');
+  if (status == "ok") one.add("output_base64", '"' + to_base64(output) + '"');
+  one.add("receipts", '[' + receipts + ']');
+  one.add("shard", std::to_string(shard.shard));
+  one.add("status", '"' + status + '"');
+  if (status == "ok" && total) {
+    one.add("sum", std::to_string(sum_in(output)));
+    *total += sum_in(output);
+  }
+  return one.finish();
 }
 
 std::string metric_header(const std::string& name, const char* help) {
@@ -67,32 +91,39 @@ std::string labelled_metric_text(const std::string& name, const char* help, cons
 
 }  // namespace
 
-json_value status_json(const job_report& report) {
-  auto all = json_value::object();
-  all["id"] = report.job.id;
-  all["status"] = to_string(report.job.phase);
-  all["task"] = parse_object(report.job.task);
-  all["items"] = report.job.items;
-  all["created"] = report.job.created;
-  add_reason(all, report.job.reason);
-  auto& breakdown = all["breakdown"] = json_value::array();
-  auto& missing = all["missing_shards"] = json_value::array();
-  const bool sums = all["task"].contains("sums");
-  std::int64_t total = 0;
+std::string job_status_text(const job_report& report) {
+  const auto& job = report.job;
+  std::optional<std::int64_t> total;
+  // No other field of a task has this name and value, and quotes inside strings are escaped.
+  if (job.task.find("\"sums\":true") != std::string::npos) total = 0;
+  std::string breakdown;
+  std::string missing;
   for (const auto& shard : report.shards) {
-    if (status_of_verdict(shard.verdict) != "ok") missing.push_back(shard.shard);
+    if (status_of_verdict(shard.verdict) != "ok")
+      append_element(missing, std::to_string(shard.shard));
     if (shard.verdict.empty()) continue;
     const auto results =
         std::ranges::equal_range(report.results, shard.shard, {}, &result_row::shard);
-    breakdown.push_back(shard_json(shard, {results.begin(), results.end()}, sums));
-    total += breakdown.back().value("sum", std::int64_t{0});
+    append_element(breakdown, shard_text(shard, {results.begin(), results.end()}, total));
   }
-  all["total_sum"] = sums ? json_value(total) : json_value();
-  return all;
+  object_text all;
+  all.add("breakdown", '[' + breakdown + ']');
+  all.add("created", std::to_string(job.created));
+  all.add("id", as_text(job.id));
+  all.add("items", std::to_string(job.items));
+  all.add("missing_shards", '[' + missing + ']');
+  if (!job.reason.code.empty()) {
+    all.add("reason", as_text(job.reason.sentence));
+    all.add("reason_code", as_text(job.reason.code));
+  }
+  all.add("status", as_text(to_string(job.phase)));
+  all.add("task", job.task);
+  all.add("total_sum", total ? std::to_string(*total) : "null");
+  return all.finish();
 }
 
 std::string sealed_status_text(const job_report& report, const messages::identity& server) {
-  auto text = as_text(status_json(report));
+  auto text = job_status_text(report);
   if (is_finished(report.job.phase)) {
     // The seal is appended to the text that it covers, which is then written only once.
     const auto seal = signed_json("result", {{"hash", sha256(text)}}, server);

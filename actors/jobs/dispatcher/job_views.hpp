@@ -11,9 +11,9 @@
 
 namespace starling::actors {
 
-/// A job's status, without a seal.
-json_value status_json(const job_report& report);
-/// The text of that, with a seal if the job has finished.
+/// A job's status as canonical JSON text, without a seal.
+std::string job_status_text(const job_report& report);
+/// The same, with a seal if the job has finished.
 std::string sealed_status_text(const job_report& report, const messages::identity& server);
 /// {"shard": a signed document, "input_base64"}
 std::string signed_shard_text(const polled_shard& shard, const messages::identity& server);

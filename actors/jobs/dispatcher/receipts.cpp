@@ -49,6 +49,13 @@ json_value object_or_wrong_receipt(std::string_view text) {
   }
 }
 
+/// The canonical text of a signed document.
+std::string document_text(const std::string& statement, const messages::verification_key& key,
+                          const messages::signature& signature) {
+  return R"({"key":")" + messages::to_hex(key.bytes()) + R"(","signature":")" +
+         messages::to_hex(signature.bytes()) + R"(","statement":)" + as_text(statement) + '}';
+}
+
 bool is_content_hash(const json_value& value) {
   constexpr std::size_t digits = 64;
   if (!value.is_string()) return false;
@@ -62,11 +69,7 @@ signed_answer verified_result(const messages::shard_result& result) {
   if (!verify(result.key, std::as_bytes(std::span(result.statement)), result.signed_as))
     throw job_error(job_fault::bad_signature, "the signature of a receipt is invalid");
   const auto statement = object_or_wrong_receipt(result.statement);
-  json_value document;
-  document["statement"] = result.statement;
-  document["key"] = messages::to_hex(result.key.bytes());
-  document["signature"] = messages::to_hex(result.signed_as.bytes());
-  auto answer = answer_in(statement, as_text(document));
+  auto answer = answer_in(statement, document_text(result.statement, result.key, result.signed_as));
   const auto bytes = result.output.bytes.bytes();
   answer.output.assign(reinterpret_cast<const char*>(bytes.data()), bytes.size());
   const auto hash = result.output.is_inline() ? sha256(answer.output) : result.output.hash;

@@ -53,7 +53,7 @@ worker_effects worker_core::step(worker_event event, messages::time_point now,
 std::optional<messages::time_point> worker_core::next_deadline() const {
   if (ended_) return std::nullopt;
   if (!link_) return stop_deadline_;
-  if (results_.has_unsent()) return now_;
+  if (results_.has_unsent()) return queue_.size() == 0 ? now_ : results_due_;
   const auto never = messages::time_point::max();
   return std::min({status_due(*link_), idle_end().value_or(never), stop_deadline_.value_or(never)});
 }
@@ -167,6 +167,7 @@ void worker_core::apply(messages::dispatcher_message message, connection& link) 
 }
 
 void worker_core::collect_results() {
+  if (!results_.has_unsent()) results_due_ = now_ + worker_result_delay;
   for (auto& shard : queue_.advance(out_)) results_.add(std::move(shard), wall_, out_);
 }
 

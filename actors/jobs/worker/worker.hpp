@@ -18,6 +18,8 @@ inline constexpr const char* trainings_capability = "trainings";
 inline constexpr std::chrono::seconds worker_stop_grace{5};
 /// How long an idle worker stays after connecting, so that the server can assign it work.
 inline constexpr std::chrono::seconds worker_connect_grace{1};
+/// How long a result waits for those of the shards behind it, to share a message with them.
+inline constexpr std::chrono::milliseconds worker_result_delay{5};
 
 struct worker_options {
   std::shared_ptr<const messages::identity> identity{};  ///< That of its peer; signs the receipts.
@@ -27,7 +29,7 @@ struct worker_options {
   std::optional<messages::peer_id> server{};  ///< The only one to work for. None: the first seen.
   std::size_t memory_mb = 0;                  ///< The most that it offers; 0: all that is free.
   messages::duration idle_max{};              ///< It ends after this long without work; 0: never.
-  std::uint32_t credit = 4;                   ///< Unfinished shards that it asks for.
+  std::uint32_t credit = 16;                  ///< Unfinished shards that it asks for.
 };
 
 /// What is wrong with the options, as a sentence; empty if they are valid.
@@ -44,7 +46,7 @@ class worker_core {
                                     messages::wall_time wall);
 
   /// When the owner must feed `worker_deadline_passed`. It is in the past while results wait to be
-  /// sent: those that end before the owner gets to it share one message.
+  /// sent and no shard is left: those that end before the owner gets to it share one message.
   [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
 
  private:
@@ -87,6 +89,7 @@ class worker_core {
   std::optional<messages::shard_id> first_;               // of the queue, after the last step
   std::optional<messages::time_point> start_report_due_;  // until a status has named `first_`
   std::optional<messages::time_point> holding_since_;
+  messages::time_point results_due_;  // while some are unsent
   messages::time_point last_work_;
   std::optional<messages::time_point> stop_deadline_;  // set while it is stopping
   worker_ended::cause stop_cause_ = worker_ended::cause::stopped;

@@ -92,3 +92,22 @@ TEST_CASE("a job says why it waits, and expires after waiting under running serv
   CHECK(listed()["reason_code"] == "expired");
   CHECK(d.figures().counters.jobs_expired == 1);
 }
+
+TEST_CASE_FIXTURE(dispatcher_on_virtual_time,
+                  "jobs in quick succession are scheduled together, or when one is asked about") {
+  options.batch_interval = 10ms;
+  restart();
+  report(1);
+  submit();
+  CHECK(inbox(1).assignments.size() == 1);
+  submit();
+  submit();
+  pass(9ms);
+  CHECK(inbox(1).assignments.empty());
+  pass(1ms);
+  CHECK(take<send_message>().size() == 1);
+  const auto last = submit();
+  CHECK(inbox(1).assignments.empty());
+  CHECK(status(last)["status"] == "partial");
+  CHECK(shard_of(1).id.job == last);
+}

@@ -87,6 +87,7 @@ struct reply_slot {
 struct dispatcher_on_virtual_time {
   explicit dispatcher_on_virtual_time(dispatcher_options given = {}) : options(std::move(given)) {
     options.store.file = file;
+    options.batch_interval = {};
     options.wall_clock = [](messages::time_point at) {
       return messages::wall_time(
           std::chrono::floor<std::chrono::microseconds>(at.time_since_epoch()));
@@ -130,7 +131,11 @@ struct dispatcher_on_virtual_time {
     return ask<job_request::submit, std::string>(what).value();
   }
   json_value status(const std::string& id) {
-    return status_json(ask<job_request::status, job_report>(id, messages::duration{}).value());
+    const auto text =
+        job_status_text(ask<job_request::status, job_report>(id, messages::duration{}).value());
+    auto parsed = parse_object(text);
+    if (as_text(parsed) != text) throw std::logic_error("the status is not canonical: " + text);
+    return parsed;
   }
   dispatcher_figures figures() { return ask<job_request::figures, dispatcher_figures>().value(); }
 

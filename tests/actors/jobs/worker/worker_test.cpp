@@ -82,7 +82,7 @@ TEST_CASE("a worker repeats its status every second until it is answered, then e
   CHECK_FALSE(worker.core.next_deadline());
   worker.step(machine_load{25, 2000, 1.5});
   const auto status = status_in(worker.join());
-  CHECK((status == messages::worker_status{"instance", 0, 4, {"one", 25, 100, 1.5, {"gpu"}}}));
+  CHECK((status == messages::worker_status{"instance", 0, 16, {"one", 25, 100, 1.5, {"gpu"}}}));
   CHECK((status_in(worker.wait(1s)) == status));
   CHECK(all<worker_registered>(worker.receive({})).size() == 1);
   CHECK(worker.receive({}).empty());
@@ -113,10 +113,10 @@ TEST_CASE("a worker reports a long shard once it has started, and then every sec
   CHECK((status_in(worker.wait(100ms)).held == held));
   CHECK((status_in(worker.wait(1s)).held == held));
   worker.step(run_finished{run, {}});
-  worker.wait(0s);
+  CHECK(sent<messages::shard_results>(worker.wait(worker_result_delay)).size() == 1);
   const std::vector<messages::held_shard> later{{shard(1), shard_progress::started},
                                                 {shard(0), shard_progress::finished}};
-  CHECK((status_in(worker.wait(100ms)).held == later));
+  CHECK((status_in(worker.wait(100ms - worker_result_delay)).held == later));
 }
 
 TEST_CASE("a repeated assignment is not computed again, and a release cancels a running shard") {
