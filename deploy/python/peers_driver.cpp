@@ -180,7 +180,7 @@ object peer_send(const object& arguments) {
 template <void (actors::basic_peer_host::*Change)(const std::string&)>
 object peer_change_subscription(const object& arguments) {
   const auto topic = arguments[1].as_text();
-  with_peer_host(arguments, [&](auto& host) { (host.*Change)(topic); });
+  with_peer_host(arguments, [&](actors::basic_peer_host& host) { (host.*Change)(topic); });
   return {};
 }
 
