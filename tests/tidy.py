@@ -139,9 +139,10 @@ def main():
                    if path in known or (path.endswith(".hpp") and not path.startswith(FIRMWARE)))
     for path in sorted(set(lines) - set(paths)):
         print(f"clang-tidy: {path} is not part of this build")
-    # Each fuzz target and example is a program with an entry point of its own.
+    # Each fuzz target and example is a program with an entry point of its own, and the build also
+    # compiles the users of wabt one by one.
     units = split(paths, lambda path: path if path.startswith(("tests/fuzz/", "examples/"))
-                  else area_of(path))
+                  or "-std=c++17" in known.get(path, ()) else area_of(path))
     units.sort(key=len, reverse=True)
     CACHE.mkdir(parents=True, exist_ok=True)
     failures = 0

@@ -81,7 +81,7 @@ class peer_actor : public timed_peer_handle::base {
       const auto number = std::to_string(link.session.value);
       return link.sink->close({close_reason::protocol_error, "session " + number + " is in use"});
     }
-    carry_out(core_.attach(link.session, std::move(link.terms), now()));
+    carry_out(core_.attach(link.session, link.terms, now()));
   }
 
   void carry_out(peer_effects effects) {

@@ -62,7 +62,7 @@ void peer_core::change_session(session_id id, Change change) {
   }
 }
 
-peer_effects peer_core::attach(session_id session, link_terms terms, peer_time now) {
+peer_effects peer_core::attach(session_id session, const link_terms& terms, peer_time now) {
   now_ = now;
   // Strangers must not be able to crowd out links that are already authorised.
   if (!terms.role && statistics().handshakes >= options_.handshakes_max) {
@@ -75,7 +75,7 @@ peer_effects peer_core::attach(session_id session, link_terms terms, peer_time n
   // The entropy is replaced at each use, so a later leak does not reveal earlier links' keys.
   const auto seed = messages::hkdf_expand(entropy_, messages::bytes_of("link"));
   entropy_ = messages::hkdf_expand(entropy_, messages::bytes_of("next"));
-  const auto added = sessions_.try_emplace(session, session, std::move(terms),
+  const auto added = sessions_.try_emplace(session, session, terms,
                                            messages::agreement_seed(seed.bytes()), context(), out_);
   deadlines_.set(session, added.first->second.next_deadline());
   return finish();

@@ -27,7 +27,7 @@ class peer_core {
   peer_core& operator=(const peer_core&) = delete;
 
   /// Starts the handshake. `session` must not be open.
-  [[nodiscard]] peer_effects attach(session_id session, link_terms terms, peer_time now);
+  [[nodiscard]] peer_effects attach(session_id session, const link_terms& terms, peer_time now);
   [[nodiscard]] peer_effects receive(session_id session, std::vector<std::byte> frame,
                                      peer_time now);
   /// The link's connection has ended.

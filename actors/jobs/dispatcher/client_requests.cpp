@@ -126,7 +126,7 @@ void client_requests::handle(job_request::put_content request) {
                        .committed = [one] { one->reply(one->hash); },
                        .failed = reply_with_error(one->reply)},
                       state_.now);
-}
+}  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): it loses track inside std::function
 
 void client_requests::handle(const job_request::read_content& request) {
   request.reply(state_.store.read_content(request.hash));

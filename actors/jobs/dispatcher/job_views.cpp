@@ -102,9 +102,10 @@ std::string job_status_text(const job_report& report) {
     if (status_of_verdict(shard.verdict) != "ok")
       append_element(missing, std::to_string(shard.shard));
     if (shard.verdict.empty()) continue;
-    const auto results =
-        std::ranges::equal_range(report.results, shard.shard, {}, &result_row::shard);
-    append_element(breakdown, shard_text(shard, {results.begin(), results.end()}, total));
+    const auto first =
+        std::ranges::lower_bound(report.results, shard.shard, {}, &result_row::shard);
+    const auto last = std::ranges::upper_bound(report.results, shard.shard, {}, &result_row::shard);
+    append_element(breakdown, shard_text(shard, {first, last}, total));
   }
   object_text all;
   all.add("breakdown", '[' + breakdown + ']');

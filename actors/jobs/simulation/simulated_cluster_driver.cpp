@@ -114,7 +114,7 @@ void simulated_cluster::stop_server() {
 void simulated_cluster::start_worker(std::size_t index) {
   auto& one = machines_[index];
   const auto environment = simulated_environment();
-  const shard_executor executor = [this, index](const shard_work& work, const executor_hooks&) {
+  shard_executor executor = [this, index](const shard_work& work, const executor_hooks&) {
     return execute(index, work);
   };
   one.peer =

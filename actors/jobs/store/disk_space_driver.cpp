@@ -31,8 +31,8 @@ std::int64_t usual_log_limit(std::int64_t capacity) {
 
 }  // namespace
 
-disk_space::disk_space(std::filesystem::path database_file)
-    : database_file_(absolute(std::move(database_file))),
+disk_space::disk_space(const std::filesystem::path& database_file)
+    : database_file_(absolute(database_file)),
       reserve_file_(std::filesystem::path(database_file_).replace_extension("reserve")),
       capacity_(static_cast<std::int64_t>(space_around(database_file_).capacity)),
       reserve_bytes_(std::clamp(capacity_ / 8, reserve_bytes_min, reserve_bytes_max)),

@@ -21,7 +21,7 @@ class disk_space {
   static constexpr std::int64_t log_bytes_min = 128 << 10;
   static constexpr std::int64_t log_bytes_max = 16 << 20;
 
-  explicit disk_space(std::filesystem::path database_file);
+  explicit disk_space(const std::filesystem::path& database_file);
 
   /// Bytes that a write of this kind may take; negative where it would cut into its margin.
   /// `database_bytes` is the size that the file has once its log is folded in.

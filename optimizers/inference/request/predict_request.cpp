@@ -81,15 +81,15 @@ class request_reader {
   static void check_structure(std::string_view text) {
     std::vector<std::set<std::string>> keys;
     const auto check = [&keys](int depth, json::parse_event_t event, json& parsed) {
-      using enum json::parse_event_t;
+      using kind = json::parse_event_t;
       if (std::cmp_greater(depth, json_depth_max)) throw std::invalid_argument("nested too deeply");
-      if (event == object_start) keys.emplace_back();
-      if (event == object_end) keys.pop_back();
-      if (event == key && !keys.back().insert(parsed.get<std::string>()).second) {
+      if (event == kind::object_start) keys.emplace_back();
+      if (event == kind::object_end) keys.pop_back();
+      if (event == kind::key && !keys.back().insert(parsed.get<std::string>()).second) {
         throw std::invalid_argument("'" + shortened(parsed.get<std::string>()) +
                                     "' is given twice");
       }
-      return event == object_start || event == array_start || event == key;
+      return event == kind::object_start || event == kind::array_start || event == kind::key;
     };
     require(!json::parse(text, check, false).is_discarded(), "the request is not valid JSON");
   }

@@ -174,7 +174,8 @@ TEST_CASE("a task is charged for exactly the instructions that it executes") {
       {"(block (block (br_table 0 1 (local.get $count))) nop nop) (i32.const 0)", 3},
       {"(block (drop (br_if 1 (i32.const 0) (local.get $count)))) nop (i32.const 0)", 3}};
   for (const auto& [body, expected] : cases) {
-    INFO(std::string(body));
+    const std::string text = body;
+    INFO(text);
     const auto module = task("(memory 1)", body);
     const auto outcome = run_task(module, 100, expected);
     CHECK(outcome.status == task_status::ok);

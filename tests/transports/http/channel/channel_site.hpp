@@ -110,7 +110,7 @@ struct channel_site {
 
 /// Returns an end that is open or has a failure.
 inline shared_end dial_once(channel_dialer& dialer) {
-  const auto end = std::make_shared<channel_end>();
+  auto end = std::make_shared<channel_end>();
   const auto done = std::make_shared<arrivals<bool>>();
   dialer.dial(
       [&end = *end, done](std::unique_ptr<channel> opened) {
