@@ -17,12 +17,12 @@ class scripted_peer {
  public:
   /// Attaches the link and exchanges hellos.
   scripted_peer(actors::peer_core& core, actors::session_id session, std::uint64_t key,
-                actors::link_terms terms = {.role = "member"})
+                const actors::link_terms& terms = {.role = "member"})
       : options(options_of(key)),
         core_(&core),
         session_(session),
         ephemeral_(messages::agreement_seed(options.entropy)) {
-    const auto opening = core.attach(session, std::move(terms), time_at({}));
+    const auto opening = core.attach(session, terms, time_at({}));
     remote_ =
         actors::read_hello(std::get<actors::write_frame>(opening.front()).bytes, options).value();
     cipher_ = actors::link_cipher::agree(options, ephemeral_, remote_);
