@@ -13,6 +13,7 @@ namespace starling::transports {
 
 struct http_client::state {
   static constexpr auto connect_timeout = std::chrono::seconds(5);
+  static constexpr std::size_t slowest_bytes_per_second = 64 << 10;
 
   http_limits limits;
   http_target target;
@@ -66,9 +67,11 @@ struct http_client::state {
 
   http_response exchange(http_request request) {
     auto head = serialize_head(request);
+    // On a slow line, buffers still hold megabytes of the body when the write has completed.
+    const std::chrono::seconds time_in_buffers(request.body.size() / slowest_bytes_per_second);
     stream->write(std::move(head), std::move(request.body), done);
     if (!complete()) fail();
-    stream->allow(limits.timeout);
+    stream->allow(limits.timeout + time_in_buffers);
     for (http_response_parser parser(limits.body_bytes_max, request.method == "CONNECT"); !error;) {
       stream->read(done);
       complete();
