@@ -45,5 +45,8 @@ target_link_libraries(starling_messages
 # write the same bytes on every instruction set.
 set_source_files_properties(compression/half.cpp compression/quantise.cpp
   PROPERTIES COMPILE_OPTIONS -ffp-contract=off)
+# The speed of its short loops otherwise varies by a third with the address that they are linked at.
+set_source_files_properties(compression/sparse/selection.cpp
+  PROPERTIES COMPILE_OPTIONS -falign-loops=64)
 
 starling_first_run_part(starling_messages text types)
