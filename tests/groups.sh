@@ -32,7 +32,7 @@ group torch 2 \
 group devices 1 \
   '^(tests/)?optimizers/(devices|kernels)/' \
   'libclblast1 pocl-opencl-icd'
-group serve 4 \
+group serve 5 \
   '^actors/jobs/|^deploy/(server|jobs|systemd|monitoring|containers)/|/(serve|schedulers|http)/' \
   "curl chromium strace systemd ${packages_clang:+clang-14 lld-14}"
 group toolchains 5 \
@@ -54,7 +54,7 @@ group docs 3 \
 group options 10 \
   'CMakeLists\.txt$|^cmake/Starling(Library|Units)|/no_[a-z_]+\.cpp$|/left_out' \
   ''
-group soak 7 \
+group soak 10 \
   '^(actors|aggregation|optimizers|transports|messages|deploy/library|tests)/' \
   ''
 group install 28 \
