@@ -15,8 +15,12 @@ void peer_inbox::record(peer_event event) {
     return finish_fetch(failed->id, messages::failure{why});
   }
   if (const auto* joined = std::get_if<peer_joined>(&event)) sessions_[joined->session] = *joined;
-  if (const auto* left = std::get_if<peer_left>(&event)) sessions_.erase(left->session);
+  const auto* left = std::get_if<peer_left>(&event);
+  if (left == nullptr) return events_.push(std::move(event));
+  const auto session = left->session;
+  sessions_.erase(session);
   events_.push(std::move(event));
+  if (auto held = warnings_after_leaving_.extract(session)) events_.push(std::move(held.mapped()));
 }
 
 void peer_inbox::record(connect_progress& progress, const connect_report& report) {
@@ -24,11 +28,17 @@ void peer_inbox::record(connect_progress& progress, const connect_report& report
   const std::scoped_lock lock(mutex_);
   changed_.notify_all();
   if (report.what == polling) return events_.push(peer_warning{report.text});
+  const auto ended = progress.session;
   progress.session = report.what == joined ? std::optional(report.session) : std::nullopt;
   progress.gave_up = report.what == gave_up;
   const bool is_new = std::exchange(progress.failure, report.text) != report.text;
   if (!progress.returned || report.what == joined) return;
-  if (progress.gave_up) return events_.push(peer_warning{report.text + "; not trying again"});
+  if (progress.gave_up) {
+    peer_warning warning{report.text + "; not trying again"};
+    if (!ended || !sessions_.contains(*ended)) return events_.push(std::move(warning));
+    warnings_after_leaving_.emplace(*ended, std::move(warning));
+    return;
+  }
   // The end of a link is an event of its own.
   if (is_new && !report.cause) events_.push(peer_warning{report.text + "; trying again"});
 }

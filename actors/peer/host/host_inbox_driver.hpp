@@ -60,6 +60,8 @@ class peer_inbox {
   std::condition_variable changed_;
   peer_event_queue events_;
   std::map<session_id, peer_joined> sessions_;
+  /// Another thread reports the end of a session, so the warning that follows it can come first.
+  std::map<session_id, peer_warning> warnings_after_leaving_;
   std::map<messages::content_id, pending_fetch> fetches_;
   bool closed_ = false;
 };
