@@ -3,7 +3,9 @@
 #include <exception>
 #include <type_traits>
 
+#include "actors/external/work_tracker.hpp"
 #include "actors/host/settings/host_counters.hpp"
+#include "actors/link/batches_actor.hpp"
 #include "messages/codec/encoded_size.hpp"
 #include "optimizers/machine/memory.hpp"
 
@@ -12,10 +14,10 @@ namespace starling::actors {
 namespace {
 
 /// What happened, for the trace of a deterministic run.
-void trace(const plan& shared, messages::time_point now, messages::node_id member,
+void trace(const plan& shared, const caf::actor_clock& clock, messages::node_id member,
            std::uint64_t what, std::uint64_t detail) {
   if (!shared.trace) return;
-  shared.trace->add(static_cast<std::uint64_t>((now - shared.start).count()));
+  shared.trace->add(static_cast<std::uint64_t>((clock.now() - shared.start).count()));
   shared.trace->add(member.value);
   shared.trace->add(what);
   shared.trace->add(detail);
@@ -51,7 +53,7 @@ template <class Core>
 auto member_actor<Core>::make_behavior() -> behavior_type {
   return {
       [this](messages::letter& what) {
-        trace(*wires_->shared, clock().now(), id_, what.what.index(), what.from.value);
+        trace(*wires_->shared, clock(), id_, what.what.index(), what.from.value);
         step([&](auto now, effects& out) {
           // A parent on another host may call before this one has begun.
           if (!started_ && wires_->shared->graph->parent(id_) == what.from) {
@@ -68,7 +70,7 @@ auto member_actor<Core>::make_behavior() -> behavior_type {
         });
       },
       [this](forgery& what) {
-        trace(*wires_->shared, clock().now(), id_, 200, what.round.value);
+        trace(*wires_->shared, clock(), id_, 200, what.round.value);
         if constexpr (std::is_base_of_v<participant, Core>) {
           step([&](auto now, effects& out) { core_.hear(what, now, out); });
         }
@@ -76,15 +78,48 @@ auto member_actor<Core>::make_behavior() -> behavior_type {
   };
 }
 
+/// In a large swarm a member has left the cache since its last turn. Loading all of it at once is
+/// faster than missing one line after the other.
+template <class Core>
+auto member_actor<Core>::resume(caf::execution_unit* worker, std::size_t messages_max)
+    -> caf::resumable::resume_result {
+  constexpr std::size_t cache_line_bytes = 64;
+  const auto* bytes = reinterpret_cast<const char*>(this);
+  for (std::size_t at = 0; at < sizeof(*this); at += cache_line_bytes) {
+    __builtin_prefetch(bytes + at);
+  }
+  return member_handle::base::resume(worker, messages_max);
+}
+
 template <class Core>
 template <class Step>
 void member_actor<Core>::step(Step&& run) {
+  const work_tracker::step tracked(wires_->shared->work.get(), id_);
   thread_local effects todo;
   todo.clear();
-  const auto now = clock().now();
+  auto now = clock().now();
   run(now, todo);
-  carry_out(todo);
+  for (;;) {
+    const bool again = todo.again;
+    carry_out(todo);
+    if (!again) break;
+    if (!may_step_at_once()) {
+      send(member_handle(this), wake_up{});
+      break;
+    }
+    now = clock().now();
+    core_.wake(now, todo);
+  }
   arm(now);
+}
+
+/// Whether a `wake_up` to itself would be the next thing that this thread handles anyway. On
+/// virtual time and in asynchronous rounds, other actors get a turn first.
+template <class Core>
+bool member_actor<Core>::may_step_at_once() {
+  const auto& shared = *wires_->shared;
+  return started_ && !shared.trace && shared.options.rounds.mode != round_mode::asynchronous &&
+         mailbox().empty();
 }
 
 template <class Core>
@@ -96,15 +131,29 @@ void member_actor<Core>::carry_out(effects& todo) {
   }
   // First: whoever acts on a letter may close the round that a report is about.
   for (auto& report : todo.reports) {
-    trace(*wires_->shared, clock().now(), id_, 100 + static_cast<std::uint64_t>(report.what),
+    trace(*wires_->shared, clock(), id_, 100 + static_cast<std::uint64_t>(report.what),
           report.round.value);
     report.bytes = std::exchange(sent_bytes_, 0);
-    send(wires_->monitor, std::move(report));
+    send_report(std::move(report));
   }
-  for (auto& letter : todo.letters) send(link(letter.slot), std::move(letter.what));
+  for (auto& letter : todo.letters) send_letter(std::move(letter));
   for (auto& whisper : todo.whispers) send(wires_->conspiracy, std::move(whisper));
-  if (todo.again) send(member_handle(this), wake_up{});
   todo.clear();
+}
+
+template <class Core>
+void member_actor<Core>::send_report(member_report&& report) {
+  if (!wires_->batches) return send(wires_->monitor, std::move(report));
+  if (wires_->batches->reports.push(std::move(report))) send(wires_->monitor, wake_up{});
+}
+
+template <class Core>
+void member_actor<Core>::send_letter(effects::outgoing&& letter) {
+  if (!wires_->batches || wires_->batches->links.empty()) {
+    return send(link(letter.slot), std::move(letter.what));
+  }
+  auto& direct = wires_->batches->link_to(letter.what.to);
+  if (direct.letters.push(std::move(letter.what))) send(direct.actor, wake_up{});
 }
 
 template <class Core>

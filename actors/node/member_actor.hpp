@@ -25,6 +25,8 @@ class member_actor : public member_handle::base {
                std::shared_ptr<const wiring> wires);
 
   behavior_type make_behavior() override;
+  caf::resumable::resume_result resume(caf::execution_unit* worker,
+                                       std::size_t messages_max) override;
   /// Lets go of the links: a timer that is still armed keeps this object, and they would live on.
   void on_exit() override { links_.clear(); }
 
@@ -37,6 +39,9 @@ class member_actor : public member_handle::base {
   template <class Step>
   void step(Step&& run);
   void carry_out(effects& todo);
+  void send_report(member_report&& report);
+  void send_letter(effects::outgoing&& letter);
+  [[nodiscard]] bool may_step_at_once();
   void arm(messages::time_point now);
   const link_handle& link(std::size_t slot);
 

@@ -63,6 +63,12 @@ class directory {
     const std::shared_lock lock(mutex_);
     return id.value < members_.size() ? members_[id.value] : member_handle{};
   }
+  /// Calls `use` with all handles, by id; none is replaced meanwhile. Cheaper than many `find`.
+  template <class Use>
+  void read(Use use) const {
+    const std::shared_lock lock(mutex_);
+    use(members_);
+  }
   void replace(messages::node_id id, member_handle handle) {
     const std::unique_lock lock(mutex_);
     members_[id.value] = std::move(handle);
@@ -78,6 +84,8 @@ class directory {
   std::vector<member_handle> members_;
 };
 
+struct message_batches;
+
 /// What every actor of one run is connected to.
 struct wiring {
   std::shared_ptr<const plan> shared;
@@ -89,6 +97,8 @@ struct wiring {
   std::vector<link_handle> hosts;
   /// Where delivery is direct, edges differ in nothing: these carry the letters of all of them.
   std::vector<link_handle> direct_links;
+  /// See actors/link/batches_actor.hpp. Null: each report and letter is a CAF message of its own.
+  std::shared_ptr<message_batches> batches{};
 };
 
 }  // namespace starling::actors

@@ -56,6 +56,7 @@ std::shared_ptr<const rule_in_force> rule_schedule::at(round_number r) const {
 }
 
 void rule_schedule::change(rule_in_force next) {
+  changed_ = true;
   auto rules = *rules_.load();
   std::erase_if(rules, [&next](const auto& rule) { return rule->from >= next.from; });
   rules.push_back(std::make_shared<const rule_in_force>(std::move(next)));

@@ -57,11 +57,14 @@ class rule_schedule {
   /// From `next.from` on, a round that no member has begun, `next` is in force; what was planned
   /// for that round or later is not.
   void change(rule_in_force next);
+  /// Whether all rounds still have the first rule. Unlike `at`, it writes no shared memory.
+  [[nodiscard]] bool constant() const { return !changed_.load(std::memory_order_acquire); }
 
  private:
   using list = std::vector<std::shared_ptr<const rule_in_force>>;  // ascending by round
 
   std::atomic<std::shared_ptr<const list>> rules_;
+  std::atomic<bool> changed_{false};
 };
 
 }  // namespace starling::actors

@@ -9,6 +9,20 @@ namespace starling::actors {
 
 using messages::node_id;
 
+namespace {
+
+/// glibc extends the heap of a thread other than the main one by a single page at a time, with a
+/// system call each. One large allocation extends it for the next members in one call.
+void extend_heap_before(std::uint32_t member) {
+  constexpr std::uint32_t members_per_extension = 48;
+  constexpr std::size_t extension_bytes = 120U << 10U;  // below the size that glibc maps by itself
+  if (member % members_per_extension != members_per_extension - 1) return;
+  void* volatile block = ::operator new(extension_bytes);  // volatile: or the pair is removed
+  ::operator delete(block);
+}
+
+}  // namespace
+
 supervisor_actor::supervisor_actor(caf::actor_config& config, std::shared_ptr<const wiring> wires,
                                    std::function<void()> on_spawned)
     : supervisor_handle::base(config),
@@ -36,6 +50,7 @@ void supervisor_actor::spawn_all(std::size_t incarnation) {
     if (const auto before = wires_->members->find(id)) {
       send_exit(before, caf::exit_reason::user_shutdown);
     }
+    extend_heap_before(i);
     wires_->members->replace(id, spawn_member(id, incarnation));
   }
 }

@@ -55,7 +55,11 @@ std::size_t threads_of(const run_settings& settings) {
 /// An external member blocks its actor's thread during a call, and while it waits for its turn.
 /// The actors that keep a host's connections alive must still find a thread.
 std::size_t scheduler_threads(const run_settings& settings, const plan& run) {
-  if (!run.external || !settings.host) return threads_of(settings);
+  if (!settings.host) return threads_of(settings);
+  if (!run.external) {  // a step of a large model blocks its thread, too
+    const bool all_busy = has_large_model(run) && run.nodes_here() >= threads_of(settings);
+    return threads_of(settings) + (all_busy ? 1 : 0);
+  }
   constexpr std::size_t blocked_nodes_max = 4096;
   constexpr std::size_t root_monitor_and_supervisor = 3;
   return threads_of(settings) + std::min(run.nodes_here(), blocked_nodes_max) +
@@ -132,7 +136,11 @@ void spawn_direct_links(caf::actor_system& system, const std::shared_ptr<wiring>
   constexpr std::size_t direct_links_max = 64;
   const auto count = std::min(direct_links_max, wires->shared->graph->members());
   for (std::size_t i = 0; i < count; ++i) {
-    wires->direct_links.push_back(system.spawn<link_actor, caf::lazy_init>(nullptr, wires));
+    auto* batched = wires->batches ? &wires->batches->links.emplace_back() : nullptr;
+    const auto link = system.spawn<link_actor, caf::lazy_init>(
+        nullptr, wires, batched != nullptr ? &batched->letters : nullptr);
+    if (batched != nullptr) batched->actor = link;
+    wires->direct_links.emplace_back(link);
   }
 }
 
@@ -214,6 +222,7 @@ run_result run_actors(plan description, const run_settings& settings) {
   wires->shared = shared;
   wires->members = std::make_shared<directory>(shared->graph->members());
   wires->links = settings.links ? settings.links : emulated_links(shared->options);
+  if (!settings.virtual_time) wires->batches = std::make_shared<message_batches>();
   if (!wires->links) spawn_direct_links(system, wires);
   std::unique_ptr<host_actors> hosts;
   auto on_round = settings.on_round;
@@ -225,9 +234,10 @@ run_result run_actors(plan description, const run_settings& settings) {
       if (told) told(r);
     };
   }
-  wires->monitor = system.spawn<monitor_actor>(
-      shared, std::move(on_round), std::move(on_refusal),
-      simulated ? simulated->on_checkpoint() : settings.on_checkpoint, std::move(promise));
+  wires->monitor =
+      system.spawn<monitor_actor>(shared, std::move(on_round), std::move(on_refusal),
+                                  simulated ? simulated->on_checkpoint() : settings.on_checkpoint,
+                                  std::move(promise), wires->batches);
   if (shared->eavesdropper) {
     wires->conspiracy = system.spawn<conspiracy_actor>(shared, wires->members, wires->monitor);
   }

@@ -34,9 +34,7 @@ class random_rings final : public topology {
   }
 
   [[nodiscard]] double mixing_weight(node_id to, node_id from, round_number round) const override {
-    const random_permutation ring = order(round);
-    const std::uint64_t ahead =
-        (ring.position(to.value) + nodes_ - ring.position(from.value)) % nodes_;
+    const std::uint64_t ahead = to == from ? 0 : distance(from, to, round);
     const bool heard = ahead <= fanout_ || (pull_ && nodes_ - ahead <= fanout_);
     return heard ? 1.0 / (1.0 + static_cast<double>(links(to))) : 0.0;
   }
@@ -44,6 +42,11 @@ class random_rings final : public topology {
  private:
   [[nodiscard]] random_permutation order(round_number round) const {
     return {nodes_, messages::substream(seed_, "gossip", round.value)};
+  }
+
+  [[nodiscard]] std::uint64_t distance(node_id from, node_id to, round_number round) const {
+    const random_permutation ring = order(round);
+    return (ring.position(to.value) + nodes_ - ring.position(from.value)) % nodes_;
   }
 
   void neighbours(node_id member, round_number round, bool behind,

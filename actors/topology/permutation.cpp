@@ -11,6 +11,10 @@ namespace {
 /// Even, as the halves take turns; enough that every order of few items comes about equally often.
 constexpr std::uint64_t steps = 8;
 
+std::uint64_t feistel_noise(std::uint64_t key, std::uint64_t step, std::uint64_t half) {
+  return messages::mix(key ^ (step << 32U | half));
+}
+
 }  // namespace
 
 random_permutation::random_permutation(std::uint64_t size, std::uint64_t key)
@@ -37,8 +41,8 @@ std::uint64_t random_permutation::encipher(std::uint64_t x) const {
   std::uint64_t low = x & low_mask_;
   std::uint64_t high = x >> low_bits_;
   for (std::uint64_t step = 0; step < steps; step += 2) {
-    high ^= noise(step, low) & high_mask_;
-    low ^= noise(step + 1, high) & low_mask_;
+    high ^= feistel_noise(key_, step, low) & high_mask_;
+    low ^= feistel_noise(key_, step + 1, high) & low_mask_;
   }
   return high << low_bits_ | low;
 }
@@ -47,14 +51,10 @@ std::uint64_t random_permutation::decipher(std::uint64_t x) const {
   std::uint64_t low = x & low_mask_;
   std::uint64_t high = x >> low_bits_;
   for (std::uint64_t step = steps; step > 0; step -= 2) {
-    low ^= noise(step - 1, high) & low_mask_;
-    high ^= noise(step - 2, low) & high_mask_;
+    low ^= feistel_noise(key_, step - 1, high) & low_mask_;
+    high ^= feistel_noise(key_, step - 2, low) & high_mask_;
   }
   return high << low_bits_ | low;
-}
-
-std::uint64_t random_permutation::noise(std::uint64_t step, std::uint64_t half) const {
-  return messages::mix(key_ ^ (step << 32U | half));
 }
 
 }  // namespace starling::actors

@@ -20,7 +20,6 @@ class random_permutation {
  private:
   [[nodiscard]] std::uint64_t encipher(std::uint64_t x) const;
   [[nodiscard]] std::uint64_t decipher(std::uint64_t x) const;
-  [[nodiscard]] std::uint64_t noise(std::uint64_t step, std::uint64_t half) const;
 
   std::uint64_t size_;
   std::uint64_t key_;

@@ -99,6 +99,9 @@ class weighing {
  public:
   weighing(std::span<const float* const> rows, std::span<const double> weights, double total) {
     std::vector<double> positive;
+    positive.reserve(rows.size());
+    rows_.reserve(rows.size());
+    scaled_.reserve(rows.size());
     for (std::size_t i = 0; i < rows.size(); ++i) {
       if (!(weights[i] > 0)) continue;
       rows_.push_back(rows[i]);

@@ -3,20 +3,23 @@
 #include <exception>
 
 #include "actors/checkpoint/archive.hpp"
+#include "actors/link/batches_actor.hpp"
 
 namespace starling::actors {
 
 monitor_actor::monitor_actor(caf::actor_config& config, std::shared_ptr<const plan> shared,
                              round_callback on_round, refusal_callback on_refusal,
                              checkpoint_callback on_checkpoint,
-                             std::shared_ptr<std::promise<run_result>> outcome)
+                             std::shared_ptr<std::promise<run_result>> outcome,
+                             std::shared_ptr<message_batches> batches)
     : monitor_handle::base(config),
       plan_(std::move(shared)),
       progress_(plan_, plan_->start),
       on_round_(std::move(on_round)),
       on_refusal_(std::move(on_refusal)),
       on_checkpoint_(std::move(on_checkpoint)),
-      done_(std::move(outcome)) {
+      done_(std::move(outcome)),
+      batches_(std::move(batches)) {
   // What the program's callback or evaluator throws is thrown again where the run was begun.
   set_exception_handler([this](std::exception_ptr& problem) -> caf::error {
     if (done_) done_->set_exception(problem);
@@ -27,17 +30,33 @@ monitor_actor::monitor_actor(caf::actor_config& config, std::shared_ptr<const pl
 
 monitor_actor::behavior_type monitor_actor::make_behavior() {
   return {
-      [this](const member_report& r) {
-        if (on_refusal_ && !r.refused.empty()) on_refusal_(r);
-        publish(progress_.add(r, clock().now()));
+      [this](const member_report& r) { add(r, clock().now()); },
+      [this](const member_gone& m) {
+        add_batch();
+        publish(progress_.gone(m.member, m.why, clock().now()));
       },
-      [this](const member_gone& m) { publish(progress_.gone(m.member, m.why, clock().now())); },
       [this](interrupt_run) {
+        add_batch();
         progress_.interrupt();
         publish({});
       },
-      [this](wake_up) { publish(progress_.wake(clock().now())); },
+      [this](wake_up) {
+        add_batch();
+        publish(progress_.wake(clock().now()));
+      },
   };
+}
+
+void monitor_actor::add(const member_report& report, messages::time_point now) {
+  if (on_refusal_ && !(report.refused.empty() && report.disputed.empty())) on_refusal_(report);
+  publish(progress_.add(report, now));
+}
+
+void monitor_actor::add_batch() {
+  if (!batches_) return;
+  for (auto& block : batches_->reports.take()) {
+    for (const auto& report : std::exchange(block, {})) add(report, clock().now());
+  }
 }
 
 void monitor_actor::exchange(archive& a, const checkpoint* from) {

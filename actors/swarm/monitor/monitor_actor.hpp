@@ -22,7 +22,8 @@ class monitor_actor : public monitor_handle::base {
  public:
   monitor_actor(caf::actor_config& config, std::shared_ptr<const plan> shared,
                 round_callback on_round, refusal_callback on_refusal,
-                checkpoint_callback on_checkpoint, std::shared_ptr<std::promise<run_result>> done);
+                checkpoint_callback on_checkpoint, std::shared_ptr<std::promise<run_result>> done,
+                std::shared_ptr<message_batches> batches = {});
 
   behavior_type make_behavior() override;
 
@@ -30,6 +31,9 @@ class monitor_actor : public monitor_handle::base {
   void exchange(archive& a, const checkpoint* from);
 
  private:
+  void add(const member_report& report, messages::time_point now);
+  /// Before any other message is handled, so that none overtakes a report.
+  void add_batch();
   void publish(const std::vector<round_report>& closed);
 
   std::shared_ptr<const plan> plan_;
@@ -39,6 +43,7 @@ class monitor_actor : public monitor_handle::base {
   checkpoint_callback on_checkpoint_;
   std::shared_ptr<std::promise<run_result>> done_;
   std::optional<messages::time_point> armed_;
+  std::shared_ptr<message_batches> batches_;
 };
 
 }  // namespace starling::actors

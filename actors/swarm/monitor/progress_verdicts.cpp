@@ -30,8 +30,8 @@ void progress::judge_models(round_report& report, open_round& r) {
   double accuracy_sum = 0;
   report.loss_min = report.accuracy_min = std::numeric_limits<double>::infinity();
   report.loss_max = report.accuracy_max = -std::numeric_limits<double>::infinity();
-  for (const auto& v : r.verdicts) {
-    models.push_back(v.model);
+  for (auto& v : r.verdicts) {
+    models.push_back(std::move(v.model));
     loss_sum += v.loss;
     accuracy_sum += v.accuracy;
     report.loss_min = std::min(report.loss_min, v.loss);

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cmath>
 #include <memory>
+#include <numeric>
 #include <vector>
 
 #include "actors/swarm/prepare.hpp"
@@ -39,6 +40,10 @@ class one_number final : public optimizers::strategy {
   float value_;
 };
 
+double mean_seconds(const std::vector<double>& seconds) {
+  return std::accumulate(seconds.begin(), seconds.end(), 0.0) / static_cast<double>(seconds.size());
+}
+
 }  // namespace
 
 std::vector<measurement> bench_actors(const actors_case& c) {
@@ -69,7 +74,8 @@ std::vector<measurement> bench_actors(const actors_case& c) {
     seconds.push_back(r.round == 1 ? r.seconds - spawned : r.seconds);
     spread = r.loss_max - r.loss_min;
     peak = std::max(peak, static_cast<double>(resident_bytes()) - before);
-    at_rest = static_cast<double>(mallinfo2().uordblks);  // in the end nothing is under way
+    // In the end nothing is under way. Not earlier: it walks the heap, and stalls the nodes.
+    if (r.round == c.rounds) at_rest = static_cast<double>(mallinfo2().uordblks);
   };
   static_cast<void>(succeeded(actors::run_in_process(std::move(ready.run), settings)));
   const auto bare = measure_bare_actors({c.nodes, c.fanout, c.rounds, c.threads});
@@ -91,6 +97,9 @@ std::vector<measurement> bench_actors(const actors_case& c) {
       {"actors", parameters, "s per round", seconds,
        "as many bare CAF actors, each told once and telling as many others",
        median(bare.round_seconds)},
+      // The nodes' rounds overlap, so single rounds are uneven. The mean does not depend on that.
+      one("s per round, mean", mean_seconds(seconds), "the same bare CAF actors",
+          mean_seconds(bare.round_seconds)),
       one("largest minus smallest number at the end, from 1", spread, "computed: all agree", 0),
   };
 }

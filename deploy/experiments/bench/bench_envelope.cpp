@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <span>
@@ -7,6 +8,7 @@
 
 #include "deploy/experiments/bench/bench.hpp"
 #include "messages/security/envelope/envelope_endpoint.hpp"
+#include "messages/types/blake3.hpp"
 
 namespace starling::deploy {
 
@@ -112,6 +114,38 @@ measurement measure(const envelope_case& c, aead_suite suite, bool is_signed) {
   return m;
 }
 
+/// A large tensor is not signed itself: its chunks are hashed, and the list of hashes is signed.
+measurement measure_chunk_hash(const envelope_case& c) {
+  constexpr std::size_t chunk_bytes = 1U << 20U;
+  constexpr std::size_t chunks = 32;  // more than the cache holds
+  std::vector<std::byte> model(chunks * chunk_bytes, std::byte{1});
+  std::vector<std::byte> copy(chunk_bytes);
+  const auto megabytes_per_second = [&](const auto& use) {
+    const auto began = std::chrono::steady_clock::now();
+    for (std::size_t i = 0; i < chunks; ++i) {
+      use(std::span(model).subspan(i * chunk_bytes, chunk_bytes));
+    }
+    return static_cast<double>(model.size()) / 1e6 / seconds_since(began);
+  };
+  measurement m{"envelope",
+                {{"bytes", std::to_string(chunk_bytes)}},
+                "MB/s to hash chunks",
+                {},
+                "copying them",
+                0};
+  std::vector<double> copied;
+  for (std::size_t i = 0; i < c.repetitions; ++i) {
+    copied.push_back(megabytes_per_second([&](std::span<std::byte> chunk) {
+      std::ranges::copy(chunk, copy.begin());
+      chunk.front() = copy[i % chunk_bytes];  // so that the copy is used
+    }));
+    m.values.push_back(megabytes_per_second(
+        [](std::span<std::byte> chunk) { chunk.front() = messages::blake3(chunk).front(); }));
+  }
+  m.limit_value = median(copied);
+  return m;
+}
+
 }  // namespace
 
 std::vector<measurement> bench_envelope(const envelope_case& c) {
@@ -121,6 +155,7 @@ std::vector<measurement> bench_envelope(const envelope_case& c) {
   for (const auto suite : suites) {
     for (const bool is_signed : {true, false}) all.push_back(measure(c, suite, is_signed));
   }
+  all.push_back(measure_chunk_hash(c));
   return all;
 }
 
