@@ -21,6 +21,7 @@
 #include <caf/openssl/session.hpp>
 #include <caf/policy/tcp.hpp>
 
+#include "actors/host/caf/tls_guard_driver.hpp"
 #include "messages/vocabulary/host_messages.hpp"
 
 namespace starling::actors {
@@ -197,6 +198,7 @@ caf::io::scribe_ptr make(caf::actor_system& system, int socket, Line line, bool 
 
 /// Null: it cannot begin, or the files that were sound when the process started are so no more.
 caf::openssl::session_ptr begin_tls(caf::actor_system& system, int socket, socket_end end) {
+  const tls_guard_scope guarded;
   try {
     return caf::openssl::make_session(system, socket, end == socket_end::accepted);
   } catch (const std::exception&) {

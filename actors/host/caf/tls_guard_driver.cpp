@@ -32,7 +32,7 @@ struct handshake {
 std::mutex guard;
 std::list<handshake*> under_way;  // the oldest first
 std::weak_ptr<host_counters> counted_in;
-std::atomic<bool> ending{false};
+thread_local bool is_guarding = false;
 int own_index = -1;
 
 void begin(handshake& h) {
@@ -73,7 +73,7 @@ long around_io(BIO* bio, int operation, const char* /*data*/, std::size_t /*size
   if (operation == BIO_CB_READ || operation == BIO_CB_WRITE) ERR_clear_error();
   const auto* h = of(reinterpret_cast<const SSL*>(BIO_get_callback_arg(bio)));
   if (h == nullptr) return result;
-  if (operation == BIO_CB_READ && (ending || h->given_up || steady_clock::now() > h->deadline)) {
+  if (operation == BIO_CB_READ && (h->given_up || steady_clock::now() > h->deadline)) {
     BIO_clear_retry_flags(bio);
     return -1;
   }
@@ -99,6 +99,7 @@ void on_state(const SSL* connection, int where, int /*result*/) {
 /// OpenSSL calls this for each connection that is made anywhere in the process …
 void on_connection(void* connection, void* /*value*/, CRYPTO_EX_DATA* values, int index, long /*l*/,
                    void* /*p*/) {
+  if (!is_guarding) return;
   auto* h = new handshake;
   CRYPTO_set_ex_data(values, index, h);
   begin(*h);
@@ -118,13 +119,21 @@ void guard_tls(const std::shared_ptr<host_counters>& counters) {
       CRYPTO_get_ex_new_index(CRYPTO_EX_INDEX_SSL, 0, nullptr, on_connection, nullptr, on_free);
   if (index < 0) throw std::runtime_error("OpenSSL takes no callback for its connections");
   own_index = index;
-  ending = false;
   const std::lock_guard lock(guard);
   counted_in = counters;
 }
 
 void end_handshakes() {
-  ending = true;
+  const std::lock_guard lock(guard);
+  for (auto* one : under_way) one->given_up = true;
+}
+
+tls_guard_scope::tls_guard_scope() {
+  is_guarding = true;
+}
+
+tls_guard_scope::~tls_guard_scope() {
+  is_guarding = false;
 }
 
 }  // namespace starling::actors

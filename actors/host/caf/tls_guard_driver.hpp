@@ -6,7 +6,7 @@
 
 namespace starling::actors {
 
-/// Stands between CAF's TLS and strangers, for all connections that this process makes from now on:
+/// Stands between CAF's TLS and strangers, for the connections made in a `tls_guard_scope`:
 ///
 /// One connection's failure ends no other: OpenSSL collects errors per thread and takes what a
 /// failed handshake left there for a failure of whichever connection it looks at next; CAF 0.17
@@ -19,7 +19,17 @@ namespace starling::actors {
 /// take the place of the old. Throws: std::runtime_error where OpenSSL refuses.
 void guard_tls(const std::shared_ptr<host_counters>& counters);
 
-/// No handshake that is under way goes on, nor does a new one: the process is about to end.
+/// No guarded handshake that is under way goes on: a host is about to end.
 void end_handshakes();
+
+/// The TLS connections that this thread creates while it exists are guarded. All others in the
+/// process, such as those of HTTPS or of a Python library, are left alone.
+class tls_guard_scope {
+ public:
+  tls_guard_scope();
+  ~tls_guard_scope();
+  tls_guard_scope(const tls_guard_scope&) = delete;
+  tls_guard_scope& operator=(const tls_guard_scope&) = delete;
+};
 
 }  // namespace starling::actors

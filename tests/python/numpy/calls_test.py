@@ -6,6 +6,8 @@ import os
 import pathlib
 import random
 import signal
+import socket
+import ssl
 import subprocess
 import sys
 import threading
@@ -228,6 +230,20 @@ def test_hosts_answer_over_mutual_tls(hosts):
         assert "KeyError: 'no such data'" in ask(network, 1, b"fail").error
         assert ask(network, 0, b"here").payload == b"here"
     assert output_of(server) == "[1, 2]\n"
+    assert shakes_hands(tls["b"]["certificate"], tls["b"]["tls_key"])
+
+
+def shakes_hands(certificate, key):
+    """Whether TLS still works for other code in this process, which may share our OpenSSL."""
+    server = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    client = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    server.load_cert_chain(certificate, key)
+    client.check_hostname, client.verify_mode = False, ssl.CERT_NONE
+    one, other = socket.socketpair()
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        accepted = pool.submit(server.wrap_socket, one, server_side=True)
+        with client.wrap_socket(other) as connected, accepted.result():
+            return connected.version() is not None
 
 
 def test_a_large_payload_survives_a_cut_and_is_handled_once(hosts):

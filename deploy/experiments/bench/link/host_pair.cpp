@@ -22,7 +22,6 @@
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
-#include "actors/host/caf/tls_guard_driver.hpp"
 #include "actors/host/host_driver.hpp"
 #include "actors/host/settings/host_counters.hpp"
 #include "deploy/experiments/bench/link/bench_certificate.hpp"
@@ -203,8 +202,6 @@ void with_bare_pair(const host_pair_case& c, const std::function<void(exchange&)
   std::optional<bench_certificate> tls;
   if (c.tls) tls.emplace();
   const auto settings = settings_of(tls);
-  // A host that was measured before in this process has ended its handshakes for good.
-  if (c.tls) actors::guard_tls(std::make_shared<actors::host_counters>());
   const auto port = free_port();
   const auto first = [&] {
     bare_config config(settings);
