@@ -36,6 +36,7 @@ starling_library(messages
     types/octets.cpp
     types/random.cpp
     types/shared_bytes.cpp
+    types/storage/block_pool.cpp
     types/tensor.cpp
     protocols/job_messages.cpp
   DEPENDS PkgConfig::SODIUM)

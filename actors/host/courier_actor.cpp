@@ -3,21 +3,27 @@
 #include <algorithm>
 #include <chrono>
 
+#include "actors/host/bulk/bulk_tensor.hpp"
+#include "actors/host/bulk/protocol_version.hpp"
 #include "actors/host/connector_driver.hpp"
 #include "actors/host/guests/seat.hpp"
 #include "actors/host/settings/host_counters.hpp"
+#include "actors/host/settings/memory_budget.hpp"
 #include "actors/host/settings/queue_sizes.hpp"
 #include "actors/host/wire/address.hpp"
 #include "messages/codec/encode.hpp"
+#include "messages/types/storage/block_pool.hpp"
 
 namespace starling::actors {
 
 namespace {
 
 constexpr auto network_latency = std::chrono::milliseconds(1);  // nobody says how far it is
-/// So many bytes are taken in before the other host hears of it: far less than it may have under
-/// way, and no small letter causes a second one.
-constexpr std::size_t credit_step = 2 * messages::parcel_max;
+/// So many bytes are taken in before the other host hears of it: no small letter causes a second
+/// one. A window must hold a step and a parcel.
+constexpr std::size_t credit_step = messages::parcel_max / 2;
+constexpr std::size_t v1_credit_step = 2 * messages::parcel_max;
+static_assert(credit_step + messages::parcel_max <= memory_budget::window_min);
 
 messages::wall_time wall_clock() {
   return std::chrono::time_point_cast<std::chrono::microseconds>(std::chrono::system_clock::now());
@@ -41,9 +47,20 @@ std::optional<messages::link_speed> speed_to(const hosts_options& options, std::
 }
 
 /// Refused before anything is started, where it cannot be read.
-packing packing_to(const hosts_options& options, std::size_t host) {
-  const auto how = parse_packing(options.compression, speed_to(options, host));
-  return how ? *how : packing{};
+packing packing_to(const plan& shared, std::size_t host) {
+  const auto& options = shared.options.hosts;
+  auto how = parse_packing(options.compression, speed_to(options, host));
+  if (!how) return {};
+  how->wide_is_packed = shared.codec.has_value();
+  return *std::move(how);
+}
+
+/// The round for which a message proposes an update; none for other messages.
+std::optional<messages::round_number> proposed_round(const messages::content& what) {
+  if (const auto* whole = std::get_if<messages::model_update>(&what)) return whole->round;
+  if (const auto* shards = std::get_if<messages::shard_list>(&what)) return shards->round;
+  if (const auto* ranges = std::get_if<messages::range_list>(&what)) return ranges->round;
+  return std::nullopt;
 }
 
 }  // namespace
@@ -71,7 +88,7 @@ courier_actor::courier_actor(caf::actor_config& config, std::size_t host,
       assembly_(limits_),
       within_machine_(meet_within_machine(wires_->shared->options.hosts,
                                           std::min(host, wires_->shared->home->here()))),
-      cutter_(0, packing_to(wires_->shared->options.hosts, host)),
+      cutter_(0, packing_to(*wires_->shared, host)),
       gatherer_(0) {
   fit_to_model();
   line_.emplace(self_, terms_);
@@ -144,6 +161,8 @@ courier_actor::behavior_type courier_actor::make_behavior() {
         }
         if (!what.proof.empty()) offend(what.proof);
       },
+      [this](const list_disputed& which) { forward_list(which); },
+      [this](list_in_transit& what) { take_list(std::move(what)); },
       [this](check_ban) { poll_bans(); },
       [this](wake_up) { connect(); },
   };
@@ -160,48 +179,12 @@ void courier_actor::on_exit() {
   way_ = nullptr;
 }
 
-/// Whether this is an actor that stands for another host: its channel ends here.
-bool courier_actor::is_here(const caf::strong_actor_ptr& who) const {
-  return who && who->node() == node();
-}
-
-void courier_actor::dismiss(const caf::strong_actor_ptr& who) {
-  if (who && who->address() == lingering_) return;
-  if (is_here(who)) send_exit(caf::actor_cast<caf::actor>(who), caf::exit_reason::user_shutdown);
-}
-
-void courier_actor::begin() {
-  attempts_ = 0;
-  retry_after_ = {};
-  if (auto* own = counted()) own->connected = rejected_there_ ? 0 : 1;
-  send(muster_, host_line{host_, true, false, record_guest()});
-  if (notices_) tell(*notices_);
-  if (auto missing = gatherer_.missing(); !missing.chunks.empty()) tell(std::move(missing));
-  pump();
-}
-
-host_counters::one_host* courier_actor::counted() const {
-  auto& each = wires_->shared->between_hosts->each;
-  return host_ < each.size() ? &each[host_] : nullptr;
-}
-
-void courier_actor::lose() {
-  if (auto* own = counted()) own->connected = 0;
-  demonitor(remote_.address());
-  gone_ = remote_.address();
-  if (pending_ && pending_->address() == gone_) pending_ = nullptr;
-  dismiss(caf::actor_cast<caf::strong_actor_ptr>(remote_));
-  remote_ = nullptr;
-  cutter_.forget_bases();
-  // Sealed for this connection: on the next one nobody could open it.
-  count(wires_->shared->between_hosts->frames_dropped, queue_.clear());
-  count(wires_->shared->between_hosts->connections_lost);
-  send(muster_, host_line{host_, false, rejected_here_ || rejected_there_});
-  connect();
-}
-
 void courier_actor::post(messages::letter what) {
-  if (!remote_) return count(wires_->shared->between_hosts->frames_dropped);
+  if (!remote_ || (needs_v2(what.what) && !speaks_v2_)) {
+    return count(wires_->shared->between_hosts->frames_dropped);
+  }
+  // A peer whose deadline has passed asks again for what is merely slow.
+  if (needs_v2(what.what) && outbox_.holds(what)) return;
   show(what);
   fit_to_model();
   const auto spared = cutter_.spared();
@@ -225,34 +208,52 @@ void courier_actor::tell(messages::dispatch what) {
   put_out(std::move(what));
 }
 
-/// Within a machine a chunk goes as it is: its name, in what is signed, vouches for it.
 void courier_actor::put_out(messages::dispatch what) {
   auto& counters = *wires_->shared->between_hosts;
   // Nobody is known there before the first greeting, and what was said then is stale.
   if (!remote_) return count(counters.frames_dropped);
-  frame next;
-  if (auto* chunk = std::get_if<messages::chunk>(&what); chunk != nullptr && within_machine_) {
-    next = {std::move(chunk->bytes), true};
-  } else {
-    auto sealed = line_->seal(what, wall_clock());
-    if (!sealed) return count(counters.frames_dropped);
-    next.bytes = *std::move(sealed);
-  }
-  count(counters.bytes_sent, next.bytes.size());
-  if (auto* own = counted()) count(own->bytes_sent, next.bytes.size());
+  const auto* bare = bare_chunk(what);
   count(counters.frames_sent);
-  const auto dropped = queue_.push(std::move(next));
+  count_sent(bare != nullptr ? bare->bytes.size() : messages::encoded_size(what));
+  const auto dropped = outbox_.push(std::move(what));
   if (dropped == 0) return;
   cutter_.forget_bases();
   count(counters.frames_dropped, dropped);
   report_once(told_dropped_, "messages to it are dropped: its queue is full (hosts.queue_max)");
 }
 
+/// Within a machine a chunk goes as it is: its name, in what is signed, vouches for it.
+const messages::chunk* courier_actor::bare_chunk(const messages::dispatch& what) const {
+  return within_machine_ ? std::get_if<messages::chunk>(&what) : nullptr;
+}
+
+bool courier_actor::seal_next() {
+  const auto what = outbox_.pop();
+  if (!what) return false;
+  frame next;  // stays empty, and is dropped, if it cannot be sealed
+  if (const auto* bare = bare_chunk(*what)) {
+    next = {bare->bytes, true};
+  } else if (auto sealed = line_->seal(*what, wall_clock())) {
+    count_sent(sealed->size() - messages::encoded_size(*what));  // the envelope
+    next.bytes = *std::move(sealed);
+  }
+  count(wires_->shared->between_hosts->frames_dropped, queue_.push(std::move(next)));
+  return true;
+}
+
 void courier_actor::fit_to_model() {
-  const auto sizes = queue_sizes_to(*wires_->shared, host_);
-  queue_.resize(sizes.queue);
-  cutter_.resize(sizes.cache);
+  const auto& shared = *wires_->shared;
+  const auto sizes = queue_sizes_to(shared, host_);
+  const auto cache = cache_limits_to(shared, host_);
+  const auto budget = budget_of(shared);
+  outbox_.resize(sizes.queue);
   gatherer_.resize(sizes.cache);
+  gatherer_.limit_cache(cache);
+  cutter_.limit_cache(cache);
+  messages::tensor_pool().resize(budget.pool);
+  // Within a machine there is no latency to bridge, and a short window stays in the CPU's cache.
+  const auto window = within_machine_ ? memory_budget::window_min : budget.window;
+  queue_.set_window(speaks_v2_ ? window : std::max(window, v1_credit_step + messages::parcel_max));
 }
 
 void courier_actor::report_once(bool& told, std::string_view news) const {
@@ -262,7 +263,9 @@ void courier_actor::report_once(bool& told, std::string_view news) const {
 
 void courier_actor::pump() {
   if (!remote_) return;
-  while (auto piece = queue_.next()) send(remote_, std::move(*piece));
+  do {
+    while (auto piece = queue_.next()) send(remote_, std::move(*piece));
+  } while (queue_.empty() && seal_next());
 }
 
 void courier_actor::take(messages::parcel& piece) {
@@ -274,6 +277,7 @@ void courier_actor::take(messages::parcel& piece) {
   }
   if (keep_out()) return;
   fit_to_model();
+  if (piece.bytes.size() >= bulk_min) note_transfer();
   taken_ += piece.bytes.size();
   if (auto* own = counted()) count(own->bytes_received, piece.bytes.size());
   if (taken_ >= credit_step) send(remote_, messages::credit{{std::exchange(taken_, 0)}});
@@ -289,7 +293,9 @@ void courier_actor::open(frame came) {
     return take(gatherer_.take(messages::chunk{std::move(came.bytes)}));
   }
   signed_update proof;
-  auto what = line_->open(std::move(came.bytes), wall_clock(), on_evidence_ ? &proof : nullptr);
+  signed_update list_proof;
+  auto what = line_->open(std::move(came.bytes), wall_clock(), on_evidence_ ? &proof : nullptr,
+                          &list_proof);
   if (!what) {
     if (const auto* sealed = std::get_if<messages::envelope_refusal>(&what.error())) {
       return count(counters.envelopes_refused[static_cast<std::size_t>(*sealed)]);
@@ -300,32 +306,45 @@ void courier_actor::open(frame came) {
   }
   count(counters.frames_received);
   if (take_rejection(*what)) return;
-  if (auto* letter = std::get_if<messages::letter>(&*what)) {
-    if (!proof.payload.empty() && sound(*letter)) witness_.hear(*letter, std::move(proof));
-    return deliver(*letter);
-  }
-  if (auto* outline = std::get_if<messages::outline>(&*what)) {
+  if (auto* letter = std::get_if<messages::letter>(&*what); letter != nullptr && sound(*letter)) {
+    if (!proof.payload.empty()) witness_.hear(*letter, std::move(proof));
+    if (!list_proof.payload.empty())
+      report_conflict(lists_.receive(*letter, std::move(list_proof)));
+  } else if (auto* outline = std::get_if<messages::outline>(&*what)) {
     if (!proof.payload.empty() && sound(outline->what)) witness_.hear(*outline, std::move(proof));
-    return take(gatherer_.take(std::move(*outline)));
   }
-  if (auto* chunk = std::get_if<messages::chunk>(&*what)) {
+  route(*std::move(what));
+}
+
+void courier_actor::route(messages::dispatch what) {
+  if (auto* letter = std::get_if<messages::letter>(&what)) return deliver(*letter);
+  if (auto* next = std::get_if<messages::tensor_announcement>(&what)) {
+    gatherer_.expect(std::move(*next));  // what is wrong with it is reported with its outline
+    return;
+  }
+  if (auto* chunk = std::get_if<messages::chunk>(&what)) {
     return take(gatherer_.take(std::move(*chunk)));
   }
-  if (const auto* wanted = std::get_if<messages::chunk_request>(&*what)) {
+  if (auto* outline = std::get_if<messages::outline>(&what)) {
+    return take(gatherer_.take(std::move(*outline)));
+  }
+  if (const auto* wanted = std::get_if<messages::chunk_request>(&what)) {
     for (auto& part : cutter_.answer(*wanted)) put_out(std::move(part));
     return pump();
   }
-  if (auto* said = std::get_if<messages::notices>(&*what)) {
+  if (auto* said = std::get_if<messages::notices>(&what)) {
     return send(muster_, host_told_notices{host_, std::move(*said)});
   }
-  if (auto* said = std::get_if<messages::posting>(&*what)) {
+  if (auto* said = std::get_if<messages::posting>(&what)) {
     return send(muster_, host_posted{host_, std::move(*said)});
   }
-  if (auto* called = std::get_if<messages::call_frame>(&*what)) {
+  if (auto* called = std::get_if<messages::call_frame>(&what)) {
     return send(muster_, host_called{host_, std::move(*called)});
   }
-  if (auto* errand = std::get_if<messages::errand>(&*what)) return pass_on(std::move(*errand));
-  send(muster_, host_said{host_, std::get<messages::host_status>(*what)});
+  if (auto* list = std::get_if<messages::forwarded_list>(&what))
+    return route_list(std::move(*list));
+  if (auto* errand = std::get_if<messages::errand>(&what)) return pass_on(std::move(*errand));
+  send(muster_, host_said{host_, std::get<messages::host_status>(what)});
 }
 
 void courier_actor::take(bulk_receiver::outcome put_together) {
@@ -358,20 +377,16 @@ void courier_actor::deliver(messages::letter& what) {
     count(wires_->shared->between_hosts->misaddressed);
     return offend("it speaks for members of others");
   }
-  if (const auto* told = std::get_if<messages::model_update>(&what.what)) {
-    if (auto* own = counted()) own->round = told->round.value;
+  if (const auto round = proposed_round(what.what)) {
+    if (auto* own = counted()) own->round = round->value;
     const bool gone = wires_->shared->presence->gone(host_);
-    if (gone) send(muster_, host_proposed{host_, told->round});
+    if (gone) send(muster_, host_proposed{host_, *round});
   }
   if (const auto to = wires_->members->find(what.to)) send(to, std::move(what));
 }
 
 messages::greeting courier_actor::greeting(const messages::agreement_pair& own) const {
   return line_->greeting(here().name, own, wall_clock());
-}
-
-const host_options& courier_actor::here() const {
-  return wires_->shared->options.hosts.list[wires_->shared->home->here()];
 }
 
 }  // namespace starling::actors

@@ -11,6 +11,8 @@
 #include "actors/host/bans/rejection.hpp"
 #include "actors/host/bulk/bulk_receiver.hpp"
 #include "actors/host/bulk/bulk_sender.hpp"
+#include "actors/host/bulk/dispatch_queue.hpp"
+#include "actors/host/evidence/list_witness.hpp"
 #include "actors/host/evidence/witness.hpp"
 #include "actors/host/settings/host_counters.hpp"
 #include "actors/host/settings/host_handles_actor.hpp"
@@ -60,6 +62,12 @@ class courier_actor : public courier_handle::base {
   bool keep_out();
   /// The other host has done what no honest one does.
   void offend(std::string_view how);
+  /// Sends the other host's shard list to all third hosts.
+  void forward_list(const list_disputed& which);
+  /// Passes a list that the other host has forwarded to the courier of its signer.
+  void route_list(messages::forwarded_list what);
+  void take_list(list_in_transit what);
+  void report_conflict(const std::optional<list_witness::conflict>& found);
   /// Whether as many hosts are connected as may be.
   [[nodiscard]] bool is_full() const;
   [[nodiscard]] bool is_here(const caf::strong_actor_ptr& who) const;
@@ -70,11 +78,19 @@ class courier_actor : public courier_handle::base {
   void tell(messages::dispatch what);
   void put_out(messages::dispatch what);
   void pump();
+  /// Seals the next waiting message. False: none waits.
+  bool seal_next();
+  /// Null unless it is a chunk that needs no envelope.
+  [[nodiscard]] const messages::chunk* bare_chunk(const messages::dispatch& what) const;
+  void count_sent(std::size_t bytes) const;
   void fit_to_model();
   /// Tells the user `news` about the other host, unless `told`, which it sets.
   void report_once(bool& told, std::string_view news) const;
   void take(messages::parcel& piece);
+  /// Keeps the default deadline from passing while a large model arrives.
+  void note_transfer() const;
   void open(frame came);
+  void route(messages::dispatch what);
   void take(bulk_receiver::outcome put_together);
   [[nodiscard]] bool sound(const messages::letter& what) const;
   void deliver(messages::letter& what);
@@ -104,18 +120,21 @@ class courier_actor : public courier_handle::base {
   line_terms terms_;
   std::optional<sealed_line> line_;  ///< Always there; a seat gets a new one with each guest.
   std::optional<messages::agreement_pair> offered_;  // made for the greeting that was sent last
-  frame_queue queue_;
+  dispatch_queue outbox_{0};
+  frame_queue queue_;  // the frame that is being sent
   frame_assembly assembly_;
   bool within_machine_;    // nobody else can listen to the connection
   std::size_t taken_ = 0;  // bytes of parcels that the other host has no credit for yet
   bulk_sender cutter_;
   bulk_receiver gatherer_;
-  witness witness_;                // hears nothing where nobody is to be shown evidence
+  witness witness_;  // hears nothing where nobody is to be shown evidence
+  list_witness lists_;
   remote_courier_handle remote_;   // null: no connection
   relay_handle way_;               // to another guest
   caf::actor_addr gone_;           // who was there before
   caf::strong_actor_ptr pending_;  // a channel on which nobody has answered the greeting yet
   bool connecting_ = false;
+  bool speaks_v2_ = false;  // of the other host, by its last greeting
   bool told_dropped_ = false;
   bool told_too_large_ = false;
 };

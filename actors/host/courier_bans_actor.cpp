@@ -191,6 +191,45 @@ void courier_actor::offend(std::string_view how) {
   if (!problem.empty()) report("its ban ends with this run: " + problem);
 }
 
+void courier_actor::forward_list(const list_disputed& which) {
+  const auto list = lists_.forward(which.from, which.round);
+  for (std::size_t i = 0; list && i < wires_->hosts.size(); ++i) {
+    if (i == host_ || !wires_->hosts[i]) continue;
+    send(caf::actor_cast<courier_handle>(wires_->hosts[i]), list_in_transit{host_, *list});
+  }
+}
+
+void courier_actor::route_list(messages::forwarded_list what) {
+  const auto& shared = *wires_->shared;
+  const auto message = list_in(what);
+  if (!message || message->from.value >= shared.graph->members()) {
+    return count(shared.between_hosts->misaddressed);
+  }
+  const auto signer = shared.home->host_of(message->from);
+  if (const auto& courier = wires_->hosts[signer]) {
+    send(caf::actor_cast<courier_handle>(courier), list_in_transit{signer, std::move(what)});
+  }
+}
+
+void courier_actor::take_list(list_in_transit what) {
+  if (what.signer == host_) return report_conflict(lists_.compare(what.what));
+  if (!remote_ || !speaks_v2_) return;
+  tell(std::move(what.what));
+  pump();
+}
+
+void courier_actor::report_conflict(const std::optional<list_witness::conflict>& found) {
+  if (!found) return;
+  report("has signed two different shard lists for node " + std::to_string(found->from.value) +
+         " in round " + std::to_string(found->round.value));
+  for (const auto* proof : {&found->first, &found->second}) {
+    const auto list = examine_list(*proof);
+    if (!list || !on_evidence_) continue;
+    on_evidence_({found->from, list->to, found->round, two_lists_offence}, *proof);
+  }
+  offend(two_lists_offence);
+}
+
 bool courier_actor::is_full() const {
   const auto most = wires_->shared->options.hosts.peers_max;
   if (most == 0) return false;

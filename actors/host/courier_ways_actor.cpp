@@ -1,7 +1,10 @@
-// How a courier reaches the other host: at its address, or, of two guests, by way of a member.
+// How a courier reaches the other host: at its address, or, of two guests, by way of a member; and
+// how a connection begins and ends.
 
 #include <vector>
 
+#include "actors/external/work_tracker.hpp"
+#include "actors/host/bulk/protocol_version.hpp"
 #include "actors/host/connector_driver.hpp"
 #include "actors/host/courier_actor.hpp"
 #include "actors/host/guests/relay_actor.hpp"
@@ -88,6 +91,69 @@ void courier_actor::pass_on(messages::errand what) {
   const auto next = what.to == here ? what.from : what.to;
   send(caf::actor_cast<courier_handle>(wires_->hosts[next]),
        errand_under_way{host_, std::move(what)});
+}
+
+/// Whether this is an actor that stands for another host: its channel ends here.
+bool courier_actor::is_here(const caf::strong_actor_ptr& who) const {
+  return who && who->node() == node();
+}
+
+void courier_actor::dismiss(const caf::strong_actor_ptr& who) {
+  if (who && who->address() == lingering_) return;
+  if (is_here(who)) send_exit(caf::actor_cast<caf::actor>(who), caf::exit_reason::user_shutdown);
+}
+
+void courier_actor::begin() {
+  speaks_v2_ = line_->other_has(protocol_v2_capability);
+  if (const auto& presence = wires_->shared->presence) {
+    presence->set_protocol(host_, speaks_v2_ ? host_protocol::v2 : host_protocol::v1);
+  }
+  cutter_.announce(speaks_v2_);
+  lists_.restart(line_->greeted_at());
+  fit_to_model();
+  attempts_ = 0;
+  retry_after_ = {};
+  if (auto* own = counted()) own->connected = rejected_there_ ? 0 : 1;
+  send(muster_, host_line{host_, true, false, record_guest()});
+  if (notices_) tell(*notices_);
+  if (auto missing = gatherer_.missing(); !missing.chunks.empty()) tell(std::move(missing));
+  pump();
+}
+
+host_counters::one_host* courier_actor::counted() const {
+  auto& each = wires_->shared->between_hosts->each;
+  return host_ < each.size() ? &each[host_] : nullptr;
+}
+
+void courier_actor::count_sent(std::size_t bytes) const {
+  count(wires_->shared->between_hosts->bytes_sent, bytes);
+  if (auto* own = counted()) count(own->bytes_sent, bytes);
+}
+
+void courier_actor::lose() {
+  if (auto* own = counted()) own->connected = 0;
+  demonitor(remote_.address());
+  gone_ = remote_.address();
+  if (pending_ && pending_->address() == gone_) pending_ = nullptr;
+  dismiss(caf::actor_cast<caf::strong_actor_ptr>(remote_));
+  remote_ = nullptr;
+  cutter_.forget_bases();
+  count(wires_->shared->between_hosts->frames_dropped, queue_.clear() + outbox_.clear());
+  count(wires_->shared->between_hosts->connections_lost);
+  send(muster_, host_line{host_, false, rejected_here_ || rejected_there_});
+  connect();
+}
+
+const host_options& courier_actor::here() const {
+  return wires_->shared->options.hosts.list[wires_->shared->home->here()];
+}
+
+void courier_actor::note_transfer() const {
+  const auto& shared = *wires_->shared;
+  if (!shared.work) return;
+  std::size_t first = 0;
+  for (std::size_t before = 0; before < host_; ++before) first += shared.home->nodes_of(before);
+  shared.work->note_transfer({static_cast<std::uint32_t>(first)}, shared.home->nodes_of(host_));
 }
 
 }  // namespace starling::actors

@@ -24,6 +24,7 @@
 #include "actors/host/muster_actor.hpp"
 #include "actors/host/notice_actor.hpp"
 #include "actors/host/reception_actor.hpp"
+#include "actors/host/settings/page_advice_driver.hpp"
 #include "actors/host/wire/address.hpp"
 #include "actors/membership/membership_actor.hpp"
 #include "transports/ip/datagram_port_driver.hpp"
@@ -184,6 +185,8 @@ host_actors::host_actors(caf::actor_system& system, const std::shared_ptr<wiring
   const auto& shared = *wires->shared;
   if (settings_->tls()) guard_tls(shared.between_hosts);
   const auto here = shared.home->here();
+  if (shared.presence) shared.presence->set_protocol(here, host_protocol::v2);
+  messages::tensor_pool().advise(huge_page_advice());
   auto over = std::make_shared<std::promise<farewell>>();
   over_ = over->get_future();
   const std::shared_ptr<const wiring> wired = wires;
@@ -311,6 +314,11 @@ void host_actors::refused(const member_report& by) {
                      update_refused{one.peer, by.member, by.round, proven(one.why)});
     }
   }
+  for (const auto node : by.disputed) {
+    if (const auto& courier = wires_->hosts[shared.home->host_of(node)]) {
+      caf::anon_send(caf::actor_cast<courier_handle>(courier), list_disputed{node, by.round});
+    }
+  }
 }
 
 farewell host_actors::finish(bool leaving, std::vector<std::uint8_t> result) {
@@ -322,14 +330,15 @@ farewell host_actors::finish(bool leaving, std::vector<std::uint8_t> result) {
 
 void host_actors::dismiss() {
   if (membership_) caf::anon_send(membership_, membership_ends{});
-  end_handshakes();
   listener_.reset();
+  end_handshakes();
   for (const auto& courier : wires_->hosts) {
     if (courier) caf::anon_send_exit(courier, caf::exit_reason::user_shutdown);
   }
   caf::anon_send_exit(reception_, caf::exit_reason::user_shutdown);
   caf::anon_send_exit(connector_, caf::exit_reason::user_shutdown);
   caf::anon_send_exit(muster_, caf::exit_reason::user_shutdown);
+  messages::tensor_pool().resize(messages::block_pool::default_bytes_max);
 }
 
 }  // namespace starling::actors

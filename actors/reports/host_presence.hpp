@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstddef>
 #include <vector>
@@ -9,12 +10,19 @@ namespace starling::actors {
 /// Who looks whether a host is there.
 enum class lookout : unsigned char { membership, connections };
 
+/// The version of the host protocol that a host has shown in its greeting.
+enum class host_protocol : unsigned char {
+  unknown,  ///< It has not been connected with this host yet.
+  v1,       ///< It decodes the messages between nodes up to `model_request`.
+  v2,       ///< It also decodes shards, ranges and tensor announcements.
+};
+
 /// Which hosts of a run are gone, as this process sees it: those who look out write it, all members
 /// of the swarm that live here read it. A host is gone, and a round held, where one of them says
 /// so. Safe to use from any thread, as long as each lookout has one of its own.
 class host_presence {
  public:
-  explicit host_presence(std::size_t hosts) : gone_(hosts) {}
+  explicit host_presence(std::size_t hosts) : gone_(hosts), protocols_(hosts) {}
 
   void set_gone(std::size_t host, bool gone, lookout by = lookout::membership) {
     const auto before = change(gone_[host], gone, by);
@@ -29,6 +37,15 @@ class host_presence {
   void hold(bool held, lookout by = lookout::membership) { change(held_, held, by); }
   [[nodiscard]] bool held() const { return held_ != 0; }
 
+  /// Set for this host before it connects, and for another host before its first message arrives.
+  /// It outlasts a connection, and changes if another program takes the host's place.
+  void set_protocol(std::size_t host, host_protocol version) { protocols_[host] = version; }
+  [[nodiscard]] host_protocol protocol(std::size_t host) const { return protocols_[host]; }
+  /// Whether every host is known to speak at least `version`.
+  [[nodiscard]] bool all_speak(host_protocol version) const {
+    return std::ranges::all_of(protocols_, [version](const auto& one) { return one >= version; });
+  }
+
  private:
   using opinions = std::atomic<unsigned>;  // a bit of each lookout
 
@@ -41,6 +58,7 @@ class host_presence {
   std::vector<opinions> gone_;
   std::atomic<std::size_t> gone_count_{0};
   opinions held_{0};
+  std::vector<std::atomic<host_protocol>> protocols_;
 };
 
 }  // namespace starling::actors

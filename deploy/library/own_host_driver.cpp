@@ -10,7 +10,9 @@
 #include <stdexcept>
 #include <utility>
 
+#include "actors/host/bulk/protocol_version.hpp"
 #include "actors/host/caf/tls_files_driver.hpp"
+#include "actors/host/evidence/list_witness.hpp"
 #include "actors/host/guests/seat.hpp"
 #include "actors/host/settings/host_counters.hpp"
 #include "actors/system/output_directory_driver.hpp"
@@ -49,6 +51,7 @@ messages::registration introduction(const messages::identity& self, const host_o
   // A guest has the file from a member: what it would say of it has no room beside its invitation.
   terms.capabilities = invitation.empty() ? file_marks(options) : invitation;
   terms.capabilities.emplace_back("xchacha20-poly1305");
+  terms.capabilities.emplace_back(actors::protocol_v2_capability);
   if (messages::machine_has(messages::aead_suite::aes_256_gcm)) {
     terms.capabilities.emplace_back(messages::aes_capability);
   }
@@ -65,9 +68,13 @@ actors::evidence_callback evidence_writer(const std::string& directory,
                                                  const actors::signed_update& shown) {
     const auto bytes = messages::encode(shown);
     if (!bytes) return;  // longer than msgpack can say
+    // Two shard lists may have the same sender, recipient and round.
+    const auto list = what.proof == actors::two_lists_offence
+                          ? "-list-" + messages::to_hex(shown.signature.bytes().first(4))
+                          : std::string();
     const auto name = "node-" + std::to_string(what.from.value) + "-to-" +
                       std::to_string(what.to.value) + "-round-" + std::to_string(what.round.value) +
-                      ".evidence";
+                      list + ".evidence";
     const auto* text = reinterpret_cast<const char*>(bytes->data());
     const auto written = write_whole(folder / name, {text, bytes->size()});
     if (!written && on_news) on_news({run_news::kind::problem, "--evidence: " + written.error()});

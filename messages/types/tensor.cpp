@@ -6,68 +6,70 @@
 #include <cstdint>
 #include <cstdlib>
 #include <cstring>
+#include <map>
+#include <memory>
 #include <mutex>
 #include <new>
 #include <stdexcept>
 #include <vector>
 
 #include "messages/instruction_sets.hpp"
+#include "messages/types/blake3.hpp"
+#include "messages/types/storage/block_pool.hpp"
 
 namespace starling::messages {
 
+namespace {
+
+constexpr std::size_t alignment = block_pool::alignment;
+constexpr std::size_t short_header = 16;        // bytes
+constexpr std::size_t aligned_from = 16;        // elements
+constexpr std::size_t pooled_from = 64 * 1024;  // bytes; below, malloc keeps pages itself
+
+/// The hashes of ranges of one storage. The lock is held while a chunk is hashed, so threads that
+/// want the same chunks wait for each other instead of repeating the work.
+struct hash_memo {
+  std::mutex mutex;
+  std::map<std::pair<const std::byte*, std::size_t>, tensor::hash> by_range;
+};
+
+}  // namespace
+
+/// The header of a storage, whose elements follow it, or of a view.
 struct tensor::block {
   enum class finiteness : std::uint8_t { unknown, finite, not_finite };
+
+  /// Follows the header of a view or of a pooled storage.
+  struct extension {
+    block* storage = nullptr;               ///< Of a view, which is one of its owners.
+    std::byte* first = nullptr;             ///< Of a view.
+    std::atomic<hash_memo*> memo{nullptr};  ///< Of a storage; made when it is first hashed.
+  };
 
   std::atomic<std::uint32_t> owners{1};
   std::atomic<finiteness> known{finiteness::unknown};
   messages::precision of = messages::precision::float32;
+  bool view = false;
+  bool pooled = false;
   std::size_t size = 0;
+
+  extension& extended() { return *std::launder(reinterpret_cast<extension*>(this + 1)); }
+  block& storage() { return view ? *extended().storage : *this; }
+  /// Null for a small storage, which is hashed anew each time.
+  hash_memo* memo() {
+    if (!storage().pooled) return nullptr;
+    auto& place = storage().extended().memo;
+    hash_memo* present = place.load();
+    if (present != nullptr) return present;
+    auto fresh = std::make_unique<hash_memo>();
+    return place.compare_exchange_strong(present, fresh.get()) ? fresh.release() : present;
+  }
+  void forget_hashes() {
+    if (pooled) delete extended().memo.exchange(nullptr);
+  }
 };
 
 namespace {
-
-constexpr std::size_t alignment = 64;
-constexpr std::size_t aligned_from = 16;            // elements
-constexpr std::size_t pooled_from = 64 * 1024;      // bytes; below, malloc keeps pages itself
-constexpr std::size_t pool_bytes_max = 24U << 20U;  // freed storage that is kept for reuse
-
-/// Keeps freed large blocks: giving them back to the kernel costs a page fault per 4 KiB at each
-/// round.
-class pool {
- public:
-  void* take(std::size_t bytes) {
-    const std::lock_guard lock(mutex_);
-    for (auto it = free_.rbegin(); it != free_.rend(); ++it) {
-      if (it->bytes != bytes) continue;
-      void* memory = it->memory;
-      free_.erase(std::next(it).base());
-      held_ -= bytes;
-      return memory;
-    }
-    return nullptr;
-  }
-  bool give(void* memory, std::size_t bytes) {
-    const std::lock_guard lock(mutex_);
-    if (held_ + bytes > pool_bytes_max) return false;
-    free_.push_back({memory, bytes});
-    held_ += bytes;
-    return true;
-  }
-
- private:
-  struct entry {
-    void* memory;
-    std::size_t bytes;
-  };
-  std::mutex mutex_;
-  std::vector<entry> free_;
-  std::size_t held_ = 0;
-};
-
-pool& large_blocks() {
-  static auto* const instance = new pool;  // outlives every tensor, static ones included
-  return *instance;
-}
 
 constexpr std::size_t element_bytes(precision of) {
   return of == precision::float64 ? sizeof(double) : sizeof(float);
@@ -75,11 +77,11 @@ constexpr std::size_t element_bytes(precision of) {
 
 /// Points are many, small, and no matter for vector units: they take no more than they need.
 constexpr bool aligned(std::size_t size, precision of) {
-  return of == precision::float32 && size >= aligned_from;
+  return size >= (of == precision::float32 ? aligned_from : pooled_from / sizeof(double));
 }
 
 constexpr std::size_t header_bytes(std::size_t size, precision of) {
-  return aligned(size, of) ? alignment : 16;
+  return aligned(size, of) ? alignment : short_header;
 }
 
 constexpr std::size_t total_bytes(std::size_t size, precision of) {
@@ -108,6 +110,10 @@ STARLING_EACH_SET bool all_finite(const float* values, std::size_t size) {
   return most < 0x7f800000;
 }
 
+std::span<const std::byte> chunk_at(std::span<const std::byte> bytes, std::size_t first) {
+  return bytes.subspan(first, std::min(tensor::chunk_bytes, bytes.size() - first));
+}
+
 void expect(bool fine) {
   if (!fine) throw std::logic_error("a tensor of the other precision was expected");
 }
@@ -117,28 +123,41 @@ void expect(bool fine) {
 tensor::block* tensor::allocate(std::size_t size, messages::precision of) {
   if (size == 0) return nullptr;
   const std::size_t bytes = total_bytes(size, of);
-  void* memory = bytes >= pooled_from ? large_blocks().take(bytes) : nullptr;
-  if (memory == nullptr) {
+  const bool pooled = size * element_bytes(of) >= pooled_from;
+  void* memory = nullptr;
+  if (pooled) {
+    memory = tensor_pool().take(bytes);
+  } else {
     memory = aligned(size, of) ? std::aligned_alloc(alignment, bytes) : std::malloc(bytes);
   }
   if (memory == nullptr) throw std::bad_alloc();
   auto* b = new (memory) block;
   b->size = size;
   b->of = of;
+  b->pooled = pooled;
+  if (pooled) new (b + 1) block::extension;
   return b;
 }
 
 void tensor::release(block* b) noexcept {
-  if (b == nullptr || b->owners.fetch_sub(1, std::memory_order_acq_rel) != 1) return;
-  const std::size_t bytes = total_bytes(b->size, b->of);
-  b->~block();
-  if (bytes >= pooled_from && large_blocks().give(b, bytes)) return;
-  std::free(b);
+  while (b != nullptr && b->owners.fetch_sub(1, std::memory_order_acq_rel) == 1) {
+    block* const viewed = b->view ? &b->storage() : nullptr;
+    b->forget_hashes();
+    if (b->pooled) {
+      tensor_pool().give(b, total_bytes(b->size, b->of));
+    } else {
+      std::free(b);
+    }
+    b = viewed;
+  }
 }
 
 std::byte* tensor::data(block* b) {
-  static_assert(sizeof(block) <= header_bytes(1, messages::precision::float32));
-  return b == nullptr ? nullptr : reinterpret_cast<std::byte*>(b) + header_bytes(b->size, b->of);
+  static_assert(sizeof(block) <= short_header);
+  static_assert(sizeof(block) + sizeof(block::extension) <= alignment);
+  if (b == nullptr) return nullptr;
+  if (b->view) return b->extended().first;
+  return reinterpret_cast<std::byte*>(b) + header_bytes(b->size, b->of);
 }
 
 tensor::tensor(std::size_t size) : block_(allocate(size, precision::float32)) {
@@ -195,12 +214,13 @@ std::span<const std::byte> tensor::bytes() const {
 
 void tensor::own() {
   if (block_ == nullptr) return;
-  if (block_->owners.load(std::memory_order_acquire) != 1) {
+  if (block_->view || block_->owners.load(std::memory_order_acquire) != 1) {
     auto copy = uninitialised(size(), precision());
     std::memcpy(data(copy.block_), data(block_), bytes().size());
     *this = std::move(copy);
   }
   block_->known.store(block::finiteness::unknown, std::memory_order_relaxed);
+  block_->forget_hashes();
 }
 
 std::span<float> tensor::mutate() {
@@ -227,6 +247,9 @@ bool operator==(const tensor& a, const tensor& b) {
 
 bool tensor::all_finite() const {
   if (block_ == nullptr) return true;
+  if (block_->storage().known.load(std::memory_order_relaxed) == block::finiteness::finite) {
+    return true;
+  }
   auto known = block_->known.load(std::memory_order_relaxed);
   if (known == block::finiteness::unknown) {
     const bool fine = block_->of == messages::precision::float64
@@ -236,6 +259,71 @@ bool tensor::all_finite() const {
     block_->known.store(known, std::memory_order_relaxed);
   }
   return known == block::finiteness::finite;
+}
+
+bool tensor::same_range(const tensor& other) const {
+  return data(block_) == data(other.block_) && size() == other.size();
+}
+
+tensor tensor::slice(std::size_t first, std::size_t count) const {
+  if (first > size() || count > size() - first) {
+    throw std::out_of_range("a slice reaches beyond its tensor");
+  }
+  if (count == 0) return {};
+  if (count == size()) return *this;
+  auto* const begin = data(block_) + first * element_bytes(block_->of);
+  if (first % slice_alignment != 0) {
+    auto copy = uninitialised(count, block_->of);
+    std::memcpy(data(copy.block_), begin, copy.bytes().size());
+    return copy;
+  }
+  void* memory = std::malloc(sizeof(block) + sizeof(block::extension));
+  if (memory == nullptr) throw std::bad_alloc();
+  tensor part;
+  part.block_ = new (memory) block;
+  part.block_->size = count;
+  part.block_->of = block_->of;
+  part.block_->view = true;
+  new (part.block_ + 1) block::extension{&block_->storage(), begin};
+  block_->storage().owners.fetch_add(1, std::memory_order_relaxed);
+  return part;
+}
+
+std::vector<tensor::hash> tensor::chunk_hashes() const {
+  std::vector<hash> hashes;
+  const auto all = bytes();
+  auto* const memo = all.empty() ? nullptr : block_->memo();
+  for (std::size_t first = 0; first < all.size(); first += chunk_bytes) {
+    const auto chunk = chunk_at(all, first);
+    if (memo == nullptr) {
+      hashes.push_back(blake3(chunk));
+      continue;
+    }
+    const std::lock_guard lock(memo->mutex);
+    const auto [place, missing] = memo->by_range.try_emplace({chunk.data(), chunk.size()});
+    if (missing) place->second = blake3(chunk);
+    hashes.push_back(place->second);
+  }
+  return hashes;
+}
+
+tensor::hash tensor::digest() const {
+  const auto hashes = chunk_hashes();
+  return blake3(std::as_bytes(std::span(hashes)));
+}
+
+void tensor::assume_chunk_hashes(std::span<const hash> verified) const {
+  const auto all = bytes();
+  if (verified.size() != (all.size() + chunk_bytes - 1) / chunk_bytes) {
+    throw std::logic_error("a tensor needs one hash for each of its chunks");
+  }
+  auto* const memo = all.empty() ? nullptr : block_->memo();
+  if (memo == nullptr) return;
+  const std::lock_guard lock(memo->mutex);
+  for (std::size_t i = 0; i < verified.size(); ++i) {
+    const auto chunk = chunk_at(all, i * chunk_bytes);
+    memo->by_range.insert_or_assign({chunk.data(), chunk.size()}, verified[i]);
+  }
 }
 
 }  // namespace starling::messages

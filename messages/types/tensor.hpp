@@ -1,9 +1,11 @@
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <span>
 #include <utility>
+#include <vector>
 
 namespace starling::messages {
 
@@ -17,6 +19,10 @@ enum class precision : std::uint8_t { float32, float64 };
 /// `std::shared_ptr<const T>` is.
 class tensor {
  public:
+  using hash = std::array<std::byte, 32>;                            ///< BLAKE3.
+  static constexpr std::size_t chunk_bytes = std::size_t{1} << 20U;  ///< What one hash covers.
+  static constexpr std::size_t slice_alignment = 16;                 ///< Elements.
+
   tensor() = default;
   /// `size` zeros.
   explicit tensor(std::size_t size);
@@ -49,7 +55,23 @@ class tensor {
   /// Whether no element is NaN or infinite. Looked at once per storage, however many share it.
   [[nodiscard]] bool all_finite() const;
   /// Whether both are the same storage, hence equal without looking.
-  [[nodiscard]] bool same_storage(const tensor& other) const { return block_ == other.block_; }
+  [[nodiscard]] bool same_storage(const tensor& other) const {
+    return block_ == other.block_ || same_range(other);
+  }
+
+  /// `count` elements from `first` on. The slice is a view that keeps the whole storage alive if
+  /// `first` is a multiple of `slice_alignment`, and a copy otherwise. `mutate` copies a view.
+  ///
+  /// Throws: out_of_range.
+  [[nodiscard]] tensor slice(std::size_t first, std::size_t count) const;
+  /// The hash of each `chunk_bytes` of its bytes; the last chunk holds the remainder.
+  ///
+  /// Cost: a range of a large storage is hashed once, however many tensors and views share it.
+  [[nodiscard]] std::vector<hash> chunk_hashes() const;
+  /// The hash of the concatenated `chunk_hashes`. It covers the bytes, not the precision.
+  [[nodiscard]] hash digest() const;
+  /// Records the result of `chunk_hashes`, for a caller that has verified each chunk.
+  void assume_chunk_hashes(std::span<const hash> verified) const;
 
   /// Equal size, precision and bits.
   friend bool operator==(const tensor& a, const tensor& b);
@@ -59,6 +81,7 @@ class tensor {
   static block* allocate(std::size_t size, messages::precision of);
   static void release(block* b) noexcept;
   static std::byte* data(block* b);
+  [[nodiscard]] bool same_range(const tensor& other) const;
   void own();
 
   block* block_ = nullptr;

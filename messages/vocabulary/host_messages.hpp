@@ -40,7 +40,7 @@ struct host_status {
 
 /// `blake3` of its bytes.
 using chunk_name = octets<struct chunk_tag, 32>;
-inline constexpr std::size_t chunk_max = std::size_t{1} << 20U;  ///< Bytes of one chunk.
+inline constexpr std::size_t chunk_max = tensor::chunk_bytes;  ///< Bytes of one chunk.
 
 /// A letter whose tensor goes beside it, as it is or compressed, in chunks of `chunk_max` but for
 /// the last. Signed where the letter would be: the names stand for the numbers.
@@ -54,6 +54,31 @@ struct outline {
   static constexpr auto name = "outline";
   static constexpr auto fields(auto& self) {
     return std::tie(self.what, self.wide, self.elements, self.packed, self.chunks);
+  }
+};
+
+/// Precedes the chunks of an uncompressed tensor, so that the receiver can write them into place.
+/// It is only a hint: the `outline` after the chunks says what they mean.
+struct tensor_announcement {
+  bool wide = false;  ///< float64; else float32.
+  std::uint64_t elements = 0;
+  std::vector<chunk_name> chunks;
+
+  static constexpr auto name = "tensor_announcement";
+  static constexpr auto fields(auto& self) {
+    return std::tie(self.wide, self.elements, self.chunks);
+  }
+};
+
+/// A `shard_list` as a third host has signed it, for the receiver to compare with its own copy.
+struct forwarded_list {
+  std::vector<std::uint8_t> header;  ///< Of the envelope.
+  octets<struct forwarded_signature_tag, 64> signature;
+  std::vector<std::uint8_t> payload;  ///< The `dispatch` in the envelope.
+
+  static constexpr auto name = "forwarded_list";
+  static constexpr auto fields(auto& self) {
+    return std::tie(self.header, self.signature, self.payload);
   }
 };
 
@@ -192,6 +217,6 @@ struct errand {
 
 /// All that hosts say to each other under seal.
 using dispatch = std::variant<letter, host_status, outline, chunk, chunk_request, notices, posting,
-                              errand, call_frame>;
+                              errand, call_frame, tensor_announcement, forwarded_list>;
 
 }  // namespace starling::messages

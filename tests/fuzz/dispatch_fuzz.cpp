@@ -9,6 +9,7 @@
 #include "actors/host/bulk/bulk_receiver.hpp"
 #include "actors/host/bulk/bulk_sender.hpp"
 #include "actors/host/bulk/bulk_tensor.hpp"
+#include "actors/host/evidence/list_witness.hpp"
 #include "actors/host/postings/posting_board.hpp"
 #include "actors/host/wire/notice_board.hpp"
 #include "messages/codec/decode.hpp"
@@ -26,6 +27,9 @@ void gather(const messages::dispatch& said) {
   if (const auto* piece = std::get_if<messages::chunk>(&said)) {
     const bool sound = !piece->bytes.empty() && piece->bytes.size() <= messages::chunk_max;
     require(!receiver.take(*piece).refused == sound);
+  }
+  if (const auto* next = std::get_if<messages::tensor_announcement>(&said)) {
+    require(receiver.expect(*next).letters.empty() && receiver.missing().chunks.empty());
   }
   const auto* outline = std::get_if<messages::outline>(&said);
   if (outline == nullptr) return;
@@ -52,6 +56,14 @@ void hear(const messages::dispatch& said) {
     if (const auto why = actors::rejection_in(*posting)) {
       require(why->detail.size() <= actors::rejection::detail_max && !to_string(*why).empty());
     }
+  }
+  if (const auto* list = std::get_if<messages::forwarded_list>(&said)) {
+    actors::list_witness seen;
+    if (auto own = actors::list_in(*list)) {
+      ++std::get<messages::shard_list>(own->what).elements;
+      seen.receive(*own, {});
+    }
+    require(!seen.compare(*list));
   }
   const auto* notices = std::get_if<messages::notices>(&said);
   if (notices == nullptr) return;

@@ -207,7 +207,8 @@ export class Session {
     return Buffer.concat([bytes('starling/envelope/1'), header, blake2b256(payload)]);
   }
 
-  seal(kind, payload) {
+  /// The header of the next envelope, and its signature of the payload.
+  sign(kind, payload) {
     const now = BigInt(Date.now()) * 1000n;
     const epoch = Number(now / 3_600_000_000n) * 256;
     this.sequence += 1n;
@@ -215,6 +216,11 @@ export class Session {
       ...[1, this.swarm, kind, 1, 0, this.tag, epoch, this.self.id, this.other.id, this.sequence,
         now, 0, 0].map(pack)]);
     const by = sign(null, Session.signed(header, payload), this.self.signing);
+    return {header, by, now, epoch};
+  }
+
+  seal(kind, payload) {
+    const {header, by, now, epoch} = this.sign(kind, payload);
     const cipher = createCipheriv('aes-256-gcm', Session.key(this.out, epoch),
       Session.nonce(this.sequence, now));
     cipher.setAAD(header);

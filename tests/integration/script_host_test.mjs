@@ -5,7 +5,7 @@
 // Usage: node --experimental-websocket script_host_test.mjs STARLING. Exit status 77: cannot run.
 import assert from 'node:assert';
 import {execFileSync, spawn} from 'node:child_process';
-import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import net from 'node:net';
 import {tmpdir} from 'node:os';
 import path from 'node:path';
@@ -16,8 +16,8 @@ if (typeof WebSocket === 'undefined') process.exit(77);
 
 const [READY, RUNNING, FINISHED] = [0, 1, 2];
 const [GREETING, PARCEL, CREDIT] = [0, 1, 2];
-const [LETTER, STATUS] = [0, 1];
-const [MODEL_UPDATE, START_ROUND, MODEL_SNAPSHOT] = [1, 2, 4];
+const [LETTER, STATUS, FORWARDED_LIST] = [0, 1, 10];
+const [MODEL_UPDATE, START_ROUND, MODEL_SNAPSHOT, SHARD_LIST] = [1, 2, 4, 14];
 const PARAMETERS = 784 * 10 + 10;  // of a softmax
 const ROUNDS = 5;
 const starling = path.resolve(process.argv[2]);
@@ -135,6 +135,33 @@ function misbehave(channel, session, first) {
   channel.send(Buffer.from('no envelope'));
   channel.send(session.seal(16, pack([LETTER, [0, 1, [0, [3]]]])));  // in the name of node 0
   channel.send(session.seal(1, Buffer.from([0x99])));
+  equivocate(channel, session);
+}
+
+/// Two shard lists for round 1, and two for round 2, of which one comes as a host forwards it.
+function equivocate(channel, session) {
+  const kind = 16 + SHARD_LIST;
+  const list = (round, to, fill) => pack([LETTER,
+    [2, to, [SHARD_LIST,
+      [round, round - 1, 7, new Real(0.5), PARAMETERS, Buffer.alloc(64, fill)]]]]);
+  for (const one of [list(1, 0, 1), list(1, 1, 2), list(2, 0, 1)]) {
+    channel.send(session.seal(kind, one));
+  }
+  const {header, by} = session.sign(kind, list(2, 1, 2));
+  channel.send(session.seal(FORWARDED_LIST, pack([FORWARDED_LIST, [header, by, list(2, 1, 2)]])));
+}
+
+function checkEvidence(folder) {
+  const files = readdirSync(path.join(folder, 'evidence')).map((name) => `evidence/${name}`);
+  const [first, second] =
+    [1, 2].map((round) => files.filter((name) => name.includes(`-round-${round}-list-`)));
+  const verify = (...names) => execFileSync(starling,
+    ['evidence', ...names, '--swarm', 'swarm.yaml'],
+    {cwd: folder, encoding: 'utf8', stdio: 'pipe'});
+  assert.match(verify(...first), /host b[^]*two different shard lists of node 2 for round 1/);
+  assert.match(verify(...second), /two different shard lists of node 2 for round 2/);
+  assert.throws(() => verify(first[0]), /name the file that contradicts it/);
+  assert.throws(() => verify(first[0], second[0]), /not two different lists/);
 }
 
 /// The host's result, and the refusals among it.
@@ -156,7 +183,8 @@ hosts:
     - {name: b, address: "${address}-b", nodes: 1, peer: ${b}, gateway: "${gateway}"}
 `);
   const host = spawn(starling,
-    ['node', 'swarm.yaml', '--as', 'a', '--key', 'a.key', '--json', 'a.json'],
+    ['node', 'swarm.yaml', '--as', 'a', '--key', 'a.key', '--json', 'a.json',
+      '--evidence', 'evidence'],
     {cwd: folder, stdio: ['ignore', 'ignore', 'inherit'], timeout: 60_000});
   try {
     const ended = new Promise((resolve) => host.once('exit', resolve));
@@ -181,6 +209,7 @@ try {
   assert.deepEqual(await swarm(folders[0], 'mesh', 'contributor', '', 6),
     {'refused malformed': 1, 'refused misaddressed': 1, 'refused payload_truncated': 1,
       'refused replayed': 1, 'refused undecryptable': 1});
+  checkEvidence(folders[0]);
   assert.deepEqual(await swarm(folders[1], 'star', 'gateway', 'a', 3), {});
 } finally {
   folders.forEach((folder) => rmSync(folder, {recursive: true}));

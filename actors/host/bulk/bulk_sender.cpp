@@ -1,6 +1,8 @@
 #include "actors/host/bulk/bulk_sender.hpp"
 
 #include <algorithm>
+#include <iterator>
+#include <set>
 #include <span>
 #include <utility>
 
@@ -23,17 +25,15 @@ std::vector<messages::dispatch> bulk_sender::cut(messages::letter what) {
   return out;
 }
 
-/// The same tensor, told before. Where a stream goes by differences, what was told of another or
-/// before its last one would lead the other host astray.
-const bulk_sender::sent* bulk_sender::told(const tensor_stream& stream,
-                                           const messages::tensor& what) const {
-  const auto same = std::find_if(recent_.rbegin(), recent_.rend(), [&](const sent& s) {
-    if (!s.what.same_storage(what)) return false;
-    if (s.packed.bytes.empty()) return true;
-    return packer_.knows(stream) ? s.stream == stream && packer_.latest(stream, what)
-                                 : !s.packed.based;
-  });
-  return same == recent_.rend() ? nullptr : &*same;
+/// Whether the bytes of an earlier tensor can stand for this one. Where a stream goes by
+/// differences, those of another stream or from before its last tensor would mislead the receiver.
+bool bulk_sender::repeats(const sent& before, const tensor_stream& stream,
+                          const messages::tensor& what) const {
+  if (!before.what.same_storage(what)) return false;
+  if (before.packed.bytes.empty()) return true;
+  if (stream.exact && !before.stream.exact) return false;
+  return packer_.knows(stream) ? before.stream == stream && packer_.latest(stream, what)
+                               : !before.packed.based;
 }
 
 /// Shares the tensor's memory where it was not compressed.
@@ -47,16 +47,33 @@ messages::shared_bytes bulk_sender::sent::chunk(std::size_t i) const {
 const bulk_sender::sent& bulk_sender::remember(const tensor_stream& stream,
                                                const messages::tensor& what,
                                                std::vector<messages::dispatch>& out) {
-  if (const auto* before = told(stream, what)) {
+  const auto before = std::find_if(recent_.rbegin(), recent_.rend(),
+                                   [&](const sent& one) { return repeats(one, stream, what); });
+  if (before != recent_.rend()) {
     spared_ += before->names.size();
-    return *before;
+    std::rotate(std::prev(before.base()), before.base(), recent_.end());
+    return recent_.back();
   }
-  recent_.push_back({what, stream, packer_.pack(stream, what), {}});
-  auto& now = recent_.back();
-  const auto bytes = now.bytes();
-  now.names = names_of(bytes);
-  bytes_ += bytes.size();
-  bytes_saved_ += what.bytes().size() - bytes.size();
+  sent now{what, stream, packer_.pack(stream, what), {}};
+  now.names = now.packed.bytes.empty() ? chunk_names(what) : names_of(now.bytes());
+  bytes_saved_ += what.bytes().size() - now.bytes().size();
+  add_new_chunks(now, out);
+  // The receiver keeps equal tensors once.
+  const auto equal = std::ranges::find(recent_, now.names, &sent::names);
+  if (equal != recent_.end()) forget(equal);
+  bytes_ += what.bytes().size();
+  recent_.push_back(std::move(now));
+  while (recent_.size() > 1 && limits_.exceeded_by(recent_.size(), bytes_)) forget(recent_.begin());
+  return recent_.back();
+}
+
+void bulk_sender::add_new_chunks(const sent& now, std::vector<messages::dispatch>& out) {
+  const auto is_new = [this](const messages::chunk_name& name) { return !had_.contains(name); };
+  if (announces_ && now.packed.bytes.empty() && now.names.size() > 1 &&
+      std::ranges::any_of(now.names, is_new)) {
+    out.emplace_back(messages::tensor_announcement{
+        now.what.precision() == messages::precision::float64, now.what.size(), now.names});
+  }
   for (std::size_t i = 0; i < now.names.size(); ++i) {
     if (had_[now.names[i]]++ == 0) {
       out.emplace_back(messages::chunk{now.chunk(i)});
@@ -64,28 +81,25 @@ const bulk_sender::sent& bulk_sender::remember(const tensor_stream& stream,
       ++spared_;
     }
   }
-  while (bytes_ > bytes_max_ && recent_.size() > 1) forget_oldest();
-  return recent_.back();
 }
 
-void bulk_sender::forget_oldest() {
-  for (const auto& name : recent_.front().names) {
+void bulk_sender::forget(const std::deque<sent>::iterator& which) {
+  for (const auto& name : which->names) {
     const auto at = had_.find(name);
     if (--at->second == 0) had_.erase(at);
   }
-  bytes_ -= recent_.front().bytes().size();
-  recent_.pop_front();
+  bytes_ -= which->what.bytes().size();
+  recent_.erase(which);
 }
 
 std::vector<messages::dispatch> bulk_sender::answer(const messages::chunk_request& wanted) {
   std::vector<messages::dispatch> out;
   if (wanted.chunks.empty()) forget_bases();
-  const auto names = std::span(wanted.chunks).first(std::min(wanted.chunks.size(), request_max));
-  for (const auto& s : recent_) {
-    for (std::size_t i = 0; i < s.names.size(); ++i) {
-      if (out.size() == names.size()) return out;
-      if (std::find(names.begin(), names.end(), s.names[i]) == names.end()) continue;
-      out.emplace_back(messages::chunk{s.chunk(i)});
+  const auto first = std::span(wanted.chunks).first(std::min(wanted.chunks.size(), request_max));
+  std::set<messages::chunk_name> names(first.begin(), first.end());
+  for (const auto& one : recent_) {
+    for (std::size_t i = 0; i < one.names.size(); ++i) {
+      if (names.erase(one.names[i]) > 0) out.emplace_back(messages::chunk{one.chunk(i)});
     }
   }
   return out;

@@ -7,6 +7,7 @@
 #include <span>
 #include <vector>
 
+#include "actors/host/bulk/cache_limits.hpp"
 #include "actors/host/bulk/packer.hpp"
 #include "messages/vocabulary/host_messages.hpp"
 
@@ -14,18 +15,21 @@ namespace starling::actors {
 
 /// Cuts what goes to one other host, and remembers what that one has had.
 ///
-/// Memory: the tensors sent last, of at most `bytes_max` or the very last one; they are shared with
-/// whoever else has them.
+/// Memory: the tensors sent last, within the `cache_limits`; they are shared with whoever else has
+/// them.
 class bulk_sender {
  public:
   /// Of more chunks that are asked for at once, the first count.
   static constexpr std::size_t request_max = 8192;
 
   explicit bulk_sender(std::size_t bytes_max, packing how = {})
-      : bytes_max_(bytes_max), packer_(how) {}
+      : limits_{bytes_max}, packer_(how) {}
 
   /// Changes the limit, from the next tensor on.
-  void resize(std::size_t bytes_max) { bytes_max_ = bytes_max; }
+  void resize(std::size_t bytes_max) { limits_.bytes_max = bytes_max; }
+  void limit_cache(cache_limits limits) { limits_ = limits; }
+  /// Whether the other host takes a `tensor_announcement` before the chunks of a tensor.
+  void announce(bool wanted) { announces_ = wanted; }
   /// What carries a letter, in order: itself where its tensor is small, else the chunks that the
   /// other host has not had and an outline.
   std::vector<messages::dispatch> cut(messages::letter what);
@@ -53,12 +57,15 @@ class bulk_sender {
   };
   const sent& remember(const tensor_stream& stream, const messages::tensor& what,
                        std::vector<messages::dispatch>& out);
-  [[nodiscard]] const sent* told(const tensor_stream& stream, const messages::tensor& what) const;
-  void forget_oldest();
+  [[nodiscard]] bool repeats(const sent& before, const tensor_stream& stream,
+                             const messages::tensor& what) const;
+  void add_new_chunks(const sent& now, std::vector<messages::dispatch>& out);
+  void forget(const std::deque<sent>::iterator& which);
 
-  std::size_t bytes_max_;
+  cache_limits limits_;
+  bool announces_ = false;
   std::size_t bytes_ = 0;
-  std::deque<sent> recent_;                          // the oldest first
+  std::deque<sent> recent_;                          // the least recently sent first
   std::map<messages::chunk_name, std::size_t> had_;  // how many of the recent tensors have it
   std::uint64_t spared_ = 0;
   std::uint64_t bytes_saved_ = 0;

@@ -23,4 +23,17 @@ const messages::shared_bytes* chunk_store::find(const messages::chunk_name& name
   return &at->second->bytes;
 }
 
+messages::shared_bytes chunk_store::peek(const messages::chunk_name& name) const {
+  const auto at = places_.find(name);
+  return at == places_.end() ? messages::shared_bytes() : at->second->bytes;
+}
+
+void chunk_store::erase(const messages::chunk_name& name) {
+  const auto at = places_.find(name);
+  if (at == places_.end()) return;
+  bytes_ -= at->second->bytes.size();
+  entries_.erase(at->second);
+  places_.erase(at);
+}
+
 }  // namespace starling::actors

@@ -20,6 +20,9 @@ class chunk_store {
   void put(const messages::chunk_name& name, messages::shared_bytes bytes);
   /// Null: it is not here. Valid until the next `put`.
   [[nodiscard]] const messages::shared_bytes* find(const messages::chunk_name& name);
+  /// Like `find`, but does not count as a use. Empty: it is not here.
+  [[nodiscard]] messages::shared_bytes peek(const messages::chunk_name& name) const;
+  void erase(const messages::chunk_name& name);
   [[nodiscard]] bool contains(const messages::chunk_name& name) const {
     return places_.contains(name);
   }

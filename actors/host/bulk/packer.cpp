@@ -1,6 +1,9 @@
 #include "actors/host/bulk/packer.hpp"
 
 #include <utility>
+#include <variant>
+
+#include "actors/host/bulk/protocol_version.hpp"
 
 namespace starling::actors {
 
@@ -23,10 +26,28 @@ messages::result<packing, std::string> parse_packing(std::string_view text,
   return packing{*std::move(chain)};
 }
 
+tensor_stream stream_of(const messages::letter& what) {
+  tensor_stream stream{what.from, what.what.index(), 0, needs_v2(what.what)};
+  std::visit(
+      [&stream](const auto& message) {
+        if constexpr (requires { message.stream(); }) {
+          stream.part = message.stream();
+          stream.exact = false;
+        }
+      },
+      what.what);
+  return stream;
+}
+
 /// A snapshot goes as it is: it may have been asked for by its hash.
 packer::packed packer::pack(const tensor_stream& stream, const messages::tensor& what) {
   if (!active() || stream.kind == messages::content(messages::model_snapshot{}).index()) return {};
   auto chain = how_.of({what.bytes().size()}).for_error_feedback();
+  if (how_.wide_is_packed && what.precision() == messages::precision::float64) return {};
+  if (stream.exact) {
+    if (chain.lossy()) return {};
+    chain.delta = false;  // successive tensors are different parts of the model
+  }
   const bool differences = chain.delta;
   auto at = streams_.find(stream);
   const bool based =
@@ -48,7 +69,7 @@ packer::packed packer::pack(const tensor_stream& stream, const messages::tensor&
   auto bytes = messages::compress(what, chain, {.seed = packed_++, .base = base});
   if (!bytes || bytes->size() >= what.bytes().size()) return {};
   if (differences) {
-    auto understood = messages::decompress(*bytes, {}, base);
+    auto understood = messages::decompress(*bytes, {bytes->size(), what.size()}, base);
     if (!understood) return {};
     state next{what, messages::compression_base(*std::move(understood))};
     streams_.insert_or_assign(stream, std::move(next));

@@ -19,6 +19,8 @@ namespace starling::actors {
 struct packing {
   messages::compression_chain chain{};
   std::optional<messages::link_speed> by_speed{};  ///< Then `chain` is not looked at.
+  /// The nodes compress their own messages, and send the bytes as float64 tensors.
+  bool wide_is_packed = false;
 
   [[nodiscard]] bool any() const { return by_speed || chain != messages::compression_chain{}; }
   [[nodiscard]] messages::compression_chain of(messages::byte_count size) const;
@@ -33,13 +35,14 @@ messages::result<packing, std::string> parse_packing(std::string_view text,
 /// The tensors that follow on each other: those of one member in letters of one kind.
 struct tensor_stream {
   messages::node_id from;
-  std::size_t kind = 0;  ///< The index of the content.
+  std::size_t kind = 0;    ///< The index of the content.
+  std::uint64_t part = 0;  ///< The `stream()` of a message that has one.
+  bool exact = false;      ///< Its hashes are signed, so no step may round it.
 
   auto operator<=>(const tensor_stream&) const = default;
 };
-inline tensor_stream stream_of(const messages::letter& what) {
-  return {what.from, what.what.index()};
-}
+/// Messages of protocol version 2 are exact, unless they name their `stream()`.
+tensor_stream stream_of(const messages::letter& what);
 
 /// Compresses the tensors that go to one host. With `delta` each is told as its difference to what
 /// the other host made of the one before in its stream, so that what a lossy step lost goes with

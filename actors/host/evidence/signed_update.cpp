@@ -23,7 +23,7 @@ bool named_by(const messages::outline& what, const messages::tensor& numbers) {
 
 }  // namespace
 
-messages::result<proven_update, std::string> examine(const signed_update& shown) {
+messages::result<signed_dispatch, std::string> verify_signed(const signed_update& shown) {
   const auto refuse = [](const char* why) { return failure{std::string(why)}; };
   if (shown.format != signed_update::format_now) return refuse("it is of another format");
   const messages::verification_key key{shown.key.value};
@@ -36,8 +36,15 @@ messages::result<proven_update, std::string> examine(const signed_update& shown)
   if (!said) return refuse("the owner of the key has not signed this");
   auto inside = messages::decode<messages::dispatch>(payload);
   if (!inside) return refuse("what was signed is no message");
-  auto* outline = std::get_if<messages::outline>(&*inside);
-  auto* letter = outline != nullptr ? &outline->what : std::get_if<messages::letter>(&*inside);
+  return signed_dispatch{said->sender, std::string(said->swarm), said->time, *std::move(inside)};
+}
+
+messages::result<proven_update, std::string> examine(const signed_update& shown) {
+  const auto refuse = [](const char* why) { return failure{std::string(why)}; };
+  auto said = verify_signed(shown);
+  if (!said) return failure{std::move(said).error()};
+  auto* outline = std::get_if<messages::outline>(&said->what);
+  auto* letter = outline != nullptr ? &outline->what : std::get_if<messages::letter>(&said->what);
   auto* update = letter == nullptr ? nullptr : std::get_if<messages::model_update>(&letter->what);
   if (update == nullptr) return refuse("what was signed is no model update");
   if (!shown.numbers.empty()) {
@@ -46,8 +53,8 @@ messages::result<proven_update, std::string> examine(const signed_update& shown)
     }
     update->parameters = shown.numbers;
   }
-  return proven_update{said->sender, std::string(said->swarm), said->time, letter->from,
-                       letter->to,   std::move(*update)};
+  return proven_update{said->by,   std::move(said->swarm), said->at, letter->from,
+                       letter->to, std::move(*update)};
 }
 
 }  // namespace starling::actors

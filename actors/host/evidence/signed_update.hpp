@@ -29,6 +29,17 @@ struct signed_update {
   }
 };
 
+/// A message whose signature has been verified.
+struct signed_dispatch {
+  messages::peer_id by;
+  std::string swarm;
+  messages::wall_time at{};  ///< By the signer's clock.
+  messages::dispatch what;
+};
+
+/// Errors: one sentence that says why this is no signed message.
+messages::result<signed_dispatch, std::string> verify_signed(const signed_update& shown);
+
 /// What a host is shown to have said.
 struct proven_update {
   messages::peer_id by;

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/host/bulk/bulk_receiver.hpp"
+#include "actors/host/bulk/bulk_refusal.hpp"
 #include "actors/host/postings/posting_board.hpp"
 #include "actors/host/wire/frame_queue.hpp"
 #include "actors/host/wire/notice_board.hpp"

@@ -69,6 +69,16 @@ struct host_line {
 };
 /// To a courier: look whether your host has been banned, or its ban lifted.
 struct check_ban {};
+/// To a courier: forward the shard list that this node of your host signed for this round.
+struct list_disputed {
+  messages::node_id from;
+  messages::round_number round;
+};
+/// To a courier: send this shard list to your host, or compare it if your host has signed it.
+struct list_in_transit {
+  std::size_t signer = 0;  ///< A host.
+  messages::forwarded_list what;
+};
 /// To the muster: what another host said.
 struct host_said {
   std::size_t host = 0;
@@ -136,7 +146,8 @@ using courier_handle = caf::typed_actor<
     caf::reacts_to<messages::notices>, caf::reacts_to<messages::posting>,
     caf::reacts_to<errand_under_way>, caf::reacts_to<visitor>, caf::reacts_to<host_found>,
     caf::reacts_to<reception_found>, caf::reacts_to<update_refused>, caf::reacts_to<check_ban>,
-    caf::reacts_to<messages::call_frame>, caf::reacts_to<wake_up>>;
+    caf::reacts_to<messages::call_frame>, caf::reacts_to<list_disputed>,
+    caf::reacts_to<list_in_transit>, caf::reacts_to<wake_up>>;
 /// Stands for the courier of a host that is reached over a channel.
 using channel_handle =
     caf::typed_actor<caf::reacts_to<messages::greeting>, caf::reacts_to<messages::parcel>,
@@ -182,6 +193,8 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::host_found)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::update_refused)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::host_line)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::check_ban)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::list_disputed)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::list_in_transit)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::host_said)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::host_told_notices)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::host_proposed)

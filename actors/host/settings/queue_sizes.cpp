@@ -18,18 +18,23 @@ queue_sizes queue_sizes_for(std::size_t model_bytes, std::size_t senders, std::s
           tensors_kept_max(model_bytes, senders, cache_max)};
 }
 
-queue_sizes queue_sizes_to(const plan& shared, std::size_t host) {
+std::size_t model_bytes_of(const plan& shared) {
+  if (shared.dimension == 0) return shared.between_hosts->largest_message;
+  const bool wide = shared.precision != messages::precision::float32;
+  return shared.dimension * (wide ? sizeof(double) : sizeof(float));
+}
+
+std::size_t senders_to(const plan& shared, std::size_t host) {
   const auto nodes = std::max(shared.nodes_here(), shared.home->nodes_of(host));
   const auto sampled = std::ceil(shared.options.rounds.sample * static_cast<double>(nodes));
-  const auto senders = static_cast<std::size_t>(sampled) + shared.graph->aggregators();
+  return static_cast<std::size_t>(sampled) + shared.graph->aggregators();
+}
+
+queue_sizes queue_sizes_to(const plan& shared, std::size_t host) {
   const auto queue_max = shared.options.hosts.queue_max;
-  if (shared.dimension != 0) {
-    const bool wide = shared.precision != messages::precision::float32;
-    const auto model_bytes = shared.dimension * (wide ? sizeof(double) : sizeof(float));
-    return queue_sizes_for(model_bytes, senders, queue_max);
-  }
-  auto sizes = queue_sizes_for(shared.between_hosts->largest_message, senders, queue_max);
-  sizes.cache = std::max(sizes.cache, queue_max);  // so far it may have been only a heartbeat
+  auto sizes = queue_sizes_for(model_bytes_of(shared), senders_to(shared, host), queue_max);
+  // Without a dimension, the largest message so far may have been only a heartbeat.
+  if (shared.dimension == 0) sizes.cache = std::max(sizes.cache, queue_max);
   return sizes;
 }
 

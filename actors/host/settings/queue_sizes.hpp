@@ -9,7 +9,7 @@ namespace starling::actors {
 /// Byte limits of one connection between two hosts. Memory is taken only for what is there.
 struct queue_sizes {
   std::size_t queue = 0;  ///< Frames that wait to be sent.
-  std::size_t cache = 0;  ///< Tensors remembered in each direction; also the largest one accepted.
+  std::size_t cache = 0;  ///< The largest tensor accepted, and the most that is ever remembered.
 };
 
 /// `queue_max`, raised to what the model needs: three rounds of updates may wait, and the cache
@@ -18,8 +18,13 @@ struct queue_sizes {
 /// `model_bytes`: 0 where it is unknown. `senders`: members of one host that send in a round.
 queue_sizes queue_sizes_for(std::size_t model_bytes, std::size_t senders, std::size_t queue_max);
 
-/// The same for the connection to `host`. Where the plan has no dimension, the largest message of a
-/// member here stands for the model, so the sizes may grow during the run.
+/// The size of the model; where the plan has no dimension, of the largest message so far.
+std::size_t model_bytes_of(const plan& shared);
+/// How many members send in a round, at most, in one direction of the connection to `host`.
+std::size_t senders_to(const plan& shared, std::size_t host);
+
+/// `queue_sizes_for` the connection to `host`. Where the plan has no dimension, the largest message
+/// of a member here stands for the model, so the sizes may grow during the run.
 queue_sizes queue_sizes_to(const plan& shared, std::size_t host);
 
 }  // namespace starling::actors

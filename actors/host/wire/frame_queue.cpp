@@ -28,10 +28,10 @@ std::optional<parcel> frame_queue::next() {
   if (frames_.empty()) return std::nullopt;
   auto& [bytes, bare] = frames_.front();
   const auto size = std::min(parcel_max, bytes.size() - sent_);
-  if (size > credit_) return std::nullopt;
+  if (under_way_ + size > limits_.credit) return std::nullopt;
   parcel piece{
       static_cast<std::uint32_t>(bytes.size()), static_cast<std::uint32_t>(sent_), {}, bare};
-  credit_ -= size;
+  under_way_ += size;
   piece.bytes = bytes.part(sent_, size);
   sent_ += size;
   if (sent_ == piece.frame_size) {
@@ -43,11 +43,11 @@ std::optional<parcel> frame_queue::next() {
 }
 
 void frame_queue::give_credit(messages::byte_count bytes) {
-  credit_ += std::min<std::uint64_t>(bytes.value, limits_.credit - credit_);
+  under_way_ -= std::min<std::uint64_t>(bytes.value, under_way_);
 }
 
 std::size_t frame_queue::clear() {
-  credit_ = limits_.credit;
+  under_way_ = 0;
   sent_ = 0;
   waiting_ = 0;
   const auto lost = frames_.size();

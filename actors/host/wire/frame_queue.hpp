@@ -29,7 +29,7 @@ struct frame {
 /// What is to be sent to one host: bounded, and paced by what that host takes in.
 class frame_queue {
  public:
-  explicit frame_queue(const frame_limits& limits) : limits_(limits), credit_(limits.credit) {}
+  explicit frame_queue(const frame_limits& limits) : limits_(limits) {}
 
   /// Queues a frame of 1 byte or more; drops the oldest that has not begun where there is no room.
   /// Returns how many were dropped, the new one included where it is too long.
@@ -42,6 +42,8 @@ class frame_queue {
   std::size_t clear();
   /// Changes `queue_max`, from the next `push` on.
   void resize(std::size_t queue_max) { limits_.queue_max = queue_max; }
+  /// Changes how many bytes may be under way. Bytes that already are stay counted.
+  void set_window(std::size_t bytes) { limits_.credit = bytes; }
   [[nodiscard]] std::size_t waiting() const { return waiting_; }  ///< Bytes.
   [[nodiscard]] bool empty() const { return frames_.empty(); }
 
@@ -50,7 +52,7 @@ class frame_queue {
   std::deque<frame> frames_;
   std::size_t sent_ = 0;  ///< Of the first frame.
   std::size_t waiting_ = 0;
-  std::size_t credit_;
+  std::size_t under_way_ = 0;
 };
 
 /// Why a parcel was not taken.

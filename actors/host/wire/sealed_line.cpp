@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstring>
 
+#include "actors/host/bulk/protocol_version.hpp"
 #include "actors/host/wire/file_marks.hpp"
 #include "messages/codec/decode.hpp"
 #include "messages/codec/encode.hpp"
@@ -27,20 +28,33 @@ constexpr std::uint16_t notices_kind = 5;
 constexpr std::uint16_t posting_kind = 6;
 constexpr std::uint16_t errand_kind = 7;
 constexpr std::uint16_t call_kind = 8;
+constexpr std::uint16_t announcement_kind = 9;
+constexpr std::uint16_t forwarded_kind = 10;
 constexpr std::uint16_t letter_kinds = 16;   // plus the index of the content
 constexpr std::uint16_t outline_kinds = 64;  // the same, of a letter whose tensor goes beside it
 
-/// Proposals, what is made of them, and votes.
-std::vector<message_kind> always_signed() {
+/// Proposals, what is made of them, votes, and all messages between nodes of version 2.
+std::vector<message_kind> signed_kinds() {
   using namespace messages;
-  std::vector<message_kind> kinds;
+  static_assert(letter_kinds + std::variant_size_v<content> <= outline_kinds);
+  std::vector<std::size_t> indices;
   for (const content& what : {content(model_update{}), content(start_round{}),
                               content(model_snapshot{}), content(hand_over{}), content(candidacy{}),
                               content(messages::vote{}), content(commit{}), content(pledge{})}) {
+    indices.push_back(what.index());
+  }
+  for (auto i = v1_content_kinds; i < std::variant_size_v<content>; ++i) indices.push_back(i);
+  std::vector<message_kind> kinds;
+  for (const auto index : indices) {
     for (const auto first : {letter_kinds, outline_kinds}) {
-      kinds.push_back(message_kind{static_cast<std::uint16_t>(first + what.index())});
+      kinds.push_back(message_kind{static_cast<std::uint16_t>(first + index)});
     }
   }
+  return kinds;
+}
+
+const std::vector<message_kind>& always_signed() {
+  static const auto kinds = signed_kinds();
   return kinds;
 }
 
@@ -57,6 +71,10 @@ message_kind kind_of(const dispatch& what) {
   if (std::holds_alternative<messages::posting>(what)) return message_kind{posting_kind};
   if (std::holds_alternative<messages::errand>(what)) return message_kind{errand_kind};
   if (std::holds_alternative<messages::call_frame>(what)) return message_kind{call_kind};
+  if (std::holds_alternative<messages::tensor_announcement>(what)) {
+    return message_kind{announcement_kind};
+  }
+  if (std::holds_alternative<messages::forwarded_list>(what)) return message_kind{forwarded_kind};
   return message_kind{status_kind};
 }
 
@@ -64,6 +82,10 @@ message_kind kind_of(const dispatch& what) {
 bool is_update(message_kind kind) {
   const auto update = messages::content(messages::model_update{}).index();
   return kind.value == letter_kinds + update || kind.value == outline_kinds + update;
+}
+
+bool is_shard_list(message_kind kind) {
+  return kind.value == letter_kinds + messages::content(messages::shard_list{}).index();
 }
 
 /// When a frame counts as opened: an envelope may be a minute old, and a slow link carries it for
@@ -140,6 +162,15 @@ std::string sealed_line::differing_sections() const {
   return actors::differing_sections(self_->registration.capabilities, known->capabilities);
 }
 
+bool sealed_line::other_has(std::string_view capability) const {
+  const auto* known = registry_.find(other_);
+  return known != nullptr && std::ranges::count(known->capabilities, capability) > 0;
+}
+
+messages::wall_time sealed_line::greeted_at() const {
+  return messages::wall_time(std::chrono::microseconds(greeted_at_));
+}
+
 messages::result<messages::shared_bytes, messages::envelope_refusal> sealed_line::seal(
     const dispatch& what, messages::wall_time now) {
   payload_.resize(messages::encoded_size(what));
@@ -156,7 +187,8 @@ messages::result<messages::shared_bytes, messages::envelope_refusal> sealed_line
 
 messages::result<dispatch, frame_refusal> sealed_line::open(messages::shared_bytes frame,
                                                             messages::wall_time now,
-                                                            signed_update* proof) {
+                                                            signed_update* proof,
+                                                            signed_update* list_proof) {
   const auto at = opened_at(frame.bytes(), now);
   const auto opened = endpoint_.open({frame.mutate()}, at);
   if (!opened) return messages::failure{frame_refusal(opened.error())};
@@ -165,6 +197,9 @@ messages::result<dispatch, frame_refusal> sealed_line::open(messages::shared_byt
   auto what = messages::decode<dispatch>(opened->payload(), limits);
   if (!what) return messages::failure{frame_refusal(what.error())};
   if (proof != nullptr && is_update(opened->header().kind)) *proof = proof_of(*opened);
+  if (list_proof != nullptr && is_shard_list(opened->header().kind)) {
+    *list_proof = proof_of(*opened);
+  }
   return std::move(*what);
 }
 

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -50,15 +51,20 @@ class sealed_line {
 
   /// The sections in which the other host, that was met, has another swarm file: see `file_marks`.
   [[nodiscard]] std::string differing_sections() const;
+  /// Whether the other host, once met, has this capability in its registration.
+  [[nodiscard]] bool other_has(std::string_view capability) const;
+  /// When the other host signed its last greeting, by its own clock.
+  [[nodiscard]] messages::wall_time greeted_at() const;
 
   /// Errors: as `envelope_endpoint::seal`.
   messages::result<messages::shared_bytes, messages::envelope_refusal> seal(
       const messages::dispatch& what, messages::wall_time now);
   /// `proof`: becomes what the other host has signed, where the frame holds a model update; null:
-  /// nobody is to be shown it.
+  /// nobody is to be shown it. `list_proof`: the same for a shard list.
   messages::result<messages::dispatch, frame_refusal> open(messages::shared_bytes frame,
                                                            messages::wall_time now,
-                                                           signed_update* proof = nullptr);
+                                                           signed_update* proof = nullptr,
+                                                           signed_update* list_proof = nullptr);
 
  private:
   [[nodiscard]] signed_update proof_of(const messages::fresh_envelope& opened) const;

@@ -84,6 +84,11 @@ void add_host_transport(std::vector<key>& all) {
       "hosts.queue_max", whole<std::size_t>(1 << 20, std::size_t{1} << 40U),
       "The size of the send queue for each host, in bytes. It is raised if the model needs more.",
       [](auto& o) { return &o.hosts.queue_max; }));
+  all.push_back(make_key(
+      "hosts.buffer_max", whole<std::size_t>(0, std::size_t{1} << 40U),
+      "The memory that a host uses for data in transit, cached tensors and reusable buffers, in "
+      "bytes. 0 chooses it from the model's size.",
+      [](auto& o) { return &o.hosts.buffer_max; }));
   all.push_back(
       make_key("hosts.compression", text(63, false),
                "Compression of tensors between hosts: `none`, `auto`, or a chain such as "

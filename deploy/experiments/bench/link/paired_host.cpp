@@ -7,6 +7,7 @@
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/host/bulk/protocol_version.hpp"
 #include "actors/swarm/prepare.hpp"
 
 namespace starling::deploy {
@@ -25,7 +26,7 @@ std::shared_ptr<const actors::own_identity> identity_of(std::size_t host,
                           messages::agreement_seed{std::span<const std::byte, 32>(seed)});
   messages::registration_terms terms;
   terms.roles = actors::roles_of(options);
-  terms.capabilities = {"xchacha20-poly1305"};
+  terms.capabilities = {"xchacha20-poly1305", std::string(actors::protocol_v2_capability)};
   if (messages::machine_has(messages::aead_suite::aes_256_gcm)) {
     terms.capabilities.emplace_back(messages::aes_capability);
   }

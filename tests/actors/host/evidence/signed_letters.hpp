@@ -35,6 +35,11 @@ class two_hosts {
     REQUIRE(to_a_.open(to_b_.seal(said, noon).value(), noon, &proof));
     return proof;
   }
+  signed_update list_proof_of(const messages::letter& list) {
+    signed_update proof;
+    REQUIRE(to_a_.open(to_b_.seal(list, noon).value(), noon, nullptr, &proof));
+    return proof;
+  }
   /// A letter as it travels, in one piece or as an outline beside its numbers.
   void carry(const messages::letter& what, witness& into, actors::packing how = {}) {
     actors::bulk_sender cutter(std::size_t{1} << 27U, how);

@@ -114,6 +114,10 @@ def main():
         "posting": sealed(6, False, 6, posting(HOST_A)),
         "errand": sealed(7, False, 7, errand()),
         "call_frame": sealed(8, False, 8, call_frame()),
+        "announcement": sealed(9, False, 9,
+                               choice(9, b"\xc2", number(5), array(binary(bytes(32))))),
+        "forwarded_list": sealed(10, False, 10,
+                                 choice(10, binary(b"h"), binary(bytes(64)), binary(b"p"))),
         # Too long for a page of digits: its hash stands for it.
         "chunk_hash": hashlib.blake2b(chunk(), digest_size=32).digest(),
     }

@@ -117,6 +117,9 @@ TEST_CASE("an outline and its chunk are made to the byte as other code makes the
                                        shared({'p', 'i', 'e', 'c', 'e'})};
   CHECK(hosts.sealed(messages::call_frame{1ULL << 40U, 77, 300, 2, messages::call_signal::data,
                                           segment}) == expected["call_frame"]);
+  const std::vector<messages::chunk_name> names(1);
+  CHECK(hosts.sealed(messages::tensor_announcement{false, 5, names}) == expected["announcement"]);
+  CHECK(hosts.sealed(messages::forwarded_list{{'h'}, {}, {'p'}}) == expected["forwarded_list"]);
 }
 
 TEST_CASE("what other code sealed is opened, and means what it meant there") {
