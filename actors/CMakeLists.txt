@@ -4,7 +4,11 @@ starling_library(actors
     agent/agent.cpp
     aggregator/aggregator.cpp
     aggregator/aggregator_async.cpp
+    aggregator/aggregator_downlink.cpp
+    aggregator/aggregator_ranges.cpp
     aggregator/aggregator_rewind.cpp
+    aggregator/downlink.cpp
+    aggregator/downlink_choice.cpp
     aggregator/update_buffer.cpp
     jobs/format/integer_list.cpp
     jobs/format/job_json.cpp
@@ -32,6 +36,7 @@ starling_library(actors
     compatibility/rule_limits.cpp
     compatibility/swarm_facts.cpp
     compatibility/table.cpp
+    compatibility/unusual_values.cpp
     compatibility/warnings.cpp
     compatibility/external.cpp
     gateway/stand_in.cpp
@@ -44,7 +49,12 @@ starling_library(actors
     host/bulk/bulk_sender.cpp
     host/bulk/bulk_tensor.cpp
     host/bulk/chunk_store.cpp
+    host/bulk/dispatch_queue.cpp
+    host/bulk/incoming_tensor.cpp
     host/bulk/packer.cpp
+    host/bulk/tensor_cache.cpp
+    host/evidence/list_witness.cpp
+    host/settings/memory_budget.cpp
     host/bulk/unpacker.cpp
     host/postings/posting_board.cpp
     host/wire/address.cpp
@@ -107,10 +117,34 @@ starling_library(actors
     peer/session/peer_session.cpp
     peer/topics/topic_table.cpp
     plan/round_roster.cpp
+    ranges/range_pull.cpp
+    ranges/range_result.cpp
+    ranges/range_source.cpp
+    resources/activation_memory.cpp
+    resources/memory_check.cpp
+    resources/memory_estimate.cpp
     resources/memory_needs.cpp
+    resources/model_copies.cpp
+    resources/process_load.cpp
+    resources/search_memory.cpp
+    resources/training_memory.cpp
+    resources/workload.cpp
+    shards/exchange_choice.cpp
+    shards/shard_layout.cpp
+    node/node_shards.cpp
+    shards/early_shards.cpp
+    shards/shard_aggregator.cpp
+    shards/shard_gather.cpp
+    shards/shard_inputs.cpp
+    shards/shard_moments.cpp
+    shards/shard_reduce.cpp
+    shards/shard_vote.cpp
+    shards/sharded_exchange.cpp
+    shards/sharded_exchange_sends.cpp
     round/arrival_statistics.cpp
     round/round.cpp
     supervisor/restart_policy.cpp
+    swarm/memory_forecast.cpp
     swarm/prepare.cpp
     swarm/monitor/counted_shares.cpp
     swarm/monitor/progress.cpp
@@ -124,6 +158,7 @@ starling_library(actors
     task/member_figures.cpp
     task/optimizing.cpp
     task/personal_models.cpp
+    task/pretrained_task.cpp
     task/rare_classes.cpp
     task/server_plan.cpp
     topology/draw.cpp
@@ -152,6 +187,7 @@ starling_library(actors
     host/bans/ban_list_driver.cpp
     host/bans/guest_log_driver.cpp
     adversary/conspiracy_actor.cpp
+    host/settings/page_advice_driver.cpp
     host/channel_actor.cpp
     host/connector_driver.cpp
     host/courier_actor.cpp
@@ -263,6 +299,7 @@ starling_optional_part(starling_actors STARLING_JOBS
     jobs/simulation/job_simulation_driver.cpp
     jobs/simulation/simulated_cluster_driver.cpp
     jobs/simulation/virtual_agenda_driver.cpp
+    jobs/store/cache/report_cache_driver.cpp
     jobs/store/commit_queue.cpp
     jobs/store/content_table.cpp
     jobs/store/database_driver.cpp
@@ -291,5 +328,5 @@ endif()
 set_source_files_properties(${wabt_sources} PROPERTIES COMPILE_OPTIONS -std=c++17)
 
 starling_first_run_part(starling_actors adversary agent aggregator checkpoint compatibility control
-  external gateway jury link metrics node plan resources round supervisor swarm system task
+  external gateway jury link metrics node plan ranges resources round shards supervisor swarm system task
   topology vote)

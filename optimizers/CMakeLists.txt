@@ -21,6 +21,7 @@ starling_library(optimizers
     datasets/array/npy_header.cpp
     datasets/array/npz.cpp
     datasets/array/number_type.cpp
+    datasets/array/safetensors_header.cpp
     datasets/array/stored_array.cpp
     datasets/dataset.cpp
     datasets/digits.cpp
@@ -64,14 +65,20 @@ starling_library(optimizers
     datasets/table/text_encoding.cpp
     datasets/table/typed_number.cpp
     datasets/table/word_book.cpp
+    datasets/text/bpe_tokenizer.cpp
     datasets/text/byte_pairs.cpp
+    datasets/text/json_settings.cpp
     datasets/text/sentences.cpp
     datasets/text/text_file.cpp
+    datasets/text/tokenizer_export.cpp
+    datasets/text/tokenizer_files.cpp
+    datasets/text/word_split.cpp
     datasets/zip/zip_archive.cpp
     federated/adaptive_interval.cpp
     federated/corrected_learner.cpp
     federated/personal_learner.cpp
     federated/streamed_learner.cpp
+    federated/model_changes.cpp
     federated/update_codec.cpp
     gradient/adam.cpp
     gradient/backdoor.cpp
@@ -85,6 +92,10 @@ starling_library(optimizers
     imbalance/class_weights.cpp
     imbalance/decision_threshold.cpp
     imbalance/ranking.cpp
+    inference/decoding/attention_cache.cpp
+    inference/decoding/cached_decoder.cpp
+    inference/decoding/decoder_steps.cpp
+    inference/decoding/row_product.cpp
     inference/generation.cpp
     inference/inputs/held_out_rows.cpp
     inference/inputs/input_range.cpp
@@ -107,10 +118,18 @@ starling_library(optimizers
     kernels/curves.cpp
     kernels/halves.cpp
     kernels/max_pool.cpp
+    kernels/products/bf16_tile.cpp
+    kernels/products/blocked_product.cpp
+    kernels/products/float_tile.cpp
+    kernels/products/triangular_products.cpp
+    kernels/products/weight_products.cpp
     kernels/row_products.cpp
+    kernels/softmax.cpp
+    kernels/sparse_rows.cpp
     kernels/small_batches.cpp
     layers/picture/batch_norm.cpp
     layers/picture/convolution.cpp
+    layers/picture/sparse_backward.cpp
     layers/dense.cpp
     layers/dropout.cpp
     layers/gradient_error.cpp
@@ -138,6 +157,12 @@ starling_library(optimizers
     models/zoo.cpp
     objective.cpp
     particle.cpp
+    pretrained/gpt2_config.cpp
+    pretrained/gpt2_layout.cpp
+    pretrained/gpt2_weights.cpp
+    pretrained/pretrained_model.cpp
+    pretrained/transformers_export.cpp
+    pretrained/transformers_folder.cpp
     problems/catalogue.cpp
     problems/model_objective.cpp
     problems/standard_functions.cpp
@@ -217,5 +242,5 @@ starling_optional_part(starling_optimizers STARLING_DEVICES
 
 starling_first_run_part(starling_optimizers datasets embedded federated gradient imbalance kernels
   layers machine models server stack objective particle search_space
-  inference/model inference/metrics/held_out
+  inference/model inference/metrics/held_out pretrained/pretrained_model
   inference/inputs/held_out_rows inference/inputs/input_range inference/inputs/unit_factors)

@@ -103,6 +103,9 @@ struct text {
   /// 256: each byte is a token. More: so are the most frequent pairs of tokens, one after the other
   /// (Sennrich et al., ACL 2016).
   std::size_t vocabulary = 256;
+  /// A Hugging Face folder or a run directory whose tokenizer is used instead; empty: that of a
+  /// pretrained model, if there is one.
+  std::filesystem::path tokenizer{};
 };
 /// A table with a short text and its class in each row.
 struct sentences {

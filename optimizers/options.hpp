@@ -75,8 +75,16 @@ struct gpt_large {
 struct torchscript {
   std::filesystem::path path;
 };
+/// A language model with the layers, weights and tokenizer that a folder holds.
+struct pretrained {
+  /// A Hugging Face folder of GPT-2, or a run directory; empty: that of `--start-from`.
+  std::filesystem::path folder{};
+  std::size_t lora = 0;  ///< Rank of the adapters added to the feed-forward layers; 0: none.
+  bool recompute = false;
+  enum precision precision = precision::fp32;
+};
 using options = std::variant<linear, softmax, mlp, network, cnn_small, resnet_8, transformer_tiny,
-                             gpt_small, gpt_medium, gpt_large, torchscript>;
+                             gpt_small, gpt_medium, gpt_large, torchscript, pretrained>;
 
 }  // namespace starling::model
 

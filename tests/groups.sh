@@ -21,7 +21,7 @@ python_paths='^(deploy/(python|library|config)|examples/(python|flower)|actors/(
 python_paths+='|^tests/python/|^README|^docs/guides/(python|flower)'
 group python 3 "$python_paths" \
   "$(echo python3-{pytest,pandas,sklearn,torch,nbconvert,ipykernel,matplotlib})"
-group pytorch 5 "$python_paths" ''
+group pytorch 8 "$python_paths|^optimizers/(pretrained|datasets/text)/|^examples/gpt2/" ''
 group wheel 17 \
   '^(pyproject|cmake/|CMake|deploy/(python/|(environment|packages)\.sh)|tests/python/wheel/)' \
   git

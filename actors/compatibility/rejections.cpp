@@ -5,8 +5,10 @@
 #include <memory>
 #include <vector>
 
+#include "actors/aggregator/downlink_choice.hpp"
 #include "actors/compatibility/external.hpp"
 #include "actors/compatibility/features.hpp"
+#include "actors/shards/exchange_choice.hpp"
 #include "aggregation/catalogue/attacks.hpp"
 
 namespace starling::actors {
@@ -246,7 +248,7 @@ void reject_federated_methods(rejection_rows& rows) {
 }
 
 void reject_exchange(rejection_rows& rows) {
-  for (const feature& setting : {fragments, overlap, compression}) {
+  for (const feature& setting : {fragments, overlap, compression, compression_down}) {
     exclude(rows, setting, {no_library_model}, "it needs a model and data that Starling holds");
   }
   for (const feature& setting : {overlap, fragments}) {
@@ -264,11 +266,48 @@ void reject_exchange(rejection_rows& rows) {
           "that expects the whole model in every round");
   rows.push_back({compression, peers, "it compresses what leaves send to an aggregator",
                   "use a star or a hierarchy, or hosts.compression"});
-  rows.push_back({compression,
-                  {"rounds.mode: asynchronous without rounds.fedbuff",
-                   [](facts f) { return f.asynchronous && !f.options.rounds.fedbuff; }},
+  constexpr feature mixing{"rounds.mode: asynchronous without rounds.fedbuff",
+                           [](facts f) { return f.asynchronous && !f.options.rounds.fedbuff; }};
+  rows.push_back({compression, mixing,
                   "the aggregator no longer has the model that an update refers to",
                   "set rounds.fedbuff, or use synchronous rounds"});
+  rows.push_back({compression_down, peers, "it compresses what an aggregator sends to its leaves",
+                  "use a star or a hierarchy, or hosts.compression"});
+  rows.push_back({compression_down, mixing, "mixing would undo the error feedback",
+                  "set rounds.fedbuff, or use synchronous rounds"});
+  exclude(rows, compression_down,
+          {{"hosts.compression other than none, lz4 and zstd",
+            [](facts f) { return hosts_compress_lossily(f.options); }}},
+          "a leaf needs the exact model that the changes refer to");
+  rows.push_back({{"exchange.shards: on in a star",
+                   [](facts f) { return f.tree && f.options.exchange.shards == shard_mode::on; }},
+                  {"rounds.mode: asynchronous, or exchange.compression",
+                   [](facts f) { return f.asynchronous || compression.holds(f); }},
+                  "the root then needs each update as a whole",
+                  "remove exchange.shards"});
+}
+
+void reject_shards(rejection_rows& rows) {
+  constexpr feature forced{"exchange.shards: on",
+                           [](facts f) { return f.options.exchange.shards == shard_mode::on; }};
+  rows.push_back({forced,
+                  {"topology.kind other than mesh and star",
+                   [](facts f) { return hierarchy.holds(f) || sparse_peers.holds(f); }},
+                  "its nodes do not all aggregate the same updates",
+                  "use a mesh or a star, or exchange.shards: auto"});
+  exclude(rows, forced, {searching}, "the points of an objective are compared whole");
+  rows.push_back(
+      {forced,
+       {"the other settings", [](facts) { return true; }},
+       "it needs common rounds without a vote, a rule that works by coordinate (mean, median, "
+       "trimmed_mean, meamed or phocas), 2f + 1 hosts in a mesh, and no aggregation.before, "
+       "detect, reputation, by_loss or hosts.compression",
+       "use exchange.shards: auto",
+       [](facts f, conflict& found) {
+         auto why = f.tree ? needs_whole_updates(f.run) : prevents_shards(f.run);
+         if (why) found.reason = *why;
+         return why.has_value();
+       }});
 }
 
 void reject_agents(rejection_rows& rows) {
@@ -299,6 +338,17 @@ void reject_agents(rejection_rows& rows) {
                    }},
                   "on virtual time all of radio.agents must be emulated",
                   "run in real time"});
+}
+
+void reject_texts(rejection_rows& rows) {
+  constexpr feature text{"data.kind: text", [](facts f) {
+                           return f.learns && !f.own.data &&
+                                  std::holds_alternative<dataset::text>(f.options.data);
+                         }};
+  exclude(rows, text,
+          {{"strategy.class_weights", [](facts f) { return f.work.class_weights.any(); }},
+           {"evaluation.threshold", [](facts f) { return f.options.evaluation.threshold > 0; }}},
+          "it needs classes, which a text does not have");
 }
 
 void reject_operation(rejection_rows& rows) {
@@ -341,7 +391,9 @@ std::span<const incompatibility> rejected_combinations() {
     features::reject_attacks(rows);
     features::reject_federated_methods(rows);
     features::reject_exchange(rows);
+    features::reject_shards(rows);
     features::reject_agents(rows);
+    features::reject_texts(rows);
     features::reject_operation(rows);
     return rows;
   }();

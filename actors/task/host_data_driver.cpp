@@ -9,6 +9,7 @@
 #include "actors/host/exchange_driver.hpp"
 #include "actors/host/guests/seat.hpp"
 #include "actors/task/learning.hpp"
+#include "actors/task/pretrained_task.hpp"
 #include "actors/task/rare_classes.hpp"
 #include "actors/topology/edge_limit.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
@@ -66,8 +67,8 @@ result<own_data, optimizers::data_error> read_examples(const host_options& here,
                                                        const swarm_options& o) {
   const auto path = own.empty() ? data_of(here, *optimizers::path_of(o.data)) : own;
   const auto seed = optimizers::split_seed(o.seed, path, o.split_by_file_name);
-  auto read = optimizers::read_own_examples(here.name, optimizers::at_path(o.data, path), seed,
-                                            o.split_by_file_name);
+  auto read = optimizers::read_own_examples(
+      here.name, optimizers::at_path(data_options_of(o), path), seed, o.split_by_file_name);
   if (!read) return failure{read.error()};
   auto told = read->told;
   const auto held = std::make_shared<optimizers::own_examples>(*std::move(read));

@@ -7,6 +7,7 @@
 #include "actors/resources/memory_needs.hpp"
 #include "actors/task/agents.hpp"
 #include "actors/task/federated.hpp"
+#include "actors/task/pretrained_task.hpp"
 #include "actors/task/rare_classes.hpp"
 #include "aggregation/catalogue/attacks.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
@@ -19,6 +20,7 @@
 #include "optimizers/machine/memory.hpp"
 #include "optimizers/models/catalogue.hpp"
 #include "optimizers/models/partial_model.hpp"
+#include "optimizers/pretrained/pretrained_model.hpp"
 
 namespace starling::actors {
 
@@ -62,7 +64,8 @@ std::vector<optimizers::member_table> tables_of_hosts(const swarm_options& o) {
   if (!marked && std::ranges::none_of(o.hosts.list, has_data)) return {};
   if (path == nullptr) {
     throw invalid_swarm(
-        "hosts.list", "hosts have data of their own where data.kind is csv, pictures, npz or idx");
+        "hosts.list",
+        "hosts have data of their own where data.kind is csv, pictures, npz, idx or text");
   }
   if (o.hosts.list.empty()) {
     throw invalid_swarm("data.path", "'{host}' stands for the name of a host, and there are none");
@@ -80,9 +83,10 @@ messages::result<optimizers::data_split, optimizers::data_error> load_examples_o
     const std::vector<optimizers::member_table>& members, const swarm_options& o) {
   std::vector<optimizers::own_examples> all;
   std::vector<optimizers::member_schema> told;
+  const auto data = data_options_of(o);
   for (const auto& member : members) {
     const auto seed = optimizers::split_seed(o.seed, member.path, o.split_by_file_name);
-    auto read = optimizers::read_own_examples(member.name, optimizers::at_path(o.data, member.path),
+    auto read = optimizers::read_own_examples(member.name, optimizers::at_path(data, member.path),
                                               seed, o.split_by_file_name);
     if (!read) return messages::failure{read.error()};
     told.push_back(read->told);
@@ -100,7 +104,7 @@ optimizers::data_split load_data(const swarm_options& o, const plug_ins& own) tr
   const auto* table = std::get_if<starling::dataset::csv>(&o.data);
   auto tables = tables_of_hosts(o);
   if (tables.empty() && table != nullptr) tables = optimizers::member_tables(table->path, o.nodes);
-  auto loaded = tables.empty() ? optimizers::load(o.data, o.seed)
+  auto loaded = tables.empty() ? optimizers::load(data_options_of(o), o.seed)
                 : table == nullptr
                     ? load_examples_of(tables, o)
                     : optimizers::load_member_tables(tables, *table, o.seed, o.split_by_file_name);
@@ -119,7 +123,10 @@ std::shared_ptr<const optimizers::model> model_for(const swarm_options& o, const
   const auto& train = *data.train;
   auto learned = own.make_learned ? own.make_learned(train) : own.learned;
   if (!learned) {
-    auto wanted = o.model;
+    auto wanted = model_options_of(o);
+    if (const auto why = optimizers::misfit_of_pretrained(o.model, train)) {
+      throw invalid_swarm("model", *why);
+    }
     if (std::holds_alternative<dataset::csv>(o.data) ||
         std::holds_alternative<dataset::npz>(o.data) ||
         std::holds_alternative<dataset::pictures>(o.data)) {
@@ -214,8 +221,8 @@ void add_learners(prepared& out, const plug_ins& own) {
   for (const auto& share : divided) out.shares.push_back(share.size());
 
   require_memory_for_model(o, out.learned->dimension());
-  run.initial =
-      own.start ? own.start(*out.learned) : optimizers::initial_parameters(*out.learned, o.seed);
+  if (own.check_size) own.check_size(out);
+  run.initial = start_parameters(o, own, *out.learned);
   const auto how = gradient_strategy(o);
   if (!how && !own.learner) {
     throw invalid_swarm("strategy.kind", "a swarm optimizer needs an objective");

@@ -223,7 +223,7 @@ void add_more_run_flags(CLI::App& command, run_arguments& a) {
   command
       .add_option("--start-from", a.start_from,
                   "Initialise the model from an earlier run, given as its run directory or its "
-                  "`model.safetensors`")
+                  "`model.safetensors`, or from a Hugging Face folder of GPT-2 with its tokenizer")
       ->type_name("MODEL");
   command
       .add_option(

@@ -9,6 +9,7 @@
 #include "deploy/config/lasting_keys.hpp"
 #include "deploy/config/presets.hpp"
 #include "deploy/config/suggestions/nearest.hpp"
+#include "optimizers/pretrained/pretrained_model.hpp"
 
 namespace starling::deploy {
 namespace {
@@ -305,17 +306,20 @@ std::vector<std::string> file_marks(const swarm_options& options) {
       "strategy", "aggregation", "adversaries", "population",   "server",    "exchange"};
   const auto all = lasting_keys(options);
   const key* scale = find_key("data.scale");
+  const key* shards = find_key("exchange.shards");  // hosts may differ in it
   std::vector<std::string> marks;
   for (const auto section : alike) {
     std::string values;
     for (const key* one : all) {
       const bool counts = one->path.starts_with(std::string(section) + '.') && one != scale;
-      if (!counts || !one->is_everywhere_alike()) continue;
+      if (!counts || one == shards || !one->is_everywhere_alike()) continue;
       values += one->path + ": " + one->write(options).value_or("") + '\n';
     }
     // The first release scaled nothing and says nothing of it, so whoever scales says so.
     const std::string scaling = section == "data" ? scale->write(options).value_or("none") : "none";
     if (scaling != "none") values += scale->path + ": " + scaling + '\n';
+    if (section == "model")
+      values += optimizers::pretrained_fingerprint(options.model, options.data);
     marks.push_back(actors::file_mark(section, values));
   }
   return marks;

@@ -3,6 +3,7 @@
 #include <variant>
 
 #include "actors/task/learning.hpp"
+#include "actors/task/pretrained_task.hpp"
 #include "deploy/library/extension/installed_model.hpp"
 #include "optimizers/datasets/schema/member_tables.hpp"
 #include "optimizers/inference/inputs/held_out_rows.hpp"
@@ -42,7 +43,7 @@ void record_model(const swarm_options& options, const actors::plug_ins& own,
   if (!ready.learned || !data.train) return;
   const auto& train = *data.train;
   if (!own.learned && !own.make_learned) {
-    report.inputs.merge(optimizers::notes_on_model(options.model, train));
+    report.inputs.merge(optimizers::notes_on_model(actors::model_options_of(options), train));
   } else {
     report.inputs.merge(optimizers::notes_on_sizes(train));
   }

@@ -10,6 +10,7 @@
 
 #include "actors/checkpoint/resume.hpp"
 #include "actors/compatibility/table.hpp"
+#include "actors/compatibility/unusual_values.hpp"
 #include "actors/external/external_members_driver.hpp"
 #include "actors/external/process/process_member_driver.hpp"
 #include "actors/host/settings/host_counters.hpp"
@@ -17,6 +18,7 @@
 #include "actors/metrics/host_metrics_driver.hpp"
 #include "actors/metrics/swarm_metrics_driver.hpp"
 #include "actors/resources/memory_needs.hpp"
+#include "actors/shards/exchange_choice.hpp"
 #include "actors/topology/draw.hpp"
 #include "actors/topology/graph.hpp"
 #include "deploy/config/combinations.hpp"
@@ -33,6 +35,7 @@
 #include "deploy/report/members/deployment_view.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "messages/types/content_hash.hpp"
+#include "optimizers/datasets/text/bpe_tokenizer.hpp"
 #include "optimizers/inference/model/model_hashes.hpp"
 #include "optimizers/inference/model_loader.hpp"
 #include "optimizers/machine/blas_buffers.hpp"
@@ -131,7 +134,7 @@ void whole_run::check_combinations(const actors::plug_ins& own) {
 }
 
 whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wishes)
-    : options_(std::move(options)),
+    : options_(with_start_model(std::move(options), wishes.start_from)),
       wishes_(std::move(wishes)),
       checkpoints_(usable_store(options_)) {
   check_bounds(options_);
@@ -153,7 +156,12 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
     // A host is rejected before it waits for the others.
     if (wishes_.host) actors::plan_swarm(options_, own, context_of(options_, wishes_));
     actors::require_memory_for_nodes(options_);
+    memory_ = actors::memory_guard(wishes_.host ? wishes_.host->name : "");
+    own.check_size = [&](const actors::prepared& known) {
+      memory_.require_fit(known.run, actors::workload_of(known, own), optimizers::usable_cores());
+    };
     make_ready(own);
+    own.check_size = nullptr;
     check_and_record_names(recorded);
     check_combinations(own);
     if (wishes_.start_from) {
@@ -219,6 +227,7 @@ void whole_run::check_and_record_names(const data_names& recorded) {
   const auto& train = ready_.data.train;
   if (!train) return;
   data_names now{train->feature_names, train->class_names};
+  if (train->tokenizer) now.inputs = {"tokens of tokenizer " + train->tokenizer->fingerprint()};
   if (const auto why = difference_in_names(recorded, now); !why.empty()) {
     throw invalid_swarm("--resume", why);
   }
@@ -309,6 +318,11 @@ const report_input& whole_run::run(actors::run_settings settings) {
   for (const auto& text : actors::compatibility_warnings({ready_.run, own_, context})) {
     tell(run_news::kind::warning, text);
   }
+  for (const auto& text : actors::unusual_value_warnings({ready_.run, own_, context})) {
+    tell(run_news::kind::warning, text);
+  }
+  const auto threads = settings.threads > 0 ? settings.threads : optimizers::usable_cores();
+  tell(run_news::kind::warning, memory_.warning(ready_.run, settings.virtual_time ? 1 : threads));
   const auto external = ready_.run.external;
   const auto warn = [this](const std::string& text) { tell(run_news::kind::warning, text); };
   if (external) external->on_warning(warn);
@@ -325,7 +339,18 @@ const report_input& whole_run::run(actors::run_settings settings) {
     settings.on_round = [this, told = std::move(settings.on_round),
                          counters = ready_.run.counters](const round_report& r) {
       if (told) told(r);
+      metrics_->show_totals(*counters);
       metrics_->closed(r, counters->restarts.load());
+    };
+  }
+  if (ready_.run.graph->kind() == "mesh") {
+    if (const auto& home = ready_.run.home) {
+      ready_.run.presence = std::make_shared<actors::host_presence>(home->hosts());
+    }
+    settings.on_round = [this, told = std::move(settings.on_round),
+                         log = actors::exchange_log(ready_.run)](const round_report& r) mutable {
+      tell(run_news::kind::remark, log.after(messages::round_number{r.round}));
+      if (told) told(r);
     };
   }
   if (host_) settings.on_round = deployment_->completing(std::move(settings.on_round));

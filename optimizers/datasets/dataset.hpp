@@ -11,6 +11,8 @@
 
 namespace starling::optimizers {
 
+class bpe_tokenizer;
+
 /// Examples in memory, immutable once loaded and shared by all nodes of a process.
 struct dataset {
   std::string name;
@@ -27,6 +29,8 @@ struct dataset {
   std::vector<std::size_t> shape{};
   /// Of a text: which two tokens those from 256 on stand for; the others are bytes.
   std::vector<std::array<std::uint32_t, 2>> token_pairs{};
+  /// Of a text that a given tokenizer has encoded, instead of `token_pairs`.
+  std::shared_ptr<const bpe_tokenizer> tokenizer{};
 
   [[nodiscard]] std::size_t size() const { return targets.size(); }
   [[nodiscard]] std::span<const float> input(std::size_t i) const {

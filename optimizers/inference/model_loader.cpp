@@ -9,6 +9,7 @@
 #include <system_error>
 #include <utility>
 
+#include "optimizers/datasets/text/tokenizer_files.hpp"
 #include "optimizers/datasets/whole_file.hpp"
 #include "optimizers/gradient/gradient_learner.hpp"
 #include "optimizers/inference/model/model_hashes.hpp"
@@ -20,6 +21,7 @@
 #include "optimizers/models/picture_inputs.hpp"
 #include "optimizers/onnx/onnx_embedder.hpp"
 #include "optimizers/onnx/onnx_import.hpp"
+#include "optimizers/pretrained/transformers_folder.hpp"
 
 namespace starling::optimizers {
 
@@ -160,7 +162,8 @@ result<bool, std::string> name_outputs(model_notes& notes, std::size_t outputs) 
 
 void take_notes(const safetensors_model& file, model_notes notes, trained_model& out) {
   out.schema = std::move(notes.schema);
-  out.words = byte_pairs(std::move(notes.token_pairs));
+  out.words =
+      notes.tokenizer ? byte_pairs::of(notes.tokenizer) : byte_pairs(std::move(notes.token_pairs));
   out.units = std::move(notes.units);
   out.range = std::move(notes.range);
   out.threshold = notes.threshold;
@@ -272,6 +275,15 @@ result<trained_model, std::string> to_library_model(const safetensors_model& fil
   return out;
 }
 
+std::vector<std::string> tokenizer_warnings(const std::filesystem::path& path,
+                                            const data_split& data) {
+  if (!data.train || !data.train->tokenizer) return {};
+  const auto before = read_tokenizer(path);
+  if (!before || !*before || (*before)->fingerprint() == data.train->tokenizer->fingerprint())
+    return {};
+  return {path.string() + ": it was trained with another tokenizer than data.tokenizer names"};
+}
+
 }  // namespace
 
 result<trained_model, std::string> to_trained_model(const safetensors_model& file,
@@ -292,6 +304,7 @@ result<trained_model, std::string> to_trained_model(const safetensors_model& fil
 result<trained_model, std::string> read_trained_model(const std::filesystem::path& path,
                                                       const model_factory& own) {
   if (path.extension() == ".onnx") return read_onnx_model(path);
+  if (const auto folder = transformers_folder_of(path)) return read_transformers_model(*folder);
   std::string name;
   const auto file = read_model_file(path, name);
   if (!file) return failure{file.error()};
@@ -310,6 +323,12 @@ result<messages::tensor, std::string> read_parameters(const std::filesystem::pat
                    "model.safetensors that it comes from, or with a TorchScript "
                    "module"};
   }
+  // A program's own model may have the tensors of such a folder under their names.
+  const bool of_library =
+      dynamic_cast<const network*>(&of) != nullptr || dynamic_cast<const mlp*>(&of) != nullptr;
+  if (const auto folder = transformers_folder_of(path); folder && of_library) {
+    return read_transformers_parameters(*folder, of);
+  }
   std::string name;
   const auto file = read_model_file(path, name);
   if (!file) return failure{file.error()};
@@ -326,10 +345,12 @@ result<messages::tensor, std::string> read_parameters(const std::filesystem::pat
 
 std::vector<std::string> warnings_on_start(const std::filesystem::path& path,
                                            const data_split& data) {
+  auto warnings = tokenizer_warnings(path, data);
+  if (transformers_folder_of(path)) return warnings;
   std::string name;
   auto file = read_model_file(path, name);
   if (!file) return {};
-  auto warnings = std::move(file->warnings);
+  warnings.insert(warnings.end(), file->warnings.begin(), file->warnings.end());
   if (!data.train) return warnings;
   const auto notes = read_model_notes(file->metadata, data.train->features);
   if (!notes) return warnings;  // the parameters fit, and training needs nothing else

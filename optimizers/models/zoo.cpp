@@ -2,6 +2,8 @@
 
 #include <variant>
 
+#include "optimizers/kernels/products/weight_products.hpp"
+
 namespace starling::optimizers {
 
 namespace {
@@ -37,22 +39,22 @@ text of_transformer() {
   return all;
 }
 
-/// The same around a tied embedding, with GPT-2's vocabulary.
-text of_decoder(std::size_t layers, std::size_t width, std::size_t heads, std::size_t positions) {
+}  // namespace
+
+text decoder_layers(const decoder_shape& shape) {
   const auto with = [](const char* what, std::size_t number) {
     return what + std::to_string(number);
   };
-  text all{with("tied ", width) + with(" positions ", positions) + " vocabulary 50257"};
-  for (std::size_t i = 0; i < layers; ++i) {
-    all.insert(all.end(),
-               {"residual", "layer_norm", with("attention ", heads), "end", "residual",
-                "layer_norm", with("linear ", 4 * width), "gelu", with("linear ", width), "end"});
+  text all{with("tied ", shape.width) + with(" positions ", shape.positions) +
+           with(" vocabulary ", shape.vocabulary)};
+  for (std::size_t i = 0; i < shape.layers; ++i) {
+    all.insert(all.end(), {"residual", "layer_norm", with("attention ", shape.heads), "end",
+                           "residual", "layer_norm", with("linear ", shape.inner), shape.activation,
+                           with("linear ", shape.width), "end"});
   }
   all.insert(all.end(), {"layer_norm", "end"});
   return all;
 }
-
-}  // namespace
 
 std::optional<text> layers_of(const starling::model::options& options) {
   if (const auto* said = std::get_if<starling::model::network>(&options)) return said->stack;
@@ -64,12 +66,12 @@ std::optional<text> layers_of(const starling::model::options& options) {
   if (std::holds_alternative<starling::model::resnet_8>(options)) return of_resnet();
   if (std::holds_alternative<starling::model::transformer_tiny>(options)) return of_transformer();
   if (std::holds_alternative<starling::model::gpt_small>(options))
-    return of_decoder(6, 256, 8, 512);
+    return decoder_layers({6, 256, 8, 512});
   if (std::holds_alternative<starling::model::gpt_medium>(options)) {
-    return of_decoder(12, 768, 12, 1'024);
+    return decoder_layers({12, 768, 12, 1'024});
   }
   if (std::holds_alternative<starling::model::gpt_large>(options)) {
-    return of_decoder(24, 1'024, 16, 2'048);
+    return decoder_layers({24, 1'024, 16, 2'048});
   }
   return std::nullopt;
 }
@@ -82,7 +84,10 @@ activation_storage storage_of(const starling::model::options& options) {
         if constexpr (requires { one.recompute; }) {
           out.recompute = one.recompute;
           if (one.precision == precision::fp16) out.halves = kernels::half_format::fp16;
-          if (one.precision == precision::bf16) out.halves = kernels::half_format::bf16;
+          if (one.precision == precision::bf16) {
+            out.halves = kernels::half_format::bf16;
+            out.products = kernels::fastest_bf16_path();
+          }
         }
         return out;
       },

@@ -16,8 +16,15 @@ if(TARGET starling)
     onnx_test.py ${program} ${source})
   starling_script_test("integration: graphs, sentences and pictures are learned and asked"
     layers_test.py ${program})
+  starling_script_test("integration: a pretrained model is fine-tuned, resumed and exported"
+    pretrained_test.py ${program} ${source} TIMEOUT 300)
+  starling_script_test("integration: memory is estimated, checked and requested"
+    memory_estimate_test.py ${program} TIMEOUT 300)
   starling_script_test("integration: federated methods work between hosts"
     federated_test.py ${program})
+  starling_script_test("integration: a star pulls ranges and sends compressed models"
+    star_test.py ${program})
+  starling_script_test("integration: a mesh aggregates by shards" shards_test.py ${program})
   starling_script_test("integration: a swarm learns while its hosts are killed and started"
     churn_test.py ${program} GROUP soak SERIAL)
   starling_script_test("integration: a run ends in time, and leaves its best model"

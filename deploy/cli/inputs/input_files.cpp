@@ -9,6 +9,7 @@
 #include "optimizers/inference/inputs/held_out_rows.hpp"
 #include "optimizers/inference/model/model_hashes.hpp"
 #include "optimizers/onnx/format/external_data.hpp"
+#include "optimizers/pretrained/transformers_folder.hpp"
 
 namespace starling::deploy {
 
@@ -30,7 +31,7 @@ class input_file_list {
       case path_use::idx_set:
         return add_idx_set(named.path);
       case path_use::parameters:
-        return add_required(parameters_file(named.path));
+        return add_parameters(named.path);
       case path_use::saved_model:
         return add_saved_model(named.path);
       case path_use::secret:
@@ -94,9 +95,15 @@ class input_file_list {
     for (const auto& file : *files) add_file(file, state::present);
   }
 
+  void add_parameters(const path& model) {
+    const auto folder = optimizers::transformers_folder_of(model);
+    if (!folder) return add_required(parameters_file(model));
+    for (const auto& file : optimizers::transformers_files(*folder)) add_required(file);
+  }
+
   void add_saved_model(const path& model) {
     const auto file = parameters_file(model);
-    add_required(file);
+    add_parameters(model);
     if (file.extension() == ".onnx") {
       for (const auto& data : optimizers::external_data_files(file)) add_if_present(data);
       return;

@@ -171,9 +171,11 @@ std::optional<path_use> use_of_path_key(std::string_view name) {
       {"data.inputs", required},
       {"data.labels", required},
       {"data.path", required},
+      {"data.tokenizer", parameters},
       {"hosts.bans", not_read},  // only `starling node` reads it
       {"hosts.list.data", required},
       {"model.embedder", required},
+      {"model.folder", parameters},
       {"model.path", required},
       {"objective.path", required},
       {"radio.agents.public_key", required},

@@ -112,6 +112,10 @@ void add_data(std::vector<key>& all) {
                          "The vocabulary size for byte-pair encoding: the 256 byte values plus the "
                          "most frequent pairs.",
                          member, [](auto& d) -> decltype(&d.vocabulary) { return &d.vocabulary; }));
+  all.push_back(held_key("data.tokenizer", path(true),
+                         "A Hugging Face folder or a run directory whose tokenizer encodes the "
+                         "text. Default: that of `model.folder` or `--start-from`, if it has one.",
+                         member, [](auto& d) -> decltype(&d.tokenizer) { return &d.tokenizer; }));
   all.push_back(held_key("data.samples", whole<std::size_t>(10, optimizers::digit_samples_max),
                          "The total number of images, including the test set.", member,
                          [](auto& d) -> decltype(&d.samples) { return &d.samples; }));

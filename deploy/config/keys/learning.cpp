@@ -46,7 +46,18 @@ void add_model(std::vector<key>& all) {
                              "a decoder-only transformer for text, 17.7 million parameters"},
       kind<model::gpt_medium>{"gpt-medium", "a decoder-only transformer, 124 million parameters"},
       kind<model::gpt_large>{"gpt-large", "a decoder-only transformer, 356 million parameters"},
-      kind<model::torchscript>{"torchscript", "a PyTorch module saved with `torch.jit.save`"}));
+      kind<model::torchscript>{"torchscript", "a PyTorch module saved with `torch.jit.save`"},
+      kind<model::pretrained>{
+          "pretrained",
+          "a language model with the layers, weights and tokenizer of `model.folder`"}));
+  all.push_back(held_key("model.folder", path(true),
+                         "A Hugging Face folder of GPT-2, or the run directory of a model that was "
+                         "fine-tuned from one. `--start-from` takes precedence.",
+                         member, [](auto& m) -> decltype(&m.folder) { return &m.folder; }));
+  all.push_back(held_key("model.lora", whole<std::size_t>(0, 4'096),
+                         "If not 0, the rank of LoRA adapters added to the feed-forward layers. "
+                         "Set `strategy.trainable: [lora_]` to train and send only these.",
+                         member, [](auto& m) -> decltype(&m.lora) { return &m.lora; }));
   all.push_back(
       held_key("model.path", path(),
                "The TorchScript file. Requires a build with LibTorch (`-DSTARLING_TORCH=ON`).",
@@ -68,7 +79,8 @@ void add_model(std::vector<key>& all) {
       "model.precision",
       one_of<precision>(
           {{"fp32", precision::fp32}, {"fp16", precision::fp16}, {"bf16", precision::bf16}}),
-      "Mixed precision: the number format of activations and their gradients during training.",
+      "Mixed precision: the number format of activations and their gradients during training. "
+      "With `bf16`, products with weights also use it if the processor has AVX-512 BF16.",
       member, [](auto& m) -> decltype(&m.precision) { return &m.precision; }));
   all.push_back(
       held_key("model.layers", list(units(), 2, 64),

@@ -9,6 +9,8 @@
 #include "optimizers/federated/wrapping_strategy.hpp"
 #include "optimizers/inference/model/safetensors.hpp"
 #include "optimizers/inference/model_loader.hpp"
+#include "optimizers/pretrained/pretrained_model.hpp"
+#include "optimizers/pretrained/transformers_folder.hpp"
 
 namespace starling::deploy {
 
@@ -33,6 +35,21 @@ messages::result<messages::tensor, std::string> read_flat_parameters(std::filesy
 }
 
 }  // namespace
+
+swarm_options with_start_model(swarm_options options,
+                               const std::optional<std::filesystem::path>& path) {
+  if (!path) return options;
+  optimizers::adopt_start_folder(*path, options.model, options.data);
+  if (const auto resolved = optimizers::resolve_pretrained(options.model); !resolved) {
+    throw invalid_swarm("--start-from", resolved.error());
+  }
+  const auto folder = optimizers::transformers_folder_of(*path);
+  if (folder && optimizers::layers_of(options.model)) {
+    const auto shape = optimizers::read_transformers_shape(*folder);
+    if (!shape) throw invalid_swarm("--start-from", shape.error());
+  }
+  return options;
+}
 
 void start_from_model(const std::filesystem::path& path, const swarm_options& options,
                       actors::plug_ins& own) {

@@ -1,13 +1,21 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 
 #include "actors/plan/plug_ins.hpp"
 #include "actors/plan/swarm_options.hpp"
 
 namespace starling::deploy {
 
-/// Makes all nodes begin with the model in a report folder or a model.safetensors: `--start-from`.
+/// Returns the options with the layers and the tokenizer that `--start-from` brings along.
+///
+/// Throws: invalid_swarm for a Hugging Face folder of a model that is not supported.
+swarm_options with_start_model(swarm_options options,
+                               const std::optional<std::filesystem::path>& path);
+
+/// Makes all nodes begin with the model in a report folder, a Hugging Face folder of GPT-2 or a
+/// model.safetensors: `--start-from`.
 /// Programs of `strategy.kind: process` get its numbers in the order of the file.
 ///
 /// Throws: invalid_swarm where it cannot be read or does not fit; for a model of the library when

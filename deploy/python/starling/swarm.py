@@ -1,13 +1,14 @@
 """A swarm: described by the sections of a swarm file, run in this process or as one host."""
 from __future__ import annotations
 
+import json
 import os
 from typing import Any, Callable, Mapping, Sequence, Union
 
 from starling import _native
 from starling import callbacks as _callbacks
 from starling._members import settings
-from starling._members.keywords import reject_unknown
+from starling._members.keywords import reject_unknown, whole_number
 from starling._members.options import HOST_KEYWORDS, RUN_KEYWORDS, read_bounds, read_options
 from starling._members.run import Run
 from starling.client import Array, Config, NumPyClient, Parameters
@@ -86,7 +87,8 @@ class Swarm:
             report: A directory for report.html, model.safetensors and the other files of a run.
             metrics: "HOST:PORT" on which to serve metrics for Prometheus.
             resume: A checkpoint to continue from; the section `checkpoint` writes them.
-            start_from: A run directory or a safetensors file with the initial model.
+            start_from: A run directory or a safetensors file with the initial model, or a Hugging
+                Face folder of GPT-2.
             host: The name of a host in `hosts.list`; only its nodes are run.
             callbacks: Instances of `starling.callbacks.Callback`.
             progress: Whether to show a progress bar. Default: in terminals and notebooks.
@@ -157,6 +159,29 @@ class Swarm:
         chosen = self._file is not None or "strategy" in self._sections
         text = self._text(rounds, {} if chosen else {"strategy": {"kind": "pso"}})
         return Run(text, self._file or "", options).execute(None)
+
+    def describe(self, *, parameters: int | None = None, threads: int = 0) -> dict[str, Any]:
+        """Estimates the memory of a run without allocating it, as `starling describe` does.
+
+        The Python interpreter and its modules are not counted.
+
+        Args:
+            parameters: For Python clients, how many parameters they exchange. The clients' own
+                models, optimizers and data are not counted.
+            threads: The threads of each process; 0: one for each core.
+
+        Returns:
+            What `starling describe --json` prints. `["memory"]["peak"]` is the bytes of one
+            process with all nodes, and `["hosts"][NAME]["peak"]` those of a host.
+
+        Raises:
+            TypeError: An argument is not a whole number.
+            ValueError: A setting is wrong, or the data cannot be read.
+        """
+        count = 0 if parameters is None else whole_number("parameters", parameters, 1, 10**12)
+        native = read_options(dict(threads=threads), False).native
+        return dict(json.loads(_native.estimate_memory(self._text(None), self._file or "", native,
+                                                       count)))
 
     def _describe(self, rounds: int | None = None, host: str | None = None,
                   ticket: str | None = None) -> dict[str, Any]:

@@ -11,6 +11,7 @@
 #include "optimizers/datasets/scaling.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
 #include "optimizers/datasets/table/column_roles.hpp"
+#include "optimizers/datasets/text/bpe_tokenizer.hpp"
 
 namespace starling::optimizers {
 namespace {
@@ -29,6 +30,11 @@ bool scaled_like_others(const data_split& read) {
 
 /// Appends the examples whose class is known; returns how many are left out.
 std::size_t append(const dataset& from, const std::vector<std::string>& classes, dataset& to) {
+  if (from.tokenizer) {  // all members have the same
+    to.inputs.insert(to.inputs.end(), from.inputs.begin(), from.inputs.end());
+    to.targets.insert(to.targets.end(), from.targets.begin(), from.targets.end());
+    return 0;
+  }
   std::vector<std::optional<std::size_t>> places(from.classes);
   for (std::size_t c = 0; c < from.classes; ++c)
     places[c] = find_word(classes, class_name(from, c));
@@ -70,10 +76,11 @@ messages::result<own_examples, data_error> read_own_examples(
                    .found = "numbers that are scaled by what they are"}};
   }
   if (!read->train->token_pairs.empty()) {
-    return messages::failure{data_error{
-        .file = path->string(),
-        .expected = "data.vocabulary: 256, since each member would find other pairs in its text",
-        .found = std::to_string(read->train->classes)}};
+    return messages::failure{
+        data_error{.file = path->string(),
+                   .expected = "data.vocabulary: 256 or a data.tokenizer, since each member would "
+                               "find other pairs in its text",
+                   .found = std::to_string(read->train->classes)}};
   }
   const bool bytes = std::holds_alternative<starling::dataset::text>(options);  // all have them all
   own_examples out{*std::move(read), {std::move(name), {}}};
@@ -81,6 +88,11 @@ messages::result<own_examples, data_error> read_own_examples(
   const auto size = std::to_string(train.features);
   out.told.schema.label = "examples of " + size + " numbers";
   out.told.schema.inputs = {size + " numbers"};
+  if (train.tokenizer) {  // its fingerprint stands for the classes
+    out.told.schema.label =
+        "pieces of " + size + " tokens of the tokenizer " + train.tokenizer->fingerprint();
+    return out;
+  }
   site_summary summary;
   for (std::size_t c = 0; c < train.classes; ++c) {
     const auto count = std::ranges::count(train.targets, static_cast<float>(c));
@@ -117,7 +129,8 @@ data_split join_own_examples(std::vector<own_examples> all, const joint_schema& 
                                                    : std::to_string(all.size()) + " members");
     half->features = all.front().examples.train->features;
     half->shape = all.front().examples.train->shape;
-    half->classes = joint.schema.classes.size();
+    half->tokenizer = all.front().examples.train->tokenizer;
+    half->classes = half->tokenizer ? half->tokenizer->size() : joint.schema.classes.size();
     half->class_names = joint.schema.classes;
   }
   out.scaling = all.front().examples.scaling;

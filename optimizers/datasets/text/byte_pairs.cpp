@@ -8,6 +8,8 @@
 #include <unordered_map>
 #include <utility>
 
+#include "optimizers/datasets/text/bpe_tokenizer.hpp"
+
 namespace starling::optimizers {
 
 namespace {
@@ -15,25 +17,13 @@ namespace {
 constexpr std::size_t byte_values = 256;
 using tokens = std::vector<std::uint32_t>;
 
-bool is_blank(char c) {
-  return c == ' ' || c == '\n' || c == '\t' || c == '\r';
-}
-bool is_letter(char c) {
-  const auto byte = static_cast<unsigned char>(c);
-  return byte >= 128 || (byte >= '0' && byte <= '9') ||
-         ((byte | 32U) >= 'a' && (byte | 32U) <= 'z');
-}
-
 /// Words with the blank before them, and signs. Calls take(word) for each, in order.
 template <class Take>
 void each_word(std::string_view text, Take take) {
-  std::size_t begin = 0;
-  for (std::size_t i = 1; i <= text.size(); ++i) {
-    const bool ends = i == text.size() || is_blank(text[i]) ||
-                      (!is_blank(text[i - 1]) && is_letter(text[i]) != is_letter(text[i - 1]));
-    if (!ends) continue;
-    take(text.substr(begin, i - begin));
-    begin = i;
+  while (!text.empty()) {
+    const auto size = first_word_size(text, word_split::simple);
+    take(text.substr(0, size));
+    text.remove_prefix(size);
   }
 }
 
@@ -120,6 +110,20 @@ byte_pairs::byte_pairs(std::vector<token_pair> pairs) : pairs_(std::move(pairs))
   for (const auto& pair : pairs_) texts_.push_back(texts_.at(pair[0]) + texts_.at(pair[1]));
 }
 
+byte_pairs byte_pairs::of(std::shared_ptr<const bpe_tokenizer> given) {
+  byte_pairs out;
+  out.given_ = std::move(given);
+  return out;
+}
+
+std::size_t byte_pairs::vocabulary() const {
+  return given_ ? given_->size() : texts_.size();
+}
+
+std::optional<std::uint32_t> byte_pairs::end_of_text() const {
+  return given_ ? given_->end_of_text() : std::nullopt;
+}
+
 byte_pairs byte_pairs::learned_from(std::string_view text, std::size_t vocabulary) {
   std::vector<token_pair> found;
   if (vocabulary <= byte_values) return byte_pairs(found);
@@ -133,6 +137,7 @@ byte_pairs byte_pairs::learned_from(std::string_view text, std::size_t vocabular
 }
 
 std::vector<std::uint32_t> byte_pairs::tokens_of(std::string_view text) const {
+  if (given_) return given_->encode(text);
   std::map<token_pair, std::uint32_t> whole;
   for (std::size_t i = 0; i < pairs_.size(); ++i) {
     whole.emplace(pairs_[i], static_cast<std::uint32_t>(byte_values + i));
@@ -158,6 +163,7 @@ std::vector<std::uint32_t> byte_pairs::tokens_of(std::string_view text) const {
 }
 
 std::string_view byte_pairs::text_of(std::size_t token) const {
+  if (given_) return given_->text_of(token);
   return token < texts_.size() ? std::string_view(texts_[token]) : std::string_view();
 }
 

@@ -5,9 +5,13 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "optimizers/datasets/input_file.hpp"
+#include "optimizers/datasets/table/text_encoding.hpp"
 #include "optimizers/datasets/text/byte_pairs.hpp"
+#include "optimizers/datasets/text/tokenizer_files.hpp"
 
 namespace starling::optimizers {
 
@@ -25,6 +29,7 @@ std::shared_ptr<const dataset> pieces_of(token_span text, std::size_t length,
   out->classes = words.vocabulary();
   out->shape = {1, length, 1};
   out->token_pairs = words.pairs();
+  out->tokenizer = words.given();
   for (std::size_t at = 0; at + length < text.size(); at += length) {
     for (const auto token : text.subspan(at, length)) {
       out->inputs.push_back(static_cast<float>(token));
@@ -34,23 +39,49 @@ std::shared_ptr<const dataset> pieces_of(token_span text, std::size_t length,
   return out;
 }
 
+/// Returns the given tokenizer, or one learned from the text. A given one was made for UTF-8, so
+/// `text` is converted to that.
+messages::result<byte_pairs, data_error> tokenizer_for(const starling::dataset::text& options,
+                                                       std::string& text,
+                                                       std::vector<std::string>& remarks) {
+  if (options.tokenizer.empty()) {
+    // What is held out does not decide on the words.
+    const auto shown =
+        static_cast<std::size_t>(static_cast<double>(text.size()) * (1 - options.test_fraction));
+    return byte_pairs::learned_from(std::string_view(text).substr(0, shown), options.vocabulary);
+  }
+  auto given = require_tokenizer(options.tokenizer);
+  if (!given)
+    return messages::failure{data_error{.expected = "a tokenizer", .found = given.error()}};
+  auto decoded = decode_text(std::move(text), "");
+  if (!decoded) {
+    return messages::failure{data_error{options.path.string(), decoded.error().line,
+                                        "a text in UTF-8", decoded.error().found,
+                                        data_error::place::line}};
+  }
+  text = std::move(decoded->text);
+  if (decoded->encoding != "utf-8") {
+    remarks.push_back("read " + options.path.filename().string() + " as " + decoded->encoding);
+  }
+  return byte_pairs::of(*std::move(given));
+}
+
 }  // namespace
 
 messages::result<data_split, data_error> load_text(const starling::dataset::text& options) {
   auto file = input_file::open(options.path);
   if (!file) return messages::failure{file.error()};
-  const auto all = file->rest(bytes_max);
+  auto all = file->rest(bytes_max);
   if (!all) return messages::failure{all.error()};
   const std::size_t length = options.length;
-  // What is held out does not decide on the words.
-  const auto shown =
-      static_cast<std::size_t>(static_cast<double>(all->size()) * (1 - options.test_fraction));
-  const auto words =
-      byte_pairs::learned_from(std::string_view(*all).substr(0, shown), options.vocabulary);
+  std::vector<std::string> remarks;
+  const auto tokenizer = tokenizer_for(options, *all, remarks);
+  if (!tokenizer) return messages::failure{tokenizer.error()};
+  const auto& words = *tokenizer;
   const auto text = words.tokens_of(*all);
   const std::size_t pieces = text.empty() ? 0 : (text.size() - 1) / length;
   if (pieces < 2) {
-    const std::string unit = words.pairs().empty() ? " bytes" : " tokens";
+    const std::string unit = words.pairs().empty() && !words.given() ? " bytes" : " tokens";
     return messages::failure{data_error{.file = options.path.string(),
                                         .offset = all->size(),
                                         .expected = "a text of more than " +
@@ -62,8 +93,9 @@ messages::result<data_split, data_error> load_text(const starling::dataset::text
       static_cast<std::size_t>(std::llround(static_cast<double>(pieces) * options.test_fraction));
   const std::size_t learned = std::max<std::size_t>(1, pieces - held_out) * length;
   const std::string name = options.path.filename().string();
-  return data_split{pieces_of(token_span(text).first(learned + 1), length, words, name),
-                    pieces_of(token_span(text).subspan(learned), length, words, name)};
+  return data_split{.train = pieces_of(token_span(text).first(learned + 1), length, words, name),
+                    .test = pieces_of(token_span(text).subspan(learned), length, words, name),
+                    .remarks = std::move(remarks)};
 }
 
 }  // namespace starling::optimizers

@@ -6,10 +6,10 @@
 
 namespace starling::optimizers {
 
-/// A text as its bytes, plain or gzipped, cut into pieces that do not overlap: each example has
-/// `length` bytes, and the one behind them as its label. The last pieces are held out.
+/// A text, plain or gzipped, cut into pieces that do not overlap: each example has `length` tokens,
+/// and the one behind them as its label. The last pieces are held out.
 ///
-/// Errors: it cannot be read, is larger than 1 GiB, or has fewer than two pieces.
+/// Errors: it or its tokenizer cannot be read; it exceeds 1 GiB, or has fewer than two pieces.
 messages::result<data_split, data_error> load_text(const starling::dataset::text& options);
 
 }  // namespace starling::optimizers

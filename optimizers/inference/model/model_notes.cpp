@@ -8,6 +8,8 @@
 #include <variant>
 #include <vector>
 
+#include "messages/text/printable.hpp"
+#include "optimizers/datasets/text/tokenizer_export.hpp"
 #include "optimizers/models/zoo.hpp"
 
 namespace starling::optimizers {
@@ -241,6 +243,7 @@ model_metadata notes_on_model(const starling::model::options& model, const datas
   if (!learned.token_pairs.empty()) {
     notes["token_pairs"] = json(learned.token_pairs).dump();
   }
+  if (learned.tokenizer) notes.merge(files_of(*learned.tokenizer));
   return notes;
 }
 
@@ -280,6 +283,9 @@ messages::result<model_notes, std::string> read_model_notes(const model_metadata
   read_table_format(read, out.table_format);
   schema.unnamed = schema.inputs.empty() ? inputs : 0;
   if (!read.wrong().empty()) return messages::failure{read.wrong()};
+  const auto tokenizer = parse_tokenizer(metadata);
+  if (!tokenizer) return messages::failure{"its metadata: " + tokenizer.error()};
+  out.tokenizer = *tokenizer;
   return out;
 }
 

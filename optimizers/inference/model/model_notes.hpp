@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -20,7 +21,8 @@ using model_metadata = std::map<std::string, std::string>;
 /// What the tensors do not tell of a model: `activation` of the hidden layers, relu or tanh, and
 /// `output`: softmax, the probabilities of classes, or linear, a number. Of a network its layers as
 /// they are written in a swarm file, `stack`, the `shape` of an example, how many numbers it has,
-/// `features`, and how many the data asked for, `outputs`; of a text its `token_pairs`.
+/// `features`, and how many the data asked for, `outputs`; of a text its `token_pairs` or its
+/// `tokenizer`.
 model_metadata notes_on_model(const starling::model::options& model, const dataset& learned);
 
 /// The preprocessing that `notes_on_data` does not know: `unit_factors`, `site_factors`, `site`,
@@ -43,6 +45,7 @@ struct model_notes {
   input_range range{};
   std::optional<decision_threshold> threshold{};
   starling::dataset::csv table_format{};
+  std::shared_ptr<const bpe_tokenizer> tokenizer{};  ///< Instead of `token_pairs`.
 };
 
 /// Errors: one sentence where a value is not what it should be, or has another length than the
