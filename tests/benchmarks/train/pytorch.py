@@ -4,7 +4,7 @@
 Usage: pytorch.py [--processes N] [--seconds S]
 One process trains alone; several average their gradients at each step (DistributedDataParallel over
 gloo), which is what `starling bench train --topology star --local-steps 1` does with actors.
-Prints samples per second of all processes together. Needs Debian's python3-torch.
+Prints samples per second of all processes together. Run it with a Python that has PyTorch.
 """
 import argparse
 import json
@@ -22,7 +22,7 @@ def train(rank, processes, seconds, results):
     torch.manual_seed(rank)
     model = nn.Sequential(nn.Linear(784, 128), nn.ReLU(), nn.Linear(128, 10))
     if processes > 1:
-        os.environ.update(MASTER_ADDR="127.0.0.1", MASTER_PORT="29511")
+        os.environ.update(MASTER_ADDR="127.0.0.1", MASTER_PORT="29511", GLOO_SOCKET_IFNAME="lo")
         distributed.init_process_group("gloo", rank=rank, world_size=processes)
         model = nn.parallel.DistributedDataParallel(model)
     inputs, labels = torch.rand(2048, 784), torch.randint(0, 10, (2048,))
@@ -54,8 +54,9 @@ def main():
     arguments.add_argument("--processes", type=int, default=1)
     arguments.add_argument("--seconds", type=float, default=3)
     options = arguments.parse_args()
-    results = multiprocessing.get_context("spawn").SimpleQueue()
-    multiprocessing.spawn(train, (options.processes, options.seconds, results), options.processes)
+    results = multiprocessing.get_context("fork").SimpleQueue()
+    multiprocessing.start_processes(train, (options.processes, options.seconds, results),
+                                    options.processes, start_method="fork")
     print(json.dumps({"bench": "train", "case": {"library": f"PyTorch {torch.__version__}",
                                                  "processes": options.processes, "batch": BATCH},
                       "value": results.get(), "unit": "samples/s"}))
