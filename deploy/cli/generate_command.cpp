@@ -34,7 +34,8 @@ void add_generate(CLI::App& program, int& status) {
   auto a = std::make_shared<generate_arguments>();
   command
       ->add_option("MODEL", a->model,
-                   "Run directory written by `starling run --report`, or its `model.safetensors`")
+                   "Run directory written by `starling run --report`, its `model.safetensors`, "
+                   "or a Hugging Face folder of GPT-2")
       ->required()
       ->type_name("");
   command->add_option("--prompt", a->prompt, "Text for the model to continue")
@@ -42,6 +43,10 @@ void add_generate(CLI::App& program, int& status) {
       ->type_name("TEXT");
   command->add_option("--length", a->how.length, "Number of bytes to generate")
       ->capture_default_str()
+      ->type_name("N")
+      ->check(whole_number(1, 1'000'000));
+  command->add_option("--tokens", a->how.tokens, "Number of tokens to generate, instead of bytes")
+      ->excludes("--length")
       ->type_name("N")
       ->check(whole_number(1, 1'000'000));
   command

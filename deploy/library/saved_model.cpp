@@ -56,4 +56,11 @@ optimizers::predictions saved_model::predict_file(const std::filesystem::path& f
   return predicted;
 }
 
+std::string saved_model::generate(std::string_view prompt,
+                                  const optimizers::generation& how) const {
+  auto text = optimizers::generate(model_, prompt, how);
+  if (!text) throw std::invalid_argument(text.error());
+  return *std::move(text);
+}
+
 }  // namespace starling

@@ -3,8 +3,10 @@
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "optimizers/inference/generation.hpp"
 #include "optimizers/inference/model_loader.hpp"
 #include "optimizers/inference/predictions.hpp"
 
@@ -34,6 +36,11 @@ class saved_model {
   /// Throws: std::runtime_error with the place and what was expected there.
   [[nodiscard]] optimizers::predictions predict_file(const std::filesystem::path& file,
                                                      const std::string& site = {}) const;
+
+  /// What a language model writes after `prompt`. Throws: std::invalid_argument where it is no
+  /// language model, the prompt is empty, or the temperature is negative.
+  [[nodiscard]] std::string generate(std::string_view prompt,
+                                     const optimizers::generation& how = {}) const;
 
   /// Reasons to doubt the file: it has no hash, or was converted to another dtype.
   [[nodiscard]] const std::vector<std::string>& warnings() const { return model_.warnings; }

@@ -1,6 +1,7 @@
 // Saved models and their predictions.
 
 #include <memory>
+#include <span>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -93,14 +94,28 @@ object predict_table(const object& arguments) {
   return predictions_of([&] { return predict_source(model, from); });
 }
 
+/// Arguments: model, prompt, length, tokens, temperature, seed. Returns bytes.
+object generate_text(const object& arguments) {
+  const auto& model = from_capsule<saved_model>(arguments[0], model_capsule);
+  const auto prompt = arguments[1].as_text();
+  const optimizers::generation how{.length = arguments[2].as_count(),
+                                   .temperature = arguments[4].as_double(),
+                                   .seed = arguments[5].as_count(),
+                                   .tokens = arguments[3].as_count()};
+  const auto text = [&] {
+    const gil_release unlocked;
+    return model.generate(prompt, how);
+  }();
+  return to_bytes(std::as_bytes(std::span(text)));
+}
+
 }  // namespace
 
 PyMethodDef* model_functions() {
-  static PyMethodDef functions[] = {function_entry<load_model>("load_model"),
-                                    function_entry<predict>("predict"),
-                                    function_entry<predict_file>("predict_file"),
-                                    function_entry<predict_table>("predict_table"),
-                                    {}};
+  static PyMethodDef functions[] = {
+      function_entry<load_model>("load_model"),     function_entry<predict>("predict"),
+      function_entry<predict_file>("predict_file"), function_entry<predict_table>("predict_table"),
+      function_entry<generate_text>("generate"),    {}};
   return functions;
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "messages/types/random.hpp"
+#include "optimizers/inference/decoding/cached_decoder.hpp"
 #include "optimizers/models/network.hpp"
 
 namespace starling::optimizers {
@@ -42,19 +43,27 @@ messages::result<std::string, std::string> generate(const trained_model& model,
         std::string("the model has learned no text, as one does with data.kind text")};
   }
   if (prompt.empty()) return messages::failure{std::string("the prompt is empty")};
+  if (!std::isfinite(how.temperature) || how.temperature < 0) {
+    return messages::failure{std::string("the temperature must be a number from 0 on")};
+  }
   std::vector<float> tokens;
   for (const auto token : model.words.tokens_of(prompt))
     tokens.push_back(static_cast<float>(token));
   messages::random_source random(how.seed);
   std::string said;
-  while (said.size() < how.length) {
-    auto shares = reads->next(model.parameters.values(), tokens);
+  cached_decoder decoder(*reads, model.parameters.values());
+  // Each token has at least one byte, so `length` bounds their number too.
+  const std::size_t tokens_max = how.tokens > 0 ? how.tokens : how.length;
+  const std::size_t bytes_max = how.tokens > 0 ? said.max_size() : how.length;
+  for (std::size_t count = 0; count < tokens_max && said.size() < bytes_max; ++count) {
+    auto shares = decoder.next(tokens);
     shares.resize(vocabulary);  // a decoder may have words that its text had not
     const auto next = draw(std::move(shares), how.temperature, random);
+    if (model.words.end_of_text() == next) break;
     tokens.push_back(static_cast<float>(next));
     said += model.words.text_of(next);
   }
-  said.resize(how.length);
+  said.resize(std::min(said.size(), bytes_max));
   return said;
 }
 

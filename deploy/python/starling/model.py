@@ -12,6 +12,7 @@ import numpy as np
 
 from starling import _inputs, _native
 from starling._members import tensor_file, tensors
+from starling._members.keywords import whole_number
 from starling.client import Array
 
 _OF_PYTHON_MEMBERS = ": it holds the parameters of Python members"  # as trained_model.cpp words it
@@ -129,6 +130,35 @@ class Model:
         found = self._predict(examples, site)
         rows = len(found["answers"])
         return np.reshape(found["probabilities"], (rows, -1 if rows else len(found["classes"])))
+
+    def generate(self, prompt: str, *, length: int | None = None, tokens: int | None = None,
+                 temperature: float = 1.0, seed: int = 1) -> str:
+        """Continues a text with a language model, as `starling generate` does.
+
+        Args:
+            prompt: The text to continue. It is not part of the result.
+            length: How many bytes to generate. Default: 200.
+            tokens: How many tokens to generate, instead of `length`.
+            temperature: With 0, the most likely token is always chosen.
+            seed: The same seed gives the same text.
+
+        Returns:
+            The new text. Bytes that are not UTF-8 become U+FFFD.
+
+        Raises:
+            TypeError: An argument has the wrong type.
+            ValueError: This is no language model, the prompt is empty, a number is out of range,
+                or both `length` and `tokens` are given.
+        """
+        if not isinstance(prompt, str):
+            raise TypeError(f"prompt: expected a text, found {prompt!r:.60}")
+        if length is not None and tokens is not None:
+            raise ValueError("length and tokens both limit the text: pass one")
+        byte_count = 200 if length is None else whole_number("length", length, 1, 1_000_000)
+        token_count = 0 if tokens is None else whole_number("tokens", tokens, 1, 1_000_000)
+        text = _native.generate(self._handle(), prompt, byte_count, token_count, float(temperature),
+                                whole_number("seed", seed, 0, 2**64 - 1))
+        return text.decode("utf-8", errors="replace")
 
     def _read_tensors(self) -> list[str]:
         try:

@@ -1,8 +1,11 @@
 #include "optimizers/inference/generation.hpp"
 
+#include <algorithm>
+
 #include <doctest/doctest.h>
 
 #include "optimizers/models/catalogue.hpp"
+#include "tests/optimizers/inference/decoding/sample_decoders.hpp"
 #include "tests/optimizers/inference/sample_model.hpp"
 
 using namespace starling;
@@ -25,6 +28,29 @@ TEST_CASE("a model goes on with a text, the same for the same seed") {
   CHECK(*some != std::string(50, 'x'));
   CHECK(*some == *optimizers::generate(model, "abcdefg", {.length = 50, .seed = 5}));
   CHECK_FALSE(optimizers::generate(model, "", {}));
+  CHECK_FALSE(optimizers::generate(model, "a", {.temperature = -1}));
+  CHECK(optimizers::generate(model, "a", {.length = 3, .tokens = 7})->size() == 7);
+}
+
+TEST_CASE("the cache changes no token, also beyond the context and with adapters") {
+  for (const auto& layers : sample_decoders::causal()) {
+    const auto decoder = sample_decoders::build(layers);
+    const auto parameters = sample_decoders::random_parameters(*decoder);
+    std::vector<float> text{'a', 'b'};
+    std::string expected;
+    while (expected.size() < 3 * sample_decoders::context) {
+      auto shares = decoder->next(parameters, text);
+      shares.resize(sample_decoders::vocabulary);
+      const auto likeliest = std::ranges::max_element(shares) - shares.begin();
+      text.push_back(static_cast<float>(likeliest));
+      expected += static_cast<char>(likeliest);
+    }
+    optimizers::trained_model model;
+    model.network = decoder;
+    model.parameters = messages::tensor(std::span<const float>(parameters));
+    const optimizers::generation greedy{.length = expected.size(), .temperature = 0};
+    CHECK(*optimizers::generate(model, "ab", greedy) == expected);
+  }
 }
 
 TEST_CASE("a model of something else is refused") {

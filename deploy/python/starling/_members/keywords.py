@@ -1,7 +1,8 @@
-"""Rejects unknown keywords, with a suggestion."""
+"""Rejects unknown keywords, with a suggestion, and counts that are out of range."""
 from __future__ import annotations
 
 import difflib
+import numbers
 from typing import Collection, Iterable, Mapping
 
 # What other frameworks call the same thing.
@@ -30,6 +31,15 @@ def reject_unknown(function: str, given: Iterable[str], accepted: Collection[str
                 f"{function}() got an unexpected keyword argument {name!r}"
                 f"{_suggestion(name, accepted, elsewhere or {})} "
                 f"(accepted: {', '.join(accepted)})")
+
+
+def whole_number(name: str, value: object, low: int, high: int) -> int:
+    """Raises TypeError unless `value` is a whole number, ValueError unless it is in the range."""
+    if not isinstance(value, numbers.Integral):
+        raise TypeError(f"{name}: expected a whole number, found {value!r:.60}")
+    if not low <= int(value) <= high:
+        raise ValueError(f"{name}: expected {low} to {high}, found {value}")
+    return int(value)
 
 
 def _suggestion(name: str, accepted: Collection[str], elsewhere: Mapping[str, str]) -> str:
