@@ -4,6 +4,7 @@
 
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/figures/text_table.hpp"
+#include "optimizers/kernels/products/weight_products.hpp"
 #include "optimizers/models/network.hpp"
 
 namespace starling::deploy {
@@ -46,11 +47,22 @@ lines of_blocks(const optimizers::model& of) {
   return all;
 }
 
+/// Under `model.precision: bf16` the products depend on the processor; otherwise this is empty.
+std::string note_on_products(const optimizers::activation_storage& storage) {
+  if (storage.halves != optimizers::kernels::half_format::bf16) return "";
+  if (storage.products == optimizers::kernels::product_path::float32) {
+    return "\nbf16: products stay in float32, because this processor lacks AVX-512 BF16\n";
+  }
+  return std::string("\nbf16: linear, attention and tied layers multiply in ") +
+         name_of(storage.products) + "\n";
+}
+
 }  // namespace
 
 std::string summary_of(const optimizers::model& of) {
   const auto* network = dynamic_cast<const optimizers::network*>(&of);
-  return text_table(network != nullptr ? of_layers(*network) : of_blocks(of));
+  if (network == nullptr) return text_table(of_blocks(of));
+  return text_table(of_layers(*network)) + note_on_products(network->layers().storage());
 }
 
 }  // namespace starling::deploy

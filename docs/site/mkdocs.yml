@@ -60,9 +60,11 @@ nav:
       - Training:
           - docs/guides/your-data.md
           - docs/guides/networks.md
+          - docs/guides/pretrained.md
           - docs/guides/tuning.md
           - docs/guides/robustness.md
           - docs/guides/federated.md
+          - docs/guides/large-models.md
           - docs/guides/optimizing.md
       - Your own code:
           - docs/guides/python.md
@@ -127,6 +129,8 @@ nav:
       - docs/benchmarks/README.md
       - docs/benchmarks/training.md
       - docs/benchmarks/networks.md
+      - docs/benchmarks/large-models.md
+      - docs/benchmarks/projection.md
       - docs/benchmarks/federated.md
       - docs/benchmarks/flower.md
       - docs/benchmarks/lora.md
@@ -152,6 +156,8 @@ nav:
       - docs/protocols/hosts.md
       - docs/protocols/membership.md
       - docs/protocols/vote.md
+      - docs/protocols/shards.md
+      - docs/protocols/ranges.md
       - docs/protocols/calls.md
       - docs/protocols/peers.md
       - docs/protocols/jobs.md
@@ -178,5 +184,9 @@ nav:
           - docs/decisions/0015-layout.md
           - docs/decisions/0016-one-library-for-each-format.md
           - docs/decisions/0017-jobs-are-actors.md
+          - docs/decisions/0018-shards-are-pushed-to-regular-owners.md
+          - docs/decisions/0019-a-star-pulls-ranges-and-sends-changes.md
+          - docs/decisions/0020-own-matrix-kernels.md
+          - docs/decisions/0021-tensors-are-not-copied.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

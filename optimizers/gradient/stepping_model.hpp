@@ -48,6 +48,8 @@ class stepping_model final : public model {
   /// That of observed parameters is 0.
   double gradient(std::span<const float> parameters, const batch& examples,
                   std::span<float> gradient) const override;
+  double descend(std::span<float> parameters, const batch& examples,
+                 float learning_rate) const override;
   [[nodiscard]] evaluation evaluate(std::span<const float> parameters,
                                     const batch& examples) const override {
     return whole_->evaluate(parameters, examples);
@@ -59,8 +61,10 @@ class stepping_model final : public model {
     std::size_t first = 0;
     std::size_t count = 0;
   };
+  /// Is called, on any thread, for each range of the gradient as soon as that is complete.
+  using range_action = std::function<void(range)>;
   double accumulate(std::span<const float> parameters, const batch& examples,
-                    std::span<float> gradient) const;
+                    std::span<float> gradient, const range_action& then) const;
 
   std::shared_ptr<const model> whole_;
   options o_;

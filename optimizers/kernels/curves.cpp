@@ -9,6 +9,7 @@
 #define HWY_TARGET_INCLUDE "optimizers/kernels/curves.cpp"
 #include "hwy/foreach_target.h"  // compiles the rest of this file once per instruction set
 
+#include "hwy/cache_control.h"
 #include "hwy/contrib/math/math-inl.h"
 #include "hwy/highway.h"
 
@@ -43,36 +44,49 @@ HWY_INLINE float sum_over(std::size_t size, const Value& value) {
   return hn::GetLane(hn::SumOfLanes(wide, sums)) + rest;
 }
 
-/// tanh(√(2/π) (x + 0.044715 x³)), and the derivative of what it is taken of.
-template <class D, class V>
-HWY_INLINE V bend(D d, V x, V& slope) {
-  constexpr float root = 0.7978845608F;
-  constexpr float cubic = 0.044715F;
-  const auto square = hn::Mul(x, x);
-  const auto inner =
-      hn::Mul(hn::Mul(x, hn::Set(d, root)), hn::MulAdd(square, hn::Set(d, cubic), hn::Set(d, 1)));
-  slope = hn::Mul(hn::Set(d, root), hn::MulAdd(square, hn::Set(d, 3 * cubic), hn::Set(d, 1)));
-  // Beyond ±10 it is ±1.
-  const auto twice = hn::Clamp(hn::Add(inner, inner), hn::Set(d, -20), hn::Set(d, 20));
-  const auto power = hn::Exp(d, twice);
-  return hn::Sub(hn::Set(d, 1), hn::Div(hn::Set(d, 2), hn::Add(power, hn::Set(d, 1))));
+constexpr float gelu_root = 0.7978845608F;  // √(2/π)
+constexpr float gelu_cubic = 0.044715F;
+
+/// Calls part(tag, at, t) with t = tanh(√(2/π) (x + 0.044715 x³)). It takes three passes over a few
+/// numbers at a time: in one, the chain of dependent operations would be too long to overlap.
+template <class Part>
+HWY_INLINE void over_bends(const float* x, std::size_t size, const Part& part) {
+  constexpr std::size_t block = 256;
+  HWY_ALIGN float powers[block];
+  for (std::size_t first = 0; first < size; first += block) {
+    const std::size_t count = std::min(block, size - first);
+    over(count, [&](auto d, std::size_t at) {
+      const auto in = hn::LoadU(d, x + first + at);
+      const auto inner =
+          hn::Mul(hn::Mul(in, hn::Set(d, gelu_root)),
+                  hn::MulAdd(hn::Mul(in, in), hn::Set(d, gelu_cubic), hn::Set(d, 1)));
+      // Beyond ±10 it is ±1.
+      hn::StoreU(hn::Clamp(hn::Add(inner, inner), hn::Set(d, -20), hn::Set(d, 20)), d, powers + at);
+    });
+    over(count, [&](auto d, std::size_t at) {
+      if (first + block + at < size) hwy::Prefetch(x + first + block + at);
+      hn::StoreU(hn::Exp(d, hn::LoadU(d, powers + at)), d, powers + at);
+    });
+    over(count, [&](auto d, std::size_t at) {
+      const auto above = hn::Add(hn::LoadU(d, powers + at), hn::Set(d, 1));
+      part(d, first + at, hn::Sub(hn::Set(d, 1), hn::Div(hn::Set(d, 2), above)));
+    });
+  }
 }
 
 void make_gelu(const float* x, std::size_t size, float* y) {
-  over(size, [&](auto d, std::size_t at) {
-    const auto in = hn::LoadU(d, x + at);
-    auto slope = hn::Zero(d);
-    const auto t = bend(d, in, slope);
-    const auto half = hn::Mul(in, hn::Set(d, 0.5F));
+  over_bends(x, size, [=](auto d, std::size_t at, auto t) {
+    const auto half = hn::Mul(hn::LoadU(d, x + at), hn::Set(d, 0.5F));
     hn::StoreU(hn::MulAdd(half, t, half), d, y + at);
   });
 }
 
 void unmake_gelu(const float* x, const float* deltas, std::size_t size, float* to) {
-  over(size, [&](auto d, std::size_t at) {
+  over_bends(x, size, [=](auto d, std::size_t at, auto t) {
     const auto in = hn::LoadU(d, x + at);
-    auto slope = hn::Zero(d);
-    const auto t = bend(d, in, slope);
+    const auto slope =
+        hn::Mul(hn::Set(d, gelu_root),
+                hn::MulAdd(hn::Mul(in, in), hn::Set(d, 3 * gelu_cubic), hn::Set(d, 1)));
     const auto half = hn::Set(d, 0.5F);
     const auto flat = hn::MulAdd(half, t, half);
     const auto steep =
@@ -104,11 +118,27 @@ void unmake_silu(const float* x, const float* deltas, std::size_t size, float* t
   });
 }
 
+HWY_INLINE float largest_of(const float* x, std::size_t size) {
+  const hn::ScalableTag<float> d;
+  if (size < hn::Lanes(d)) return *std::max_element(x, x + size);
+  auto most = hn::LoadU(d, x + size - hn::Lanes(d));
+  for (std::size_t at = 0; at + hn::Lanes(d) < size; at += hn::Lanes(d)) {
+    most = hn::Max(most, hn::LoadU(d, x + at));
+  }
+  return hn::GetLane(hn::MaxOfLanes(d, most));
+}
+
+/// `size`, rounded up where a row of `side` has room: a vector is cheaper than its numbers singly.
+HWY_INLINE std::size_t whole_vectors(std::size_t size, std::size_t side) {
+  const std::size_t lanes = hn::Lanes(hn::ScalableTag<float>());
+  return std::min(side, (size + lanes - 1) / lanes * lanes);
+}
+
 void soften(float* rows, std::size_t side, float scale) {
   for (std::size_t i = 0; i < side; ++i, rows += side) {
     const std::size_t size = i + 1;
-    const float most = *std::max_element(rows, rows + size);
-    over(size, [&](auto d, std::size_t at) {
+    const float most = largest_of(rows, size);
+    over(whole_vectors(size, side), [&](auto d, std::size_t at) {
       const auto below =
           hn::Mul(hn::Sub(hn::LoadU(d, rows + at), hn::Set(d, most)), hn::Set(d, scale));
       hn::StoreU(hn::Exp(d, below), d, rows + at);
@@ -116,7 +146,7 @@ void soften(float* rows, std::size_t side, float scale) {
     const float sum =
         sum_over(size, [&](auto d, std::size_t at) { return hn::LoadU(d, rows + at); });
     const float share = 1 / sum;
-    over(size, [&](auto d, std::size_t at) {
+    over(whole_vectors(size, side), [&](auto d, std::size_t at) {
       hn::StoreU(hn::Mul(hn::LoadU(d, rows + at), hn::Set(d, share)), d, rows + at);
     });
     std::fill(rows + size, rows + side, 0.0F);
@@ -128,11 +158,12 @@ void unsoften(const float* rows, std::size_t side, float scale, float* deltas) {
     const float mean = sum_over(i + 1, [&](auto d, std::size_t at) {
       return hn::Mul(hn::LoadU(d, rows + at), hn::LoadU(d, deltas + at));
     });
-    over(side, [&](auto d, std::size_t at) {
+    over(whole_vectors(i + 1, side), [&](auto d, std::size_t at) {
       const auto away = hn::Sub(hn::LoadU(d, deltas + at), hn::Set(d, mean));
       const auto share = hn::Mul(hn::LoadU(d, rows + at), hn::Set(d, scale));
       hn::StoreU(hn::Mul(away, share), d, deltas + at);
     });
+    std::fill(deltas + i + 1, deltas + side, 0.0F);
   }
 }
 

@@ -19,7 +19,8 @@ void silu_back(const float* x, const float* deltas, std::size_t size, float* to)
 /// Each row i of side × side numbers times `scale` becomes the softmax of its first i + 1; the
 /// others become 0.
 void causal_softmax(float* rows, std::size_t side, float scale);
-/// deltas by the softmax become deltas by what it was made of.
+/// deltas by the softmax become deltas by what it was made of. Above the diagonal they may be
+/// anything, and become 0.
 void causal_softmax_back(const float* rows, std::size_t side, float scale, float* deltas);
 
 /// Each row gets mean 0 and deviation 1, then each column its scale and shift.

@@ -61,6 +61,13 @@ STARLING_EACH_SET void narrow(bool bf16, const float* from, std::size_t n, store
   }
 }
 
+STARLING_EACH_SET void narrow_pairs(const float* first, const float* second, std::size_t n,
+                                    float* to) {
+  for (std::size_t i = 0; i < n; ++i) {
+    to[i] = __builtin_bit_cast(float, to_bf16(first[i]) | (to_bf16(second[i]) << 16U));
+  }
+}
+
 STARLING_EACH_SET void widen(bool bf16, const stored_half* from, std::size_t n, float* to) {
   if (bf16) {
     for (std::size_t i = 0; i < n; ++i) to[i] = from_bf16(from[i]);
@@ -82,6 +89,10 @@ STARLING_EACH_SET void there_and_back(bool bf16, float* x, std::size_t n) {
 void pack_halves(half_format format, std::span<const float> numbers, float* packed) {
   narrow(format == half_format::bf16, numbers.data(), numbers.size(),
          reinterpret_cast<stored_half*>(packed));
+}
+
+void pack_bf16_pairs(std::span<const float> first, const float* second, float* packed) {
+  narrow_pairs(first.data(), second, first.size(), packed);
 }
 
 void unpack_halves(half_format format, const float* packed, std::span<float> numbers) {

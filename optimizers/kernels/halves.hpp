@@ -19,6 +19,8 @@ constexpr std::size_t packed_size(std::size_t count) {
 
 /// What is too large for fp16 becomes the largest that there is.
 void pack_halves(half_format format, std::span<const float> numbers, float* packed);
+/// Each float of `packed` gets one bfloat16 of `first` and then the one at its place in `second`.
+void pack_bf16_pairs(std::span<const float> first, const float* second, float* packed);
 void unpack_halves(half_format format, const float* packed, std::span<float> numbers);
 /// In place; what is too large becomes infinite, so that an overflow is seen.
 void round_to_halves(half_format format, std::span<float> numbers);

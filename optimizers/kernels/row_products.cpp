@@ -30,7 +30,7 @@ constexpr std::size_t rows_max = 6;  // of 16
 /// Rows × Vectors sums of y = x w + b, from column `w`, `b` and `y` point at.
 template <std::size_t Rows, std::size_t Vectors, class D>
 HWY_INLINE void multiply_tile(D d, const windows& x, std::size_t at, const float* w,
-                              std::size_t w_row, std::size_t outputs, const float* b, float* y) {
+                              std::size_t w_row, std::size_t y_row, const float* b, float* y) {
   const std::size_t lanes = hn::Lanes(d);
   hn::Vec<D> sums[Rows][Vectors];
   for (std::size_t v = 0; v < Vectors; ++v) {
@@ -54,7 +54,7 @@ HWY_INLINE void multiply_tile(D d, const windows& x, std::size_t at, const float
   }
   for (std::size_t r = 0; r < Rows; ++r) {
     for (std::size_t v = 0; v < Vectors; ++v) {
-      hn::StoreU(sums[r][v], d, y + r * outputs + v * lanes);
+      hn::StoreU(sums[r][v], d, y + r * y_row + v * lanes);
     }
   }
 }
@@ -156,7 +156,8 @@ const float* packed(D d, const float* from, std::size_t rows, std::size_t row) {
   return to;
 }
 
-void multiply(const windows& x, const float* w, std::size_t outputs, const float* b, float* y) {
+void multiply(const windows& x, const float* w, std::size_t outputs, const float* b, float* y,
+              std::size_t y_row) {
   const std::size_t inputs = x.pieces * x.length;
   const bool pack = outputs > near_columns && x.first.size() > rows_max;
   // As many rows as stay in the second cache while all columns pass.
@@ -171,8 +172,7 @@ void multiply(const windows& x, const float* w, std::size_t outputs, const float
     over_rows(count, [&](std::size_t at, std::size_t high) {
       at += begin;
       with_rows(high, [&](auto rows) {
-        multiply_tile<rows(), vectors()>(d, x, at, own, row, outputs, bias,
-                                         y + at * outputs + column);
+        multiply_tile<rows(), vectors()>(d, x, at, own, row, y_row, bias, y + at * y_row + column);
       });
     });
   };
@@ -184,7 +184,8 @@ void multiply(const windows& x, const float* w, std::size_t outputs, const float
   }
 }
 
-void sum_rows(const float* rows, std::size_t count, std::size_t columns, float* sums) {
+HWY_INLINE void sum_few_rows(const float* rows, std::size_t count, std::size_t columns,
+                             float* sums) {
   over_columns(columns, [&](auto d, auto vectors, std::size_t column) {
     constexpr std::size_t n = vectors();
     const std::size_t lanes = hn::Lanes(d);
@@ -196,6 +197,14 @@ void sum_rows(const float* rows, std::size_t count, std::size_t columns, float* 
     }
     for (std::size_t v = 0; v < n; ++v) hn::StoreU(all[v], d, sums + column + v * lanes);
   });
+}
+
+void sum_rows(const float* rows, std::size_t count, std::size_t columns, float* sums) {
+  // Wide rows are read a few at a time, so that the processor foresees each of them.
+  const std::size_t block = columns > near_columns ? 8 : count;
+  for (std::size_t i = 0; i < count; i += block) {
+    sum_few_rows(rows + i * columns, std::min(block, count - i), columns, sums);
+  }
 }
 
 void add_gradient(const windows& x, const float* deltas, std::size_t outputs, float* w) {
@@ -220,6 +229,49 @@ void add_gradient(const windows& x, const float* deltas, std::size_t outputs, fl
   }
 }
 
+void copy_rows(const matrix& from, float* to, std::size_t apart) {
+  const hn::ScalableTag<float> d;
+  const matrix x = from;
+  for (std::size_t i = 0; i < x.rows; ++i) {
+    const float* const in = x.numbers + i * x.apart;
+    float* const out = to + i * apart;
+    std::size_t j = 0;
+    for (; j + hn::Lanes(d) <= x.columns; j += hn::Lanes(d))
+      hn::StoreU(hn::LoadU(d, in + j), d, out + j);
+    for (; j < x.columns; ++j) out[j] = in[j];
+  }
+}
+
+void transpose_matrix(const matrix& from, float* to, std::size_t apart) {
+  const matrix x = from;  // a vector store could change a reference, for all the compiler knows
+  std::size_t rows = 0;   // of the part that is done in squares of 4 × 4
+  std::size_t columns = 0;
+#if HWY_TARGET != HWY_SCALAR
+  const hn::FixedTag<float, 4> d;
+  rows = x.rows / 4 * 4;
+  columns = x.columns / 4 * 4;
+  for (std::size_t i = 0; i < rows; i += 4) {
+    for (std::size_t j = 0; j < columns; j += 4) {
+      const float* const in = x.numbers + i * x.apart + j;
+      const auto r0 = hn::LoadU(d, in), r1 = hn::LoadU(d, in + x.apart);
+      const auto r2 = hn::LoadU(d, in + 2 * x.apart), r3 = hn::LoadU(d, in + 3 * x.apart);
+      const auto low02 = hn::InterleaveLower(d, r0, r2), high02 = hn::InterleaveUpper(d, r0, r2);
+      const auto low13 = hn::InterleaveLower(d, r1, r3), high13 = hn::InterleaveUpper(d, r1, r3);
+      float* const out = to + j * apart + i;
+      hn::StoreU(hn::InterleaveLower(d, low02, low13), d, out);
+      hn::StoreU(hn::InterleaveUpper(d, low02, low13), d, out + apart);
+      hn::StoreU(hn::InterleaveLower(d, high02, high13), d, out + 2 * apart);
+      hn::StoreU(hn::InterleaveUpper(d, high02, high13), d, out + 3 * apart);
+    }
+  }
+#endif
+  for (std::size_t i = 0; i < x.rows; ++i) {
+    for (std::size_t j = i < rows ? columns : 0; j < x.columns; ++j) {
+      to[j * apart + i] = x.numbers[i * x.apart + j];
+    }
+  }
+}
+
 }  // namespace HWY_NAMESPACE
 }  // namespace starling::optimizers::kernels
 HWY_AFTER_NAMESPACE();
@@ -230,6 +282,8 @@ namespace starling::optimizers::kernels {
 HWY_EXPORT(multiply);
 HWY_EXPORT(add_gradient);
 HWY_EXPORT(sum_rows);
+HWY_EXPORT(copy_rows);
+HWY_EXPORT(transpose_matrix);
 
 namespace {
 
@@ -250,7 +304,7 @@ void multiply_windows(const windows& x, const float* w, std::size_t outputs, con
                       float* y) {
   const product_shape shape{x.first.size(), outputs, x.pieces * x.length};
   auto* const device = device_scope::for_product(shape);
-  if (device == nullptr) return HWY_DYNAMIC_DISPATCH(multiply)(x, w, outputs, b, y);
+  if (device == nullptr) return HWY_DYNAMIC_DISPATCH(multiply)(x, w, outputs, b, y, outputs);
   if (b != nullptr) copy_columns({b, shape.rows, outputs, 0}, y, outputs);
   device->multiply({.shape = shape, .a = side_by_side(x), .b = w, .c = y, .adds = b != nullptr});
 }
@@ -264,9 +318,7 @@ void add_window_gradient(const windows& x, const float* d, std::size_t outputs, 
 }
 
 void copy_columns(const matrix& from, float* to, std::size_t apart) {
-  for (std::size_t i = 0; i < from.rows; ++i) {
-    std::copy_n(from.numbers + i * from.apart, from.columns, to + i * apart);
-  }
+  HWY_DYNAMIC_DISPATCH(copy_rows)(from, to, apart);
 }
 
 namespace {
@@ -285,22 +337,26 @@ void multiply_matrix(const matrix& x, const float* w, std::size_t outputs, const
   multiply_windows(rows_of(x), w, outputs, b, y);
 }
 
+void multiply_into_columns(const matrix& x, const float* w, std::size_t outputs, float* y,
+                           std::size_t apart) {
+  if (device_scope::for_product({x.rows, outputs, x.columns}) == nullptr) {
+    return HWY_DYNAMIC_DISPATCH(multiply)(rows_of(x), w, outputs, nullptr, y, apart);
+  }
+  std::vector<float> contiguous(x.rows * outputs);
+  multiply_matrix(x, w, outputs, nullptr, contiguous.data());
+  copy_columns({contiguous.data(), x.rows, outputs, outputs}, y, apart);
+}
+
 void add_matrix_gradient(const matrix& x, const float* d, std::size_t outputs, float* w) {
   add_window_gradient(rows_of(x), d, outputs, w);
 }
 
 void transpose(const matrix& x, float* to) {
-  constexpr std::size_t block = 8;  // rows at once, so that what is written lies together
-  std::size_t i = 0;
-  for (; i + block <= x.rows; i += block) {
-    for (std::size_t j = 0; j < x.columns; ++j) {
-      for (std::size_t k = 0; k < block; ++k)
-        to[j * x.rows + i + k] = x.numbers[(i + k) * x.apart + j];
-    }
-  }
-  for (; i < x.rows; ++i) {
-    for (std::size_t j = 0; j < x.columns; ++j) to[j * x.rows + i] = x.numbers[i * x.apart + j];
-  }
+  transpose(x, to, x.rows);
+}
+
+void transpose(const matrix& x, float* to, std::size_t apart) {
+  HWY_DYNAMIC_DISPATCH(transpose_matrix)(x, to, apart);
 }
 
 void add_rows(const float* rows, std::size_t count, std::size_t columns, float* sums) {

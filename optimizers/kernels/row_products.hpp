@@ -35,11 +35,16 @@ struct matrix {
 /// As above, of such rows.  Shapes: w columns × outputs, d and y rows × outputs.
 void multiply_matrix(const matrix& x, const float* w, std::size_t outputs, const float* b,
                      float* y);
+/// y = x w, into rows that begin `apart` numbers apart.
+void multiply_into_columns(const matrix& x, const float* w, std::size_t outputs, float* y,
+                           std::size_t apart);
 void add_matrix_gradient(const matrix& x, const float* d, std::size_t outputs, float* w);
 /// Into rows that begin `apart` numbers apart.
 void copy_columns(const matrix& from, float* to, std::size_t apart);
 /// Shape of `to`: columns × rows.
 void transpose(const matrix& x, float* to);
+/// The same into rows that begin `apart` numbers apart.
+void transpose(const matrix& x, float* to, std::size_t apart);
 
 /// sums += each of the rows.  Shapes: rows count × columns, sums columns.
 void add_rows(const float* rows, std::size_t count, std::size_t columns, float* sums);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "messages/types/random.hpp"
+#include "optimizers/kernels/product_path.hpp"
 #include "optimizers/layers/arena.hpp"
 #include "optimizers/layers/parameter_block.hpp"
 
@@ -41,6 +42,8 @@ class layer {
     /// Of what is drawn at random while it is learned, the same on the way back; 0: it is not
     /// learned but asked.
     std::uint64_t seed = 0;
+    /// Applies to the weights of linear layers, attention and the tied embedding.
+    kernels::product_path products = kernels::product_path::float32;
   };
   /// The same on its way back: the loss' derivative by the outputs is known.
   struct step_back {

@@ -1,45 +1,38 @@
 #include "optimizers/models/loss.hpp"
 
-#include <algorithm>
 #include <cmath>
 #include <stdexcept>
+
+#include "optimizers/kernels/softmax.hpp"
 
 namespace starling::optimizers {
 
 namespace {
 
-loss_sums squared(std::span<float> outputs, std::span<const float> targets) {
+loss_sums squared(std::span<float> outputs, std::span<const float> targets, float divisor) {
   loss_sums sums;
   for (std::size_t i = 0; i < targets.size(); ++i) {
     outputs[i] -= targets[i];
     sums.loss += 0.5 * static_cast<double>(outputs[i]) * static_cast<double>(outputs[i]);
+    outputs[i] /= divisor;
   }
   return sums;
 }
 
-/// Softmax; returns the sum that it divides by.
-float normalise(std::span<float> outputs, float largest) {
-  float sum = 0;
-  for (float& z : outputs) {
-    z = std::exp(z - largest);
-    sum += z;
-  }
-  const float scale = 1 / sum;
-  for (float& z : outputs) z *= scale;
-  return sum;
-}
-
-/// One example; returns its loss.
-double cross_entropy(std::span<float> outputs, std::size_t label) {
-  const float largest = *std::max_element(outputs.begin(), outputs.end());
+/// One example; returns its loss. `largest`: of the outputs.
+double cross_entropy(std::span<float> outputs, std::size_t label, float largest, float weight,
+                     float divisor) {
   const float wanted = outputs[label] - largest;
-  const float sum = normalise(outputs, largest);
-  outputs[label] -= 1;
+  const float sum = kernels::exponentiate(outputs, largest);
+  const float scale = 1 / sum;
+  const float probability = outputs[label] * scale;
+  kernels::rescale(outputs, scale, weight, divisor);
+  outputs[label] = (probability - 1) * weight / divisor;
   return std::log(static_cast<double>(sum)) - static_cast<double>(wanted);
 }
 
 loss_sums cross_entropies(std::span<float> outputs, std::span<const float> targets,
-                          std::span<const float> class_weights) {
+                          std::span<const float> class_weights, float divisor) {
   const std::size_t classes = outputs.size() / targets.size();
   loss_sums sums;
   for (std::size_t i = 0; i < targets.size(); ++i) {
@@ -49,15 +42,11 @@ loss_sums cross_entropies(std::span<float> outputs, std::span<const float> targe
       throw std::logic_error("label outside the classes");
     }
     const auto label = static_cast<std::size_t>(targets[i]);
-    const auto guess = std::max_element(row.begin(), row.end()) - row.begin();
-    sums.correct += static_cast<std::size_t>(guess) == label ? 1 : 0;
-    const double loss = cross_entropy(row, label);
-    if (label >= class_weights.size()) {
-      sums.loss += loss;
-      continue;
-    }
-    sums.loss += loss * static_cast<double>(class_weights[label]);
-    for (float& delta : row) delta *= class_weights[label];
+    const std::size_t guess = kernels::index_of_largest(row);
+    sums.correct += guess == label ? 1 : 0;
+    const float weight = label < class_weights.size() ? class_weights[label] : 1;
+    sums.loss +=
+        cross_entropy(row, label, row[guess], weight, divisor) * static_cast<double>(weight);
   }
   return sums;
 }
@@ -71,13 +60,19 @@ loss_sums turn_into_deltas(loss_kind kind, std::span<float> outputs,
 
 loss_sums turn_into_deltas(loss_kind kind, std::span<float> outputs, std::span<const float> targets,
                            std::span<const float> class_weights) {
+  return turn_into_deltas(kind, outputs, targets, class_weights, 1);
+}
+
+loss_sums turn_into_deltas(loss_kind kind, std::span<float> outputs, std::span<const float> targets,
+                           std::span<const float> class_weights, float divisor) {
   if (targets.empty()) return {};
-  if (kind == loss_kind::squared) return squared(outputs, targets);
-  return cross_entropies(outputs, targets, class_weights);
+  if (kind == loss_kind::squared) return squared(outputs, targets, divisor);
+  return cross_entropies(outputs, targets, class_weights, divisor);
 }
 
 void turn_into_probabilities(std::span<float> outputs) {
-  normalise(outputs, *std::max_element(outputs.begin(), outputs.end()));
+  const float sum = kernels::exponentiate(outputs, outputs[kernels::index_of_largest(outputs)]);
+  kernels::rescale(outputs, 1 / sum, 1, 1);
 }
 
 }  // namespace starling::optimizers

@@ -28,6 +28,10 @@ loss_sums turn_into_deltas(loss_kind kind, std::span<float> outputs,
 loss_sums turn_into_deltas(loss_kind kind, std::span<float> outputs, std::span<const float> targets,
                            std::span<const float> class_weights);
 
+/// The same with each derivative divided by `divisor` in the end; the sums are not divided.
+loss_sums turn_into_deltas(loss_kind kind, std::span<float> outputs, std::span<const float> targets,
+                           std::span<const float> class_weights, float divisor);
+
 /// The outputs for one example become how likely each class is: their softmax.
 void turn_into_probabilities(std::span<float> outputs);
 

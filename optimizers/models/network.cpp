@@ -80,14 +80,14 @@ double network::gradient(std::span<const float> parameters, const batch& example
                       .outputs = said.data(),
                       .kept = memory.take(n * layers_.kept()),
                       .scratch = &memory,
-                      .seed = seed_of(parameters, examples)};
+                      .seed = seed_of(parameters, examples),
+                      .products = layers_.storage().products};
   layers_.forward(s);
   thread_local std::vector<float> targets;
   if (reads_text()) targets_of(examples, targets);
   const loss_sums sums = turn_into_deltas(
       loss_, said, reads_text() ? std::span<const float>(targets) : examples.targets,
-      examples.class_weights);
-  for (float& delta : said) delta /= static_cast<float>(answers);
+      examples.class_weights, static_cast<float>(answers));
   if (layers_.storage().halves == kernels::half_format::fp16) {
     backward_scaled(s, said, gradient);
   } else {

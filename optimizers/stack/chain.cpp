@@ -95,7 +95,8 @@ layer::step chain::step_of(std::size_t i, const step& s, float* passing) const {
           .outputs = i + 1 == parts_.size() ? s.outputs : at(p.outputs),
           .kept = at(p.kept),
           .scratch = s.scratch,
-          .seed = s.seed == 0 ? 0 : messages::mix(s.seed + i)};
+          .seed = s.seed == 0 ? 0 : messages::mix(s.seed + i),
+          .products = s.products};
 }
 
 float* chain::pass(const section& through, const step& s) const {

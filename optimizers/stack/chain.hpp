@@ -17,6 +17,8 @@ struct activation_storage {
   /// While it learns, what each layer says and keeps is held in 16 bits, and so are the deltas
   /// between layers. With `recompute` only what each says. None: float32.
   std::optional<kernels::half_format> halves{};
+  /// How a network multiplies while it trains; evaluation is always in float32.
+  kernels::product_path products = kernels::product_path::float32;
 };
 
 /// Layers one after the other, as one layer.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "optimizers/kernels/blas.hpp"
+#include "optimizers/kernels/products/weight_products.hpp"
 
 namespace starling::optimizers {
 
@@ -59,6 +60,13 @@ void tied_embedding::forward(const step& s) const {
   words_.forward(of_words(s));
   const step inner = of_body(s);
   body_->forward(inner);
+  if (s.products != kernels::product_path::float32) {
+    return multiply_on_path(s.products, {.shape = {s.examples * length_, tokens_, width_},
+                                         .a = inner.outputs,
+                                         .b = s.parameters,
+                                         .c = s.outputs,
+                                         .b_transposed = true});
+  }
   std::fill_n(s.outputs, s.examples * length_ * tokens_, 0.0F);
   add_layer_outputs({s.examples * length_, width_, tokens_}, inner.outputs, s.parameters,
                     s.outputs);
@@ -70,8 +78,19 @@ void tied_embedding::backward(const step& s, const step_back& d) const {
   const step inner = of_body(s);
   float* const above = s.scratch->take(shape.examples * width_);
   float* const below = s.scratch->take(shape.examples * width_);
-  layer_input_deltas(shape, d.output_deltas, s.parameters, above);
-  add_weight_gradient(shape, 1, d.output_deltas, inner.outputs, 1, d.gradient);
+  if (s.products == kernels::product_path::float32) {
+    layer_input_deltas(shape, d.output_deltas, s.parameters, above);
+    add_weight_gradient(shape, 1, d.output_deltas, inner.outputs, 1, d.gradient);
+  } else {
+    multiply_on_path(s.products,
+                     {{shape.examples, width_, tokens_}, d.output_deltas, s.parameters, above});
+    multiply_on_path(s.products, {.shape = {tokens_, width_, shape.examples},
+                                  .a = d.output_deltas,
+                                  .b = inner.outputs,
+                                  .c = d.gradient,
+                                  .a_transposed = true,
+                                  .adds = true});
+  }
   body_->backward(inner, {above, below, d.gradient + words_dimension_});
   words_.backward(of_words(s), {below, d.input_deltas, d.gradient});
 }

@@ -20,6 +20,7 @@
 #include "deploy/experiments/bench/bench.hpp"
 #include "optimizers/gradient/stepping_model.hpp"
 #include "optimizers/kernels/blas.hpp"
+#include "optimizers/kernels/products/weight_products.hpp"
 #include "optimizers/machine/cores_driver.hpp"
 #include "optimizers/models/catalogue.hpp"
 
@@ -205,6 +206,30 @@ double step_megabytes(const std::shared_ptr<const optimizers::model>& whole, std
       .get();
 }
 
+/// The step with `model.precision: bf16`, in turns with that of `single`, which is in float32.
+measurement in_bf16(measurement row, const subject& one, const optimizers::dataset& data,
+                    const models_case& c, threaded_model& single, std::size_t threads) {
+  auto what = one.what;
+  std::visit(
+      [](auto& kind) {
+        if constexpr (requires { kind.precision; }) kind.precision = model::precision::bf16;
+      },
+      what);
+  threaded_model half(optimizers::make_model(what, data).value(), threads);
+  const optimizers::batch examples{data.inputs, data.targets};
+  std::vector<double> of_single;
+  for (std::size_t i = 0; i < c.repetitions; ++i) {
+    row.values.push_back(own_step(half.learned, half.parameters, examples));
+    of_single.push_back(own_step(single.learned, single.parameters, examples));
+  }
+  row.parameters.emplace_back("precision", json_text("bf16"));
+  row.parameters.emplace_back("products",
+                              json_text(name_of(optimizers::kernels::fastest_bf16_path())));
+  row.limit_what = "the same step with precision fp32";
+  row.limit_value = median(of_single);
+  return row;
+}
+
 void measure_model(const subject& one, const models_case& c, std::size_t threads, peer* other,
                    std::vector<measurement>& all) {
   const auto data = examples_for(one, c.batch);
@@ -255,6 +280,8 @@ void measure_model(const subject& one, const models_case& c, std::size_t threads
   speed.values = {1000 * operations / median(alone.values)};
   speed.limit_what = "a product of 1024 × 1024 matrices on as many threads";
   speed.limit_value = peak_gflops(own.workers, threads);
+  if (!network->reads_text()) return;
+  all.push_back(in_bf16(row("ms a step, one process"), one, *data, c, own, threads));
 }
 
 }  // namespace

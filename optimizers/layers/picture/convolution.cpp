@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "optimizers/layers/picture/padded_image.hpp"
+#include "optimizers/layers/picture/sparse_backward.hpp"
 
 namespace starling::optimizers {
 
@@ -57,12 +58,21 @@ void convolution::forward(const step& s) const {
 
 void convolution::backward(const step& s, const step_back& d) const {
   if (options_.groups > 1) return backward_in_groups(s, d);
-  if (d.input_deltas != nullptr) find_inputs(s, d);
-  const arena::scope until_return(*s.scratch);
   const auto out = outputs();
+  float* const bias = d.gradient + weights();
+  const sparse_backward sparse{options_, inputs_, out};
+  if (s.examples > 0 && sparse.pays(d.output_deltas)) {
+    sparse.run(s, d);
+    return kernels::add_rows(d.output_deltas, s.examples * out.pixels(), out.channels, bias);
+  }
+  if (d.input_deltas != nullptr && sparse.pays_for_inputs()) {
+    sparse.run(s, {d.output_deltas, d.input_deltas, nullptr});
+  } else if (d.input_deltas != nullptr) {
+    find_inputs(s, d);
+  }
+  const arena::scope until_return(*s.scratch);
   padded_image image(inputs_, options_.margin(), 1, options_.kernel, options_.stride, out,
                      *s.scratch);
-  float* const bias = d.gradient + weights();
   for (std::size_t i = 0; i < s.examples; ++i) {
     image.load(s.inputs + i * inputs_.size());
     const float* deltas = d.output_deltas + i * out.size();

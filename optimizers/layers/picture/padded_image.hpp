@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <span>
 #include <vector>
 
 #include "optimizers/kernels/row_products.hpp"
@@ -22,12 +23,14 @@ class padded_image {
     const std::size_t held = margin + (std::max(image.width, image.height) - 1) * spread + 1;
     side_ = std::max(needed, held);
     pixels_ = memory.take(side_ * side_ * image.channels);
-    std::fill_n(pixels_, side_ * side_ * image.channels, 0.0F);
+    clear();
     first_.reserve(outputs.pixels());
     for (std::size_t y = 0; y < outputs.height; ++y) {
       for (std::size_t x = 0; x < outputs.width; ++x) first_.push_back(at(y * stride, x * stride));
     }
   }
+
+  void clear() { std::fill_n(pixels_, side_ * side_ * image_.channels, 0.0F); }
 
   void load(const float* image) {
     const std::size_t row = image_.width * image_.channels;
@@ -44,8 +47,21 @@ class padded_image {
     }
   }
 
+  /// The reverse of `load`, for an image that is not spread.
+  void store(float* image) const {
+    const std::size_t row = image_.width * image_.channels;
+    kernels::copy_columns({at(margin_, margin_), image_.height, row, side_ * image_.channels},
+                          image, row);
+  }
+
+  /// Where each window begins, for writing.
+  [[nodiscard]] std::span<float* const> corners() { return first_; }
+
   [[nodiscard]] kernels::windows windows() const {
-    return {first_, kernel_, kernel_ * image_.channels, side_ * image_.channels};
+    return {{first_.data(), first_.size()},
+            kernel_,
+            kernel_ * image_.channels,
+            side_ * image_.channels};
   }
 
  private:
@@ -57,7 +73,7 @@ class padded_image {
   std::size_t margin_, spread_, kernel_;
   std::size_t side_ = 0;
   float* pixels_ = nullptr;
-  std::vector<const float*> first_;
+  std::vector<float*> first_;
 };
 
 }  // namespace starling::optimizers

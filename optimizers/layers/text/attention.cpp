@@ -4,11 +4,13 @@
 #include <cmath>
 
 #include "optimizers/kernels/curves.hpp"
+#include "optimizers/kernels/products/triangular_products.hpp"
+#include "optimizers/kernels/products/weight_products.hpp"
 #include "optimizers/kernels/row_products.hpp"
 
 namespace starling::optimizers {
 
-using kernels::copy_columns;
+using kernels::affine_map;
 using kernels::matrix;
 
 /// What is kept of all examples, one array after the other.
@@ -63,15 +65,10 @@ void attention::attend(const head& h, arena& scratch) const {
   const arena::scope until_return(scratch);
   const std::size_t places = h.keys.rows;
   const std::size_t width = h.keys.columns;
-  float* const turned = scratch.take(places * width);
-  kernels::transpose(h.keys, turned);
-  kernels::multiply_matrix(h.queries, turned, places, nullptr, h.shares);
+  const kernels::triangular_products causal(places, width, scratch.take(2 * places * width));
+  causal.dot_rows(h.queries, h.keys, h.shares);
   kernels::causal_softmax(h.shares, places, 1 / std::sqrt(static_cast<float>(width)));
-  float* const values = scratch.take(places * width);
-  float* const gathered = scratch.take(places * width);
-  copy_columns(h.values, values, width);
-  kernels::multiply_matrix({h.shares, places, places, places}, values, width, nullptr, gathered);
-  copy_columns({gathered, places, width, width}, h.gathered, shape_.channels);
+  causal.multiply(h.shares, h.values, h.gathered, shape_.channels);
 }
 
 void attention::forward(const step& s) const {
@@ -80,8 +77,8 @@ void attention::forward(const step& s) const {
   const std::size_t width = c / heads_;
   const auto all = parts_of(s);
   const float* const outputs = s.parameters + 3 * c * c + 3 * c;
-  kernels::multiply_matrix({s.inputs, s.examples * places, c, c}, s.parameters, 3 * c,
-                           s.parameters + 3 * c * c, all.asked);
+  affine_map(s.products, {s.examples * places, c, 3 * c}, s.parameters)
+      .forward(s.inputs, all.asked);
   for (std::size_t i = 0; i < s.examples; ++i) {
     for (std::size_t k = 0; k < heads_; ++k) {
       const float* const first = all.asked + i * places * 3 * c + k * width;
@@ -93,8 +90,7 @@ void attention::forward(const step& s) const {
              *s.scratch);
     }
   }
-  kernels::multiply_matrix({all.gathered, s.examples * places, c, c}, outputs, c, outputs + c * c,
-                           s.outputs);
+  affine_map(s.products, {s.examples * places, c, c}, outputs).forward(all.gathered, s.outputs);
 }
 
 /// `deltas`: by what the head gathered; `to`: by its queries, keys and values; in wide rows both.
@@ -103,30 +99,14 @@ void attention::attend_back(const head& h, const float* deltas, float* to, arena
   const std::size_t places = h.keys.rows;
   const std::size_t width = h.keys.columns;
   const std::size_t wide = 3 * shape_.channels;
-  const std::size_t size = places * width;
-  float* const own = scratch.take(size);
-  float* const copy = scratch.take(size);
-  float* const found = scratch.take(size);
+  const kernels::triangular_products causal(places, width, scratch.take(2 * places * width));
   float* const shares = scratch.take(places * places);
-  const matrix result{found, places, width, width};
-  copy_columns({deltas, places, width, shape_.channels}, own, width);
-
-  std::fill_n(found, size, 0.0F);
-  kernels::add_matrix_gradient({h.shares, places, places, places}, own, width, found);
-  copy_columns(result, to + 2 * shape_.channels, wide);
-
-  kernels::transpose(h.values, copy);
-  kernels::multiply_matrix({own, places, width, width}, copy, places, nullptr, shares);
+  const matrix own{deltas, places, width, shape_.channels};
+  causal.multiply_transposed(h.shares, own, to + 2 * shape_.channels, wide);
+  causal.dot_rows(own, h.values, shares);
   kernels::causal_softmax_back(h.shares, places, 1 / std::sqrt(static_cast<float>(width)), shares);
-
-  copy_columns(h.keys, copy, width);
-  kernels::multiply_matrix({shares, places, places, places}, copy, width, nullptr, found);
-  copy_columns(result, to, wide);
-
-  copy_columns(h.queries, copy, width);
-  std::fill_n(found, size, 0.0F);
-  kernels::add_matrix_gradient({shares, places, places, places}, copy, width, found);
-  copy_columns(result, to + shape_.channels, wide);
+  causal.multiply(shares, h.keys, to, wide);
+  causal.multiply_transposed(shares, h.queries, to + shape_.channels, wide);
 }
 
 void attention::backward(const step& s, const step_back& d) const {
@@ -137,13 +117,9 @@ void attention::backward(const step& s, const step_back& d) const {
   const std::size_t width = c / heads_;
   const auto all = parts_of(s);
   const std::size_t outputs = 3 * c * c + 3 * c;
-  kernels::add_matrix_gradient({all.gathered, rows, c, c}, d.output_deltas, c,
-                               d.gradient + outputs);
-  kernels::add_rows(d.output_deltas, rows, c, d.gradient + outputs + c * c);
-  float* const turned = s.scratch->take(3 * c * c);
   float* const gathered = s.scratch->take(rows * c);
-  kernels::transpose({s.parameters + outputs, c, c, c}, turned);
-  kernels::multiply_matrix({d.output_deltas, rows, c, c}, turned, c, nullptr, gathered);
+  affine_map(s.products, {rows, c, c}, s.parameters + outputs)
+      .backward(all.gathered, d.output_deltas, d.gradient + outputs, gathered);
 
   float* const asked = s.scratch->take(rows * 3 * c);
   for (std::size_t i = 0; i < s.examples; ++i) {
@@ -158,11 +134,8 @@ void attention::backward(const step& s, const step_back& d) const {
                   gathered + i * places * c + k * width, asked + at, *s.scratch);
     }
   }
-  kernels::add_matrix_gradient({s.inputs, rows, c, c}, asked, 3 * c, d.gradient);
-  kernels::add_rows(asked, rows, 3 * c, d.gradient + 3 * c * c);
-  if (d.input_deltas == nullptr) return;
-  kernels::transpose({s.parameters, c, 3 * c, 3 * c}, turned);
-  kernels::multiply_matrix({asked, rows, 3 * c, 3 * c}, turned, c, nullptr, d.input_deltas);
+  affine_map(s.products, {rows, c, 3 * c}, s.parameters)
+      .backward(s.inputs, asked, d.gradient, d.input_deltas);
 }
 
 }  // namespace starling::optimizers

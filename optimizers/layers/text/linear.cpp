@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "optimizers/kernels/row_products.hpp"
+#include "optimizers/kernels/products/weight_products.hpp"
 
 namespace starling::optimizers {
 
@@ -23,22 +23,14 @@ void linear::initialise(std::span<float> parameters, messages::random_source& ra
 }
 
 void linear::forward(const step& s) const {
-  const std::size_t c = inputs_.channels;
-  kernels::multiply_matrix({s.inputs, s.examples * inputs_.pixels(), c, c}, s.parameters, units_,
-                           s.parameters + c * units_, s.outputs);
+  const dense_shape shape{s.examples * inputs_.pixels(), inputs_.channels, units_};
+  kernels::affine_map(s.products, shape, s.parameters).forward(s.inputs, s.outputs);
 }
 
 void linear::backward(const step& s, const step_back& d) const {
-  const std::size_t c = inputs_.channels;
-  const std::size_t places = s.examples * inputs_.pixels();
-  kernels::add_matrix_gradient({s.inputs, places, c, c}, d.output_deltas, units_, d.gradient);
-  kernels::add_rows(d.output_deltas, places, units_, d.gradient + c * units_);
-  if (d.input_deltas == nullptr) return;
-  const arena::scope until_return(*s.scratch);
-  float* const turned = s.scratch->take(c * units_);
-  kernels::transpose({s.parameters, c, units_, units_}, turned);
-  kernels::multiply_matrix({d.output_deltas, places, units_, units_}, turned, c, nullptr,
-                           d.input_deltas);
+  const dense_shape shape{s.examples * inputs_.pixels(), inputs_.channels, units_};
+  kernels::affine_map(s.products, shape, s.parameters)
+      .backward(s.inputs, d.output_deltas, d.gradient, d.input_deltas);
 }
 
 }  // namespace starling::optimizers

@@ -1,14 +1,14 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """PyTorch on the networks of `starling bench models`: a step of SGD on random examples.
 
 Usage: pytorch.py [--steps N] [MODEL …]       prints a line for each
        starling bench models --beside "tests/benchmarks/models/pytorch.py --serve"
-Prints the median of all steps in milliseconds. One thread and one for each core are tried, pictures
-in both memory layouts; the fastest counts. Needs Debian's python3-torch.
+Prints the median of all steps in milliseconds, with the fastest setting that it finds. It tries one
+thread and all, both memory layouts of pictures, fused attention, the fused optimizer, bfloat16
+autocast and torch.compile, one after the other, and keeps what helps. Needs PyTorch 2.4 or later.
 """
 import argparse
 import functools
-import itertools
 import json
 import multiprocessing
 import os
@@ -16,12 +16,28 @@ import statistics
 import sys
 import tempfile
 import time
+from typing import NamedTuple
 
 import torch
 from torch import distributed, nn
 from torch.nn import functional
 
 PLACES = 64  # tokens of a text
+
+
+class Setting(NamedTuple):
+    """One way to take the same step."""
+
+    threads: int = len(os.sched_getaffinity(0))
+    channels_last: bool = False
+    fused_attention: bool = False
+    fused_optimizer: bool = False
+    bfloat16: bool = False
+    compiled: bool = False
+
+    def __str__(self):
+        chosen = [name.replace("_", " ") for name in self._fields[1:] if getattr(self, name)]
+        return ", ".join([f"threads: {self.threads}", *chosen])
 
 
 class Residual(nn.Module):
@@ -53,24 +69,30 @@ class Attention(nn.Module):
         count, places, width = x.shape
         asked = self.asked(self.before(x)).view(count, places, 3, self.heads, width // self.heads)
         query, key, value = asked.permute(2, 0, 3, 1, 4)
-        shares = (query @ key.transpose(-1, -2) / (width // self.heads) ** 0.5 + mask).softmax(-1)
-        x = x + self.outputs((shares @ value).transpose(1, 2).reshape(count, places, width))
+        if mask is None:
+            gathered = functional.scaled_dot_product_attention(query, key, value, is_causal=True)
+        else:
+            scores = query @ key.transpose(-1, -2) / (width // self.heads) ** 0.5
+            gathered = (scores + mask).softmax(-1) @ value
+        x = x + self.outputs(gathered.transpose(1, 2).reshape(count, places, width))
         return x + self.wide(self.between(x))
 
 
 class Transformer(nn.Module):
     """Such layers over tokens."""
 
-    def __init__(self, layers, width, heads, tokens, places, tied):
+    def __init__(self, layers, width, heads, tokens, places, tied, fused_attention):
         super().__init__()
         self.tokens = nn.Embedding(tokens, width)
+        nn.init.normal_(self.tokens.weight, std=0.02)  # wider logits give slow, subnormal deltas
         self.places = nn.Parameter(torch.randn(places, width) * 0.1)
         self.layers = nn.ModuleList(Attention(width, heads) for _ in range(layers))
         self.last = nn.LayerNorm(width)
         self.outputs = nn.Linear(width, tokens, bias=not tied)
         if tied:
             self.outputs.weight = self.tokens.weight
-        self.register_buffer("mask", torch.full((PLACES, PLACES), float("-inf")).triu(1))
+        mask = torch.full((PLACES, PLACES), float("-inf")).triu(1)
+        self.register_buffer("mask", None if fused_attention else mask)
 
     def forward(self, x):
         x = self.tokens(x) + self.places[:PLACES]
@@ -85,8 +107,8 @@ def mlp(_side, _channels):
 
 def cnn_small(side, channels):
     return nn.Sequential(
-        nn.Conv2d(channels, 32, 3, 1, 1), nn.ReLU(), nn.MaxPool2d(2),
-        nn.Conv2d(32, 64, 3, 1, 1), nn.ReLU(), nn.MaxPool2d(2), nn.Flatten(),
+        nn.Conv2d(channels, 32, 3, 1, 1), nn.MaxPool2d(2), nn.ReLU(),
+        nn.Conv2d(32, 64, 3, 1, 1), nn.MaxPool2d(2), nn.ReLU(), nn.Flatten(),
         nn.Linear(64 * (side // 4) ** 2, 128), nn.ReLU(), nn.Linear(128, 10))
 
 
@@ -102,37 +124,59 @@ TEXTS = {"transformer-tiny": (4, 128, 4, 256, PLACES, False),
 PICTURES = {"mlp": mlp, "cnn-small": cnn_small, "resnet-8": resnet_8}
 
 
-def milliseconds(model, inputs, labels, steps, agreed=bool):
-    """The median of so many steps, or of as many as half a second has room for."""
-    optimizer = torch.optim.SGD(model.parameters(), lr=0.01)
+def prepared(name, batch, setting):
+    """The model, its inputs and their labels."""
+    if name in TEXTS:
+        tokens = TEXTS[name][3]
+        return (Transformer(*TEXTS[name], setting.fused_attention),
+                torch.randint(tokens, (batch, PLACES)), torch.randint(tokens, (batch * PLACES,)))
+    kind, _, colour = name.partition(":")
+    side, channels = (32, 3) if colour else (28, 1)
+    layout = torch.channels_last if setting.channels_last else torch.contiguous_format
+    return (PICTURES[kind](side, channels).to(memory_format=layout),
+            torch.rand(batch, channels, side, side).to(memory_format=layout),
+            torch.randint(10, (batch,)))
+
+
+def stepper(model, inputs, labels, setting):
+    """A function that takes one step. The loss is compiled together with the model."""
+    optimizer = torch.optim.SGD(model.parameters(), lr=0.01, fused=setting.fused_optimizer)
+
+    def loss():
+        return functional.cross_entropy(model(inputs), labels)
+
+    if setting.bfloat16:
+        loss = torch.autocast("cpu", torch.bfloat16)(loss)
+    if setting.compiled:
+        torch.compiler.reset()  # after a few models it would silently stop compiling this function
+        loss = torch.compile(loss, dynamic=False)
+
+    def one_step():
+        optimizer.zero_grad(set_to_none=True)
+        loss().backward()
+        optimizer.step()
+
+    return one_step
+
+
+def milliseconds(function, steps, agreed=bool):
+    """The median of so many calls, or of as many as half a second has room for."""
     times = []
     while agreed(len(times) <= steps and (len(times) < 2 or sum(times[1:]) < 500)):
         start = time.perf_counter()
-        optimizer.zero_grad(set_to_none=True)
-        functional.cross_entropy(model(inputs), labels).backward()
-        optimizer.step()
+        function()
         times.append(1000 * (time.perf_counter() - start))
-    return statistics.median(times[1:])  # the first one finds out how
+    return statistics.median(times[1:])  # the first one allocates and compiles
 
 
-def prepared(name, batch):
-    """The model with its examples, in each memory layout that there is."""
-    if name in TEXTS:
-        tokens = TEXTS[name][3]
-        inputs = torch.randint(tokens, (batch, PLACES))
-        return [(Transformer(*TEXTS[name]), inputs, torch.randint(tokens, (batch * PLACES,)))]
-    kind, _, colour = name.partition(":")
-    side, channels = (32, 3) if colour else (28, 1)
-    return [(PICTURES[kind](side, channels).to(memory_format=layout),
-             torch.rand(batch, channels, side, side).to(memory_format=layout),
-             torch.randint(10, (batch,)))
-            for layout in (torch.contiguous_format, torch.channels_last)]
+@functools.lru_cache(maxsize=2)
+def cached_stepper(name, batch, setting):
+    return stepper(*prepared(name, batch, setting), setting)
 
 
 def step(name, batch, steps, setting):
-    """`setting`: the place of a layout, and a number of threads."""
-    torch.set_num_threads(setting[1])
-    return milliseconds(*prepared(name, batch)[setting[0]], steps)
+    torch.set_num_threads(setting.threads)
+    return milliseconds(cached_stepper(name, batch, setting), steps)
 
 
 def megabytes(name, batch, steps, setting):
@@ -146,7 +190,7 @@ def megabytes(name, batch, steps, setting):
     return (status("VmHWM") - status("RssFile") - before) * 1024 / 1e6
 
 
-def ddp_step(name, batch, steps, layout, rank, meeting):
+def ddp_step(name, batch, steps, setting, rank, meeting):
     """One of two processes, with one thread and half of the batch."""
     def agreed(more):
         said = torch.tensor(int(more))
@@ -156,8 +200,9 @@ def ddp_step(name, batch, steps, layout, rank, meeting):
     os.environ["GLOO_SOCKET_IFNAME"] = "lo"
     torch.set_num_threads(1)
     distributed.init_process_group("gloo", f"file://{meeting}", rank=rank, world_size=2)
-    model, inputs, labels = prepared(name, batch // 2)[layout]
-    return milliseconds(nn.parallel.DistributedDataParallel(model), inputs, labels, steps, agreed)
+    model, inputs, labels = prepared(name, batch // 2, setting)
+    shared = nn.parallel.DistributedDataParallel(model)
+    return milliseconds(stepper(shared, inputs, labels, setting), steps, agreed)
 
 
 def in_processes(function, calls):
@@ -166,23 +211,45 @@ def in_processes(function, calls):
 
 
 @functools.cache
+def bfloat16_is_emulated():
+    """Whether its products take more than twice as long; a step could then take minutes."""
+    single = torch.rand(256, 256)
+    half = single.bfloat16()
+    return milliseconds(lambda: half @ half, 5) > 2 * milliseconds(lambda: single @ single, 5)
+
+
+@functools.cache
 def fastest(name, batch, steps):
-    layouts = range(1 if name in TEXTS else 2)
-    return min(itertools.product(layouts, {1, os.cpu_count()}),
-               key=lambda setting: step(name, batch, steps, setting))
+    changes = [{"fused_attention" if name in TEXTS else "channels_last": True},
+               {"fused_optimizer": True}, {"threads": 1}]
+    if not bfloat16_is_emulated():
+        changes.append({"bfloat16": True})
+    changes.append({"compiled": True})
+    best = Setting()
+    for change in changes:
+        other = best._replace(**change)
+        times = {best: [], other: []}
+        for _ in range(3):  # in turns, because the speed of a machine drifts
+            for setting, own in times.items():
+                own.append(step(name, batch, steps, setting))
+        best = min((min(own), setting) for setting, own in times.items())[1]
+    return best
 
 
 def measure(name, batch, steps, what="step"):
     setting = fastest(name, batch, steps)
-    how = f"best thread count: {setting[1]}"
+    # In a new process, the compiler would count as memory of the step.
+    eager = setting._replace(compiled=False)
     if what == "ddp":
         how = "DDP, two processes of one thread"
         with tempfile.TemporaryDirectory() as folder:
-            value = in_processes(ddp_step, [(name, batch, steps, setting[0], rank, f"{folder}/meet")
+            value = in_processes(ddp_step, [(name, batch, steps, eager, rank, f"{folder}/meet")
                                             for rank in range(2)])
     elif what == "memory":
-        value = in_processes(megabytes, [(name, batch, steps, setting)])
+        how = eager
+        value = in_processes(megabytes, [(name, batch, steps, eager)])
     else:
+        how = setting
         value = step(name, batch, steps, setting)
     print(json.dumps({"model": name, "batch": batch, "value": round(value, 3),
                       "library": f"PyTorch {torch.__version__}, {how}"}), flush=True)

@@ -25,3 +25,19 @@ TEST_CASE("of other models it has the blocks") {
   CHECK(text.find("layers.0.weight  2 × 3  6") != text.npos);
   CHECK(text.find("together                8") != text.npos);
 }
+
+TEST_CASE("the summary of a network in bf16 says how it multiplies") {
+  using optimizers::kernels::product_path;
+  const auto summary = [](optimizers::activation_storage how) {
+    const std::vector<std::size_t> shape{1, 4, 1};
+    const std::vector<std::string> stack{"embed 8", "linear auto"};
+    return deploy::summary_of(
+        *optimizers::build_network(stack, shape, 4, 10, optimizers::loss_kind::cross_entropy, {how})
+             .value());
+  };
+  constexpr auto bf16 = optimizers::kernels::half_format::bf16;
+  CHECK(summary({}).find("bf16") == std::string::npos);
+  CHECK(summary({.halves = bf16}).find("lacks AVX-512 BF16") != std::string::npos);
+  CHECK(summary({.halves = bf16, .products = product_path::bf16_native})
+            .find("multiply in bfloat16 (AVX-512 BF16)") != std::string::npos);
+}

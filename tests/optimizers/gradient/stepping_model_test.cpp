@@ -82,3 +82,25 @@ TEST_CASE("what is observed goes a tenth of the way to what a batch shows") {
   CHECK(w[mean] == doctest::Approx(0.1 * shown));
   CHECK(w[0] == t.w[0]);
 }
+
+TEST_CASE("a step has the bits of its gradient applied afterwards, whoever adds it up") {
+  // Enough parameters for two threads to share the sum.
+  const task t(std::make_shared<const mlp>(std::vector<std::size_t>{601, 500, 3},
+                                           starling::model::activation::relu,
+                                           loss_kind::cross_entropy));
+  const side_by_side backwards = [](std::size_t count, const auto& part) {
+    while (count-- > 0) part(count);
+  };
+  for (const std::size_t parts : {1U, 3U}) {
+    for (const float clip : {0.0F, 0.01F}) {
+      const stepping_model in_order(t.whole, {parts, clip});
+      const auto g = t.gradient(in_order);
+      auto expected = t.w, alone = t.w, shared = t.w;
+      for (std::size_t i = 0; i < g.size(); ++i) expected[i] -= 0.25F * g[i];
+      in_order.descend(alone, {t.x, t.y}, 0.25F);
+      stepping_model(t.whole, {parts, clip, backwards}).descend(shared, {t.x, t.y}, 0.25F);
+      CHECK((alone == expected));
+      CHECK((shared == expected));
+    }
+  }
+}

@@ -56,3 +56,18 @@ TEST_CASE("products of windows are sums of products, whatever their sizes") {
     CHECK(sums == expected_sums);
   }
 }
+
+TEST_CASE("a transposed matrix has its rows as columns, and leaves the gaps between rows alone") {
+  for (const std::size_t rows : {1U, 4U, 11U}) {
+    for (const std::size_t columns : {3U, 8U, 9U}) {
+      std::vector<float> x(rows * 10), found(columns * 12, -1), expected = found;
+      for (std::size_t i = 0; i < rows; ++i) {
+        for (std::size_t j = 0; j < columns; ++j) {
+          expected[j * 12 + i] = x[i * 10 + j] = static_cast<float>(i * 10 + j);
+        }
+      }
+      transpose({x.data(), rows, columns, 10}, found.data(), 12);
+      CHECK(found == expected);
+    }
+  }
+}
