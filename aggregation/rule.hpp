@@ -57,6 +57,9 @@ class rule {
   [[nodiscard]] virtual bool recall(std::span<const std::byte> memory) { return memory.empty(); }
   /// What comes of the rows. Called with rows of one shape, at least `contributions_min` of them.
   virtual messages::result<messages::combination, rule_error> decide(gathering& heard) = 0;
+  /// Whether each coordinate of the result depends only on that coordinate of the contributions and
+  /// on their weights, so that slices give the same bits as whole updates.
+  [[nodiscard]] virtual bool works_by_coordinate() const { return false; }
 
   /// Sets aside what is not finite (with a judgement; each lowers f by one), checks the rest, and
   /// decides. Contributions come sorted by sender.

@@ -42,7 +42,8 @@ void archive::one(messages::refusal& x) {
 void archive::one(messages::tensor& x) {
   std::uint64_t number = 0;
   if (!reading_ && !x.empty()) {
-    number = tensor_numbers_.try_emplace(x.bytes().data(), tensors_.size() + 1).first->second;
+    const std::pair range(x.bytes().data(), x.size());
+    number = tensor_numbers_.try_emplace(range, tensors_.size() + 1).first->second;
   }
   one(number);
   if (number > tensors_.size() + 1) return reject();
@@ -62,6 +63,13 @@ void archive::one(messages::tensor& x) {
     raw(std::as_writable_bytes(x.mutate()));
   }
   tensors_.push_back(x);
+}
+
+void archive::one(messages::shared_bytes& x) {
+  std::vector<std::byte> bytes;
+  if (!reading_) bytes.assign(x.bytes().begin(), x.bytes().end());
+  one(bytes);
+  if (reading_) x = messages::shared_bytes(bytes);
 }
 
 void archive::one(messages::contribution& x) {

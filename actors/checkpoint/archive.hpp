@@ -53,6 +53,8 @@ class archive {
   /// What was read cannot be right.
   void reject() { failed_ = true; }
   [[nodiscard]] bool failed() const { return failed_; }
+  /// Whether bytes are left to read: an optional last part follows.
+  [[nodiscard]] bool has_more() const { return !unread_.empty(); }
   /// Whether all bytes were read, without a failure.
   [[nodiscard]] bool complete() const { return !failed_ && unread_.empty(); }
   [[nodiscard]] std::vector<std::byte> take() { return std::move(written_); }
@@ -74,6 +76,7 @@ class archive {
   void one(messages::node_id& x);
   void one(messages::refusal& x);
   void one(messages::tensor& x);
+  void one(messages::shared_bytes& x);
   void one(messages::contribution& x);
   void one(messages::combination& x);
   void one(messages::judgement& x);
@@ -167,7 +170,8 @@ class archive {
   std::size_t members_ = std::numeric_limits<std::size_t>::max();
   std::shared_ptr<const aggregation::attack> attack_;
   std::vector<messages::tensor> tensors_;  ///< Those met so far; held, so no address is reused.
-  std::map<const std::byte*, std::uint64_t> tensor_numbers_;  ///< By storage; writing only.
+  /// By first byte and size, as a view may begin where its storage does; writing only.
+  std::map<std::pair<const std::byte*, std::size_t>, std::uint64_t> tensor_numbers_;
 };
 
 }  // namespace starling::actors

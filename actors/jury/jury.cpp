@@ -41,6 +41,13 @@ std::vector<counted_proposal> counted_of(std::span<const messages::contribution>
 
 }  // namespace
 
+void note_server_state(run_counters& counters, std::uint64_t bytes) {
+  auto& most = counters.server_state_bytes;
+  for (auto seen = most.load(std::memory_order_relaxed); seen < bytes;) {
+    if (most.compare_exchange_weak(seen, bytes)) return;
+  }
+}
+
 jury::jury(messages::node_id self, std::shared_ptr<const plan> shared)
     : self_(self), plan_(std::move(shared)), suspicion_(suspicion::make(self, *plan_)) {
   if (plan_->server) moments_.resize(plan_->fragments().count);
@@ -51,6 +58,7 @@ jury::jury(messages::node_id self, std::shared_ptr<const plan> shared)
 }
 
 aggregation::rule& jury::rule_of(round_number round) {
+  if (rule_ && plan_->live.rules->constant()) return *rule_;
   auto now = plan_->live.rules->at(round);
   if (now != in_force_) {
     in_force_ = std::move(now);
@@ -169,8 +177,15 @@ messages::tensor jury::next_model(const messages::tensor& present, messages::ten
     const auto& step = plan_->server ? *plan_->server : *mixing;
     ++memory.steps;
     combined = step.next({parts.of(present, round), std::move(combined), weight, round}, memory);
+    std::uint64_t bytes = 0;
+    for (const auto& one : moments_) bytes += one.first.bytes().size() + one.second.bytes().size();
+    note_server_state(*plan_->counters, bytes);
   }
   return parts.with(present, combined, round);
+}
+
+optimizers::server_memory jury::take_moments(round_number round) {
+  return std::exchange(moments_.at(plan_->fragments().index(round)), {});
 }
 
 /// An aggregator goes less far towards older proposals, also where the rule looks at no weights.

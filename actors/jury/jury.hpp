@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <span>
@@ -17,6 +18,9 @@
 namespace starling::actors {
 
 class archive;
+
+/// Raises `run_counters::server_state_bytes` to what one member now holds.
+void note_server_state(run_counters& counters, std::uint64_t bytes);
 
 /// Whom one member believes: the rule in force, applied to what the member heard in a round.
 ///
@@ -61,6 +65,8 @@ class jury {
   [[nodiscard]] messages::tensor next_model(const messages::tensor& present,
                                             messages::tensor combined, messages::round_number round,
                                             double weight = 1);
+  /// Removes and returns the server step's moments of the round's fragment.
+  [[nodiscard]] optimizers::server_memory take_moments(messages::round_number round);
   /// What it holds against its peers and what its rule carries from round to round, for a
   /// checkpoint.
   [[nodiscard]] std::vector<std::byte> memory();

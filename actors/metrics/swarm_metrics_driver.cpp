@@ -11,6 +11,8 @@
 #include <string>
 #include <vector>
 
+#include "actors/plan/plan.hpp"
+
 namespace starling::actors {
 namespace {
 
@@ -75,6 +77,14 @@ struct swarm_metrics::instruments {
                       "Voting attempt that decided the last round's model; 0 without voting.");
   Counter& restarts =
       counter("starling_actor_restarts_total", "Node actors restarted by their supervisor.");
+  Counter& sharded = counter("starling_sharded_rounds_total",
+                             "Rounds closed by sharded aggregation, summed over nodes.");
+  Counter& disputed = counter("starling_shards_disputed_total",
+                              "Shards taken as the median of their owners' differing results.");
+  Counter& replaced = counter("starling_shard_owners_replaced_total",
+                              "Shard owners passed over in a round, summed over nodes.");
+  Gauge& server_state = gauge("starling_server_state_bytes",
+                              "The most server optimizer state that one node has held.");
   Gauge& build_info = gauge("starling_build_info", "Always 1; the version is in the label.",
                             {{"version", STARLING_VERSION}});
 
@@ -146,6 +156,17 @@ void swarm_metrics::closed(const round_report& report, std::uint64_t restarts) {
   to.live_nodes.Set(static_cast<double>(report.live_nodes - report.live_elsewhere));
   to.restarts.Increment(static_cast<double>(restarts) - to.restarts.Value());
   to.rounds.Increment();
+}
+
+void swarm_metrics::show_totals(const run_counters& totals) {
+  auto& to = *instruments_;
+  const auto raise = [](Counter& shown, std::uint64_t total) {
+    shown.Increment(static_cast<double>(total) - shown.Value());
+  };
+  raise(to.sharded, totals.sharded_rounds);
+  raise(to.disputed, totals.shards_disputed);
+  raise(to.replaced, totals.shard_owners_replaced);
+  to.server_state.Set(static_cast<double>(totals.server_state_bytes));
 }
 
 const metrics_page& swarm_metrics::page() const {

@@ -10,6 +10,8 @@
 
 namespace starling::actors {
 
+struct run_counters;
+
 /// What a running swarm shows to Prometheus, over HTTP at `/metrics`.
 ///
 /// Thread-safe: `closed` and scrapes may overlap. The names, units and help texts are in
@@ -25,6 +27,9 @@ class swarm_metrics {
   /// Counts one closed round. Loss and accuracy keep their last value where the round was not
   /// evaluated; `restarts` is how many node actors were restarted since the start of the run.
   void closed(const round_report& report, std::uint64_t restarts);
+
+  /// Shows the totals of sharded aggregation and of the server optimizer's state.
+  void show_totals(const run_counters& totals);
 
   /// Also shows what this collects, from now on.
   void show(std::shared_ptr<prometheus::Collectable> more);

@@ -17,12 +17,21 @@ round_number round_of(const messages::content& what) {
   return std::visit([](const auto& message) { return message.round; }, what);
 }
 
+bool is_about_shards(const messages::content& what) {
+  return std::holds_alternative<messages::shard_list>(what) ||
+         std::holds_alternative<messages::update_shard>(what) ||
+         std::holds_alternative<messages::shard_result>(what) ||
+         std::holds_alternative<messages::shard_result_hash>(what) ||
+         std::holds_alternative<messages::shard_request>(what);
+}
+
 }  // namespace
 
 node::node(node_id id, std::shared_ptr<const plan> shared, std::size_t incarnation)
     : participant(id, std::move(shared), incarnation),
       jury_(std::make_unique<jury>(id_, plan_)),
-      round_(plan_->options.rounds, plan_->options.aggregation.weights, plan_->precision) {
+      round_(plan_->options.rounds, plan_->options.aggregation.weights, plan_->precision),
+      shards_(sharded_exchange::make(id_, plan_)) {
   if (plan_->votes()) convene();
 }
 
@@ -50,6 +59,9 @@ void node::hear(const messages::letter& what, time_point now, effects& out) {
     if (!take(what.from, *particle, out)) return;
     offer(id_, mine_, now);
     progress(now, out);
+  } else if (is_about_shards(what.what)) {
+    hear_shards(what, round_of(what.what), now, out);
+    if (state_ != state::idle) progress(now, out);
   } else if (!std::holds_alternative<messages::heartbeat>(what.what) &&
              (!voting_ || std::holds_alternative<messages::start_round>(what.what))) {
     // Nobody calls a peer to work, has it adopt a model, or votes where there is no vote, but a
@@ -73,17 +85,20 @@ std::optional<time_point> node::next_deadline() const {
   auto first = timers_.next();
   if (state_ == state::collecting && !unsent())
     first = messages::earlier(first, round_.next_deadline());
+  if (state_ == state::gathering) first = messages::earlier(first, shards_->next_deadline());
   if (voting_) first = messages::earlier(first, voting_->body.next_deadline());
   return first;
 }
 
 void node::begin(round_number r, time_point now, effects& out) {
+  if (shards_) shards_->abandon(out);
   if (r.value > plan_->options.rounds.max) return finish();
   enter(r);
   timers_.stop(timer::listen);
   timers_.stop(timer::give_up);
   const auto roster = plan_->roster();
   if (roster.away(id_, r)) {
+    if (shards_) shards_->aggregator().mark_outdated();
     out.reports.push_back(made_report(member_report::kind::away));
     save_into(out.reports.back());
     if (r.value == plan_->options.rounds.max) return finish();
@@ -98,13 +113,16 @@ void node::begin(round_number r, time_point now, effects& out) {
   asked_ = false;
   const auto d =
       plan_->dimension != 0 ? plan_->fragments().size(r) : strategy_->parameters().size();
-  round_.open(r, expected(r), d, now);
   if (pace_ == pace::waits) pace_ = --waits_left_ == 0 ? pace::in_step : pace::behind;
   if (pace_ == pace::behind) skip_work(out);
-  if ((pace_ == pace::behind || begin_work(now, out)) && roster.active(id_, r))
-    offer(id_, mine_, now);
+  const bool proposed = pace_ == pace::behind || begin_work(now, out);
+  if (shards_) open_exchange(d, out);
+  round_.open(r, expected(r), sharded() ? 1 : d, now);
+  if (proposed && roster.active(id_, r)) offer(id_, mine_, now);
   const auto due = asynchronous() ? early_.take_all() : early_.take(r);
   for (const auto& e : due) offer(e.from, e.update, now);
+  if (!shards_) return;
+  for (const auto& message : shards_->early().take(r)) hear_shards(message, r, now, out);
 }
 
 void node::finish() {
@@ -113,14 +131,19 @@ void node::finish() {
 }
 
 void node::tell(effects& out) {
-  if (telling_ == telling::told) tell_all(mine_, out);
+  // `open_exchange` calls this again once the round's exchange is chosen.
+  if (telling_ != telling::told || (shards_ && shards_->round() != number_)) return;
+  if (sharded()) return shards_->send_update(mine_, out);
+  tell_all(mine_, out);
 }
 
 void node::progress(time_point now, effects& out) {
   go_on(now, out);
   if (voting_) confer(now, out);
   if (unsent() || works_ahead_) return;
-  if (state_ == state::listening || state_ == state::away || state_ == state::collecting) {
+  if (state_ == state::gathering) gather(now, out);
+  if (state_ == state::listening || state_ == state::away || state_ == state::collecting ||
+      state_ == state::gathering) {
     voting_ ? catch_up_with_decisions(now, out) : catch_up(now, out);
   }
   if (state_ != state::collecting || unsent()) return;  // a round just joined has its own work
@@ -149,6 +172,8 @@ void node::progress(time_point now, effects& out) {
 
 void node::close(time_point now, effects& out) {
   jury_->note(refused_, round_);
+  release_previous_round();
+  if (sharded()) return begin_gather(now, out);
   const auto arrived = round_.arrived();
   auto heard = round_.take();
   if (!asynchronous()) {
@@ -162,14 +187,27 @@ void node::close(time_point now, effects& out) {
     combined->parameters = jury_->next_model(present, std::move(combined->parameters), number_);
   }
   if (voting_) return put_to_vote(std::move(decided), heard, arrived, now, out);
+  end_round(std::move(decided), arrived, out);
+}
+
+void node::end_round(jury::verdict decided, std::size_t accepted, effects& out) {
+  const bool idle = !decided.combined && decided.failure.empty();
   auto counted = std::move(decided.counted);
   auto failure = idle ? std::string() : believe(std::move(decided), number_);
-  report_closed(out, arrived, std::move(failure));
+  report_closed(out, accepted, std::move(failure));
   out.reports.back().counted = std::move(counted);
   // Between hosts, whoever was left rounds behind goes on where the others are.
   if (skip_to_.value > number_.value + rounds_apart_max) number_.value = skip_to_.value - 1;
   state_ = state::ready;
   out.again = true;
+}
+
+/// Once every node has sent its update of this round, none will ask for anything of the last.
+void node::release_previous_round() {
+  if (!plan_->home && !sharded()) return;  // within a process it is shared, and costs little
+  if (asynchronous() || round_.answered() < plan_->options.nodes) return;
+  previous_.parameters = {};
+  if (shards_) shards_->release_result();
 }
 
 void node::note(const jury::verdict& decided) {

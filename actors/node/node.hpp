@@ -16,6 +16,7 @@
 #include "actors/node/life_signs.hpp"
 #include "actors/node/participant.hpp"
 #include "actors/round/round.hpp"
+#include "actors/shards/sharded_exchange.hpp"
 #include "actors/vote/council.hpp"
 
 namespace starling::actors {
@@ -49,6 +50,7 @@ class node final : public participant {
     away,        ///< Kept out by a fault; comes back when it hears of a later round.
     listening,   ///< Has no current model: adopts what it hears, then joins.
     finished,
+    gathering,  ///< Knows whose updates count in a sharded round; waits for the owners' results.
   };
   /// Where the nodes vote: what it has combined, until one model is decided.
   struct voting {
@@ -71,6 +73,9 @@ class node final : public participant {
   void tell(effects& out) override;
   void progress(messages::time_point now, effects& out);
   void close(messages::time_point now, effects& out);
+  /// Adopts the next model, reports the round and prepares the next.
+  void end_round(jury::verdict decided, std::size_t accepted, effects& out);
+  void release_previous_round();
   void note(const jury::verdict& decided);
   /// Adopts what was decided; returns why nothing was.
   std::string believe(jury::verdict decided, messages::round_number r);
@@ -92,10 +97,30 @@ class node final : public participant {
   bool accept_substitute(messages::node_id from, const messages::model_update& u,
                          messages::time_point now);
   void offer(messages::node_id from, const messages::model_update& u, messages::time_point now);
+  /// Offers a whole update to the open round; returns why it was rejected.
+  std::optional<messages::refusal> admit(messages::node_id from, const messages::model_update& u,
+                                         messages::time_point now);
+  void note_rejection(messages::node_id from, const messages::model_update& u,
+                      messages::refusal why, std::size_t elements);
   [[nodiscard]] std::vector<messages::node_id> expected(messages::round_number r) const;
+
+  // Sharded rounds: node_shards.cpp.
+  [[nodiscard]] bool sharded() const { return shards_ && shards_->is_open(); }
+  /// Chooses this round's exchange, and sends the update if it is ready.
+  void open_exchange(std::size_t dimension, effects& out);
+  void hear_shards(const messages::letter& message, messages::round_number r,
+                   messages::time_point now, effects& out);
+  void hear_outside_sharded_round(const messages::letter& message, messages::round_number r,
+                                  messages::time_point now, effects& out);
+  void send_own_part(messages::node_id to, const messages::shard_request& wanted, effects& out);
+  void follow_later_round(messages::node_id from, messages::round_number r,
+                          messages::time_point now, effects& out);
+  void begin_gather(messages::time_point now, effects& out);
+  void gather(messages::time_point now, effects& out);
 
   // Rounds that go on without it: node_catch_up.cpp.
   void repair(messages::time_point now, effects& out);
+  void request_update(messages::node_id peer, effects& out);
   void overdue(messages::time_point now, effects& out);
   void catch_up(messages::time_point now, effects& out);
   /// Whether it has listened long enough; then it begins to listen anew.
@@ -139,6 +164,8 @@ class node final : public participant {
   early_proposals early_;
   life_signs alive_;
   std::size_t held_for_liars_ = 0;  ///< As the last verdict said.
+  /// Null where updates are always exchanged whole. A snapshot holds it only if it is there.
+  std::unique_ptr<sharded_exchange> shards_;
 
   static auto saved_fields(auto& self) {
     return std::tie(self.state_, self.asked_, self.silent_, self.pace_, self.waits_left_,

@@ -15,8 +15,13 @@ void node::repair(time_point now, effects& out) {
   round_.asked(now);
   asked_ = true;
   for (node_id peer : round_.missing()) {
-    if (!is_working(*plan_, peer)) send(peer, messages::request_update{number_}, out);
+    if (!is_working(*plan_, peer)) request_update(peer, out);
   }
+}
+
+void node::request_update(node_id peer, effects& out) {
+  if (sharded()) return shards_->request_update(peer, out);
+  send(peer, messages::request_update{number_}, out);
 }
 
 /// Those who answered since the last deadline and are not ahead are on their way: waiting for them
@@ -71,8 +76,12 @@ void node::overdue(time_point now, effects& out) {
   const bool told = !postponed && telling_ == telling::told && plan_->roster().drawn(id_, number_);
   for (node_id peer : missing) {
     if (is_working(*plan_, peer)) continue;  // it would answer each request with its whole update
-    send(peer, messages::request_update{number_}, out);
-    if (told) send(peer, mine_, out);
+    request_update(peer, out);
+    if (told && sharded()) {
+      shards_->send_part(peer, mine_, {number_, 0, messages::shard_part::list}, out);
+    } else if (told) {
+      send(peer, mine_, out);
+    }
   }
 }
 
@@ -104,7 +113,7 @@ bool node::has_listened(time_point now) {
 /// Joins a later round when enough of it has been heard: after an absence, a crash, or slow work.
 void node::catch_up(time_point now, effects& out) {
   const bool waited = has_listened(now);
-  if (state_ == state::collecting) {
+  if (state_ == state::collecting || state_ == state::gathering) {
     if (early_.empty() || asynchronous()) return;
     if (const auto present = present_round()) return join(*present, now, out);
     // With a quorum of others in a later round, this one is history.
@@ -112,6 +121,7 @@ void node::catch_up(time_point now, effects& out) {
                                [this](std::size_t senders) { return round_.needed(senders); });
     if (!r) return;
     adopt_early(*r);
+    if (shards_) shards_->abandon(out);
     number_ = *r;
     report_closed(out);
     state_ = state::ready;
@@ -165,6 +175,7 @@ void node::adopt_early(round_number r) {
     pace_ = pace::behind;
     waits_left_ = 3;
   }
+  if (shards_) shards_->aggregator().mark_outdated();
   round others(plan_->options.rounds, plan_->options.aggregation.weights, plan_->precision);
   auto senders = expected(r);
   const auto needed = others.needed(senders.size());

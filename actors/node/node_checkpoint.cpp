@@ -4,6 +4,7 @@
 #include "actors/checkpoint/resume.hpp"
 #include "actors/checkpoint/save_schedule.hpp"
 #include "actors/node/node.hpp"
+#include "actors/plan/plug_ins.hpp"
 
 namespace starling::actors {
 
@@ -11,13 +12,26 @@ void node::save_into(member_report& report) {
   if (!saves_after(*plan_, number_)) return;
   report.state = checkpoint_state();
   report.memory = jury_->memory();
-  report.extras =
-      write_extras({number_, jury_->rule_round()}, [this](archive& a) { a(drawn_, best_); });
+  report.extras = write_extras({number_, jury_->rule_round()}, [this](archive& a) {
+    a(drawn_, best_);
+    if (shards_ && shards_->aggregator().has_lasting_state()) {
+      shards_->aggregator().exchange_lasting(a);
+    }
+  });
 }
 
 bool node::restore() {
   const checkpoint& from = *plan_->resumed;
-  const auto head = read_extras(*plan_, id_, [this](archive& a) { a(drawn_, best_); });
+  const auto head = read_extras(*plan_, id_, [this](archive& a) {
+    a(drawn_, best_);
+    if (!a.has_more() || a.failed()) return;
+    if (!shards_) {
+      throw invalid_swarm("--resume",
+                          "the checkpoint holds the server optimizer's state by shards, but this "
+                          "run exchanges whole updates; resume it with the same hosts.compression");
+    }
+    shards_->aggregator().exchange_lasting(a);
+  });
   const bool saved = resume(head.saved_in);
   if (saved && voting_) voting_->body.restore(adopted_, strategy_->parameters());
   if (saved && !from.memories.empty()) jury_->recall(from.memories[id_.value], head.rule_from);
@@ -31,6 +45,7 @@ bool node::restore() {
 void node::exchange(archive& a) {
   participant::exchange(a);
   a(saved_fields(*this));
+  if (shards_) a(*shards_);
 }
 
 }  // namespace starling::actors

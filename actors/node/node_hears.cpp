@@ -66,7 +66,25 @@ void node::keep(const messages::letter& l, const messages::model_update& u) {
 }
 
 void node::offer(node_id from, const messages::model_update& u, time_point now) {
-  if (const auto why = round_.offer(from, u, now)) refused_.push_back(round_.record(from, u, *why));
+  if (const auto why = admit(from, u, now)) note_rejection(from, u, *why, u.parameters.size());
+}
+
+std::optional<messages::refusal> node::admit(node_id from, const messages::model_update& u,
+                                             time_point now) {
+  if (!sharded()) return round_.offer(from, u, now);
+  const auto why = round_.offer(from, shards_->summary_of(u), now);
+  if (!why) shards_->add_whole(from, u.parameters);
+  return why;
+}
+
+void node::note_rejection(node_id from, const messages::model_update& u, messages::refusal why,
+                          std::size_t elements) {
+  auto record = round_.record(from, u, why);
+  if (sharded() && why == messages::refusal::wrong_shape) {  // the round knows only summaries
+    record.measured = static_cast<double>(elements);
+    record.limit = static_cast<double>(shards_->layout().elements);
+  }
+  refused_.push_back(record);
 }
 
 /// A peer that is rounds ahead, or has left one out, does not have the proposal that is missing.
@@ -89,7 +107,7 @@ bool node::accept_substitute(node_id from, const messages::model_update& u, time
     stand_in.parameters =
         parts.of(strategy_->parameters(), number_);  // of this one it says nothing
   }
-  if (round_.offer(from, stand_in, now)) return false;
+  if (admit(from, stand_in, now)) return false;
   if (plan_->home) skip_to_ = std::max(skip_to_, u.round);
   return true;
 }

@@ -24,7 +24,7 @@ class partial_step final : public server_step {
 
   [[nodiscard]] tensor next(const inputs& in, server_memory& memory) const override {
     tensor out = inner_->next(in, memory);
-    const std::size_t first = parts_.begin(in.round);
+    const std::size_t first = parts_.begin(in.round) + in.shard_begin.value_or(0);
     for (const auto& block : spared_) {
       const auto within = [&](std::size_t i) {
         return std::clamp(i, first, first + out.size()) - first;
@@ -49,6 +49,7 @@ class shared_step final : public server_step {
       : inner_(std::move(inner)), members_(members) {}
 
   [[nodiscard]] tensor next(const inputs& in, server_memory& memory) const override {
+    if (in.shard_begin) return inner_->next(in, memory);  // only its few owners ask
     const std::lock_guard lock(mutex_);
     std::erase_if(known_, [&](const answer& a) { return a.in.round < in.round; });
     auto found = std::ranges::find_if(

@@ -26,6 +26,10 @@ inline std::string to_text(const std::vector<std::uint8_t>& bytes) {
   return "bytes[" + std::to_string(bytes.size()) + "]";
 }
 
+inline std::string to_text(const shared_bytes& bytes) {
+  return "bytes[" + std::to_string(bytes.size()) + "]";
+}
+
 inline std::string to_text(const std::string& text) {
   return '"' + text + '"';
 }

@@ -5,6 +5,8 @@
 #include <vector>
 
 #include "messages/vocabulary/fields.hpp"
+#include "messages/vocabulary/range_messages.hpp"
+#include "messages/vocabulary/shard_messages.hpp"
 #include "messages/vocabulary/vote_messages.hpp"
 
 namespace starling::messages {
@@ -68,7 +70,9 @@ struct hand_over {
 
 /// All that members say to each other.
 using content = std::variant<heartbeat, model_update, start_round, request_update, model_snapshot,
-                             hand_over, candidacy, vote, commit, pledge, model_request>;
+                             hand_over, candidacy, vote, commit, pledge, model_request, range_list,
+                             range_request, update_range, shard_list, update_shard, shard_result,
+                             shard_result_hash, shard_request>;
 
 /// What a link carries.
 struct letter {

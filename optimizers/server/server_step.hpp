@@ -1,7 +1,9 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 
 #include "messages/types/strong.hpp"
 #include "messages/types/tensor.hpp"
@@ -29,6 +31,8 @@ class server_step {
     messages::tensor combined;  ///< Shape: d.
     double weight = 1;          ///< How much their difference counts, in (0, 1].
     messages::round_number round{};
+    /// Set if the tensors are one shard: the position of its first coordinate in the fragment.
+    std::optional<std::size_t> shard_begin{};
 
     bool operator==(const inputs&) const = default;
   };

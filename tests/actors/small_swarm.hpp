@@ -115,6 +115,8 @@ class swarm {
   std::vector<member_report> reports;
   std::vector<letter> sent;
   std::function<bool(const letter&)> lose = [](const letter&) { return false; };
+  /// Changes a message after it was sent, as a lying sender would.
+  std::function<void(letter&)> alter = [](letter&) {};
   time_point now{};
 
   void start() {
@@ -131,6 +133,10 @@ class swarm {
   void restart(std::uint32_t id, std::size_t incarnation) {
     members_[id] = make(id, incarnation);
     start(id);
+  }
+  /// Before the start: gives one node a plan of its own.
+  void replan(std::uint32_t id, std::shared_ptr<const actors::plan> own) {
+    members_[id] = std::make_unique<member>(actors::node({id}, std::move(own), 0));
   }
   /// Delivers, and lets time pass, until nothing can happen or `done` holds. False after too long.
   bool run(const std::function<bool()>& done = [] { return false; }) {
@@ -173,6 +179,7 @@ class swarm {
     std::visit([&](auto& c) { what(c, out); }, *members_[id]);
     for (auto& l : out.letters) {
       CHECK(l.what.from.value == id);
+      alter(l.what);
       sent.push_back(l.what);
       if (!lose(l.what)) letters_.push_back(std::move(l.what));
     }

@@ -20,6 +20,7 @@ class median : public rule {
   [[nodiscard]] std::size_t contributions_min(std::size_t byzantine) const override {
     return 2 * byzantine + 1;
   }
+  [[nodiscard]] bool works_by_coordinate() const override { return true; }
   messages::result<messages::combination, rule_error> decide(gathering& heard) override;
 };
 

@@ -11,6 +11,8 @@
 #include <sstream>
 #include <string>
 
+#include "actors/plan/plan.hpp"
+
 using starling::round_report;
 using starling::actors::swarm_metrics;
 using starling::messages::refusal;
@@ -72,6 +74,7 @@ TEST_CASE("before the first round every counter is there and 0, every reason inc
   CHECK(value_of(text, "starling_rounds_total") == "0");
   CHECK(value_of(text, "starling_proposals_accepted_total") == "0");
   CHECK(value_of(text, "starling_actor_restarts_total") == "0");
+  CHECK(value_of(text, "starling_sharded_rounds_total") == "0");
   CHECK(value_of(text, "starling_link_bytes_total{kind=\"in_process\"}") == "0");
   for (const auto reason : starling::messages::refusal_names) {
     CAPTURE(reason);
@@ -200,4 +203,21 @@ TEST_CASE("a name resolves to the address it stands for") {
   ::freeaddrinfo(list);
   CHECK(swarm_metrics::listen("localhost:0"));
   CHECK(why_not("no.such.host.invalid:0").find("no.such.host.invalid") != std::string::npos);
+}
+
+TEST_CASE("the totals of sharded aggregation are shown as they stand") {
+  const auto metrics = anywhere();
+  starling::actors::run_counters totals;
+  totals.sharded_rounds = 2;
+  metrics->show_totals(totals);
+  totals.sharded_rounds = 5;
+  totals.shards_disputed = 1;
+  totals.shard_owners_replaced = 3;
+  totals.server_state_bytes = 64;
+  metrics->show_totals(totals);
+  const auto text = scrape(metrics->page().port());
+  CHECK(value_of(text, "starling_sharded_rounds_total") == "5");
+  CHECK(value_of(text, "starling_shards_disputed_total") == "1");
+  CHECK(value_of(text, "starling_shard_owners_replaced_total") == "3");
+  CHECK(value_of(text, "starling_server_state_bytes") == "64");
 }

@@ -41,6 +41,9 @@ class Descent(starling.NumPyClient):
     {"topology": {"kind": "star"}, "rounds": {"sample": 0.5}},
     {"topology": {"kind": "star"}, "server": {"kind": "momentum", "momentum": 0.1}},
     {"rounds": {"mode": "asynchronous"}}, {"rounds": {"mode": "semi_synchronous", "quorum": 0.7}},
+    {"exchange": {"shards": "on"}, "server": {"kind": "momentum", "momentum": 0.1}},
+    {"exchange": {"shards": True}, "aggregation": {"rule": "median", "byzantine": 1},
+     "adversaries": {"count": 1, "attack": "nan"}},
     {"rounds": {"patience": 3}}, {"coordination": {"mode": "vote"}},
     {"faults": {"crashes": [{"node": 1, "round": 3}]}, "rounds": {"quorum": 0.5}},
 ], ids=str)
@@ -120,6 +123,22 @@ def test_hosts_resume_with_the_state_of_their_members(tmp_path):
     for future in run_hosts(tmp_path, train):
         for name, array in future.result().arrays().items():
             np.testing.assert_array_equal(array, whole[name], name)
+
+
+def test_hosts_shard_the_updates_of_large_members(tmp_path):
+    size = 1 << 18  # 1 MiB
+
+    def train(name, swarm, keywords):
+        client = client_with(
+            get_parameters=lambda *_: {"w": np.zeros(size, np.float32)},
+            fit=lambda _, parameters, config: ({"w": parameters["w"] + "abc".index(name)}, 1, {}))
+        return swarm.train(client, rounds=2, **keywords)
+
+    for future in run_hosts(tmp_path, train, (1, 1, 1)):
+        result = future.result()
+        np.testing.assert_allclose(result.arrays()["w"], 2, rtol=1e-6)
+        # Two rounds of 4 / 3 models, where the full exchange sends 2.
+        assert sum(one["bytes"] for one in result.history) < 3.5 * 4 * size
 
 
 def test_the_first_hosts_start_from_reaches_the_others(tmp_path):
