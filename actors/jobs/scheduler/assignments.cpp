@@ -161,4 +161,11 @@ void lose(state& all, assignment_ref which) {
   store_assignment(all, which);
 }
 
+void retry(state& all, assignment_ref which, session& to) {
+  ++which.part.retries;
+  which.copy.record.state = assignment_state::revoked;
+  store_assignment(all, which);
+  assign(all, which.job, which.part, to);
+}
+
 }  // namespace starling::actors::scheduling

@@ -49,5 +49,7 @@ void close_assignment(state& all, assignment_ref which, assignment_state next);
 /// Closes it without blame. One that was never sent is removed.
 void revoke(state& all, assignment_ref which);
 void lose(state& all, assignment_ref which);
+/// Gives a lost assignment to another process with the same key.
+void retry(state& all, assignment_ref which, session& to);
 
 }  // namespace starling::actors::scheduling

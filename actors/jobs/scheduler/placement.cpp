@@ -34,6 +34,21 @@ session* least_loaded_for(const pool& from, const shard& part) {
   return nullptr;
 }
 
+/// The last resort for a shard that every key has had: a process other than the one that lost it.
+bool retry_with_same_key(state& all, open_job& job, shard& part) {
+  for (auto& copy : part.assignments) {
+    const auto& lost = copy.record;
+    if (lost.state != assignment_state::lost || !job.workers->keys.contains(lost.worker)) continue;
+    for (const auto& [rank, candidate] : job.workers->sessions) {
+      if (candidate->name.worker != lost.worker || candidate->name.instance == lost.instance)
+        continue;
+      retry(all, {job, part, copy}, *candidate);
+      return true;
+    }
+  }
+  return false;
+}
+
 bool is_unstarted(const assignment& copy) {
   return copy.holder != nullptr && copy.record.state != assignment_state::started;
 }
@@ -91,7 +106,7 @@ void place_shard(state& all, shard_key key) {
   auto& job = entry->second;
   auto& part = job.shards[key.shard];
   if (!part.record.verdict.empty()) return;
-  std::size_t losses = 0;
+  std::size_t losses = part.retries;
   std::size_t covered = 0;
   for (const auto& copy : part.assignments) {
     if (copy.record.state == assignment_state::lost) ++losses;
@@ -102,9 +117,11 @@ void place_shard(state& all, shard_key key) {
     return;
   }
   for (; covered < part.record.wanted; ++covered) {
-    auto* to = least_loaded_for(*job.workers, part);
-    if (to == nullptr) break;
-    assign(all, job, part, *to);
+    if (auto* to = least_loaded_for(*job.workers, part)) {
+      assign(all, job, part, *to);
+    } else if (!retry_with_same_key(all, job, part)) {
+      break;
+    }
   }
   // A worker that was taken for lost has come back or has answered.
   for (; covered > part.record.wanted; --covered) {

@@ -22,9 +22,9 @@ void add_if_capable(state& all, pool& to, session& joining) {
   joining.pools.push_back({&to});
   to.sessions.emplace(joining.rank, &joining);
   if (joining.idle) to.idle.emplace(joining.number, &joining);
+  all.shards_to_place.insert(to.unplaced.begin(), to.unplaced.end());
   if (++to.keys[joining.name.worker] > 1) return;
   review_jobs_at_threshold(all, to);
-  all.shards_to_place.insert(to.unplaced.begin(), to.unplaced.end());
   all.pools_to_split.insert(to.needs);
 }
 

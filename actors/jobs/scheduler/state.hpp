@@ -52,6 +52,7 @@ struct shard {
   shard_record record;
   std::vector<assignment> assignments{};  ///< At most one for each key; none once it is decided.
   std::uint32_t thefts = 0;               ///< From workers that had been sent it.
+  std::uint32_t retries = 0;  ///< Losses that are no longer among `assignments`. Not stored.
 };
 
 struct open_job {

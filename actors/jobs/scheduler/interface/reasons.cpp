@@ -63,7 +63,7 @@ std::string wait_cause(const job_wait& wait) {
     case job_wait_kind::disagreement:
       return "the results of a shard differ, and it needs another worker to decide";
     case job_wait_kind::shard_lost:
-      return "a worker was lost while it ran a shard, which now needs a worker with another key";
+      return "a worker was lost while it ran a shard, which now needs another worker";
   }
   return {};
 }

@@ -74,11 +74,9 @@ TEST_CASE_FIXTURE(scheduler_fixture,
                   "a shard that every worker has lost expires with that reason") {
   join("a/1");
   submit("job");
-  start("a/1");
-  close("a/1");
-  join("a/2");
+  step(job_event::result_rejected{workers.at("a/1").link, start("a/1")});
   pass(25h);
-  CHECK(store.finished.at("job").failure->message.ends_with("needs a worker with another key"));
+  CHECK(store.finished.at("job").failure->message.ends_with("needs another worker"));
 }
 
 TEST_CASE_FIXTURE(scheduler_fixture, "a job waits for ever if expiry is off") {

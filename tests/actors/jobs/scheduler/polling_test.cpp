@@ -81,8 +81,14 @@ TEST_CASE_FIXTURE(scheduler_fixture,
   CHECK(busy("a", "job"));
   pass(1min);
   CHECK(stored(assignment_state::lost) == 1);
-  CHECK_FALSE(busy("a/2", "job"));
-  CHECK(busy("a", "job"));
+  SUBCASE("unless another process with its key comes first, which starts it again") {
+    CHECK_FALSE(busy("a/2", "job"));
+    CHECK_FALSE(busy("a", "job"));
+    CHECK(poll("a/2")->order.id == id);
+  }
+  SUBCASE("and goes on with it") {
+    CHECK(busy("a", "job"));
+  }
   CHECK(stored(assignment_state::lost) == 0);
   CHECK(send_result("a", answer_for(id)) == event_outcome::accepted);
 }

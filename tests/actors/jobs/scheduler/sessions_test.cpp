@@ -31,19 +31,83 @@ TEST_CASE_FIXTURE(scheduler_fixture, "a shard that was not started moves at once
 }
 
 TEST_CASE_FIXTURE(scheduler_fixture,
-                  "a lost shard never goes back to its worker, whose late result still counts") {
+                  "a lost shard goes to another key first, and its late result still counts") {
   join("a/1");
   submit("job");
   const auto id = start("a/1");
   close("a/1");
-  pass(3s);
   join("a/2");
-  CHECK(holds("a/2") == 0);
-  CHECK(waits_for("job") == "shard_lost");
   join("b");
+  pass(3s);
+  CHECK(holds("a/2") == 0);
+  CHECK(holds("b") == 1);
   CHECK(send_result("a/1", answer_for(id)) == event_outcome::accepted);
   CHECK(send_result("b", answer_for(id)) == event_outcome::unused);
   CHECK(outcome("job") == "completed");
+}
+
+TEST_CASE_FIXTURE(scheduler_fixture,
+                  "without another key, a lost shard goes to another process with the same") {
+  join("a/1");
+  submit("job");
+  start("a/1");
+  close("a/1");
+  SUBCASE("that is already there") {
+    join("a/2");
+    pass(3s);
+  }
+  SUBCASE("that comes after a restart of the server") {
+    pass(3s);
+    restart();
+    join("a/2");
+  }
+  SUBCASE("after one that left without starting it") {
+    pass(3s);
+    join("a/3");
+    close("a/3");
+    join("a/2");
+  }
+  CHECK(finish("a/2") == event_outcome::accepted);
+  CHECK(outcome("job") == "completed");
+}
+
+TEST_CASE_FIXTURE(scheduler_fixture,
+                  "a shard never goes back to the process that has just lost it") {
+  join("a/1");
+  submit("job");
+  step(job_event::result_rejected{workers.at("a/1").link, start("a/1")});
+  CHECK(holds("a/1") == 0);
+  CHECK(waits_for("job") == "shard_lost");
+  join("a/2");
+  CHECK(holds("a/2") == 1);
+}
+
+TEST_CASE_FIXTURE(scheduler_fixture, "a key that retries a lost shard still has one vote") {
+  join("a/1");
+  join("b");
+  submit_redundant("job", 2);
+  const auto id = start("a/1");
+  close("a/1");
+  pass(3s);
+  join("a/2");
+  CHECK(finish("a/2") == event_outcome::accepted);
+  CHECK(send_result("a/1", answer_for(id)) == event_outcome::unused);
+  CHECK(outcome("job") == "open");
+  finish("b");
+  CHECK(outcome("job") == "completed");
+}
+
+TEST_CASE_FIXTURE(scheduler_fixture, "a shard that kills eight processes of one key is given up") {
+  submit("job");
+  for (int turn = 0; turn < 8; ++turn) {
+    CHECK(outcome("job") == "open");
+    const auto name = "a/" + std::to_string(turn);
+    join(name);
+    start(name);
+    close(name);
+    pass(3s);
+  }
+  CHECK(outcome("job") == "workers_lost");
 }
 
 TEST_CASE_FIXTURE(scheduler_fixture,
