@@ -96,6 +96,7 @@ void client_requests::handle(job_request::cancel request) {
     if (deletes) state_.store.jobs().erase(number);
   };
   const auto confirm = [this, id, report, reply = request.reply] {
+    if (state_.options.reports) state_.options.reports->take(id);
     state_.close_job(id);
     reply(std::move(*report));
   };
@@ -177,7 +178,21 @@ bool client_requests::is_awaited(const std::string& id) const {
   return first != waiters_.end() && first->first.first == id;
 }
 
+void client_requests::cache_report(const std::string& id) const {
+  if (!state_.options.reports) return;
+  try {
+    const auto queries = state_.store.queries();
+    auto row = queries.find(id);
+    // Reading large outputs that nobody has asked for would hold up other requests.
+    if (queries.output_bytes(job_number{row.number}) > report_cache::report_bytes_max) return;
+    state_.options.reports->add(queries.report(std::move(row)));
+  } catch (const job_error&) {
+    // It was deleted, or cannot be read. A request for it gets this error from the store.
+  }
+}
+
 void client_requests::job_closed(const std::string& id) {
+  if (!is_awaited(id)) return cache_report(id);
   for (auto one = waiters_.lower_bound({id, 0}); one != waiters_.end() && one->first.first == id;)
     answer((one++)->first);
 }

@@ -31,7 +31,7 @@ class client_requests {
   /// Does that if their batch is due.
   void schedule_due();
   [[nodiscard]] bool is_awaited(const std::string& id) const;
-  /// Answers those who wait for this job.
+  /// Answers those who wait for this job. If nobody does, its report goes to the cache.
   void job_closed(const std::string& id);
   /// Answers those who wait no longer than this.
   void answer_until(messages::time_point time);
@@ -49,6 +49,7 @@ class client_requests {
   [[nodiscard]] job_reason wait_reason(const std::string& id) const;
   [[nodiscard]] job_result<job_report> report_of(const std::string& id) const;
   void answer(const waiter_key& key);
+  void cache_report(const std::string& id) const;
 
   dispatcher_state& state_;
   std::uint64_t serial_ = 0;

@@ -118,21 +118,21 @@ void dispatcher::on(const peer_banned& banned) {
     state_.step(job_event::ban_changed{banned.peer, true});
 }
 
-void dispatcher::on(const message_received& message) {
-  auto decoded = messages::decode_worker_message(message.payload);
-  if (!decoded) {
+void dispatcher::handle(checked_message message, messages::time_point now) {
+  state_.now = now;
+  if (auto* status = std::get_if<messages::worker_status>(&message.content)) {
+    on_status(message, std::move(*status));
+  } else if (auto* results = std::get_if<std::vector<checked_result>>(&message.content)) {
+    for (auto& result : *results)
+      results_.receive(message.session, message.peer, std::move(result));
+  } else {
     ++state_.counters.frames_rejected["malformed"];
     state_.commands.emplace_back(disconnect_session{
         message.session, "the job server cannot read a message", close_reason::protocol_error});
-  } else if (auto* status = std::get_if<messages::worker_status>(&*decoded)) {
-    on_status(message, std::move(*status));
-  } else {
-    for (const auto& result : std::get<messages::shard_results>(*decoded).results)
-      results_.receive(message.session, message.peer, result);
   }
 }
 
-void dispatcher::on_status(const message_received& message, messages::worker_status status) {
+void dispatcher::on_status(const checked_message& message, messages::worker_status status) {
   const auto disconnect = [&](const char* detail, close_reason reason) {
     ++state_.counters.frames_rejected[std::string(to_string(reason))];
     state_.commands.emplace_back(disconnect_session{message.session, detail, reason});
@@ -227,7 +227,11 @@ void dispatcher::send(worker_orders orders) {
 
 void dispatcher::maintain() {
   constexpr std::chrono::milliseconds pause_between_sweeps{20};
-  const bool has_more = state_.store.maintain(state_.wall_ms());
+  const auto now = state_.wall_ms();
+  // This covers every job that the store is about to delete.
+  if (const auto& reports = state_.options.reports)
+    reports->remove_created_by(now - state_.options.store.keep.count());
+  const bool has_more = state_.store.maintain(now);
   maintenance_due_ = state_.now + (has_more ? pause_between_sweeps : maintenance_interval);
   pollers_.forget_silent();
 }

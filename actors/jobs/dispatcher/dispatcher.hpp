@@ -27,6 +27,8 @@ class dispatcher {
 
   void handle(dispatcher_request request, messages::time_point now);
   void handle(const peer_event& event, messages::time_point now);
+  /// In place of a `message_received` that has been through `check_message` on another thread.
+  void handle(checked_message message, messages::time_point now);
   /// Does all that is due, and returns the commands for the peer.
   [[nodiscard]] std::vector<peer_command> flush(messages::time_point now);
   /// When to call `flush` if nothing else happens.
@@ -47,13 +49,13 @@ class dispatcher {
   void on(const peer_left& left);
   void on(const peer_rejected& rejected);
   void on(const peer_banned& banned);
-  void on(const message_received& message);
+  void on(const message_received& message) { handle(check_message(message), state_.now); }
   void on(const publication_received& /*publication*/) {}
   void on(const content_wanted& wanted);
   void on(const content_arrived& arrived) { results_.handle(arrived); }
   void on(const content_failed& failed) { results_.handle(failed); }
   void on(const peer_warning& warning) { state_.log("warning: " + warning.text); }
-  void on_status(const message_received& message, messages::worker_status status);
+  void on_status(const checked_message& message, messages::worker_status status);
 
   void carry_out_effects();
   void send(worker_orders orders);

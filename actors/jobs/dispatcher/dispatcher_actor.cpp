@@ -1,6 +1,7 @@
 #include "actors/jobs/dispatcher/dispatcher_actor.hpp"
 
 #include <exception>
+#include <semaphore>
 #include <set>
 
 #include <caf/actor_system.hpp>
@@ -16,54 +17,103 @@ struct flush_dispatcher {
   std::optional<messages::time_point> timer;
 };
 
+/// An event of the peer that has passed the verifier. All do, so that they keep their order.
+struct verified_event {
+  std::variant<peer_event, checked_message> event;
+};
+
 }  // namespace starling::actors
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::flush_dispatcher)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::verified_event)
 
 namespace starling::actors {
 
 namespace {
 
 using whole_dispatcher_handle =
-    dispatcher_handle::extend<caf::reacts_to<from_peer>, caf::reacts_to<flush_dispatcher>>;
+    dispatcher_handle::extend<caf::reacts_to<from_peer>, caf::reacts_to<verified_event>,
+                              caf::reacts_to<flush_dispatcher>>;
+
+/// When the verifier is this far behind, the dispatcher waits for it. So does the peer, which
+/// shares the dispatcher's thread, and the links then stop reading.
+constexpr std::ptrdiff_t unverified_events_max = 64;
+using verifier_slots = std::counting_semaphore<unverified_events_max>;
+
+/// All that was accepted is in the store. A process that went on without its dispatcher would
+/// answer nobody, and keep other servers from taking over.
+caf::error terminate_on_bug(std::exception_ptr& bug) {
+  try {
+    std::rethrow_exception(bug);
+  } catch (...) {
+    std::terminate();  // It prints the exception.
+  }
+}
+
+/// Signatures are a third of the dispatcher's work, and clients should not wait behind them.
+peer_application_handle::behavior_type verifier_behavior(
+    peer_application_handle::pointer self, const whole_dispatcher_handle& owner,
+    const std::shared_ptr<verifier_slots>& slots) {
+  self->set_exception_handler(terminate_on_bug);
+  return {[self, owner, slots](from_peer& message) {
+    if (const auto* received = std::get_if<message_received>(&message.event)) {
+      self->send(owner, verified_event{check_message(*received)});
+    } else {
+      self->send(owner, verified_event{std::move(message.event)});
+    }
+    slots->release();
+  }};
+}
 
 class dispatcher_actor : public whole_dispatcher_handle::base {
  public:
-  dispatcher_actor(caf::actor_config& config, peer_handle peer, std::shared_ptr<dispatcher> core)
-      : whole_dispatcher_handle::base(config), peer_(std::move(peer)), core_(std::move(core)) {}
+  dispatcher_actor(caf::actor_config& config, peer_handle peer, std::shared_ptr<dispatcher> core,
+                   bool verifier_thread)
+      : whole_dispatcher_handle::base(config), peer_(std::move(peer)), core_(std::move(core)) {
+    if (verifier_thread) slots_ = std::make_shared<verifier_slots>(unverified_events_max);
+  }
 
   behavior_type make_behavior() override {
     set_exit_handler([this](const caf::exit_msg& exit) {
       core_->close(clock().now());
       quit(exit.reason);
     });
-    // All that was accepted is in the store. A process that went on without its dispatcher would
-    // answer nobody, and keep other servers from taking over.
-    set_exception_handler([](std::exception_ptr& bug) -> caf::error {
-      try {
-        std::rethrow_exception(bug);
-      } catch (...) {
-        std::terminate();  // It prints the exception.
-      }
-    });
+    set_exception_handler(terminate_on_bug);
+    if (slots_) {
+      verifier_ =
+          system().spawn<caf::detached>(verifier_behavior, whole_dispatcher_handle(this), slots_);
+    }
     flush_soon();
     return {[this](to_dispatcher& message) {
               core_->handle(std::move(message.request), clock().now());
               flush_soon();
             },
-            [this](const from_peer& message) {
-              core_->handle(message.event, clock().now());
+            [this](from_peer& message) { receive(std::move(message)); },
+            [this](verified_event& message) {
+              std::visit([this](auto& event) { core_->handle(std::move(event), clock().now()); },
+                         message.event);
               flush_soon();
             },
             [this](const flush_dispatcher& message) { flush(message.timer); }};
   }
 
   void on_exit() override {
+    if (verifier_) caf::anon_send_exit(verifier_, caf::exit_reason::user_shutdown);
+    verifier_ = nullptr;
     core_.reset();
     peer_ = nullptr;
   }
 
  private:
+  void receive(from_peer message) {
+    if (verifier_) {
+      slots_->acquire();
+      return send(verifier_, std::move(message));
+    }
+    core_->handle(message.event, clock().now());
+    flush_soon();
+  }
+
   void flush_soon() {
     if (!std::exchange(flush_is_queued_, true)) send(this, flush_dispatcher{});
   }
@@ -85,6 +135,8 @@ class dispatcher_actor : public whole_dispatcher_handle::base {
 
   peer_handle peer_;
   std::shared_ptr<dispatcher> core_;
+  peer_application_handle verifier_;       ///< Only with `verifier_thread`.
+  std::shared_ptr<verifier_slots> slots_;  ///< Likewise.
   bool flush_is_queued_ = false;
   std::set<messages::time_point> timers_;
 };
@@ -98,8 +150,10 @@ dispatcher_handle spawn_dispatcher(caf::actor_system& system, const peer_handle&
       return std::chrono::floor<std::chrono::microseconds>(std::chrono::system_clock::now());
     };
   }
+  const bool verifier_thread = options.verifier_thread;
   const whole_dispatcher_handle spawned = system.spawn<dispatcher_actor>(
-      peer, std::make_shared<dispatcher>(std::move(options), system.clock().now()));
+      peer, std::make_shared<dispatcher>(std::move(options), system.clock().now()),
+      verifier_thread);
   caf::anon_send(peer, set_application{spawned});
   return spawned;
 }

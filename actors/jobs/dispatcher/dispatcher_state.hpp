@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -9,6 +10,7 @@
 
 #include "actors/jobs/dispatcher/job_requests.hpp"
 #include "actors/jobs/dispatcher/open_jobs.hpp"
+#include "actors/jobs/store/cache/report_cache_driver.hpp"
 #include "actors/jobs/store/commit_queue.hpp"
 #include "actors/peer/interface/peer_commands.hpp"
 #include "actors/peer/interface/peer_ticket.hpp"
@@ -33,6 +35,10 @@ struct dispatcher_options {
   std::function<void(const std::string&)> log{};
   /// Hears why new jobs are rejected, and nothing once they are accepted again.
   std::function<void(const std::optional<job_error>&)> on_problem{};
+  /// If set, it is given the reports of jobs that finish while no request waits for them.
+  std::shared_ptr<report_cache> reports{};
+  /// Verifies receipts on a thread of its own. Not for virtual time.
+  bool verifier_thread = false;
 };
 
 /// What the parts of a dispatcher share.

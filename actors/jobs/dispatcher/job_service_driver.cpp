@@ -62,6 +62,7 @@ struct job_service::parts {
 
   const std::shared_ptr<const messages::identity> identity;
   const std::string id;
+  const std::shared_ptr<report_cache> reports = std::make_shared<report_cache>();
 
   mutable std::mutex mutex;  ///< Of the next two members, and of `dispatcher` while it is set.
   std::optional<job_error> problem;
@@ -109,10 +110,13 @@ dispatcher_options job_service::parts::options_for_dispatcher(const job_service_
           .scheduler = {.expire_after = options.expire, .forget_after = options.keep},
           .entropy = fresh_entropy(),
           .log = options.log,
-          .on_problem = [this](const std::optional<job_error>& latest) {
-            const std::scoped_lock lock(mutex);
-            problem = latest;
-          }};
+          .on_problem =
+              [this](const std::optional<job_error>& latest) {
+                const std::scoped_lock lock(mutex);
+                problem = latest;
+              },
+          .reports = reports,
+          .verifier_thread = true};
 }
 
 void job_service::parts::on_bans(const banned_peers& all) {
@@ -138,6 +142,7 @@ void job_service::submit(job what, job_reply<std::string> reply) {
 }
 
 void job_service::status(std::string id, messages::duration wait, job_reply<job_report> reply) {
+  if (auto cached = parts_->reports->take(id)) return reply(*std::move(cached));
   parts_->post(job_request::status{std::move(id), wait, std::move(reply)});
 }
 

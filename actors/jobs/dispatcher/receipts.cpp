@@ -63,6 +63,14 @@ bool is_content_hash(const json_value& value) {
   return text.size() == digits && text.find_first_not_of("0123456789abcdef") == std::string::npos;
 }
 
+messages::result<signed_answer, job_fault> answer_or_fault(const messages::shard_result& result) {
+  try {
+    return verified_result(result);
+  } catch (const job_error& error) {
+    return messages::failure{error.fault};
+  }
+}
+
 }  // namespace
 
 signed_answer verified_result(const messages::shard_result& result) {
@@ -86,6 +94,21 @@ signed_answer verified_result(const json_value& receipt, std::string output) {
     throw wrong_receipt();
   answer.output = std::move(output);
   return {peer_id_from(receipt_text(statement, "signer")), std::move(answer)};
+}
+
+checked_message check_message(const message_received& message) {
+  checked_message checked{message.session, message.peer};
+  auto decoded = messages::decode_worker_message(message.payload);
+  if (!decoded) return checked;
+  if (auto* status = std::get_if<messages::worker_status>(&*decoded)) {
+    checked.content = std::move(*status);
+    return checked;
+  }
+  std::vector<checked_result> results;
+  for (const auto& result : std::get<messages::shard_results>(*decoded).results)
+    results.push_back({result.id, result.output, answer_or_fault(result)});
+  checked.content = std::move(results);
+  return checked;
 }
 
 std::vector<std::string> files_in_output(const std::string& output) {

@@ -1,10 +1,14 @@
 #pragma once
 
 #include <string>
+#include <variant>
 #include <vector>
 
+#include "actors/jobs/format/job_error.hpp"
 #include "actors/jobs/format/json_text.hpp"
 #include "actors/jobs/scheduler/interface/events.hpp"
+#include "actors/peer/interface/peer_events.hpp"
+#include "messages/types/result.hpp"
 
 namespace starling::actors {
 
@@ -20,6 +24,25 @@ struct signed_answer {
 signed_answer verified_result(const messages::shard_result& result);
 /// The same for the signed document that a polling worker sends.
 signed_answer verified_result(const json_value& receipt, std::string output);
+
+/// A result in a worker's message, and what `verified_result` says of it.
+struct checked_result {
+  messages::shard_id id;
+  messages::shard_data output;
+  messages::result<signed_answer, job_fault> verified;
+};
+
+/// A worker's message, decoded and with its receipts verified.
+struct checked_message {
+  struct malformed {};
+
+  session_id session;
+  messages::peer_id peer;
+  std::variant<malformed, messages::worker_status, std::vector<checked_result>> content{};
+};
+
+/// The part of handling a message that needs no state, so any thread can do it. Does not throw.
+checked_message check_message(const message_received& message);
 
 /// The hashes in the output of a command, which is a JSON object of file names and hashes.
 ///

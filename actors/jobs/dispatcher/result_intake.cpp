@@ -2,8 +2,6 @@
 
 #include <memory>
 
-#include "actors/jobs/dispatcher/receipts.hpp"
-
 namespace starling::actors {
 
 namespace {
@@ -15,24 +13,22 @@ std::string_view text_of_content(const messages::shared_bytes& content) {
 }  // namespace
 
 void result_intake::receive(session_id session, const messages::peer_id& worker,
-                            const messages::shard_result& result) {
+                            checked_result result) {
   const result_key key{result.id, worker};
   if (const auto known = pending_.find(key); known != pending_.end()) {
     known->second.session = session;
     return;
   }
   if (state_.commits.bytes() > uncommitted_bytes_max) return;
-  try {
-    auto verified = verified_result(result);
-    if (verified.signer != worker) return reject(session, result.id, "wrong_signer");
-    pending_.emplace(key, pending_result{session, std::move(verified.answer), result.output.size,
-                                         result.output.is_inline()});
-  } catch (const job_error& error) {
+  if (!result.verified) {
     // The session proves who sent it. Whose key the receipt names does not matter.
-    if (error.fault == job_fault::bad_signature)
+    if (result.verified.error() == job_fault::bad_signature)
       state_.commands.emplace_back(ban_peer{worker, "it sent a receipt with a bad signature"});
-    return reject(session, result.id, to_string(error.fault));
+    return reject(session, result.id, to_string(result.verified.error()));
   }
+  if (result.verified->signer != worker) return reject(session, result.id, "wrong_signer");
+  pending_.emplace(key, pending_result{session, std::move(result.verified->answer),
+                                       result.output.size, result.output.is_inline()});
   advance(key);
 }
 

@@ -7,10 +7,11 @@
 #include <vector>
 
 #include "actors/jobs/dispatcher/dispatcher_state.hpp"
+#include "actors/jobs/dispatcher/receipts.hpp"
 
 namespace starling::actors {
 
-/// Takes the results of connected workers: it verifies each receipt, fetches an output that is not
+/// Takes the results of connected workers: it rejects wrong receipts, fetches an output that is not
 /// inline, stores the files of a command, and only then gives the result to the scheduler.
 class result_intake {
  public:
@@ -19,8 +20,7 @@ class result_intake {
 
   explicit result_intake(dispatcher_state& state) : state_(state) {}
 
-  void receive(session_id session, const messages::peer_id& worker,
-               const messages::shard_result& result);
+  void receive(session_id session, const messages::peer_id& worker, checked_result result);
   void handle(const content_arrived& arrived);
   void handle(const content_failed& failed);
   /// Stops fetching for this job.

@@ -108,16 +108,13 @@ std::int64_t database::changed_rows() const {
   return sqlite3_changes(connection_.get());
 }
 
-std::int64_t database::total_changes() const {
-  return sqlite3_total_changes64(connection_.get());
-}
-
 void database::script(const std::string& sql) {
   check_sqlite(connection_.get(),
                sqlite3_exec(connection_.get(), sql.c_str(), nullptr, nullptr, nullptr));
 }
 
 void database::transaction(const std::function<void()>& work) {
+  log_->pages = 0;
   execute("BEGIN IMMEDIATE");
   try {
     work();
@@ -144,16 +141,28 @@ std::string database::read_blob(const char* table, const char* column, std::int6
   return bytes;
 }
 
-void database::limit_log(std::uint64_t bytes_max) {
-  const auto page_bytes = static_cast<std::uint64_t>(number("PRAGMA page_size"));
-  sqlite3_wal_autocheckpoint(connection_.get(), static_cast<int>(bytes_max / page_bytes));
-  // A log that is a little longer than the limit keeps its blocks, and is overwritten in place.
-  script("PRAGMA journal_size_limit = " + std::to_string(bytes_max + bytes_max / 4));
+void database::watch_log(std::uint64_t usual_bytes) {
+  log_->page_bytes = static_cast<std::uint64_t>(number("PRAGMA page_size"));
+  const auto after_commit = [](void* state, sqlite3*, const char*, int pages) {
+    static_cast<log_size*>(state)->pages = static_cast<std::uint64_t>(pages);
+    return SQLITE_OK;
+  };
+  sqlite3_wal_hook(connection_.get(), after_commit, log_.get());
+  // A log that is a little longer keeps its blocks, and is overwritten in place.
+  script("PRAGMA journal_size_limit = " + std::to_string(usual_bytes + usual_bytes / 4));
 }
 
 void database::checkpoint() {
   sqlite3_wal_checkpoint_v2(connection_.get(), nullptr, SQLITE_CHECKPOINT_PASSIVE, nullptr,
                             nullptr);
+}
+
+void database::sync_file() {
+  // Closing a descriptor of our own would release SQLite's locks on the file.
+  sqlite3_file* file = nullptr;
+  sqlite3_file_control(connection_.get(), "main", SQLITE_FCNTL_FILE_POINTER, &file);
+  // An error shows again in the next checkpoint that folds the whole log.
+  if (file != nullptr && file->pMethods != nullptr) file->pMethods->xSync(file, SQLITE_SYNC_NORMAL);
 }
 
 void database::truncate_log() {

@@ -123,23 +123,34 @@ class database {
   void script(const std::string& sql);
   /// Commits all that `work` does, or nothing if anything throws.
   void transaction(const std::function<void()>& work);
-  /// Rows that this connection has changed since it was opened.
-  [[nodiscard]] std::int64_t total_changes() const;
   /// Reads a part of a blob without loading the rest.
   std::string read_blob(const char* table, const char* column, std::int64_t row_id,
                         std::uint64_t first, std::uint64_t size);
 
-  /// Makes a commit fold the log into the file once the log has this size.
-  void limit_log(std::uint64_t bytes_max);
+  /// Ends SQLite's automatic checkpoints: the caller folds the log, going by `log_bytes`. When the
+  /// log starts over, its file shrinks to about the usual size.
+  void watch_log(std::uint64_t usual_bytes);
+  /// The length of a watched log after the last transaction; 0 if that has written nothing.
+  [[nodiscard]] std::uint64_t log_bytes() const { return log_->pages * log_->page_bytes; }
   /// Folds as much of the log into the file as readers and the disk allow. Does not throw.
   void checkpoint();
-  /// Also gives the log's space back to the file system, if all of it was folded in.
+  /// Waits until what was folded is on the disk. A checkpoint does so only if it folds the whole
+  /// log. Does not throw.
+  void sync_file();
+  /// A checkpoint that also gives the log's space back, if all of it was folded in.
   void truncate_log();
 
  private:
+  struct log_size {
+    std::uint64_t page_bytes = 0;
+    std::uint64_t pages = 0;
+  };
+
   sqlite3_stmt* prepare(const char* sql);
   [[nodiscard]] std::int64_t changed_rows() const;
 
+  /// SQLite holds its address, which must survive a move.
+  std::unique_ptr<log_size> log_ = std::make_unique<log_size>();
   std::unique_ptr<sqlite3, int (*)(sqlite3*)> connection_;
   std::map<const char*, std::unique_ptr<sqlite3_stmt, int (*)(sqlite3_stmt*)>> prepared_;
 };

@@ -82,6 +82,11 @@ job_report job_queries::report(job_row job) const {
   return made;
 }
 
+std::uint64_t job_queries::output_bytes(job_number job) const {
+  return static_cast<std::uint64_t>(
+      sql_.number("SELECT sum(length(output)) FROM assignments WHERE job = ?", job.value));
+}
+
 std::string job_queries::task(job_number job) const {
   return sql_.row<std::string>("SELECT task FROM jobs WHERE number = ?", job.value).value_or("");
 }

@@ -26,6 +26,8 @@ class job_queries {
   /// Throws: job_error (not_found, ambiguous).
   [[nodiscard]] job_row find(const std::string& id) const;
   [[nodiscard]] job_report report(job_row job) const;
+  /// Of all results of the job. It does not read them.
+  [[nodiscard]] std::uint64_t output_bytes(job_number job) const;
   /// Empty if the job is not stored.
   [[nodiscard]] std::string task(job_number job) const;
   /// Whether the job is stored and has not finished.

@@ -18,8 +18,16 @@ constexpr std::int64_t log_bytes_per_deletion = 16 << 10;
 /// One call of `maintain` deletes at most this many jobs, so that requests are not held up.
 constexpr std::int64_t swept_jobs_max = 1024;
 
-/// More than small writes can add between two calls of `maintain`.
+/// More than small writes and an overlong log can add between two calls of `maintain`.
 constexpr std::uint64_t ample_room_bytes = 512 << 20;
+
+/// With ample room, the log starts over at about this length. That holds up one commit for three
+/// syncs, however little is left to fold, so it must be rare.
+constexpr std::uint64_t long_log_bytes = 128 << 20;
+/// The disk is slower than the writes, and commits wait for it.
+constexpr std::uint64_t overlong_log_bytes = 256 << 20;
+/// Calls of `maintain` for which the file of a log that was long keeps its size.
+constexpr unsigned long_log_rounds = 5;
 
 job_error disk_is_full() {
   return {job_fault::store_full, "the disk of the job store is full"};
@@ -53,7 +61,7 @@ job_store::job_store(const job_store_options& options) try
       jobs_(sql_, content_, options.open_jobs_max),
       page_bytes_(sql_.number("PRAGMA page_size")) {
   if (!disk_) return;
-  sql_.limit_log(static_cast<std::uint64_t>(disk_->log_limit()));
+  sql_.watch_log(static_cast<std::uint64_t>(disk_->log_limit()));
   log_sync_ = std::make_unique<log_sync>(options.file);
   log_sync_->committed();  // A server that was killed may have left commits unsynced.
   check_health();
@@ -73,7 +81,6 @@ void job_store::write(write_kind kind, std::uint64_t bytes, const std::function<
 }
 
 void job_store::commit(write_kind kind, const std::function<void()>& work) {
-  const auto changes_before = sql_.total_changes();
   try {
     sql_.transaction(work);
   } catch (const job_error& error) {
@@ -85,7 +92,29 @@ void job_store::commit(write_kind kind, const std::function<void()>& work) {
     sql_.transaction(work);
   }
   if (problem_ && problem_->fault == job_fault::busy) problem_.reset();
-  if (log_sync_ && sql_.total_changes() != changes_before) log_sync_->committed();
+  if (!disk_ || sql_.log_bytes() == 0) return;
+  log_sync_->committed();
+  fold_log_if_due(static_cast<std::uint64_t>(disk_->log_limit()));
+}
+
+void job_store::fold_log_if_due(std::uint64_t usual_bytes) {
+  const auto bytes = sql_.log_bytes();
+  const bool may_be_long = has_ample_room_ && bytes > usual_bytes;
+  // Shrinking its file whenever the log starts over would take longer than folding it.
+  if (may_be_long && std::exchange(long_log_rounds_left_, long_log_rounds) == 0)
+    sql_.watch_log(overlong_log_bytes);
+  if (may_be_long && bytes >= long_log_bytes && bytes < overlong_log_bytes) {
+    if (log_sync_->catch_up()) sql_.checkpoint();
+    return;
+  }
+  log_sync_->stop_catching_up();
+  if (bytes >= (has_ample_room_ ? overlong_log_bytes : usual_bytes)) sql_.checkpoint();
+}
+
+void job_store::shrink_long_log() {
+  if (!disk_ || long_log_rounds_left_ == 0 || --long_log_rounds_left_ > 0) return;
+  sql_.watch_log(static_cast<std::uint64_t>(disk_->log_limit()));
+  sql_.truncate_log();
 }
 
 std::string job_store::read_content(const std::string& hash) {
@@ -103,6 +132,7 @@ bool job_store::maintain(std::int64_t now) {
     read_since_maintenance_.clear();
     // Some free pages stay, for the jobs that come next.
     shrink(sql_.number("PRAGMA page_count") / 4);
+    shrink_long_log();
     check_health();
     return has_more;
   } catch (const job_error& error) {
@@ -129,7 +159,7 @@ void job_store::check_health() {
     if (!make_room(write_kind::admission, small_job_bytes)) throw disk_is_full();
     if (disk_->reserve_held() == 0) {
       disk_->hold_reserve();
-      sql_.limit_log(static_cast<std::uint64_t>(disk_->log_limit()));
+      sql_.watch_log(static_cast<std::uint64_t>(disk_->log_limit()));
     }
     if (const int error = log_sync_->error(); error != 0) {
       throw job_error(error == ENOSPC ? job_fault::store_full : job_fault::failed,
@@ -171,7 +201,6 @@ void job_store::shrink(std::int64_t free_pages_max) {
   const auto step = "PRAGMA incremental_vacuum(" + std::to_string(batch) + ')';
   for (auto free_pages = sql_.number("PRAGMA freelist_count"); free_pages > free_pages_max;) {
     commit(write_kind::deletion, [&] { sql_.script(step); });
-    if (log_sync_) log_sync_->committed();
     // A copy that another program has made may not allow it.
     const auto before = std::exchange(free_pages, sql_.number("PRAGMA freelist_count"));
     if (free_pages >= before) return;
@@ -186,7 +215,7 @@ void job_store::compact() {
 
 bool job_store::release_reserve() {
   if (!disk_ || !disk_->release_reserve()) return false;
-  sql_.limit_log(static_cast<std::uint64_t>(disk_->log_limit()));
+  sql_.watch_log(static_cast<std::uint64_t>(disk_->log_limit()));
   return true;
 }
 

@@ -59,6 +59,9 @@ class job_store {
 
  private:
   void commit(write_kind kind, const std::function<void()>& work);
+  /// After a commit. `usual_bytes` is the limit of the log unless there is ample room.
+  void fold_log_if_due(std::uint64_t usual_bytes);
+  void shrink_long_log();
   bool sweep(std::int64_t now);
   void check_health();
   /// Bytes that the disk lacks for this write.
@@ -77,6 +80,7 @@ class job_store {
   job_table jobs_;
   std::int64_t page_bytes_;
   std::unique_ptr<log_sync> log_sync_;
+  unsigned long_log_rounds_left_ = 0;
   std::set<std::string> read_since_maintenance_;
   std::optional<job_error> problem_;
   bool has_ample_room_ =

@@ -4,8 +4,6 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <condition_variable>
-#include <mutex>
 #include <utility>
 
 namespace starling::actors {
@@ -15,20 +13,48 @@ log_sync::log_sync(const std::filesystem::path& file)
       connection_(file),
       thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
+bool log_sync::catch_up() {
+  const std::scoped_lock lock(mutex_);
+  const auto before = folding_;
+  folding_ = before == folding::caught_up ? folding::at_leisure : folding::catching_up;
+  if (before == folding::at_leisure) changed_.notify_one();
+  return before == folding::caught_up;
+}
+
+void log_sync::stop_catching_up() {
+  const std::scoped_lock lock(mutex_);
+  folding_ = folding::at_leisure;
+}
+
+bool log_sync::is_catching_up() {
+  const std::scoped_lock lock(mutex_);
+  return folding_ == folding::catching_up;
+}
+
 void log_sync::run(const std::stop_token& stop) {
-  std::mutex mutex;
-  std::condition_variable_any stopped;
-  std::unique_lock lock(mutex);
   bool unfolded = false;
   for (unsigned round = 1; !stop.stop_requested(); ++round) {
-    stopped.wait_for(lock, stop, interval, [] { return false; });
+    std::unique_lock lock(mutex_);
+    const bool is_behind = changed_.wait_for(lock, stop, interval,
+                                             [this] { return folding_ == folding::catching_up; });
+    lock.unlock();
     if (unsynced_.exchange(false) || error_ != 0) {
       sync();
       unfolded = true;
     }
-    if (round % rounds_per_checkpoint == 0 && std::exchange(unfolded, false))
-      connection_.checkpoint();
+    if (is_behind) {
+      for (unsigned i = 0; i < checkpoints_to_catch_up && is_catching_up(); ++i) fold();
+      lock.lock();
+      if (folding_ == folding::catching_up) folding_ = folding::caught_up;
+    } else if (round % rounds_per_checkpoint == 0 && std::exchange(unfolded, false)) {
+      fold();
+    }
   }
+}
+
+void log_sync::fold() {
+  connection_.checkpoint();
+  connection_.sync_file();
 }
 
 void log_sync::sync() {

@@ -116,6 +116,18 @@ class SmallDisk(standing.Standing):
 
 
 class Sync(standing.Standing):
+    def test_a_long_log_shrinks_after_the_writes(self):
+        api = self.serve()
+        content = bytes(24 << 20)
+        name = api("POST", "content", content)["hash"]
+
+        def has_shrunk():
+            api.submit(dataset=[2])
+            return (self.folder / "runs/serve/jobs.sqlite-wal").stat().st_size < 22 << 20
+
+        until(has_shrunk)
+        self.assertTrue(api("GET", f"content/{name}") == content)
+
     def test_each_accepted_job_is_synced_beside_a_reader_of_an_older_state(self):
         if not shutil.which("strace"):
             self.skipTest("strace is not installed")

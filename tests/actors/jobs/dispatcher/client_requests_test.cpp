@@ -111,3 +111,28 @@ TEST_CASE_FIXTURE(dispatcher_on_virtual_time,
   CHECK(status(last)["status"] == "partial");
   CHECK(shard_of(1).id.job == last);
 }
+
+TEST_CASE("the cache has the report of a finished job only while the store has the job") {
+  const auto cache = std::make_shared<report_cache>();
+  dispatcher_on_virtual_time server({.store = {.keep = 5s}, .reports = cache});
+  server.report(1);
+  const auto id = server.submit();
+  server.answer(1, result_for(server.shard_of(1), sum_output(5), 1));
+  CHECK_FALSE(cache->take(id));  // The result is not committed yet.
+  server.pass(commit_queue::delay_max);
+
+  SUBCASE("it equals the stored one") {
+    const auto cached = cache->take(id).value_or(job_report{});
+    CHECK(cached.status() == job_phase::completed);
+    CHECK(job_status_text(cached) == as_text(server.status(id)));
+  }
+  SUBCASE("it is deleted by a prefix of its id") {
+    CHECK(server.ask<job_request::cancel, job_report>(id.substr(0, 4)).outcome() == "ok");
+    CHECK_FALSE(cache->take(id));
+  }
+  SUBCASE("it is swept") {
+    server.pass(7s);
+    CHECK_FALSE(cache->take(id));
+    CHECK(server.ask<job_request::status, job_report>(id, 0s).outcome() == "not_found");
+  }
+}
