@@ -130,19 +130,29 @@ void http_connection::reserve_body(std::size_t bytes) {
 void http_connection::run(task work, void (http_connection::*step)(http_response)) {
   in_handler_ = true;
   woken_ = false;
-  auto& context = route_->pool.threads > 0 ? *pool_ : server_.io->context;
-  asio::post(context, [this, self = shared_from_this(), work = std::move(work), step]() mutable {
-    http_response result;
+  const auto attempt = [this](const task& handler) {
     try {
-      result = work();
+      return handler();
     } catch (const std::exception& error) {
-      result = server_.service.reject(error);
+      return server_.service.reject(error);
     }
+  };
+  const auto post_step = [this, step](std::shared_ptr<http_connection> self, http_response result) {
     asio::post(server_.io->context,
                [self = std::move(self), step, result = std::move(result)]() mutable {
                  (*self.*step)(std::move(result));
                });
-  });
+  };
+  if (route_->pool.threads > 0) {
+    asio::post(*pool_, [=, self = shared_from_this(), work = std::move(work)]() mutable {
+      post_step(std::move(self), attempt(work));
+    });
+    return;
+  }
+  auto result = attempt(work);
+  // An upgrade takes the stream away, so the read that has led here must return first.
+  if (result.upgrade) return post_step(shared_from_this(), std::move(result));
+  (this->*step)(std::move(result));
 }
 
 void http_connection::respond(http_response response) {

@@ -168,3 +168,30 @@ TEST_CASE("a client gives up when no response comes in time") {
   CHECK_THROWS_WITH_AS(client.send({"GET", "/"}), "the other side takes too long",
                        connection_error);
 }
+
+TEST_CASE("a client waits longer for the response to a large upload") {
+  std::promise<void> uploaded;
+  std::promise<void> release;
+  const auto hold = [&, released = release.get_future().share()](const http_request& request,
+                                                                 const auto&) {
+    if (!request.body.empty()) uploaded.set_value();
+    released.wait();
+    return http_response{200, "late"};
+  };
+  const test_server site(
+      {{"POST", "/hold", hold, http_guard::access::anybody, http_body_bytes_max}});
+  const auto post = [&](std::size_t bytes) -> std::string {
+    try {
+      http_client client(site.url, {}, {.timeout = 1s});
+      return client.send({"POST", "/hold", {}, std::string(bytes, 'a')}).body;
+    } catch (const connection_error& error) {
+      return error.what();
+    }
+  };
+  auto large = std::async(std::launch::async, post, 8 << 20);
+  // The small request starts later and gives up, while the large one still waits.
+  CHECK(uploaded.get_future().wait_for(60s) == std::future_status::ready);
+  CHECK(post(0) == "the other side takes too long");
+  release.set_value();
+  CHECK(large.get() == "late");
+}
