@@ -199,6 +199,7 @@ starling_library(actors
     host/exchange_driver.cpp
     host/notice_actor.cpp
     host/reception_actor.cpp
+    host/caf/batched_tls_driver.cpp
     host/caf/caf_port_driver.cpp
     host/caf/scribe_driver.cpp
     host/caf/tls_files_driver.cpp

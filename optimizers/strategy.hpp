@@ -19,6 +19,10 @@ struct proposal {
   messages::sample_count samples;  ///< Examples the node owns; weighs the proposal in a mean.
   double score = 0;                ///< Training loss or objective value, lower is better.
   bool withheld = false;           ///< The node tells nobody this round.
+  /// The update as `update_codec` packs it, if error feedback has packed it already. It is valid
+  /// only while `parameters` shares its storage with `packed_from`.
+  messages::tensor packed{};
+  messages::tensor packed_from{};
 };
 
 /// How good a set of parameters is.

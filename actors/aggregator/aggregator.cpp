@@ -46,6 +46,11 @@ aggregator::aggregator(node_id id, std::shared_ptr<const plan> shared)
   const auto roster = plan_->roster();
   workers_ = children_.size() - static_cast<std::size_t>(std::ranges::count_if(
                                     children_, [&](node_id m) { return roster.observes(m); }));
+  if (plan_->downlink) {
+    downlink_ = std::make_unique<downlink>(downlink::options{*plan_->downlink, plan_->fragments(),
+                                                             children_.size(), plan_->options.seed},
+                                           plan_->initial);
+  }
 }
 
 void aggregator::start(time_point now, effects& out) {
@@ -62,9 +67,19 @@ void aggregator::hear(const messages::letter& what, time_point now, effects& out
       refused_.push_back({what.from, messages::refusal::observer});
       return;
     }
+    if (downlink_ && slot_of(what.from) < children_.size()) downlink_->confirm(slot_of(what.from));
     if (plan_->options.rounds.fedbuff) return hear_buffered(what.from, *update, now, out);
     if (asynchronous()) return hear_async(what.from, *update, now, out);
     return hear_update(what.from, *update, now, out);
+  }
+  if (const auto* list = std::get_if<messages::range_list>(&what.what)) {
+    return hear_list(what.from, *list, now, out);
+  }
+  if (const auto* range = std::get_if<messages::update_range>(&what.what)) {
+    return hear_range(what.from, *range, now, out);
+  }
+  if (const auto* request = std::get_if<messages::model_request>(&what.what)) {
+    return hear_model_request(what.from, *request, now, out);
   }
   if (const auto* beat = std::get_if<messages::heartbeat>(&what.what)) {
     return rewind_child(what.from, beat->round, out);
@@ -82,20 +97,24 @@ void aggregator::hear(const messages::letter& what, time_point now, effects& out
   if (order != nullptr) {
     hear_order(*order, now, out);
   } else if (snapshot != nullptr) {
-    const bool last = snapshot->round.value >= plan_->options.rounds.max;
-    for (node_id child : children_) {
-      if (last || any_below(child, snapshot->round, observes)) send(child, *snapshot, out);
-    }
+    hear_snapshot(*snapshot, out);
+  }
+}
+
+void aggregator::hear_snapshot(const messages::model_snapshot& snapshot, effects& out) {
+  const bool last = snapshot.round.value >= plan_->options.rounds.max;
+  if (last && downlink_) {
+    if (take_model(snapshot.model, snapshot.round, out)) send_last_model(snapshot.round, out);
+    return;
+  }
+  for (node_id child : children_) {
+    if (last || any_below(child, snapshot.round, observes)) send(child, snapshot, out);
   }
 }
 
 void aggregator::hear_order(const messages::start_round& order, time_point now, effects& out) {
   if (order.round > number_) {
-    const round_number before{order.round.value - 1};
-    const auto parts = plan_->fragments();
-    if (parts.is_fragment(order.model, before) && number_ != before) return;  // as a leaf does
-    model_ = parts.with(origin(), order.model, before);
-    begin(order.round, now, out);
+    if (take_model(order.model, {order.round.value - 1}, out)) begin(order.round, now, out);
   } else if (!collecting_ && combined_.round == order.round) {
     send(*parent_, combined_, out);  // the first answer was lost
   } else if (order.round < number_ && plan_->home) {
@@ -108,11 +127,13 @@ void aggregator::wake(time_point now, effects& out) {
     ready_ = false;
     begin(round_number{number_.value + 1}, now, out);
   }
+  if (pulling()) drop_stalled(now);
   progress(now, out);
 }
 
 std::optional<time_point> aggregator::next_deadline() const {
   if (!collecting_) return std::nullopt;
+  if (pulling()) return announced_->pull->next_deadline();
   if (!asynchronous()) return round_.next_deadline();
   const auto first = std::min_element(calls_.begin(), calls_.end(),
                                       [](const auto& a, const auto& b) { return a.due < b.due; });
@@ -127,13 +148,14 @@ void aggregator::begin(round_number r, time_point now, effects& out) {
   const auto working = working_children(r);
   collecting_ = !working.empty();
   round_.open(r, working, dimension(), now);
+  announced_.reset();
   heard_at_ = now;
   // Who has answered the round before lacks its fragment alone.
   const auto news = before.value + 1 == r.value ? plan_->fragments().of(model_, before) : model_;
   for (node_id child : plan_->roster().any_move() ? children_ : working) {
     if (!std::ranges::binary_search(working, child) && !any_below(child, r, moves)) continue;
     if (std::ranges::binary_search(answered, child)) {
-      send(child, messages::start_round{r, news}, out);
+      send(child, messages::start_round{r, model_for(child, news)}, out);
     } else {
       call(child, now, out);
     }
@@ -159,7 +181,7 @@ const messages::tensor& aggregator::origin() const {
 }
 
 void aggregator::call(node_id child, time_point now, effects& out) {
-  send(child, messages::start_round{number_, model_}, out);
+  send(child, messages::start_round{number_, model_for(child, model_)}, out);
   const auto deadline = plan_->options.rounds.deadline;
   if (asynchronous() && deadline.count() > 0) calls_[slot_of(child)].due = now + deadline;
 }
@@ -187,10 +209,11 @@ void aggregator::show(effects& out) const {
 void aggregator::progress(time_point now, effects& out) {
   if (!collecting_) return;
   if (asynchronous()) return call_overdue(now, out);
+  if (pulling()) return continue_pull(now, out);
   if (plan_->presence) note_presence(now);
   switch (round_.judge(now)) {
     case round::verdict::close:
-      return close(out);
+      return announced_ && !announced_->hashes.empty() ? begin_pull(now, out) : close(out);
     case round::verdict::repair:
       return call_again(now, out);
     case round::verdict::overdue:
@@ -213,17 +236,25 @@ void aggregator::close(effects& out) {
   jury_.note(refused_, round_);
   const auto heard = round_.take();
   if (heard.empty() && round_.spoilt() == 0) return;
-  auto decided = jury_.decide(heard, number_, origin(), round_.spoilt());
+  std::vector<node_id> senders;
+  senders.reserve(heard.size());
+  for (const auto& c : heard) senders.push_back(c.sender);
+  conclude(jury_.decide(heard, number_, origin(), round_.spoilt()), std::move(senders), out);
+}
+
+/// `senders`: whose updates the rule was given, ascending.
+void aggregator::conclude(jury::verdict decided, std::vector<node_id> senders, effects& out) {
   refused_.insert(refused_.end(), decided.refused.begin(), decided.refused.end());
   held_for_liars_ = decided.held_for_liars;
   if (!decided.combined) return fail(std::move(decided.failure), out);
   failed_in_a_row_ = 0;
-  for (const auto& c : heard) answered_.push_back(c.sender);
+  answered_ = std::move(senders);
   if (auto& next = decided.combined->parameters; !parent_ || plan_->options.server.every_level) {
     next = jury_.next_model(origin(), std::move(next), number_);
     if (parent_) next = plan_->fragments().of(std::move(next), number_);
+    if (!parent_ && downlink_) next = downlink_->advance(origin(), std::move(next), number_);
   }
-  publish(*std::move(decided.combined), heard.size(), out);
+  publish(*std::move(decided.combined), answered_.size(), out);
   out.reports.back().counted = std::move(decided.counted);
 }
 
@@ -314,7 +345,7 @@ void aggregator::finish(effects& out) {
   collecting_ = false;
   // Of a population in one process nobody has a use for it.
   if (!plan_->home && plan_->leaves_take_turns() && plan_->graph->nodes() >= population_min) return;
-  for (node_id child : children_) send(child, messages::model_snapshot{number_, model_}, out);
+  send_last_model(number_, out);
 }
 
 void aggregator::send(node_id to, messages::content what, effects& out) const {

@@ -1,16 +1,20 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <tuple>
 #include <vector>
 
+#include "actors/aggregator/downlink.hpp"
 #include "actors/aggregator/update_buffer.hpp"
 #include "actors/jury/jury.hpp"
 #include "actors/plan/plan.hpp"
 #include "actors/plan/round_roster.hpp"
+#include "actors/ranges/range_pull.hpp"
+#include "actors/ranges/range_result.hpp"
 #include "actors/reports/effects.hpp"
 #include "actors/round/round.hpp"
 
@@ -37,6 +41,8 @@ class aggregator {
                     self.failed_in_a_row_, self.ready_, self.model_, self.combined_, self.round_,
                     self.buffer_, self.answered_, self.refused_, self.held_for_liars_);
   }
+  /// For a snapshot: `saved_fields`, then the downlink and the ranges if they are in use.
+  void exchange(archive& a);
 
  private:
   static constexpr auto never = messages::time_point::max();
@@ -44,6 +50,22 @@ class aggregator {
   struct open_call {
     messages::time_point due = never;  ///< When it is called again; never once it has answered.
     messages::round_number by;         ///< The latest round that it has answered.
+  };
+
+  /// Of a round in which leaves have announced their updates in place of sending them.
+  struct announced_round {
+    /// Stands for each announced update in `round_`, which looks only at its shape.
+    messages::tensor placeholder;
+    std::map<messages::node_id, std::vector<messages::range_hash>> hashes;
+    std::vector<messages::node_id> dropped;  ///< From a pull; only their whole updates count now.
+    std::optional<range_pull> pull;          ///< From when the round could close until it does.
+    range_result result;
+    std::size_t spoilt = 0;  ///< When the pull began.
+
+    static auto saved_fields(auto& self) {
+      return std::tie(self.placeholder, self.hashes, self.dropped, self.pull, self.result,
+                      self.spoilt);
+    }
   };
 
   void begin(messages::round_number r, messages::time_point now, effects& out);
@@ -67,6 +89,8 @@ class aggregator {
   void progress(messages::time_point now, effects& out);
   void note_presence(messages::time_point now);
   void close(effects& out);
+  void conclude(jury::verdict decided, std::vector<messages::node_id> senders, effects& out);
+  void hear_snapshot(const messages::model_snapshot& snapshot, effects& out);
   void publish(messages::combination combined, std::size_t accepted, effects& out,
                std::string failure = {});
   void show(effects& out) const;
@@ -87,7 +111,30 @@ class aggregator {
   /// Whether the answer is yes for `member` or for any node below it.
   [[nodiscard]] bool any_below(messages::node_id member, messages::round_number r,
                                question asked) const;
+  // Compressed models: aggregator_downlink.cpp.
+  /// The changes that the child lacks, if it can take them and they are smaller; else `otherwise`.
+  [[nodiscard]] messages::tensor model_for(messages::node_id child,
+                                           const messages::tensor& otherwise);
+  /// Takes the parent's model after round `r`, in any form. False: it has been requested again.
+  bool take_model(const messages::tensor& sent, messages::round_number r, effects& out);
+  void hear_model_request(messages::node_id child, const messages::model_request& request,
+                          messages::time_point now, effects& out);
+  void send_last_model(messages::round_number r, effects& out);
+  // Updates by ranges: aggregator_ranges.cpp.
+  void hear_list(messages::node_id from, const messages::range_list& list, messages::time_point now,
+                 effects& out);
+  [[nodiscard]] bool can_pull(messages::node_id from, const messages::range_list& list);
+  void hear_range(messages::node_id from, const messages::update_range& range,
+                  messages::time_point now, effects& out);
+  void begin_pull(messages::time_point now, effects& out);
+  void continue_pull(messages::time_point now, effects& out);
+  /// Drops the members that have stalled or are gone, if any, and ends the pull then.
+  void drop_stalled(messages::time_point now);
+  void drop(messages::node_id member, messages::time_point now);
+  void end_pull(jury::verdict decided, effects& out);
+  [[nodiscard]] bool pulling() const { return announced_ && announced_->pull; }
   // Checkpoints: aggregator_checkpoint.cpp.
+  void exchange_extras(archive& a);
   void save_into(member_report& report);
   void resume();
   [[nodiscard]] std::size_t dimension() const;
@@ -114,7 +161,9 @@ class aggregator {
   update_buffer buffer_;                     ///< With `rounds.fedbuff`.
   std::vector<messages::node_id> answered_;  ///< In the round that closed last; ascending.
   std::vector<refused_proposal> refused_;
-  std::size_t held_for_liars_ = 0;  ///< As the last verdict said.
+  std::size_t held_for_liars_ = 0;              ///< As the last verdict said.
+  std::unique_ptr<downlink> downlink_;          ///< Null: models are sent as they are.
+  std::unique_ptr<announced_round> announced_;  ///< Null: all updates of this round came whole.
 };
 
 }  // namespace starling::actors

@@ -65,7 +65,8 @@ bool aggregator::step_by(std::span<const messages::contribution> heard, double w
   if (decided.combined) {
     // Mixing takes the first combination as it is.
     const auto& present = plan_->options.rounds.fedbuff ? origin() : model_;
-    model_ = jury_.next_model(present, std::move(decided.combined->parameters), number_, weight);
+    auto next = jury_.next_model(present, std::move(decided.combined->parameters), number_, weight);
+    model_ = downlink_ ? downlink_->advance(origin(), std::move(next), number_) : std::move(next);
     report(heard.size(), decided.combined->score, out);
   } else {
     report(0, 0, out, std::move(decided.failure));

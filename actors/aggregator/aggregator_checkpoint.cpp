@@ -1,6 +1,7 @@
 // What an aggregator saves for checkpoints: its jury's memory and FedBuff's buffer; the root also
-// its model.
+// its model and its downlink.
 
+#include <limits>
 #include <stdexcept>
 
 #include "actors/aggregator/aggregator.hpp"
@@ -42,16 +43,33 @@ void aggregator::save_into(member_report& report) {
   if (!parent_) report.state = root_state_of(model_);
   report.memory = jury_.memory();
   report.extras =
-      write_extras({number_, jury_.rule_round()}, [this](archive& a) { a(buffer_.waiting()); });
+      write_extras({number_, jury_.rule_round()}, [this](archive& a) { exchange_extras(a); });
 }
 
 void aggregator::resume() {
   const checkpoint& from = *plan_->resumed;
-  const auto head = read_extras(*plan_, id_, [this](archive& a) { a(buffer_.waiting()); });
+  const auto head = read_extras(*plan_, id_, [this](archive& a) { exchange_extras(a); });
   if (!from.memories.empty() && !from.memories[id_.value].empty()) {
     jury_.recall(from.memories[id_.value], head.rule_from);
   }
   if (!parent_) model_ = model_in_root_state(from.states.at(id_.value));
+  if (downlink_) downlink_->replace(origin());  // no effect if the checkpoint has the downlink
+}
+
+/// A checkpoint of a version without downlinks ends after the buffer.
+void aggregator::exchange_extras(archive& a) {
+  a(buffer_.waiting());
+  if (downlink_ && !parent_ && !(a.reading() && a.complete())) a(*downlink_);
+}
+
+/// Other actors follow in a snapshot, so the top bit of the last field says that more is here.
+void aggregator::exchange(archive& a) {
+  constexpr auto more = std::size_t{1} << (std::numeric_limits<std::size_t>::digits - 1);
+  if (downlink_ || announced_) held_for_liars_ |= more;
+  a(saved_fields(*this));
+  if ((held_for_liars_ & more) != 0) a(downlink_, announced_);
+  held_for_liars_ &= ~more;
+  if (a.reading() && !a.failed() && downlink_) downlink_->replace(origin());
 }
 
 }  // namespace starling::actors

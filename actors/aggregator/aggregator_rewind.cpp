@@ -12,7 +12,8 @@ void aggregator::rewind_child(messages::node_id child, messages::round_number re
   if (!ahead || slot_of(child) == children_.size()) return;
   send(child, messages::request_update{reached}, out);
   // Without a model here the child goes on from its own, unless updates are relative to ours.
-  const bool relative = plan_->server || plan_->codec || plan_->options.exchange.fragments > 1;
+  const bool relative =
+      plan_->server || plan_->codec || downlink_ || plan_->options.exchange.fragments > 1;
   send(child, messages::start_round{number_, relative ? origin() : model_}, out);
 }
 

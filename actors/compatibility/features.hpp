@@ -90,6 +90,10 @@ inline constexpr feature overlap{"exchange.overlap",
                                  [](facts f) { return f.options.exchange.overlap; }};
 inline constexpr feature compression{
     "exchange.compression", [](facts f) { return f.options.exchange.compression != "none"; }};
+inline constexpr feature compression_down{"exchange.compression_down: a chain", [](facts f) {
+                                            const auto& chain = f.options.exchange.compression_down;
+                                            return chain != "auto" && chain != "none";
+                                          }};
 inline constexpr feature server_step{
     "server.kind other than plain, or server.learning_rate", [](facts f) {
       const auto* plain = std::get_if<server::plain>(&f.options.server.step);

@@ -6,6 +6,8 @@
 #include "actors/checkpoint/resume.hpp"
 #include "actors/checkpoint/save_schedule.hpp"
 #include "actors/gateway/stand_in.hpp"
+#include "actors/ranges/range_source.hpp"
+#include "optimizers/federated/model_changes.hpp"
 
 namespace starling::actors {
 
@@ -34,6 +36,8 @@ void leaf::hear(const messages::letter& what, time_point now, effects& out) {
     go_on(now, out);
   } else if (const auto* over = std::get_if<messages::heartbeat>(&what.what)) {
     if (what.from == parent_ && over->round > number_ && !unsent()) rest(over->round);
+  } else if (const auto* ranges = std::get_if<messages::range_request>(&what.what)) {
+    if (what.from == parent_) send_ranges(*ranges, out);
   } else if (std::holds_alternative<messages::model_update>(what.what)) {
     return;
   } else if (what.from != parent_ || (order == nullptr && snapshot == nullptr)) {
@@ -42,9 +46,30 @@ void leaf::hear(const messages::letter& what, time_point now, effects& out) {
     out.reports.push_back(made_report(member_report::kind::written));
   } else if (order != nullptr) {
     hear_start(*order, now, out);
-  } else {
-    adopt(snapshot->model, snapshot->round, out);
+  } else if (const auto model = unpack_model(snapshot->model, snapshot->round, out)) {
+    adopt(*model, snapshot->round, out);
   }
+}
+
+void leaf::send_ranges(const messages::range_request& request, effects& out) const {
+  if (telling_ != telling::told) return;
+  for (auto& part : answer_ranges(mine_, request)) send(parent_, std::move(part), out);
+}
+
+std::optional<messages::tensor> leaf::unpack_model(const messages::tensor& sent, round_number r,
+                                                   effects& out) const {
+  const bool packed =
+      (plan_->codec || plan_->downlink) && sent.precision() == messages::precision::float64;
+  if (!packed) return sent;
+  if (r < adopted_) return messages::tensor();
+  optimizers::model_digest held;
+  if (const auto changes = optimizers::unpack_changes(sent)) {
+    auto model = optimizers::apply_changes(*changes, strategy_->parameters());
+    if (model) return *std::move(model);
+    held = model.error();
+  }
+  send(parent_, messages::model_request{{r.value + 1}, {held.value}}, out);
+  return std::nullopt;
 }
 
 void leaf::hear(const forgery& what, time_point now, effects& out) {
@@ -91,17 +116,19 @@ void leaf::hear_start(const messages::start_round& s, time_point now, effects& o
   const bool waits = telling_ == telling::awaited;
   if (s.round == number_ && (waits || mine_.round == number_)) {
     const bool told = telling_ == telling::told && roster.drawn(id_, number_);
-    if (told) send(parent_, mine_, out);  // the first answer was lost
+    if (told) send_update(out);  // the first answer was lost
     return;
   }
   const round_number before{s.round.value - 1};
   const auto parts = plan_->fragments();
-  const bool fragment = parts.is_fragment(s.model, before);
+  const auto model = unpack_model(s.model, before, out);
+  if (!model) return;
+  const bool fragment = parts.is_fragment(*model, before);
   if (fragment && number_ != before) return;  // it lacks the others; the next call has them all
   // A straggler may be called again before it ever sends an update.
   if (telling_ == telling::working || telling_ == telling::conspired) write_down(out);
   renew(s.round);
-  adopt(fragment ? parts.with(strategy_->parameters(), s.model, before) : s.model, before, out);
+  adopt(fragment ? parts.with(strategy_->parameters(), *model, before) : *model, before, out);
   if (s.round.value > plan_->options.rounds.max) return timers_.stop_all();
   enter(s.round);
   mine_.parameters = {};  // only peers are asked for an earlier one
@@ -132,11 +159,15 @@ void leaf::adopt(const messages::tensor& model, round_number r, effects& out) {
 void leaf::tell(effects& out) {
   write_down(out);
   if (telling_ != telling::told) return;
-  if (plan_->codec) {
+  if (plan_->codec) {  // has no effect on what error feedback has packed
     const auto base = plan_->fragments().of(strategy_->parameters(), number_);
     mine_.parameters = plan_->codec->pack(mine_.parameters, base, id_, number_);
   }
-  send(parent_, mine_, out);
+  send_update(out);
+}
+
+void leaf::send_update(effects& out) const {
+  send(parent_, announce_update(*plan_, parent_, mine_), out);
 }
 
 /// Before its proposal goes up: so the monitor has it before the root can close the round.

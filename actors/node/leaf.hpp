@@ -24,6 +24,12 @@ class leaf final : public participant {
  private:
   void hear_start(const messages::start_round& s, messages::time_point now, effects& out);
   void adopt(const messages::tensor& model, messages::round_number r, effects& out);
+  /// The model after round `r`, which may have come as changes. None: it has been requested again.
+  [[nodiscard]] std::optional<messages::tensor> unpack_model(const messages::tensor& sent,
+                                                             messages::round_number r,
+                                                             effects& out) const;
+  void send_update(effects& out) const;
+  void send_ranges(const messages::range_request& request, effects& out) const;
   void save_if_resting(effects& out);
   void tell(effects& out) override;
   void write_down(effects& out);

@@ -94,8 +94,12 @@ void participant::stand_still() {
 
 void participant::work(effects& out) {
   auto proposed = strategy_->propose(number_);
+  // Adversaries that eavesdrop need the update before it is packed.
+  const bool packed = !proposed.packed.empty() && !plan_->eavesdropper &&
+                      proposed.packed_from.same_storage(proposed.parameters);
   replace_mine({number_, adopted_, proposed.samples, proposed.score,
-                plan_->fragments().of(std::move(proposed.parameters), number_)});
+                packed ? std::move(proposed.packed)
+                       : plan_->fragments().of(std::move(proposed.parameters), number_)});
   // Known from here on: whoever hears all members would look at one after the other.
   static_cast<void>(mine_.parameters.all_finite());
   count_work();

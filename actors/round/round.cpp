@@ -29,7 +29,11 @@ time_point after(time_point now, std::chrono::microseconds deadline) {
 void round::open(messages::round_number number, std::vector<node_id> expected,
                  std::size_t dimension, time_point now) {
   number_ = number;
-  expected_ = std::move(expected);
+  if (expected_.capacity() < expected.size()) {
+    expected_ = std::move(expected);
+  } else {
+    expected_ = expected;  // into the old storage: freeing that would miss the cache
+  }
   dimension_ = dimension;
   arrived_.clear();
   spoilt_.clear();
@@ -190,6 +194,17 @@ std::vector<node_id> round::missing() const {
     }
   }
   return absent;
+}
+
+std::vector<messages::contribution> round::contributions() const {
+  std::vector<messages::contribution> all;
+  all.reserve(arrived_.size());
+  for (const auto& a : arrived_) all.push_back(a.what);
+  return all;
+}
+
+void round::withdraw(node_id sender) {
+  std::erase_if(arrived_, [sender](const arrival& a) { return a.what.sender == sender; });
 }
 
 std::vector<messages::contribution> round::take() {

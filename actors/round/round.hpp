@@ -89,6 +89,10 @@ class round {
   [[nodiscard]] std::size_t needed(std::size_t expected) const;
   /// Who has not answered, ascending.
   [[nodiscard]] std::vector<messages::node_id> missing() const;
+  /// The accepted proposals as `take` would return them, without closing the round.
+  [[nodiscard]] std::vector<messages::contribution> contributions() const;
+  /// Forgets the accepted proposal of `sender`, if any: it is missing again.
+  void withdraw(messages::node_id sender);
   /// Closes the round: the accepted proposals, ascending by sender, weighted by samples and
   /// staleness where the options say so. Nothing of the round is kept but its number and `spoilt`.
   [[nodiscard]] std::vector<messages::contribution> take();

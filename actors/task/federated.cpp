@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/aggregator/downlink_choice.hpp"
 #include "actors/task/personal_models.hpp"
 #include "actors/task/server_plan.hpp"
 #include "optimizers/federated/adaptive_interval.hpp"
@@ -120,6 +121,9 @@ learner_factory with_exchange(plan& run, learner_factory learner) {
     chain->delta = false;  // an update is one
     run.codec.emplace(*chain, run.options.seed);
   }
+  const auto downlink = choose_downlink(run.options, run.dimension);
+  if (!downlink) throw invalid_swarm("exchange.compression_down", downlink.error());
+  run.downlink = *downlink;
   return [learner = std::move(learner), parts = run.fragments(), overlap = how.overlap,
           codec = run.codec](learning_task task, const learner_options& o) {
     const optimizers::streamed_learner::options streamed{parts, overlap, {task.examples.size()}};

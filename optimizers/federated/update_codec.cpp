@@ -1,6 +1,6 @@
 #include "optimizers/federated/update_codec.hpp"
 
-#include <cstring>
+#include <algorithm>
 #include <functional>
 
 #include "messages/compression/combine.hpp"
@@ -29,7 +29,9 @@ class feedback_learner final : public wrapping_strategy<> {
     const auto wanted = parts_.of(out.parameters, round);
     if (!wanted.all_finite()) return out;
     const auto base = parts_.of(out.base, round);
-    const auto heard = update_codec::unpack(codec_.pack(wanted, base, self_, round), base);
+    out.packed = codec_.pack(wanted, base, self_, round);
+    out.packed_from = out.parameters;
+    const auto heard = update_codec::unpack(out.packed, base);
     messages::combine(wanted.values(), heard.values(), owed, std::minus<>());
     return out;
   }
@@ -47,6 +49,24 @@ class feedback_learner final : public wrapping_strategy<> {
 
 }  // namespace
 
+tensor tensor_of_bytes(std::span<const std::byte> bytes) {
+  auto out = tensor::uninitialised(1 + (bytes.size() + sizeof(double) - 1) / sizeof(double),
+                                   messages::precision::float64);
+  const auto words = out.mutate_doubles();
+  words.back() = 0;
+  words.front() = static_cast<double>(bytes.size());
+  std::ranges::copy(bytes, std::as_writable_bytes(words.subspan(1)).begin());
+  return out;
+}
+
+std::optional<std::span<const std::byte>> bytes_in_tensor(const tensor& packed) {
+  if (packed.precision() != messages::precision::float64) return std::nullopt;
+  const auto bytes = packed.bytes().subspan(sizeof(double));
+  const double size = packed.doubles().front();
+  if (!(size >= 0 && size <= static_cast<double>(bytes.size()))) return std::nullopt;
+  return bytes.first(static_cast<std::size_t>(size));
+}
+
 update_codec::update_codec(messages::compression_chain chain, std::uint64_t seed)
     : chain_(chain.for_error_feedback()), seed_(seed) {}
 
@@ -59,19 +79,13 @@ tensor update_codec::pack(const tensor& proposed, const tensor& base, messages::
       messages::compress(change, proposed == base ? messages::one_element : chain_,
                          {.seed = messages::substream(seed_, "update", sender.value, round.value)});
   if (!bytes) return proposed;
-  std::vector<double> words(1 + (bytes->size() + sizeof(double) - 1) / sizeof(double));
-  words[0] = static_cast<double>(bytes->size());
-  std::memcpy(&words[1], bytes->data(), bytes->size());
-  return tensor(std::span<const double>(words));
+  return tensor_of_bytes(*bytes);
 }
 
 tensor update_codec::unpack(const tensor& told, const tensor& base) {
-  if (told.precision() != messages::precision::float64) return told;
-  const auto bytes = told.bytes().subspan(sizeof(double));
-  const double size = told.doubles().front();
-  if (!(size >= 0 && size <= static_cast<double>(bytes.size()))) return told;
-  auto change = messages::decompress(bytes.first(static_cast<std::size_t>(size)),
-                                     {bytes.size(), base.size()});
+  const auto bytes = bytes_in_tensor(told);
+  if (!bytes) return told;
+  auto change = messages::decompress(*bytes, {told.bytes().size() - sizeof(double), base.size()});
   if (!change || change->size() != base.size() || change->precision() != base.precision())
     return told;
   const auto sum = change->mutate();

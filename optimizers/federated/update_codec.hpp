@@ -2,12 +2,18 @@
 
 #include <memory>
 #include <optional>
+#include <span>
 
 #include "messages/compression/chain.hpp"
 #include "optimizers/federated/fragments.hpp"
 #include "optimizers/strategy.hpp"
 
 namespace starling::optimizers {
+
+/// Wraps bytes in a float64 tensor: their number, then the bytes, padded with zeros.
+messages::tensor tensor_of_bytes(std::span<const std::byte> bytes);
+/// The inverse, as a view into `packed`; none for any other tensor.
+std::optional<std::span<const std::byte>> bytes_in_tensor(const messages::tensor& packed);
 
 /// A proposal as the compressed difference to the model that it started from. It travels as a
 /// float64 tensor, which no model is: the number of bytes, then the bytes
@@ -30,7 +36,8 @@ class update_codec {
   std::uint64_t seed_;
 };
 
-/// Adds to each proposal what `codec` has left out of those before.
+/// Adds to each proposal what `codec` has left out of those before. The proposal carries its
+/// packed form, so that the sender need not pack it again.
 ///
 /// Memory: d floats, once it has worked.
 /// Paper:  Karimireddy et al., "Error feedback fixes SignSGD", ICML 2019.

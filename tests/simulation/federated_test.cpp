@@ -112,6 +112,8 @@ TEST_CASE("each federated method goes on from a checkpoint to the same bits, als
   all.insert(all.end(),
              {"topology.kind=hierarchical server.kind=momentum server.every_level=true",
               "topology.kind=hierarchical exchange.fragments=3 exchange.compression=int8",
+              "rounds.sample=0.3 exchange.compression=top_k:0.05+int4",
+              "exchange.shards=on exchange.compression_down=int4 exchange.fragments=2",
               "rounds.sample=0.2 strategy.kind=scaffold server.kind=adam",
               "topology.kind=pairs server.kind=nesterov",
               "topology.kind=mesh coordination.mode=vote server.kind=nesterov"});
@@ -152,7 +154,9 @@ TEST_CASE("fragments and compressed updates save the bytes that they should") {
        {"topology.kind=star", "topology.kind=hierarchical", "topology.kind=ring"}) {
     CHECK(bytes(topology + " exchange.fragments=4") < 0.28 * bytes(topology));
   }
-  CHECK(bytes("exchange.compression=top_k:0.1+int4") < 0.54 * bytes(""));  // models come down whole
+  const std::string compressed = "exchange.compression=top_k:0.05+int4";
+  CHECK(bytes(compressed) < 0.06 * bytes(""));
+  CHECK(bytes(compressed + " exchange.compression_down=none") > 0.45 * bytes(""));
 }
 
 TEST_CASE("with overlap a round takes as long as its work, not as that and the way") {
@@ -273,6 +277,7 @@ TEST_CASE("federated methods that cannot work are refused by their key") {
            {"exchange.fragments=9999", "exchange.fragments"},
            {"exchange.fragments=2 strategy.kind=scaffold", "exchange.fragments"},
            {"exchange.compression=int3", "exchange.compression"},
+           {"exchange.compression_down=int3", "exchange.compression_down"},
            {"exchange.compression=int4 topology.kind=ring", "exchange.compression"},
            {"objective.kind=function strategy.kind=pso server.kind=adam", "server.kind"}}) {
     const auto o = with(sets);

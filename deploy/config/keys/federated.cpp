@@ -5,6 +5,19 @@
 
 namespace starling::deploy {
 
+namespace {
+
+/// YAML 1.1 libraries read `on` and `off` as booleans, and write them back as such.
+value<shard_mode> shard_modes() {
+  return one_of<shard_mode>({{"auto", shard_mode::automatic},
+                             {"on", shard_mode::on},
+                             {"off", shard_mode::off},
+                             {"true", shard_mode::on},
+                             {"false", shard_mode::off}});
+}
+
+}  // namespace
+
 std::vector<key> federated_strategy_keys() {
   constexpr auto member = &swarm_options::strategy;
   return {held_key("strategy.alpha", real<float>({0, float_max, true}),
@@ -90,11 +103,22 @@ std::vector<key> exchange_keys() {
                    "Overlap communication with training: a node keeps training while its update is "
                    "in transit.",
                    [](auto& o) { return &o.exchange.overlap; }),
+          make_key("exchange.shards", shard_modes(),
+                   "Aggregate updates shard by shard. In a mesh each host then receives only the "
+                   "shards that it owns, and the root of a star fetches one range at a time. "
+                   "`auto` does so between hosts if the rule works by coordinate, the model is "
+                   "large enough and all hosts support it.",
+                   [](auto& o) { return &o.exchange.shards; }),
           make_key("exchange.compression", text(128, false),
                    "In a star or hierarchy, the compression chain for updates sent to the "
                    "aggregator, such as `top_k:0.05+int4`. The compression error is added to the "
                    "next update (error feedback).",
-                   [](auto& o) { return &o.exchange.compression; })};
+                   [](auto& o) { return &o.exchange.compression; }),
+          make_key("exchange.compression_down", text(128, false),
+                   "In a star or hierarchy, the compression chain for the model changes that "
+                   "the root sends, with error feedback. `none` sends whole models. `auto` uses "
+                   "`exchange.compression` with four times its fraction, if that saves traffic.",
+                   [](auto& o) { return &o.exchange.compression_down; })};
 }
 
 }  // namespace starling::deploy
