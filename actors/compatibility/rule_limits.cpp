@@ -133,6 +133,7 @@ std::vector<std::size_t> updates_expected(const topology& graph, const round_ros
     std::erase_if(heard, [&](node_id m) { return roster.observes(m); });
     expected.push_back(heard.size() + (tree || roster.observes(member) ? 0 : 1));
     if (graph.nodes() > 100'000) break;  // only generated graphs get that large: they are regular
+    if (graph.kind() == "gossip" && roster.observers() == 0) break;  // the same for all nodes
   }
   return expected;
 }
