@@ -99,7 +99,7 @@ class Star(unittest.TestCase):
         expected = self.together(COMPRESSED, program=RELEASE)
         whole = self.together(f"{COMPRESSED} exchange.compression_down=none")
         self.assertAlmostEqual(whole["loss"], expected["loss"], places=4)  # the kernels differ
-        self.together(f"{COMPRESSED} rounds.max=3 checkpoint.every=3", "--checkpoint", "saved",
+        self.together(f"{COMPRESSED} rounds.max=3 checkpoint.every=3 checkpoint.path=saved",
                       program=RELEASE)
         resumed = self.together(COMPRESSED, "--resume", "saved")
         self.assertAlmostEqual(resumed["loss"], expected["loss"], delta=0.1 * expected["loss"])
