@@ -25,7 +25,9 @@ double cross_entropy(std::span<float> outputs, std::size_t label, float largest,
   const float wanted = outputs[label] - largest;
   const float sum = kernels::exponentiate(outputs, largest);
   const float scale = 1 / sum;
-  const float probability = outputs[label] * scale;
+  float probability = outputs[label];
+  // As a plain product, a compiler could fuse it with the subtraction and change the last bit.
+  kernels::rescale({&probability, 1}, scale, 1, 1);
   kernels::rescale(outputs, scale, weight, divisor);
   outputs[label] = (probability - 1) * weight / divisor;
   return std::log(static_cast<double>(sum)) - static_cast<double>(wanted);

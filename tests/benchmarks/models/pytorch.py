@@ -156,17 +156,18 @@ def stepper(model, inputs, labels, setting):
         loss().backward()
         optimizer.step()
 
+    one_step()  # allocates and compiles
     return one_step
 
 
-def milliseconds(function, steps, agreed=bool):
-    """The median of so many calls, or of as many as half a second has room for."""
+def milliseconds(function, steps, agreed=bool, duration_ms=500):
+    """The median of so many calls, or of as many as `duration_ms` has room for."""
     times = []
-    while agreed(len(times) <= steps and (len(times) < 2 or sum(times[1:]) < 500)):
+    while agreed(len(times) < steps and sum(times) < duration_ms):
         start = time.perf_counter()
         function()
         times.append(1000 * (time.perf_counter() - start))
-    return statistics.median(times[1:])  # the first one allocates and compiles
+    return statistics.median(times)
 
 
 @functools.lru_cache(maxsize=2)
@@ -174,9 +175,9 @@ def cached_stepper(name, batch, setting):
     return stepper(*prepared(name, batch, setting), setting)
 
 
-def step(name, batch, steps, setting):
+def step(name, batch, steps, setting, duration_ms=500):
     torch.set_num_threads(setting.threads)
-    return milliseconds(cached_stepper(name, batch, setting), steps)
+    return milliseconds(cached_stepper(name, batch, setting), steps, duration_ms=duration_ms)
 
 
 def megabytes(name, batch, steps, setting):
@@ -185,6 +186,8 @@ def megabytes(name, batch, steps, setting):
         with open("/proc/self/status", encoding="utf-8") as lines:
             return next(int(line.split()[1]) for line in lines if line.startswith(key))
 
+    # The first optimizer imports about 90 MB of Python modules.
+    stepper(nn.Linear(1, 2), torch.ones(1, 1), torch.tensor([0]), setting)
     before = status("RssAnon")
     step(name, batch, steps, setting)
     return (status("VmHWM") - status("RssFile") - before) * 1024 / 1e6
@@ -231,7 +234,9 @@ def fastest(name, batch, steps):
         times = {best: [], other: []}
         for _ in range(3):  # in turns, because the speed of a machine drifts
             for setting, own in times.items():
-                own.append(step(name, batch, steps, setting))
+                own.append(step(name, batch, steps, setting, duration_ms=120))
+            if times[best][0] > 1000:  # steps this long vary little
+                break
         best = min((min(own), setting) for setting, own in times.items())[1]
     return best
 
