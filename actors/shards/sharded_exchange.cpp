@@ -68,8 +68,11 @@ bool sharded_exchange::lacks_support(node_id member) const {
 
 shard_context sharded_exchange::context(time_point now) const {
   const auto deadline = plan_->options.rounds.deadline;
-  const auto absent = [this](node_id member) {
-    return plan_->gone(member) || lacks_support(member) || plan_->roster().away(member, round_);
+  // A host that is cut off from the majority must not replace the others and close the round alone.
+  const bool held = plan_->presence && plan_->presence->held();
+  const auto absent = [this, held](node_id member) {
+    return (plan_->gone(member) && !held) || lacks_support(member) ||
+           plan_->roster().away(member, round_);
   };
   // Between hosts only a lost connection loses a message, and a repeated result is costly.
   return {self_,
@@ -78,7 +81,7 @@ shard_context sharded_exchange::context(time_point now) const {
           now,
           plan_->home ? deadline : deadline / 4,
           deadline * static_cast<std::int64_t>(plan_->deadlines_missed_max()),
-          any_working(*plan_) || (plan_->presence && plan_->presence->held())};
+          held || any_working(*plan_)};
 }
 
 model_update sharded_exchange::summary_of(const model_update& whole) const {
@@ -179,8 +182,7 @@ std::optional<sharded_exchange::outcome> sharded_exchange::step(jury& rules, tim
     gather_.step(known, std::exchange(review, false), box);
     again = deliver(std::move(box), out);
   }
-  const bool held = plan_->presence && plan_->presence->held();
-  if (!gather_.complete() && (!gather_.failed() || held)) return std::nullopt;
+  if (!gather_.complete() && !gather_.failed()) return std::nullopt;
   return close(out);
 }
 

@@ -125,6 +125,27 @@ TEST_CASE("when an owner dies at any point of a round, the others close it and a
   }
 }
 
+TEST_CASE("a host that is cut off from the majority replaces no owner") {
+  const setting s{.nodes = 3, .rounds = 1, .nodes_per_host = 1};
+  const auto plan = mesh_plan(s);
+  swarm all(plan);
+  all.lose = [](const letter& l) { return l.to.value == 0 && is_result(l); };
+  all.start();
+  REQUIRE(all.run([&] { return all.closed(1, 1) && all.closed(2, 1); }));
+  const auto cut_off = [&](bool yes) {
+    plan->presence->hold(yes);
+    plan->presence->set_gone(1, yes);
+    plan->presence->set_gone(2, yes);
+  };
+  cut_off(true);
+  REQUIRE(all.run([&] { return all.now > time_point{} + std::chrono::minutes(2); }));
+  CHECK(!all.closed(0, 1));
+  cut_off(false);
+  all.lose = [](const letter&) { return false; };
+  REQUIRE(all.run());
+  CHECK(model_of(all, 0, 1) == reference(s));
+}
+
 TEST_CASE("a round fails if no owner ever answers") {
   const actors::shard_layout layout{model_size, 12};
   std::vector<node_id> owners;
