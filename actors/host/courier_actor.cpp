@@ -186,6 +186,7 @@ void courier_actor::post(messages::letter what) {
   // A peer whose deadline has passed asks again for what is merely slow.
   if (needs_v2(what.what) && outbox_.holds(what)) return;
   show(what);
+  note_model_size(*wires_->shared, what.what);
   fit_to_model();
   const auto spared = cutter_.spared();
   const auto saved = cutter_.bytes_saved();

@@ -218,6 +218,7 @@ void courier_actor::take_list(list_in_transit what) {
   pump();
 }
 
+/// This does not count towards a ban: an honest node that crashes may repeat its round.
 void courier_actor::report_conflict(const std::optional<list_witness::conflict>& found) {
   if (!found) return;
   report("has signed two different shard lists for node " + std::to_string(found->from.value) +
@@ -227,7 +228,6 @@ void courier_actor::report_conflict(const std::optional<list_witness::conflict>&
     if (!list || !on_evidence_) continue;
     on_evidence_({found->from, list->to, found->round, two_lists_offence}, *proof);
   }
-  offend(two_lists_offence);
 }
 
 bool courier_actor::is_full() const {

@@ -8,9 +8,11 @@
 #include <exception>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <utility>
 
 #include <netinet/tcp.h>
+#include <openssl/ssl.h>
 #include <sys/socket.h>
 
 #include <caf/io/basp_broker.hpp>
@@ -21,6 +23,7 @@
 #include <caf/openssl/session.hpp>
 #include <caf/policy/tcp.hpp>
 
+#include "actors/host/caf/batched_tls_driver.hpp"
 #include "actors/host/caf/tls_guard_driver.hpp"
 #include "messages/vocabulary/host_messages.hpp"
 
@@ -96,23 +99,41 @@ class plain_line {
   static bool holds(int /*socket*/, std::size_t /*threshold*/) { return false; }
 };
 
+/// CAF's session makes the handshake; what follows it goes in batches.
 class tls_line {
  public:
-  explicit tls_line(caf::openssl::session_ptr session) : session_(std::move(session)) {}
+  /// `connection`: that of the session; null: unknown, and the session does everything.
+  tls_line(caf::openssl::session_ptr session, SSL* connection)
+      : session_(std::move(session)), connection_(connection) {}
 
   network::rw_state read(std::size_t& done, int socket, void* to, std::size_t size) {
-    return session_->read_some(done, socket, to, size);
+    if (!batches(socket)) return session_->read_some(done, socket, to, size);
+    return state_of(batched_->read({static_cast<std::byte*>(to), size}), done);
   }
   network::rw_state write(std::size_t& done, int socket, const void* from, std::size_t size) {
-    return session_->write_some(done, socket, from, size);
+    if (!batches(socket)) return session_->write_some(done, socket, from, size);
+    return state_of(batched_->write({static_cast<const std::byte*>(from), size}), done);
   }
   /// Whether it has read more than it has handed on.
   bool holds(int socket, std::size_t threshold) {
-    return session_->must_read_more(socket, threshold);
+    return batched_ ? batched_->has_buffered() : session_->must_read_more(socket, threshold);
   }
 
  private:
+  bool batches(int socket) {
+    if (!batched_ && connection_ != nullptr && SSL_is_init_finished(connection_) == 1) {
+      batched_ = batched_tls::take_over(connection_, socket);
+    }
+    return batched_ != nullptr;
+  }
+  static network::rw_state state_of(std::optional<std::size_t> count, std::size_t& done) {
+    done = count.value_or(0);
+    return count ? network::rw_state::success : network::rw_state::failure;
+  }
+
   caf::openssl::session_ptr session_;
+  SSL* connection_;
+  std::unique_ptr<batched_tls> batched_;
 };
 
 /// Reads and writes for CAF's stream, whose names these are.
@@ -212,7 +233,8 @@ caf::io::scribe_ptr make_scribe(caf::actor_system& system, int socket, socket_en
                                 std::shared_ptr<void> held) {
   if (!tls) return make(system, socket, plain_line(), false, std::move(held));
   if (auto session = begin_tls(system, socket, end)) {
-    return make(system, socket, tls_line(std::move(session)), true, std::move(held));
+    tls_line line(std::move(session), tls_guard_scope::connection());
+    return make(system, socket, std::move(line), true, std::move(held));
   }
   network::close_socket(socket);
   return nullptr;

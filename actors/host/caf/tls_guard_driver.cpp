@@ -33,6 +33,7 @@ std::mutex guard;
 std::list<handshake*> under_way;  // the oldest first
 std::weak_ptr<host_counters> counted_in;
 thread_local bool is_guarding = false;
+thread_local SSL* last_guarded = nullptr;
 int own_index = -1;
 
 void begin(handshake& h) {
@@ -100,6 +101,7 @@ void on_state(const SSL* connection, int where, int /*result*/) {
 void on_connection(void* connection, void* /*value*/, CRYPTO_EX_DATA* values, int index, long /*l*/,
                    void* /*p*/) {
   if (!is_guarding) return;
+  last_guarded = static_cast<SSL*>(connection);
   auto* h = new handshake;
   CRYPTO_set_ex_data(values, index, h);
   begin(*h);
@@ -130,6 +132,11 @@ void end_handshakes() {
 
 tls_guard_scope::tls_guard_scope() {
   is_guarding = true;
+  last_guarded = nullptr;
+}
+
+SSL* tls_guard_scope::connection() {
+  return last_guarded;
 }
 
 tls_guard_scope::~tls_guard_scope() {

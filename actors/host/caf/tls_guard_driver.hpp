@@ -2,6 +2,8 @@
 
 #include <memory>
 
+#include <openssl/types.h>
+
 #include "actors/host/settings/host_counters.hpp"
 
 namespace starling::actors {
@@ -30,6 +32,9 @@ class tls_guard_scope {
   ~tls_guard_scope();
   tls_guard_scope(const tls_guard_scope&) = delete;
   tls_guard_scope& operator=(const tls_guard_scope&) = delete;
+
+  /// The last connection that this thread created in a scope, which CAF does not show. Null: none.
+  [[nodiscard]] static SSL* connection();
 };
 
 }  // namespace starling::actors

@@ -16,8 +16,9 @@ memory_budget budget_for(const budget_terms& terms) {
                                        : std::clamp(automatic_models * terms.model_bytes,
                                                     automatic_min, automatic_max);
   budget.pool = budget.total / 8 * 5;
+  // CAF has two buffers for each connection, and each may grow to a window.
   budget.window =
-      std::clamp(budget.total / 4 / peers, memory_budget::window_min, memory_budget::window_max);
+      std::clamp(budget.total / 8 / peers, memory_budget::window_min, memory_budget::window_max);
   budget.cache = budget.total / 16 / peers;
   return budget;
 }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstdint>
+#include <variant>
 
 #include "actors/host/settings/host_counters.hpp"
 #include "actors/host/settings/host_settings.hpp"
@@ -22,6 +24,18 @@ std::size_t model_bytes_of(const plan& shared) {
   if (shared.dimension == 0) return shared.between_hosts->largest_message;
   const bool wide = shared.precision != messages::precision::float32;
   return shared.dimension * (wide ? sizeof(double) : sizeof(float));
+}
+
+void note_model_size(const plan& shared, const messages::content& sent) {
+  if (shared.dimension != 0) return;
+  std::uint64_t elements = 0;
+  if (const auto* shards = std::get_if<messages::shard_list>(&sent)) elements = shards->elements;
+  if (const auto* ranges = std::get_if<messages::range_list>(&sent)) elements = ranges->elements;
+  const std::uint64_t bytes = elements * sizeof(float);
+  auto& largest = shared.between_hosts->largest_message;
+  for (auto seen = largest.load(); seen < bytes;) {
+    if (largest.compare_exchange_weak(seen, bytes)) return;
+  }
 }
 
 std::size_t senders_to(const plan& shared, std::size_t host) {

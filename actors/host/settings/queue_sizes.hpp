@@ -3,6 +3,7 @@
 #include <cstddef>
 
 #include "actors/plan/plan.hpp"
+#include "messages/vocabulary/round_messages.hpp"
 
 namespace starling::actors {
 
@@ -20,6 +21,8 @@ queue_sizes queue_sizes_for(std::size_t model_bytes, std::size_t senders, std::s
 
 /// The size of the model; where the plan has no dimension, of the largest message so far.
 std::size_t model_bytes_of(const plan& shared);
+/// A local node that sends its update in parts names the size of the whole in a list.
+void note_model_size(const plan& shared, const messages::content& sent);
 /// How many members send in a round, at most, in one direction of the connection to `host`.
 std::size_t senders_to(const plan& shared, std::size_t host);
 

@@ -16,7 +16,7 @@ TEST_CASE("the shares of all peers fit the budget, unless a window would be too 
       CHECK(budget.total == total);
       CHECK(budget.window >= memory_budget::window_min);
       const auto windows = budget.window == memory_budget::window_min ? 0 : peers * budget.window;
-      CHECK(budget.pool + windows + 2 * peers * budget.cache <= total);
+      CHECK(budget.pool + 2 * windows + 2 * peers * budget.cache <= total);
     }
   }
 }

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "actors/host/settings/host_counters.hpp"
+
 using starling::actors::queue_sizes_for;
 
 TEST_CASE("queues and caches hold a model of any size, whatever hosts.queue_max says") {
@@ -18,4 +20,14 @@ TEST_CASE("queues and caches hold a model of any size, whatever hosts.queue_max 
   CHECK(queue_sizes_for(2 * mebibyte, 5, 128 * mebibyte).queue == 128 * mebibyte);
   CHECK(queue_sizes_for(2 * mebibyte, 5, 128 * mebibyte).cache == 30 * mebibyte);
   CHECK(queue_sizes_for(0, 5, 128 * mebibyte).cache == 128 * mebibyte);
+}
+
+TEST_CASE("without a dimension, a shard list tells the size of the model") {
+  starling::actors::plan run;
+  run.between_hosts = std::make_shared<starling::actors::host_counters>();
+  starling::messages::shard_list list;
+  list.elements = 1000;
+  note_model_size(run, list);
+  note_model_size(run, starling::messages::heartbeat{});
+  CHECK(model_bytes_of(run) == 4000);
 }
