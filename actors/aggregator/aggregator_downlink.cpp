@@ -49,14 +49,13 @@ void aggregator::hear_model_request(messages::node_id child, const messages::mod
   downlink_->correct(slot, {request.model.value});
   const messages::round_number last{plan_->options.rounds.max};
   if (request.round > last) {
-    if (!collecting_ && number_ == last) send(child, messages::model_snapshot{last, model_}, out);
+    const bool finished = parent_ || (!collecting_ && number_ == last);
+    if (finished) send(child, messages::model_snapshot{last, model_}, out);
     return;
   }
-  if (!collecting_) return;
-  const bool awaited = asynchronous() ? calls_[slot].by < request.round
-                                      : request.round == number_ &&
-                                            std::ranges::binary_search(round_.missing(), child);
-  if (awaited) call(child, now, out);
+  const bool awaited = asynchronous() ? calls_[slot].by < request.round : request.round == number_;
+  // Once the root has closed a round, its model is that of the next one.
+  if (awaited && (collecting_ || parent_)) call(child, now, out);
 }
 
 /// Nothing is sent after it, so only a child that has just answered gets it as changes.

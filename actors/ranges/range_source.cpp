@@ -16,6 +16,7 @@ bool ranges_pay(const plan& run, messages::node_id parent, const range_layout& l
     return false;
   }
   if (run.options.exchange.shards == shard_mode::on) return true;
+  if (run.options.exchange.overlap) return false;  // a leaf answers no request while it trains
   return !run.lives_here(parent) && layout.count() > ranges_sent_whole_max;
 }
 
