@@ -329,5 +329,5 @@ endif()
 set_source_files_properties(${wabt_sources} PROPERTIES COMPILE_OPTIONS -std=c++17)
 
 starling_first_run_part(starling_actors adversary agent aggregator checkpoint compatibility control
-  external gateway jury link metrics node plan ranges resources round shards supervisor swarm system task
-  topology vote)
+  external gateway jury link metrics node plan ranges resources round shards supervisor swarm
+  system task topology vote)

@@ -77,6 +77,7 @@ starling_library(deploy
     report/page/search/convergence.cpp
     report/page/search/path_drawing.cpp
     report/page/search/tour_drawing.cpp
+    report/memory_report.cpp
     report/model_summary.cpp
     report/tiles.cpp
     report/page/topology_drawing.cpp
@@ -86,6 +87,7 @@ starling_library(deploy
     report/run_json.cpp
     report/run_summary.cpp
     fleet/schedulers/manifests.cpp
+    fleet/schedulers/memory_requests.cpp
     library/state/checkpoint_file.cpp
     library/state/checkpoint_news.cpp
     library/state/finished_run.cpp
@@ -216,6 +218,7 @@ starling_optional_part(starling_program STARLING_BENCHMARKS
     experiments/bench/link/paired_host.cpp
     experiments/bench/link/raw_socket.cpp
     experiments/bench/membership/simulated_swarm.cpp
+    experiments/bench/scaling/bench_scaling.cpp
     cli/bench_command.cpp
   OTHERWISE cli/left_out/no_benchmarks.cpp)
 starling_optional_part(starling_program STARLING_JOBS

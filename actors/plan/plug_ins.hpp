@@ -43,6 +43,7 @@ class invalid_swarm : public std::invalid_argument {
 namespace starling::actors {
 
 struct checkpoint;
+struct prepared;
 
 /// Makes a learner of the user's own from a node's share of the data.
 using learner_factory = std::function<std::unique_ptr<optimizers::strategy>(
@@ -99,6 +100,9 @@ struct plug_ins {
   /// With `strategies`: the parts of the parameters that are measured and not trained, as batch
   /// normalisation's are, in ascending order. Server steps and direction-based rules skip them.
   std::vector<optimizers::parameter_block> running_statistics{};
+  /// Is called when the data and the model are known, before any parameters are allocated. It may
+  /// throw invalid_swarm.
+  std::function<void(const prepared&)> check_size{};
 };
 
 }  // namespace starling::actors

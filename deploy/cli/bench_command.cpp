@@ -11,6 +11,7 @@
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/experiments/bench/bench.hpp"
+#include "deploy/experiments/bench/scaling/bench_scaling.hpp"
 
 namespace starling::deploy {
 
@@ -280,6 +281,22 @@ void membership_options(CLI::App& command, membership_case& c) {
             "Number of runs, each with a different seed. The median is reported", 1, runs_max);
 }
 
+void scaling_options(CLI::App& command, scaling_case& c) {
+  command.add_option("--members", c.members, "Comma-separated swarm sizes. Default: 1,5,20")
+      ->delimiter(',')
+      ->type_name("N")
+      ->check(whole_number(1, 256));
+  add_count(command, "--hidden", c.hidden, "Hidden units of the MLP", 1, 100'000);
+  add_count(command, "--batch", c.batch, "Batch size of all members together", 1, 100'000);
+  add_count(command, "--local-steps", c.local_steps, "Local training steps per round", 1,
+            steps_max);
+  add_count(command, "--rounds", c.rounds, "Number of rounds. The mean is reported", 1, runs_max);
+  add_count(command, "--megabits", c.megabits_per_second,
+            "Simulated bandwidth of each member, in Mbit/s", 1, 1'000'000);
+  add_count(command, "--latency-us", c.latency_microseconds,
+            "Simulated one-way latency, in microseconds", 0, 10'000'000);
+}
+
 }  // namespace
 
 void add_bench(CLI::App& program, int& status) {
@@ -333,6 +350,9 @@ void add_bench(CLI::App& program, int& status) {
                        "Measure the delay, false positives and message rate of failure detection "
                        "on a simulated network",
                        bench_membership, membership_options);
+  add<scaling_case>(*bench, out, "scaling",
+                    "Measure and simulate speed-up and memory per member as a swarm grows",
+                    bench_scaling, scaling_options);
 }
 
 }  // namespace starling::deploy

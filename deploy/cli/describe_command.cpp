@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "actors/swarm/memory_forecast.hpp"
 #include "actors/swarm/prepare.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
@@ -16,8 +17,11 @@
 #include "deploy/experiments/bench/bench.hpp"
 #include "deploy/library/extension/extensions.hpp"
 #include "deploy/report/figures/figures.hpp"
+#include "deploy/report/memory_report.hpp"
 #include "deploy/report/model_summary.hpp"
 #include "optimizers/inference/model_loader.hpp"
+#include "optimizers/machine/cores_driver.hpp"
+#include "optimizers/machine/memory.hpp"
 
 namespace starling::deploy {
 
@@ -26,6 +30,10 @@ namespace {
 struct describe_arguments {
   std::string file;
   override_flags overrides;
+  std::size_t threads = 0;
+  std::size_t parameters = 0;
+  bool measure = false;
+  bool json = false;
 };
 
 bool is_model(const std::filesystem::path& file) {
@@ -67,16 +75,42 @@ std::string step_of(const actors::prepared& ready, const strategy::gradient& how
          ", the parameters included\n";
 }
 
-/// Throws: invalid_swarm.
-int describe_options(const swarm_options& options, const std::string& name) {
-  const auto ready = actors::prepare(options, plug_ins_for(options));
-  if (!ready.learned) {
-    return refuse(name + ": its nodes look for the best point of a function; there is no model");
+/// The time of a step, if that needs little memory or `--measure` asks for it.
+std::string step_text(const swarm_options& options, const actors::plug_ins& own,
+                      const actors::workload& sizes, bool asked) {
+  constexpr double unasked_bytes_max = 256 << 20;
+  constexpr double models_in_step = 5;  // the start, its copy, the gradient and two moments
+  const double bytes = models_in_step * sizeof(float) * static_cast<double>(sizes.parameters) +
+                       sizes.step.stored + sizes.step.scratch;
+  if (bytes > unasked_bytes_max && !asked) {
+    return "--measure times a training step, which needs up to " +
+           optimizers::byte_size_text(static_cast<std::uint64_t>(std::min(bytes, 1e18))) + '\n';
   }
-  std::cout << summary_of(*ready.learned) << '\n'
-            << step_of(ready,
-                       optimizers::local_optimizer(options.strategy).value_or(strategy::sgd{}));
-  return exit_success;
+  return step_of(actors::prepare(options, own),
+                 optimizers::local_optimizer(options.strategy).value_or(strategy::sgd{}));
+}
+
+/// Throws: invalid_swarm.
+int describe_options(const swarm_options& options, const describe_arguments& a) {
+  const auto own = plug_ins_for(options);
+  auto forecast =
+      actors::forecast_memory(options, own,
+                              {.threads = a.threads > 0 ? a.threads : optimizers::usable_cores(),
+                               .client_parameters = a.parameters});
+  const auto learned = forecast.known.learned;
+  if (a.measure && !learned) return refuse("--measure: " + a.file + " has no model to train here");
+  print_warnings(forecast.warnings);
+  if (a.json) {
+    std::cout << memory_json(forecast) << '\n' << std::flush;
+    return std::cout ? exit_success : exit_failed;
+  }
+  std::string text;
+  if (learned) {
+    forecast.known.data = {};  // a step loads them again
+    text = summary_of(*learned) + '\n' + step_text(options, own, forecast.sizes, a.measure) + '\n';
+  }
+  std::cout << text << memory_text(forecast) << std::flush;
+  return std::cout ? exit_success : exit_failed;
 }
 
 int describe_swarm(const describe_arguments& a) {
@@ -85,13 +119,17 @@ int describe_swarm(const describe_arguments& a) {
   const auto file = read_swarm_file(a.file, *overrides);
   if (!file) return refuse(file.error());
   try {
-    return describe_options(file->options, a.file);
+    return describe_options(file->options, a);
   } catch (const invalid_swarm& e) {
     return refuse(error_at(*file, e.key(), e.what()));
   }
 }
 
 int describe_model(const describe_arguments& a) {
+  if (a.json || a.measure || a.threads > 0 || a.parameters > 0) {
+    return refuse("--json, --measure, --threads and --parameters need a swarm file, and " + a.file +
+                  " is a model");
+  }
   const auto model = load_model(a.file);
   if (!model) return refuse(model.error());
   std::cout << summary_of(*model->network);
@@ -109,12 +147,27 @@ int describe_model(const describe_arguments& a) {
 
 void add_describe(CLI::App& program, int& status) {
   auto* command =
-      program.add_subcommand("describe", "Show a model's layers and the cost of a training step");
+      program.add_subcommand("describe", "Show a model's layers and the memory that a swarm needs");
   auto a = std::make_shared<describe_arguments>();
   command->add_option("FILE", a->file, "Swarm file, run directory or `model.safetensors`")
       ->required()
       ->type_name("");
   add_override_flags(*command, a->overrides);
+  command
+      ->add_option("--threads", a->threads,
+                   "Estimate for this many threads in each process. Default: one per core")
+      ->type_name("N")
+      ->check(whole_number(0, 1024));
+  command
+      ->add_option("--parameters", a->parameters,
+                   "Estimate for members that bring their own model of this many parameters")
+      ->type_name("N")
+      ->check(whole_number(1, 1'000'000'000'000));
+  command->add_flag("--json", a->json, "Print only the memory estimate, as JSON");
+  command
+      ->add_flag("--measure", a->measure,
+                 "Time a training step even if it needs more than 256 MiB of memory")
+      ->excludes("--json");
   command->callback(
       [a, &status] { status = is_model(a->file) ? describe_model(*a) : describe_swarm(*a); });
 }

@@ -315,16 +315,12 @@ const report_input& whole_run::run(actors::run_settings settings) {
   settings.host = host_;
   tell(run_news::kind::warning, actors::resume_warning(ready_.run, settings));
   context.site_data = !ready_.data.members.empty();
-  for (const auto& text : actors::compatibility_warnings({ready_.run, own_, context})) {
-    tell(run_news::kind::warning, text);
-  }
-  for (const auto& text : actors::unusual_value_warnings({ready_.run, own_, context})) {
-    tell(run_news::kind::warning, text);
-  }
-  const auto threads = settings.threads > 0 ? settings.threads : optimizers::usable_cores();
-  tell(run_news::kind::warning, memory_.warning(ready_.run, settings.virtual_time ? 1 : threads));
-  const auto external = ready_.run.external;
   const auto warn = [this](const std::string& text) { tell(run_news::kind::warning, text); };
+  std::ranges::for_each(actors::compatibility_warnings({ready_.run, own_, context}), warn);
+  std::ranges::for_each(actors::unusual_value_warnings({ready_.run, own_, context}), warn);
+  const auto threads = settings.threads > 0 ? settings.threads : optimizers::usable_cores();
+  warn(memory_.warning(ready_.run, settings.virtual_time ? 1 : threads));
+  const auto external = ready_.run.external;
   if (external) external->on_warning(warn);
   if (checkpoints_.writes()) {
     auto counted = std::make_shared<actors::checkpoint_metrics>();

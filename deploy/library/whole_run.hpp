@@ -4,6 +4,7 @@
 #include <memory>
 #include <string>
 
+#include "actors/resources/memory_check.hpp"
 #include "actors/swarm/prepare.hpp"
 #include "actors/swarm/swarm_driver.hpp"
 #include "actors/system/output_directory_driver.hpp"
@@ -84,6 +85,7 @@ class whole_run {
   std::unique_ptr<deployment_view> deployment_;
   report_input input_;
   bool began_ = false;
+  actors::memory_guard memory_;
 };
 
 }  // namespace starling::deploy

@@ -147,7 +147,7 @@ class Words(Cli):
                 (["rendezvous", "--listen", "127.0.0.1:0", "--allow", "x"], "'x' is no peer id"),
                 (["bench"], "(accepted: train, models, actors, virtual-time, gossip, fedavg, "
                             "federated, aggregation, optimize, compress, envelope, firmware, link, "
-                            "membership)"),
+                            "membership, scaling)"),
                 (["bench", "frob"], "no subcommand frob"),
                 (["run"], ("FILE is required: Swarm file", "\nTry: starling run --help")),
                 (["run", "small.yaml", "--frob"], "--frob"),
@@ -519,10 +519,11 @@ class Bench(Cli):
 
     def test_each_case_is_one_line_with_every_field(self):
         for words, lines in ((["train", "--nodes", "2", "--rounds", "2", "--repetitions", "1"], 4),
-                             (["actors", "--nodes", "100", "--rounds", "2"], 5),
+                             (["actors", "--nodes", "100", "--rounds", "2"], 6),
                              (["virtual-time", "--nodes", "3", "--hours", "0.01"], 2),
                              (["gossip", "--nodes", "64", "--pull"], 1),
-                             (["envelope", "--envelopes", "5"], self.suites() * 2),
+                             (["scaling", "--hidden", "8", "--batch", "20", "--rounds", "2"], 18),
+                             (["envelope", "--envelopes", "5"], self.suites() * 2 + 1),
                              (["membership", "--nodes", "16", "--hours", "0.1", "--crashes", "2",
                                "--seeds", "2"], 12),
                              (["link", "--kind", "shm", "--round-trips", "20", "--frames", "5",

@@ -12,6 +12,7 @@
 #include "actors/system/pending_file_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/fleet/fleet_driver.hpp"
 #include "deploy/fleet/fleet_file.hpp"
 #include "deploy/fleet/fleet_plan.hpp"
@@ -36,7 +37,9 @@ struct up_arguments {
 };
 
 int write_services(const up_arguments& a, const fleet& f) {
-  for (const auto& one : service_files(f, a.image)) {
+  const auto memory = request_memory(f.swarm);
+  if (!memory.warning.empty()) print_warnings({memory.warning});
+  for (const auto& one : service_files(f, a.image, memory)) {
     const auto path = fs::path(a.services) / one.name;
     fs::create_directories(path.parent_path());
     actors::pending_file file(path);

@@ -48,6 +48,7 @@ WorkingDirectory=%S/starling-~name~
 Restart=~restart~
 RestartSec=~pause~ms
 RestartPreventExitStatus=2
+MemoryLow=~memory~M
 ~credentials~~hardening~
 [Install]
 WantedBy=multi-user.target
@@ -121,19 +122,21 @@ std::vector<archived_file> files_of_host(const fleet& f, fleet_host host) {
 }
 
 /// The start limit counts manual starts too, so it is switched off where nothing restarts.
-std::string systemd_unit(const fleet& f, const std::string& name, const std::string& credentials) {
+std::string systemd_unit(const fleet& f, const std::string& name, const std::string& credentials,
+                         const std::string& mebibytes) {
   const bool restarts = f.restarts_max > 0;
   return filled_in(unit_form, {{"name", name},
                                {"starts", std::to_string(f.restarts_max + 1)},
                                {"interval", restarts ? "infinity" : "0"},
                                {"restart", restarts ? "on-failure" : "no"},
                                {"pause", std::to_string(f.restart_after.count() / 1000)},
+                               {"memory", mebibytes},
                                {"credentials", credentials},
                                {"hardening", std::string(embedded::hardening_conf)}});
 }
 
 std::string kubernetes_host(const fleet& f, const std::string& name, const std::string& image,
-                            const std::vector<archived_file>& files) {
+                            const std::vector<archived_file>& files, const std::string& mebibytes) {
   const auto pod =
       "restartPolicy: OnFailure\n      hostNetwork: true\n      "
       "dnsPolicy: ClusterFirstWithHostNet\n      nodeSelector: {starling-host: \"" +
@@ -147,7 +150,7 @@ std::string kubernetes_host(const fleet& f, const std::string& name, const std::
                     {"image", as_text(image)},
                     {"command", "[sh, /files/start]"},
                     {"folder", "/tmp"},
-                    {"memory", "512"},
+                    {"memory", mebibytes},
                     {"files", "secret: {secretName: starling-" + name + '}'},
                     {"work", "persistentVolumeClaim: {claimName: starling-" + name + '}'}});
 }
@@ -161,7 +164,8 @@ std::string batch_memory_mb(const batch_task& task) {
 
 }  // namespace
 
-std::vector<archived_file> service_files(const fleet& f, const std::string& image) {
+std::vector<archived_file> service_files(const fleet& f, const std::string& image,
+                                         const memory_requests& memory) {
   std::vector<archived_file> all{{"Containerfile", std::string(embedded::containerfile)}};
   for (const auto& host : f.hosts) {
     const auto& name = host.name;
@@ -177,8 +181,9 @@ std::vector<archived_file> service_files(const fleet& f, const std::string& imag
       all.push_back({name + '/' + one.name, one.content, 0600});
       credentials += "LoadCredential=" + one.name + ":/etc/starling/" + all.back().name + '\n';
     }
-    all.push_back({"starling-" + name + ".service", systemd_unit(f, name, credentials)});
-    all.push_back({name + ".yaml", kubernetes_host(f, name, image, files), 0600});
+    const auto mebibytes = std::to_string(memory.mebibytes.at(name));
+    all.push_back({"starling-" + name + ".service", systemd_unit(f, name, credentials, mebibytes)});
+    all.push_back({name + ".yaml", kubernetes_host(f, name, image, files, mebibytes), 0600});
   }
   return all;
 }

@@ -2,6 +2,7 @@
 
 #include "deploy/fleet/fleet_file.hpp"
 #include "deploy/fleet/provision/tar_archive.hpp"
+#include "deploy/fleet/schedulers/memory_requests.hpp"
 
 // Files that hand a fleet or a task to others who start processes. All throw std::runtime_error.
 
@@ -9,7 +10,8 @@ namespace starling::deploy {
 
 /// A Containerfile, and for each host NAME a folder with its keys and a `start` script,
 /// starling-NAME.service, and NAME.yaml for Kubernetes.
-std::vector<archived_file> service_files(const fleet& f, const std::string& image);
+std::vector<archived_file> service_files(const fleet& f, const std::string& image,
+                                         const memory_requests& memory);
 
 /// A task in so many shards. Each runs `command` and `--shard` with its number.
 struct batch_task {

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/guest_seat_driver.hpp"
 #include "deploy/library/training.hpp"
 #include "deploy/python/arrays_driver.hpp"
@@ -16,6 +17,7 @@
 #include "deploy/python/run/python_member_driver.hpp"
 #include "deploy/python/run/python_objective_driver.hpp"
 #include "deploy/python/run/run_thread_driver.hpp"
+#include "deploy/report/memory_report.hpp"
 #include "optimizers/machine/cores_driver.hpp"
 
 namespace starling::python {
@@ -160,6 +162,25 @@ object describe(const object& arguments) {
   }
 }
 
+/// Arguments: text, file, options, parameters. Returns JSON.
+object estimate_memory(const object& arguments) {
+  const run_arguments given(arguments);
+  const auto threads = given.options.at("threads").as_count();
+  const actors::forecast_options how{.threads = threads > 0 ? threads : optimizers::usable_cores(),
+                                     .client_parameters = arguments[3].as_count()};
+  try {
+    const auto& options = given.file.options;
+    const auto json = [&] {
+      const gil_release unlocked;
+      return deploy::memory_json(
+          actors::forecast_memory(options, deploy::plug_ins_for(options), how));
+    }();
+    return to_python(json);
+  } catch (const invalid_swarm& error) {
+    given.reject(error);
+  }
+}
+
 object names_model(const object& arguments) {
   return to_python(has_model_section(read_options("[]", arguments[0].as_text())));
 }
@@ -173,6 +194,7 @@ object count_usable_cores(const object& /*arguments*/) {
 PyMethodDef* run_functions() {
   static PyMethodDef functions[] = {function_entry<run>("run"),
                                     function_entry<describe>("describe"),
+                                    function_entry<estimate_memory>("estimate_memory"),
                                     function_entry<names_model>("names_model"),
                                     function_entry<count_usable_cores>("usable_cores"),
                                     {}};

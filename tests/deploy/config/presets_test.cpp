@@ -7,6 +7,8 @@
 #include <iterator>
 #include <string>
 
+#include "actors/compatibility/unusual_values.hpp"
+#include "actors/swarm/prepare.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "tests/support/places.hpp"
 
@@ -33,6 +35,21 @@ TEST_CASE("every example is a preset") {
     CAPTURE(entry.path().string());
     CHECK(deploy::find_preset(entry.path().stem().string()));
   }
+}
+
+TEST_CASE("no preset and no example has an unusual value") {
+  std::size_t checked = 0;
+  for (const auto& entry :
+       std::filesystem::recursive_directory_iterator(support::source_folder() / "examples")) {
+    if (entry.path().extension() != ".yaml") continue;
+    CAPTURE(entry.path().string());
+    const auto file = deploy::read_swarm_file(entry.path());
+    if (!file) continue;  // an attack grid, or a file with the kinds of another program
+    const auto run = starling::actors::plan_swarm(file->options, {}, {});
+    CHECK(starling::actors::unusual_value_warnings({run, {}, {}}).empty());
+    ++checked;
+  }
+  CHECK(checked > deploy::presets().size());
 }
 
 TEST_CASE("the quickstart has ten nodes of which two lie, and a rule that withstands them") {

@@ -1,0 +1,107 @@
+#include "actors/compatibility/unusual_values.hpp"
+
+#include <locale>
+#include <sstream>
+#include <variant>
+
+namespace starling::actors {
+
+namespace {
+
+/// A value, whether it is beyond what is plausible, and what to say then.
+struct value_check {
+  const char* key;
+  double value;
+  bool unusual;
+  const char* consequence;
+  const char* usual;
+};
+using value_checks = std::vector<value_check>;
+
+/// `adaptive`: the step is about the rate itself, whatever the gradient's size.
+value_check check_rate(const char* key, float rate, bool adaptive, float largest) {
+  constexpr float smallest = 1e-8F;
+  const bool tiny = rate > 0 && rate < smallest;
+  return {key, static_cast<double>(rate), tiny || rate > largest,
+          tiny ? "float32 parameters will hardly change" : "training is likely to diverge",
+          adaptive ? "0.00001 to 0.03" : "0.001 to 1"};
+}
+
+template <class Optimizer>
+void check_local_optimizer(const Optimizer& how, value_checks& checks) {
+  if constexpr (requires { how.learning_rate; }) {
+    constexpr bool adaptive = requires {
+      how.beta2;
+    };
+    checks.push_back(
+        check_rate("strategy.learning_rate", how.learning_rate, adaptive, adaptive ? 0.1F : 2.0F));
+    checks.push_back({"strategy.weight_decay", static_cast<double>(how.weight_decay),
+                      how.weight_decay > 1, "it will pull the parameters to zero", "0 to 0.1"});
+    checks.push_back({"strategy.batch", static_cast<double>(how.work.batch),
+                      how.work.batch >= 1'000,
+                      "each step costs that many examples in time and memory", "8 to 512"});
+  }
+  if constexpr (requires { how.momentum; }) {
+    checks.push_back({"strategy.momentum", static_cast<double>(how.momentum), how.momentum > 0.999F,
+                      "old gradients will hardly fade", "0 to 0.99"});
+  }
+}
+
+template <class Step>
+void check_server_step(const Step& step, value_checks& checks) {
+  constexpr bool adaptive = requires {
+    step.epsilon;
+  };
+  checks.push_back(
+      check_rate("server.learning_rate", step.learning_rate, adaptive, adaptive ? 1.0F : 4.0F));
+}
+
+void check_links(const swarm_options& options, value_checks& checks) {
+  constexpr std::size_t neighbours_max = 64;
+  const auto add = [&](const char* key, std::size_t neighbours) {
+    checks.push_back({key, static_cast<double>(neighbours), neighbours > neighbours_max,
+                      "each node sends its model that many times in every round", "1 to 8"});
+  };
+  if (const auto* gossip = std::get_if<starling::topology::gossip>(&options.topology)) {
+    add("topology.fanout", gossip->fanout);
+  }
+  if (const auto* regular = std::get_if<starling::topology::regular>(&options.topology)) {
+    add("topology.degree", regular->degree);
+  }
+}
+
+template <class Data>
+void check_split(const Data& data, value_checks& checks) {
+  if constexpr (requires { data.test_fraction; }) {
+    checks.push_back({"data.test_fraction", data.test_fraction, data.test_fraction > 0.5,
+                      "most examples are held out and not trained on", "0.05 to 0.3"});
+  }
+}
+
+}  // namespace
+
+std::vector<std::string> unusual_value_warnings(const swarm_facts& facts) {
+  const auto& options = facts.options;
+  value_checks checks;
+  // An objective function has its own scale, for which any rate may be right.
+  if (facts.learns && facts.gradients) {
+    std::visit([&](const auto& how) { check_local_optimizer(how, checks); }, options.strategy);
+  }
+  if (!facts.searches && !facts.own.server) {
+    std::visit([&](const auto& step) { check_server_step(step, checks); }, options.server.step);
+  }
+  if (!facts.own.graph) check_links(options, checks);
+  if (facts.learns) std::visit([&](const auto& data) { check_split(data, checks); }, options.data);
+  std::vector<std::string> warnings;
+  for (const auto& check : checks) {
+    if (!check.unusual) continue;
+    std::ostringstream text;
+    text.imbue(std::locale::classic());
+    text << check.key << " is " << check.value << ", which is unusual: " << check.consequence
+         << " (usual: " << check.usual << ")";
+    warnings.push_back(text.str());
+  }
+  return warnings;
+}
+
+}  // namespace starling::actors

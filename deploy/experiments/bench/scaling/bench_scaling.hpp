@@ -1,0 +1,26 @@
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "deploy/experiments/bench/bench.hpp"
+
+namespace starling::deploy {
+
+struct scaling_case {
+  std::vector<std::size_t> members{1, 5, 20};
+  std::size_t hidden = 1024;  ///< Units of the MLP 784-hidden-10.
+  std::size_t batch = 1280;   ///< Of all members together.
+  std::size_t local_steps = 10;
+  std::size_t rounds = 3;
+  std::size_t megabits_per_second = 1000;  ///< What each member can send.
+  std::size_t latency_microseconds = 500;
+};
+
+/// For each number of members: the time of a round, the speed-up over one member, traffic, and
+/// memory. The parameter `basis` is "measured", "simulated" or "estimated".
+///
+/// Throws: invalid_swarm where a number of members does not divide the batch.
+std::vector<measurement> bench_scaling(const scaling_case& c);
+
+}  // namespace starling::deploy

@@ -1,0 +1,61 @@
+#include "deploy/report/memory_report.hpp"
+
+#include <vector>
+
+#include <nlohmann/json.hpp>
+
+#include "deploy/report/figures/figures.hpp"
+#include "deploy/report/figures/text_table.hpp"
+#include "optimizers/machine/memory.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+std::vector<std::string> memory_row(const std::string& process,
+                                    const actors::memory_estimate& memory) {
+  std::vector<std::string> row{process, optimizers::byte_size_text(memory.peak())};
+  for (const auto& part : memory.parts()) {
+    row.push_back(part.bytes == 0 ? "" : optimizers::byte_size_text(part.bytes));
+  }
+  return row;
+}
+
+nlohmann::ordered_json memory_object(const actors::memory_estimate& memory) {
+  nlohmann::ordered_json object{{"peak", memory.peak()}, {"at_least", memory.certain}};
+  for (const auto& part : memory.parts()) object[std::string(part.name)] = part.bytes;
+  return object;
+}
+
+}  // namespace
+
+std::string memory_text(const actors::memory_forecast& forecast) {
+  std::vector<std::vector<std::string>> rows{{"memory", "peak"}};
+  for (const auto& part : forecast.one_process.parts()) rows.front().emplace_back(part.name);
+  rows.push_back(memory_row("one process", forecast.one_process));
+  for (std::size_t i = 0; i < forecast.hosts.size(); ++i) {
+    const auto& name = forecast.known.run.options.hosts.list[i].name;
+    rows.push_back(memory_row("host " + name, forecast.hosts[i]));
+  }
+  std::string text = text_table(rows) + "estimated for " + grouped(forecast.threads) +
+                     (forecast.threads == 1 ? " thread" : " threads") + " in each process\n";
+  if (!forecast.left_out.empty()) text += "not counted: " + forecast.left_out + '\n';
+  if (!forecast.exchange.empty()) text += "exchange: " + printable(forecast.exchange) + '\n';
+  return text;
+}
+
+std::string memory_json(const actors::memory_forecast& forecast) {
+  nlohmann::ordered_json all{{"parameters", forecast.sizes.parameters},
+                             {"threads", forecast.threads},
+                             {"memory", memory_object(forecast.one_process)},
+                             {"hosts", nlohmann::ordered_json::object()},
+                             {"not_counted", forecast.left_out},
+                             {"exchange", forecast.exchange},
+                             {"warnings", forecast.warnings}};
+  for (std::size_t i = 0; i < forecast.hosts.size(); ++i) {
+    all["hosts"][forecast.known.run.options.hosts.list[i].name] = memory_object(forecast.hosts[i]);
+  }
+  return all.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+}
+
+}  // namespace starling::deploy

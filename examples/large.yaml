@@ -1,0 +1,19 @@
+# Two nodes in one process train gpt-large, a decoder of 356 million parameters, from scratch.
+#
+# Put a text of at least 1 MB next to this file as book.txt, or add --set data.path=FILE.
+# See how much memory it needs: starling describe large.yaml
+swarm: {name: large, nodes: 2, seed: 7}
+topology: {kind: star}
+rounds: {max: 200, deadline: 2h}
+model: {kind: gpt-large, recompute: true}
+strategy:
+  kind: adamw
+  learning_rate: 0.0003
+  schedule: cosine
+  warmup_rounds: 10
+  clip: 1
+  batch: 8
+  micro_batches: 8
+  local_steps: 5
+data: {kind: text, path: book.txt, length: 2048, vocabulary: 4096}
+evaluation: {every: 20, samples: 8}

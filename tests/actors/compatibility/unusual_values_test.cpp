@@ -1,0 +1,49 @@
+#include "actors/compatibility/unusual_values.hpp"
+
+#include <doctest/doctest.h>
+
+#include "tests/actors/resources/sample_swarms.hpp"
+
+using namespace starling;
+
+namespace {
+
+std::string unusual_in(const swarm_options& options) {
+  const auto run = sample_swarms::planned(options);
+  std::string all;
+  for (const auto& one : actors::unusual_value_warnings({run, {}, {}})) all += one + '\n';
+  return all;
+}
+
+}  // namespace
+
+TEST_CASE("an unusual value is named with its key and the usual range") {
+  swarm_options options;
+  CHECK(unusual_in(options).empty());
+  options.strategy = strategy::sgd{.learning_rate = 5};
+  CHECK(unusual_in(options) ==
+        "strategy.learning_rate is 5, which is unusual: training is likely to diverge (usual: "
+        "0.001 to 1)\n");
+  options.strategy = strategy::sgd{.learning_rate = 0.5F, .work = {.batch = 1000}};
+  CHECK(unusual_in(options).starts_with("strategy.batch is 1000"));
+  options.strategy = strategy::adam{.learning_rate = 0.5F};
+  CHECK(unusual_in(options).starts_with("strategy.learning_rate is 0.5"));
+  options.strategy = strategy::adamw{.weight_decay = 10};
+  CHECK(unusual_in(options).starts_with("strategy.weight_decay is 10"));
+  options.strategy = strategy::sgd{};
+  options.server.step = server::nesterov{.learning_rate = 7};
+  CHECK(unusual_in(options).starts_with("server.learning_rate is 7"));
+}
+
+TEST_CASE("a fanout is unusual above 64") {
+  CHECK(unusual_in(sample_swarms::of(100, topology::gossip{.fanout = 64})).empty());
+  CHECK(unusual_in(sample_swarms::of(100, topology::gossip{.fanout = 65}))
+            .starts_with("topology.fanout is 65"));
+}
+
+TEST_CASE("any learning rate may suit an objective function") {
+  swarm_options options;
+  options.objective = objective::function{};
+  options.strategy = strategy::sgd{.learning_rate = 5};
+  CHECK(unusual_in(options).empty());
+}
