@@ -27,6 +27,7 @@
 #include "deploy/report/run_json.hpp"
 #include "deploy/report/run_summary.hpp"
 #include "deploy/server/live/live_site_driver.hpp"
+#include "optimizers/pretrained/pretrained_model.hpp"
 
 namespace starling::deploy {
 
@@ -165,7 +166,9 @@ int run(const run_arguments& a) {
   if (a.exit_zero_on_stop) count_stop_as_success();
   heed_end_signals();
   if (a.skip_finished) {
-    if (const auto note = finished_before(file->options, a.report, a.resume)) {
+    auto as_run = file->options;
+    if (a.start_from) optimizers::adopt_start_folder(*a.start_from, as_run.model, as_run.data);
+    if (const auto note = finished_before(as_run, a.report, a.resume)) {
       log_line(*note);
       return exit_success;
     }

@@ -1,9 +1,9 @@
 # Four hosts fine-tune GPT-2 with DiLoCo, each on its own text. The last one, dog, is Byzantine.
 #
 # Download the model, then: starling run swarm.yaml --start-from FOLDER --report out
-# See README.md for the download, and for running the hosts on separate machines.
+# The first host also aggregates. See docs/guides/pretrained.md for separate machines.
 swarm: {name: gpt2, nodes: 4, seed: 7}
-topology: {kind: mesh}
+topology: {kind: star}
 rounds: {max: 3, deadline: 10min}
 model: {kind: pretrained}
 strategy: {kind: adamw, learning_rate: 0.0001, batch: 1, local_steps: 4, clip: 1}

@@ -65,6 +65,8 @@ class Pretrained(unittest.TestCase):
 
     def test_the_saved_model_needs_its_folder_no_more(self):
         first = self.train("--start-from=tiny", "--report=out")
+        self.assertEqual(self.command("run", "swarm.yaml", "--set=data.length=8", "--report=out",
+                                      "--start-from=tiny", "--skip-finished"), "")
         by_key = self.train("--set=model.folder=tiny")
         self.assertEqual(by_key["model_hash"], first["model_hash"])
         self.assertTrue(self.write_on("tiny").startswith("Light"))

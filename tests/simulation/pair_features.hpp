@@ -96,6 +96,9 @@ inline const std::vector<feature> features{
     {"trainable", "strategy.trainable=[layers.0.]"},
     {"ditto", "strategy.ditto=0.5"},
     {"batch_norm", "model.kind=network; model.stack=[conv 2, batch_norm, dropout 0.2, dense auto]"},
+    {"pretrained",
+     "model.kind=pretrained; model.folder=tests/conformance/gpt2/model; data.kind=text; "
+     "data.path=tests/conformance/gpt2/text.txt; data.length=2"},
     {"non_iid", "data.partition.kind=dirichlet; data.partition.alpha=2"},
     {"class_weights", "strategy.class_weights=[3: 5]"},
     {"threshold", "evaluation.threshold=0.01; evaluation.positive=3", "", effect::report},
@@ -105,6 +108,8 @@ inline const std::vector<feature> features{
     {"fragments", "exchange.fragments=2"},
     {"overlap", "exchange.overlap=true"},
     {"compression", "exchange.compression=top_k:0.3+int8"},
+    {"compression_down", "exchange.compression_down=top_k:0.5+int8"},
+    {"shards", "exchange.shards=on", "", effect::report},
     {"lossy_links", "links.emulate.loss=0.1", "rounds.deadline=4s", effect::report},
     {"absence", "faults.absences=[{node: 1, from: 2, until: 5}]", "rounds.quorum=0.66",
      effect::report},

@@ -49,6 +49,9 @@ inline const std::vector<parameters> all_parameters{
      "strategy.batch=3; strategy.local_steps=3; strategy.warmup_rounds=2"},
     {"model.kind=softmax", "data.side=5"},
     {"model.kind=network; model.stack=[dense 4, relu, dense auto]", "model.precision=bf16"},
+    {"model.kind=pretrained; model.folder=tests/conformance/gpt2/model; data.kind=text; "
+     "data.path=tests/conformance/gpt2/text.txt; data.length=2",
+     "model.lora=2"},
     {"data.partition.kind=labels_per_node", "data.partition.labels=3"},
     {"data.partition.kind=resampled", "data.partition.examples=9; data.partition.classes=2"},
     {"strategy.kind=adam", "strategy.beta1=0.5; strategy.beta2=0.5; strategy.epsilon=0.1"},
@@ -139,7 +142,7 @@ inline const std::vector<other_keys> keys_not_tried{
      "topology.file model.path model.embedder strategy.device aggregation.name "
      "aggregation.reputation.path checkpoint.path checkpoint.key checkpoint.passphrase"},
     {"they say how data files are read, before there is a run",
-     "data.kind data.length data.vocabulary data.colour data.path data.inputs data.labels "
+     "data.tokenizer data.vocabulary data.colour data.inputs data.labels "
      "data.arrays data.label data.regression data.scale data.columns data.given data.separator "
      "data.decimal data.header data.encoding data.sheet"},
     {"they describe radios", "radio.region radio.megahertz radio.key radio.images"},
@@ -147,7 +150,7 @@ inline const std::vector<other_keys> keys_not_tried{
      "hosts.list hosts.start_within hosts.finish_within hosts.return_within hosts.heartbeat "
      "hosts.silence_max hosts.queue_max hosts.compression hosts.bandwidth hosts.beacon "
      "hosts.policy hosts.ask_gateway hosts.keep_majority hosts.bans hosts.ban_after "
-     "hosts.peers_max"},
+     "hosts.peers_max hosts.buffer_max"},
 };
 
 }  // namespace pair_matrix

@@ -95,7 +95,9 @@ inline std::optional<swarm_options> options_of(const settings& all) {
   std::vector<deploy::override_value> overrides;
   for (auto [key, value] : all) {
     if (key == "clients") continue;
-    if (key.ends_with(".path")) value = (support::source_folder() / value).string();
+    if (key.ends_with(".path") || key.ends_with(".folder")) {
+      value = (support::source_folder() / value).string();
+    }
     overrides.push_back(deploy::parse_set(std::string(key).append("=").append(value)).value());
   }
   auto read = deploy::read_swarm_text(base_file, "pairs", ".", overrides);

@@ -206,12 +206,16 @@ diagnosis for_external_members(diagnosis found) {
 guessing guessing_of(const optimizers::data_split& data, const swarm_options& options) {
   if (!data.test || data.test->classes < 2 || data.test->size() == 0) return {};
   std::vector<std::uint64_t> counts(data.test->classes);
-  for (const float label : data.test->targets) {
+  // The accuracy on a text is over all of its tokens, not only those that end a piece.
+  const bool text =
+      std::holds_alternative<dataset::text>(options.data) && !data.test->inputs.empty();
+  const auto& labels = text ? data.test->inputs : data.test->targets;
+  for (const float label : labels) {
     const auto place = static_cast<std::size_t>(std::max(label, 0.0F));
     if (place < counts.size()) ++counts[place];
   }
-  const std::size_t all = data.test->size();
-  const std::size_t asked = options.evaluation.samples;
+  const std::size_t all = labels.size();
+  const std::size_t asked = options.evaluation.samples * (all / data.test->size());
   const auto elsewhere = [](const auto& site) { return site.train + site.test == 0; };
   const bool several =
       data.train && std::ranges::adjacent_find(data.train->targets, std::not_equal_to()) !=

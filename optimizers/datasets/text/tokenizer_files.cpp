@@ -118,9 +118,9 @@ tokenizer_definition parse_vocabulary_and_merges(const json& vocabulary, std::st
   out.vocabulary = parse_vocabulary(vocabulary, "vocab.json");
   if (lines.starts_with("\xEF\xBB\xBF")) lines.remove_prefix(3);
   while (!lines.empty()) {
-    auto line = lines.substr(0, lines.find('\n'));
+    auto line = lines.substr(0, lines.find_first_of("\r\n"));
     lines.remove_prefix(std::min(line.size() + 1, lines.size()));
-    if (line.ends_with('\r')) line.remove_suffix(1);
+    while (line.ends_with(' ') || line.ends_with('\t')) line.remove_suffix(1);
     if (line.empty() || line.starts_with("#version")) continue;
     out.merges.push_back(parse_merge(line, "merges.txt"));
   }

@@ -119,6 +119,7 @@ std::shared_ptr<const held_out_figures> look_into(
     const messages::tensor& parameters, const target_scaling& scaled,
     std::span<const member_examples> members, const std::optional<decision_threshold>& threshold) {
   if (test == nullptr || test->size() == 0 || !parameters.all_finite()) return nullptr;
+  if (test->tokenizer) return nullptr;  // tens of thousands of classes, nearly all without example
   const auto* sayer = dynamic_cast<const predictor*>(&learned);
   if (sayer == nullptr) return nullptr;
   const std::size_t n = examples_max == 0 ? test->size() : std::min(examples_max, test->size());

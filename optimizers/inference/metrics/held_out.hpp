@@ -13,7 +13,8 @@
 namespace starling::optimizers {
 
 /// What the model with these parameters makes of the first `examples_max` examples of the test set;
-/// 0: of all. Null where there is none, or the model cannot say what it takes an example for.
+/// 0: of all. Null where there is none, where it is a text with a given tokenizer, or where the
+/// model cannot say what it takes an example for.
 ///
 /// `scaled`: how the set's real targets were scaled; errors are told in the unit they had before.
 /// `members`: whose the examples are, where each member has its own.

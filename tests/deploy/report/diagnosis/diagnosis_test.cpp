@@ -93,6 +93,20 @@ TEST_CASE("what guessing gives is the share of the commonest held-out label") {
   CHECK(blind.commonest == doctest::Approx(0.6));
 }
 
+TEST_CASE("guessing on a text is measured on all of its tokens") {
+  optimizers::dataset test;
+  test.features = 4;
+  test.classes = 9;
+  test.inputs = {1, 2, 3, 4, 5, 6, 7, 1};
+  test.targets = {5, 5};
+  swarm_options o;
+  o.data = dataset::text{};
+  optimizers::data_split data;
+  data.test = std::make_shared<const optimizers::dataset>(test);
+  CHECK(deploy::guessing_of(data, o).examples == 8);
+  CHECK(deploy::guessing_of(data, o).commonest == doctest::Approx(0.25));
+}
+
 TEST_CASE("a rule that believes liars or refuses everyone is named first") {
   swarm_options o;
   o.adversaries.count = 3;

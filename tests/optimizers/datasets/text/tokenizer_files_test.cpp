@@ -29,7 +29,7 @@ void check_tokens_of_transformers(const tokenizer_or_error& tokenizer) {
   CHECK((*tokenizer)->end_of_text() == 299);
 }
 
-/// Replaces tokenizer.json by the two older files, as Windows checks them out.
+/// Replaces tokenizer.json by the two older files, with untidy line ends.
 void write_older_files(const support::tiny_gpt2& folder) {
   const auto definition = read_tokenizer(folder.path()).value()->definition();
   std::ostringstream vocabulary;
@@ -37,8 +37,8 @@ void write_older_files(const support::tiny_gpt2& folder) {
     vocabulary << (i == 0 ? '{' : ',') << std::quoted(definition.vocabulary[i]) << ':' << i;
   }
   std::ostringstream merges;
-  merges << "#version: 0.2\r\n";
-  for (const auto& [left, right] : definition.merges) merges << left << ' ' << right << "\r\n";
+  merges << "#version: 0.2\r";
+  for (const auto& [left, right] : definition.merges) merges << left << ' ' << right << " \r\n";
   folder.write("vocab.json", vocabulary.str() + '}');
   folder.write("merges.txt", merges.str());
   folder.remove("tokenizer.json");
