@@ -48,8 +48,8 @@ class Star(unittest.TestCase):
 
     def together(self, sets, *more, program=None):
         subprocess.run([program or self.starling, "run", "swarm.yaml", "--quiet", "--json",
-                        "one.json", *flags(sets), *more], cwd=self.folder, check=True, capture_output=True,
-                       env=hosts.clean_environment())
+                        "one.json", *flags(sets), *more], cwd=self.folder, check=True,
+                       capture_output=True, env=hosts.clean_environment())
         return json.loads((self.folder / "one.json").read_text(encoding="utf-8"))
 
     def finish(self, *names):
