@@ -37,7 +37,11 @@ struct run_counters {
   std::atomic<std::uint64_t> bytes_sent{0};
   std::atomic<std::uint64_t> samples_worked{0};
   std::atomic<std::uint64_t> restarts{0};
-  std::atomic<std::uint64_t> claims_checked{0};  ///< Evaluations spent on what peers claim.
+  std::atomic<std::uint64_t> claims_checked{0};   ///< Evaluations spent on what peers claim.
+  std::atomic<std::uint64_t> sharded_rounds{0};   ///< Closed by shards, summed over the nodes.
+  std::atomic<std::uint64_t> shards_disputed{0};  ///< Taken as the median of differing results.
+  std::atomic<std::uint64_t> shard_owners_replaced{0};
+  std::atomic<std::uint64_t> server_state_bytes{0};  ///< The most moments that one node has held.
 };
 
 /// What a run resumes from: the last state that each member had saved when `round` closed.
@@ -70,6 +74,7 @@ struct live_plan {
 
 class external_members;
 struct host_counters;
+struct shard_owners;
 class stand_in;
 class work_tracker;
 
@@ -129,6 +134,10 @@ struct plan {
   std::shared_ptr<external_members> external{};
   /// Which nodes are working; null where deadlines pass regardless. Set when the run begins.
   std::shared_ptr<work_tracker> work{};
+  /// How the root of a tree compresses the changes of its model; none: it sends whole models.
+  std::optional<messages::compression_chain> downlink{};
+  /// Who may own shards; null where the nodes always exchange whole updates.
+  std::shared_ptr<const shard_owners> shards{};
 
   [[nodiscard]] optimizers::fragments fragments() const {
     return {options.exchange.fragments, dimension};

@@ -55,12 +55,18 @@ struct server_options {
   bool every_level = false;  ///< In a tree the aggregators below the root take it, too.
 };
 
+/// Whether updates are aggregated shard by shard.
+enum class shard_mode : unsigned char { automatic, on, off };
+
 /// Fewer bytes, and no waiting for them.
 struct exchange_options {
   std::size_t fragments = 1;  ///< The model travels in so many parts, one each round.
   bool overlap = false;       ///< A member works on while its proposal is under way.
   /// In a tree, how leaves tell their updates: a chain such as "top_k:0.05+int4".
   std::string compression = "none";
+  /// How the root sends the changes of its model: "auto", "none" or a chain.
+  std::string compression_down = "auto";
+  shard_mode shards = shard_mode::automatic;
 };
 
 enum class coordination_mode : unsigned char {
@@ -193,6 +199,8 @@ struct hosts_options {
   /// Offences that are proven, by what a host has signed, after which it is banned; 0: never.
   std::uint64_t ban_after = 0;
   std::size_t peers_max = 0;  ///< Hosts that are connected at a time; 0: all.
+  /// Bytes that a host spends on moving tensors, besides those in use; 0: by the model's size.
+  std::size_t buffer_max = 0;
 };
 
 /// A kind that the program has added, in the place of the library's; see `extensions`.

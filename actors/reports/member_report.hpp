@@ -73,6 +73,9 @@ struct member_report {
   std::string failure;                     ///< Why the rule combined nothing; empty where it did.
   std::vector<messages::node_id> missing;  ///< Only with quorum_lost.
   std::vector<std::byte> extras{};         ///< With `state` and `memory`; see `checkpoint::extras`.
+  /// Members whose shard lists of this round may differ between hosts. Only of use between hosts,
+  /// so no snapshot holds it.
+  std::vector<messages::node_id> disputed{};
 
   static auto saved_fields(auto& self) {
     return std::tie(self.member, self.round, self.what, self.accepted, self.bytes, self.worked,

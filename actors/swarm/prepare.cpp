@@ -12,6 +12,8 @@
 #include "actors/external/external_members_driver.hpp"
 #include "actors/jury/suspicion.hpp"
 #include "actors/plan/round_roster.hpp"
+#include "actors/shards/exchange_choice.hpp"
+#include "actors/shards/shard_layout.hpp"
 #include "actors/task/learning.hpp"
 #include "actors/task/optimizing.hpp"
 #include "actors/task/root_evaluation_driver.hpp"
@@ -141,6 +143,13 @@ void add_rules(plan& run, const plug_ins& own) {
   run.live.rules = std::make_shared<rule_schedule>(*std::move(first));
 }
 
+/// A server step of the program's own may need the whole model, so owners do not take it.
+void add_shard_owners(plan& run, const plug_ins& own) {
+  if (choose_exchange(run, 0).shards == 0) return;
+  run.shards = std::make_shared<const shard_owners>(
+      shard_owners{owner_nodes(run.options), run.server != nullptr && !own.server});
+}
+
 void note_running_statistics(prepared& out, const plug_ins& own) {
   if (out.run.objective) return;
   for (const auto& block : running_statistics_of(out, own)) {
@@ -217,6 +226,7 @@ prepared prepare(swarm_options options, plug_ins own) {
     add_learners(out, own);
   }
   add_server_step(out, own);
+  add_shard_owners(run, own);
   note_running_statistics(out, own);
   if (own.metrics) {
     run.metrics = [metrics = own.metrics, learned = out.learned,

@@ -203,7 +203,7 @@ std::shared_ptr<const plan> started_plan(plan description, const run_settings& s
   if (settings.virtual_time) description.trace = std::make_unique<messages::content_hash>();
   if (settings.host) {
     const auto& hosts = description.options.hosts.list;
-    description.presence = std::make_shared<host_presence>(hosts.size());
+    if (!description.presence) description.presence = std::make_shared<host_presence>(hosts.size());
   }
   return std::make_shared<const plan>(std::move(description));
 }

@@ -145,17 +145,26 @@ TEST_CASE("every message crosses CAF's serializer field by field") {
 }
 
 TEST_CASE("a letter crosses CAF's serializer with whichever content it has") {
-  const std::vector<content> all = {heartbeat{{1}},
-                                    model_update{{2}, {1}, {9}, -0.0, awkward_tensor()},
-                                    start_round{{3}, awkward_tensor()},
-                                    request_update{{4}},
-                                    model_snapshot{{5}, tensor()},
-                                    hand_over{{6}, {0, 255, 7}},
-                                    candidacy{{7}, {1}, of(3)},
-                                    vote{{8}, {2}, of(4)},
-                                    commit{{9}, {3}, of(5)},
-                                    pledge{{9}, {4}, of(5), {3}, {{of(5), {3}}}},
-                                    model_request{{10}, of(6)}};
+  const std::vector<content> all = {
+      heartbeat{{1}},
+      model_update{{2}, {1}, {9}, -0.0, awkward_tensor()},
+      start_round{{3}, awkward_tensor()},
+      request_update{{4}},
+      model_snapshot{{5}, tensor()},
+      hand_over{{6}, {0, 255, 7}},
+      candidacy{{7}, {1}, of(3)},
+      vote{{8}, {2}, of(4)},
+      commit{{9}, {3}, of(5)},
+      pledge{{9}, {4}, of(5), {3}, {{of(5), {3}}}},
+      model_request{{10}, of(6)},
+      range_list{{11}, {10}, {9}, -0.0, 5, {{of(7).value}}},
+      range_request{{12}, 3, 2},
+      update_range{{13}, 4, awkward_tensor()},
+      shard_list{{14}, {13}, {9}, -0.0, 5, shared_bytes(of(8).bytes())},
+      update_shard{{15}, 4, awkward_tensor()},
+      shard_result{{16}, 5, awkward_tensor()},
+      shard_result_hash{{17}, 6, {of(9).value}},
+      shard_request{{18}, 7, shard_part::result}};
   REQUIRE(all.size() == std::variant_size_v<content>);
   for (std::size_t i = 0; i < all.size(); ++i) {
     const auto got = round_trip(letter{{7}, {8}, all[i]});

@@ -47,7 +47,8 @@ FILE_READERS = {
 }
 # What one file may do that its kind may not: (path, what) -> why.
 EXCEPTIONS = {
-    ("messages/types/tensor.cpp", "#include <mutex>"): "all threads share the pool of storage",
+    ("messages/types/tensor.cpp", "#include <mutex>"): "all threads share the hashes of a storage",
+    ("messages/types/storage/block_pool.hpp", "#include <mutex>"): "all threads share the pool",
     ("actors/plan/round_gate.hpp", "#include <mutex>"): "what all threads hold while it changes",
     ("aggregation/catalogue/rules.cpp", "#include <mutex>"): "all threads share the rules by name",
     ("messages/compression/own_codec.cpp", "#include <mutex>"): "all threads share them by name",
@@ -67,6 +68,8 @@ TESTED_AT = {
     **{f"actors/{unit}_checkpoint.cpp": "tests/simulation/resume_test.cpp"
        for unit in ("aggregator/aggregator", "node/node", "swarm/monitor/progress")},
     "actors/node/node_catch_up.cpp": "tests/actors/node/node_test.cpp",
+    "actors/node/node_shards.cpp": "tests/actors/shards/sharded_exchange_test.cpp",
+    "actors/shards/sharded_exchange_sends.cpp": "tests/actors/shards/sharded_exchange_test.cpp",
     "actors/node/node_hears.cpp": "tests/actors/node/node_test.cpp",
     "actors/node/participant.cpp": "tests/actors/node/node_test.cpp",
     "actors/node/participant_luggage.cpp": "tests/simulation/population_test.cpp",

@@ -100,6 +100,16 @@ TEST_CASE("the bytes of every kind of message are those of docs/protocols/codec.
   CHECK(in_letter(pledge{{7}, {3}, h, {2}, {{h, {2}}}}) ==
         "9301029209950703" + model + "029192" + model + "02");
   CHECK(in_letter(model_request{{7}, h}) == "930102920a9207" + model);
+  CHECK(in_letter(range_list{{3}, {2}, {9}, 0.5, 2, {{h.value}}}) ==
+        "930102920b96030209cb3fe00000000000000291" + model);
+  CHECK(in_letter(range_request{{3}, 4, 2}) == "930102920c93030402");
+  CHECK(in_letter(update_range{{3}, 4, tensor(1)}) == "930102920d930304c40400000000");
+  CHECK(in_letter(shard_list{{3}, {2}, {9}, 0.5, 2, shared_bytes(h.bytes())}) ==
+        "930102920e96030209cb3fe000000000000002" + model);
+  CHECK(in_letter(update_shard{{3}, 4, tensor(1)}) == "930102920f930304c40400000000");
+  CHECK(in_letter(shard_result{{3}, 4, tensor(1)}) == "9301029210930304c40400000000");
+  CHECK(in_letter(shard_result_hash{{3}, 4, {h.value}}) == "9301029211930304" + model);
+  CHECK(in_letter(shard_request{{3}, 4, shard_part::result}) == "930102921293030403");
 }
 
 TEST_CASE("whatever a message is made of is written and counted") {

@@ -68,6 +68,33 @@ inline content random_content(random_source& random, std::size_t size_max) {
     }
     case 9:
       return model_request{round, random_hash(random)};
+    case 11: {
+      range_list list{round, {any_magnitude(random)}, {}, 0.1, any_magnitude(random), {}};
+      for (auto i = random.below(20); i > 0; --i)
+        list.ranges.push_back({random_hash(random).value});
+      return list;
+    }
+    case 12:
+      return range_request{round, static_cast<std::uint32_t>(any_magnitude(random)),
+                           static_cast<std::uint32_t>(any_magnitude(random))};
+    case 13:
+      return update_range{round, static_cast<std::uint32_t>(any_magnitude(random)),
+                          random_tensor(random, size_max)};
+    case 14:
+      return shard_list{round, {any_magnitude(random)}, {},
+                        0.1,   any_magnitude(random),   shared_bytes(random_hash(random).bytes())};
+    case 15:
+      return update_shard{round, static_cast<std::uint32_t>(any_magnitude(random)),
+                          random_tensor(random, size_max)};
+    case 16:
+      return shard_result{round, static_cast<std::uint32_t>(any_magnitude(random)),
+                          random_tensor(random, size_max)};
+    case 17:
+      return shard_result_hash{
+          round, static_cast<std::uint32_t>(any_magnitude(random)), {random_hash(random).value}};
+    case 18:
+      return shard_request{round, static_cast<std::uint32_t>(any_magnitude(random)),
+                           static_cast<shard_part>(random.below(enumerators(shard_part{})))};
     default: {
       std::vector<std::uint8_t> state(random.below(size_max + 1));
       for (auto& b : state) b = static_cast<std::uint8_t>(random());
