@@ -51,7 +51,7 @@ inline const std::vector<parameters> all_parameters{
     {"model.kind=network; model.stack=[dense 4, relu, dense auto]", "model.precision=bf16"},
     {"model.kind=pretrained; model.folder=tests/conformance/gpt2/model; data.kind=text; "
      "data.path=tests/conformance/gpt2/text.txt; data.length=2",
-     "model.lora=2"},
+     "model.lora=2; strategy.personal=[bias]; strategy.trainable=[bias]"},
     {"data.partition.kind=labels_per_node", "data.partition.labels=3"},
     {"data.partition.kind=resampled", "data.partition.examples=9; data.partition.classes=2"},
     {"strategy.kind=adam", "strategy.beta1=0.5; strategy.beta2=0.5; strategy.epsilon=0.1"},
