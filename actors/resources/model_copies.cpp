@@ -52,7 +52,7 @@ double models_in_reports(const swarm_options& options, const process_load& load)
   if (load.nodes <= 1) return evaluated_models(options);
   const bool only_last_round = options.evaluation.every != 1 && evaluated_models(options) == 0;
   if (only_last_round) return 2;
-  return load.threads > 1 ? 4 + load.nodes / 4 : 3;
+  return load.threads > 1 ? 3 + load.nodes / 4 : 3;
 }
 
 /// Residuals for error feedback, and the temporaries of packing.
