@@ -98,7 +98,9 @@ inline const std::vector<feature> features{
     {"batch_norm", "model.kind=network; model.stack=[conv 2, batch_norm, dropout 0.2, dense auto]"},
     {"pretrained",
      "model.kind=pretrained; model.folder=tests/conformance/gpt2/model; data.kind=text; "
-     "data.path=tests/conformance/gpt2/text.txt; data.length=2"},
+     "data.path=tests/conformance/gpt2/text.txt; data.length=2",
+     // "layers.0." would be all of this model; pair_parameters.hpp tries these two keys with it.
+     "strategy.personal=[]; strategy.trainable=[]"},
     {"non_iid", "data.partition.kind=dirichlet; data.partition.alpha=2"},
     {"class_weights", "strategy.class_weights=[3: 5]"},
     {"threshold", "evaluation.threshold=0.01; evaluation.positive=3", "", effect::report},
