@@ -76,9 +76,10 @@ TEST_CASE("pairs on two hosts end with the bits of one process") {
   for (const char* names :
        {"star,clients,median", "mesh,clients,nesterov", "star,sample,scaffold",
         "star,compression,krum", "star,adamw,fragments", "star,particles,retire",
-        "mesh,vote,sign_flip", "mesh,foolsgold,batch_norm", "mesh,overlap,yogi",
-        "mesh,personal,label_flip", "mesh,by_loss,non_iid", "hierarchy,centered,fedprox",
-        "hierarchy,supporting_python,fedprox", "star,python,yogi", "mesh,pretrained,nesterov"}) {
+        "mesh,vote,sign_flip", "mesh,foolsgold,batch_norm", "mesh,overlap,yogi", "mesh,shards,yogi",
+        "mesh,shards,clients", "mesh,personal,label_flip", "mesh,by_loss,non_iid",
+        "hierarchy,centered,fedprox", "hierarchy,supporting_python,fedprox", "star,python,yogi",
+        "mesh,pretrained,nesterov"}) {
     pair_case one;
     for (const auto& name : split(names, ",")) one.push_back(&feature_named(name));
     if (!selected(one)) continue;
