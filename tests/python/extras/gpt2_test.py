@@ -111,7 +111,7 @@ def test_logits_of_other_configs_and_files(tmp_path, dtype, activation, shard, b
     ({"kind": "pretrained", "lora": 2}, {}), ({"kind": "gpt-small"}, {"vocabulary": 400})])
 def test_transformers_loads_an_export(tmp_path, model, data):
     swarm = starling.Swarm(
-        nodes=2, topology="mesh", model=model, evaluation={"samples": 2},
+        nodes=2, topology={"kind": "mesh"}, model=model, evaluation={"samples": 2},
         strategy={"kind": "adam", "learning_rate": 0.001, "batch": 2, "local_steps": 2},
         data={"kind": "text", "path": TEXT, "length": 8, **data})
     swarm.train(rounds=1, report=tmp_path / "out", start_from=None if data else TINY)
