@@ -78,6 +78,18 @@ class Memory(unittest.TestCase):
             self.assertRegex(self.call(*command, "swarm.yaml", *flags).stderr,
                              "^warning: strategy.batch is 1000, which is unusual")
 
+    def test_bench_scaling_simulates_an_all_reduce_and_divides_the_moments(self):
+        printed = self.call("bench", "scaling", "--members=1,5", "--hidden=64", "--batch=10",
+                            "--megabits=10", "--latency-us=0", "--json").stdout
+        lines = [json.loads(line) for line in printed.splitlines()]
+        self.assertEqual(lines[1]["value"], lines[0]["value"])  # one member has no links
+        cpu, round_time, _, sent, state, _ = lines[6:]
+        self.assertEqual(round_time["case"]["basis"], "simulated")
+        # The difference is virtual time. Headers and lists add a few percent to the bytes.
+        self.assertAlmostEqual((round_time["value"] - cpu["value"]) /
+                               (1e3 * 8 * MIB * sent["limit"]["value"] / 10e6), 1, delta=0.05)
+        self.assertAlmostEqual(state["value"] / state["limit"]["value"], 1, delta=0.05)
+
     def services(self, swarm):
         """The MiB that the root and a leaf of three nodes request, and the warnings."""
         fleet = hosts.Fleet(self.starling, self.folder, ["127.0.0.1:7600", "127.0.0.1:7601"], 3)

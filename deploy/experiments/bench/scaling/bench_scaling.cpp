@@ -58,7 +58,7 @@ member_cost measure_member(const scaling_case& c, std::size_t members) {
   const auto rounds = static_cast<double>(c.rounds);
   const double member_rounds = rounds * static_cast<double>(members);
   return {.cpu_seconds = (cpu_seconds() - cpu_before) / member_rounds,
-          .link_seconds = result.seconds / rounds,
+          .link_seconds = result.virtual_seconds / rounds,
           .sent_bytes = static_cast<double>(result.bytes_sent) / member_rounds,
           .server_state_bytes = static_cast<double>(counters->server_state_bytes.load()),
           .model_bytes = model_bytes};
