@@ -34,7 +34,7 @@ bool fits_job_limits(const held_shard& held) {
   return fits_job_limits(held.id);
 }
 
-bool fits_job_limits(const shard_result& one) {
+bool fits_job_limits(const job_shard_result& one) {
   return fits_job_limits(one.id) && one.statement.size() <= job_receipt_bytes_max &&
          fits_job_limits(one.output, job_output_bytes_max);
 }

@@ -140,14 +140,14 @@ struct worker_status {
 };
 
 /// An output, with the three parts of its signed receipt.
-struct shard_result {
+struct job_shard_result {
   shard_id id{};
   std::string statement{};  ///< JSON text, of type `starling receipt`.
   verification_key key{};
   signature signed_as{};
   shard_data output{};
 
-  bool operator==(const shard_result&) const = default;
+  bool operator==(const job_shard_result&) const = default;
   static constexpr auto name = "shard_result";
   static constexpr auto fields(auto& self) {
     return std::tie(self.id, self.statement, self.key, self.signed_as, self.output);
@@ -155,7 +155,7 @@ struct shard_result {
 };
 
 struct shard_results {
-  std::vector<shard_result> results{};
+  std::vector<job_shard_result> results{};
 
   bool operator==(const shard_results&) const = default;
   static constexpr auto name = "shard_results";

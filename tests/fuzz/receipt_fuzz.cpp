@@ -23,10 +23,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   using namespace starling::actors;
   static const auto worker = identity_from(entropy_from_seed(1));
   const std::string text(data, data + size);
-  const messages::shard_result result{{"job", 0, 0, 1},
-                                      text,
-                                      worker->signing().public_key(),
-                                      worker->signing().sign(std::as_bytes(std::span(text)))};
+  const messages::job_shard_result result{{"job", 0, 0, 1},
+                                          text,
+                                          worker->signing().public_key(),
+                                          worker->signing().sign(std::as_bytes(std::span(text)))};
   const json_value document{{"statement", text},
                             {"key", messages::to_hex(result.key.bytes())},
                             {"signature", messages::to_hex(result.signed_as.bytes())}};

@@ -63,7 +63,8 @@ bool is_content_hash(const json_value& value) {
   return text.size() == digits && text.find_first_not_of("0123456789abcdef") == std::string::npos;
 }
 
-messages::result<signed_answer, job_fault> answer_or_fault(const messages::shard_result& result) {
+messages::result<signed_answer, job_fault> answer_or_fault(
+    const messages::job_shard_result& result) {
   try {
     return verified_result(result);
   } catch (const job_error& error) {
@@ -73,7 +74,7 @@ messages::result<signed_answer, job_fault> answer_or_fault(const messages::shard
 
 }  // namespace
 
-signed_answer verified_result(const messages::shard_result& result) {
+signed_answer verified_result(const messages::job_shard_result& result) {
   if (!verify(result.key, std::as_bytes(std::span(result.statement)), result.signed_as))
     throw job_error(job_fault::bad_signature, "the signature of a receipt is invalid");
   const auto statement = object_or_wrong_receipt(result.statement);

@@ -21,7 +21,7 @@ struct signed_answer {
 /// hash where the output is not inline.
 ///
 /// Throws: job_error (bad_signature, wrong_receipt).
-signed_answer verified_result(const messages::shard_result& result);
+signed_answer verified_result(const messages::job_shard_result& result);
 /// The same for the signed document that a polling worker sends.
 signed_answer verified_result(const json_value& receipt, std::string output);
 

@@ -39,7 +39,7 @@ class result_outbox {
 
  private:
   struct kept_result {
-    messages::shard_result result;
+    messages::job_shard_result result;
     std::vector<messages::content_id> pinned{};
   };
 

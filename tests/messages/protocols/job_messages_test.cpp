@@ -79,7 +79,7 @@ TEST_CASE("a long message to a worker is split in order, and only its end has th
 }
 
 TEST_CASE("many results are split into messages that a dispatcher accepts") {
-  const shard_result one{some_shard, "{}", {}, {}, inline_data(std::string(64 << 10, 'x'))};
+  const job_shard_result one{some_shard, "{}", {}, {}, inline_data(std::string(64 << 10, 'x'))};
   std::size_t count = 0;
   for (const auto& payload : encode_job_message(shard_results{std::vector(20, one)})) {
     const auto part = decode_worker_message(payload);

@@ -51,9 +51,9 @@ inline json_value receipt_for(const messages::shard_assignment& shard, const std
   return signed_json("receipt", statement, *key_of(signer));
 }
 
-inline messages::shard_result result_for(const messages::shard_assignment& shard,
-                                         const std::string& output, std::uint64_t signer,
-                                         const json_value& changes = json_value::object()) {
+inline messages::job_shard_result result_for(const messages::shard_assignment& shard,
+                                             const std::string& output, std::uint64_t signer,
+                                             const json_value& changes = json_value::object()) {
   const auto receipt = receipt_for(shard, output, signer, changes);
   const bool is_inline = output.size() <= messages::job_inline_bytes_max;
   return {shard.id,
@@ -146,7 +146,7 @@ struct dispatcher_on_virtual_time {
   void report(std::uint64_t worker, std::vector<messages::held_shard> held = {}) {
     receive(worker, messages::worker_status{"process", 0, 4, telemetry, std::move(held)});
   }
-  void answer(std::uint64_t worker, messages::shard_result result) {
+  void answer(std::uint64_t worker, messages::job_shard_result result) {
     receive(worker, messages::shard_results{{std::move(result)}});
   }
 
