@@ -36,6 +36,7 @@ starling_library(actors
     compatibility/rule_limits.cpp
     compatibility/swarm_facts.cpp
     compatibility/table.cpp
+    compatibility/shard_rejections.cpp
     compatibility/unusual_values.cpp
     compatibility/warnings.cpp
     compatibility/external.cpp

@@ -1,8 +1,11 @@
 #include "actors/compatibility/unusual_values.hpp"
 
+#include <algorithm>
 #include <locale>
 #include <sstream>
 #include <variant>
+
+#include "messages/compression/chain.hpp"
 
 namespace starling::actors {
 
@@ -78,6 +81,22 @@ void check_split(const Data& data, value_checks& checks) {
   }
 }
 
+/// In a sparse update most coordinates are unchanged, so a rule that ranks each coordinate takes
+/// the few changes for outliers.
+bool rule_discards_sparse_changes(const swarm_facts& facts) {
+  constexpr double kept_min = 0.5;
+  const auto chain = messages::parse_chain(facts.options.exchange.compression);
+  if (!chain || chain->sparse == messages::sparsifier::none || chain->kept >= kept_min)
+    return false;
+  const auto ranks_coordinates = [&](messages::round_number round) {
+    const auto rule = facts.run.live.rules->at(round)->make();
+    return rule->works_by_coordinate() && !rule->uses_weights();
+  };
+  return ranks_coordinates(messages::round_number{1}) ||
+         std::ranges::any_of(facts.options.aggregation.changes,
+                             [&](const auto& change) { return ranks_coordinates(change.round); });
+}
+
 }  // namespace
 
 std::vector<std::string> unusual_value_warnings(const swarm_facts& facts) {
@@ -100,6 +119,16 @@ std::vector<std::string> unusual_value_warnings(const swarm_facts& facts) {
     text << check.key << " is " << check.value << ", which is unusual: " << check.consequence
          << " (usual: " << check.usual << ")";
     warnings.push_back(text.str());
+  }
+  if (rule_discards_sparse_changes(facts)) {
+    warnings.emplace_back(
+        "exchange.compression leaves most coordinates of an update unchanged, so this "
+        "aggregation.rule discards the changes as outliers and the model may not learn; use int4 "
+        "alone, or a rule that compares whole updates, such as multi_krum or geometric_median");
+  }
+  if (options.exchange.fragments > options.rounds.max) {
+    warnings.emplace_back(
+        "exchange.fragments is above rounds.max, so some fragments are never exchanged");
   }
   return warnings;
 }

@@ -33,7 +33,8 @@ std::string remedy_for_activations(const swarm_options& options) {
       optimizers::layers_of(options.model) && !optimizers::storage_of(options.model).recompute;
   return std::string("lower strategy.batch") +
          (std::holds_alternative<dataset::text>(options.data) ? " or data.length" : "") +
-         (can_recompute ? ", set model.recompute" : "") + ", or raise strategy.micro_batches";
+         (can_recompute ? ", set model.recompute" : "") +
+         ", or raise strategy.micro_batches if it is below the batch";
 }
 
 /// The largest first, and only those of at least a tenth of the whole.

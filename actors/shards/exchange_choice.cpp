@@ -127,8 +127,10 @@ exchange_choice exchange_in(const plan& run, messages::round_number round, std::
   const auto rule = run.live.rules->at(round);
   if (!rule->make()->works_by_coordinate()) return {0, 0, rule->name + " needs whole updates"};
   const auto hosts = owner_nodes(run.options).size();
-  choice.owners =
+  const auto needed =
       shard_layout{0, hosts, lying_owners_max(*rule, run.options.nodes, hosts)}.owners();
+  // Owners that a later rule needs keep a server step's moments from the first round on.
+  choice.owners = run.server ? std::max(choice.owners, needed) : needed;
   if (choice.owners > hosts) return {0, 0, "there are fewer than 2f + 1 hosts"};
   return choice;
 }

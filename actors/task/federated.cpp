@@ -113,7 +113,8 @@ learner_factory library_learner(prepared& out, const strategy::gradient& how,
 learner_factory with_exchange(plan& run, learner_factory learner) {
   const auto& how = run.options.exchange;
   if (how.fragments == 0 || how.fragments > std::max<std::size_t>(1, run.dimension)) {
-    throw invalid_swarm("exchange.fragments", std::to_string(run.dimension) + " parameters travel");
+    throw invalid_swarm("exchange.fragments", "must be from 1 to " + std::to_string(run.dimension) +
+                                                  ", the number of parameters that are exchanged");
   }
   if (how.compression != "none") {
     auto chain = messages::parse_chain(how.compression);

@@ -72,6 +72,8 @@ class Shards(unittest.TestCase):
         for sets in ("server.kind=adam exchange.fragments=3",
                      "server.kind=nesterov exchange.overlap=true exchange.fragments=2",
                      "strategy.kind=adamw strategy.sharded=true",
+                     'server.kind=nesterov aggregation.changes='
+                     '[{"round":3,"rule":"trimmed_mean","byzantine":1}]',
                      "strategy.kind=scaffold server.kind=momentum",
                      "server.kind=yogi aggregation.rule=meamed aggregation.byzantine=1",
                      ROBUST + "adversaries.count=1 adversaries.attack=nan",

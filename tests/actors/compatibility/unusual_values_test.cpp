@@ -47,3 +47,19 @@ TEST_CASE("any learning rate may suit an objective function") {
   options.strategy = strategy::sgd{.learning_rate = 5};
   CHECK(unusual_in(options).empty());
 }
+
+TEST_CASE("sparse updates get a warning under a rule that ranks each coordinate") {
+  auto options = sample_swarms::of(10, topology::star{});
+  options.exchange.compression = "top_k:0.05+int4";
+  CHECK(unusual_in(options).empty());
+  options.aggregation.rule = rule::median{};
+  CHECK(unusual_in(options).starts_with("exchange.compression leaves most coordinates"));
+  options.exchange.compression = "int4";
+  CHECK(unusual_in(options).empty());
+}
+
+TEST_CASE("more fragments than rounds get a warning") {
+  swarm_options options;
+  options.exchange.fragments = options.rounds.max + 1;
+  CHECK(unusual_in(options).starts_with("exchange.fragments is above rounds.max"));
+}

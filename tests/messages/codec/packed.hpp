@@ -62,6 +62,11 @@ inline void pack(packer& out, const std::vector<std::uint8_t>& bytes) {
   out.pack_bin_body(reinterpret_cast<const char*>(bytes.data()),
                     static_cast<std::uint32_t>(bytes.size()));
 }
+inline void pack(packer& out, const shared_bytes& shared) {
+  const auto size = static_cast<std::uint32_t>(shared.size());
+  out.pack_bin(size);
+  out.pack_bin_body(reinterpret_cast<const char*>(shared.bytes().data()), size);
+}
 template <class... Ts>
 void pack(packer& out, const std::variant<Ts...>& choice);
 template <class T>

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <string>
 
+#include "optimizers/gradient/gradient_learner.hpp"
 #include "optimizers/kernels/products/bf16_tile.hpp"
 #include "optimizers/models/catalogue.hpp"
 #include "optimizers/models/zoo.hpp"
