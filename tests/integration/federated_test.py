@@ -4,6 +4,7 @@
 Usage: federated_test.py STARLING [UNITTEST OPTION]…
 """
 import json
+import math
 import os
 import pathlib
 import re
@@ -23,6 +24,14 @@ data: {kind: digits, samples: 1200, side: 14}
 aggregation: {rule: trimmed_mean, byzantine: 1}
 adversaries: {count: 1, attack: sign_flip, scale: 4}
 hosts:
+"""
+TABLE_SWARM = """\
+swarm: {nodes: 3, seed: 7}
+topology: {kind: mesh}
+rounds: {max: 6}
+model: {kind: mlp, layers: [3, 16, 2]}
+data: {kind: csv, path: table.csv}
+strategy: {kind: adam, learning_rate: 0.03, local_steps: 10}
 """
 
 
@@ -82,6 +91,35 @@ class Federated(unittest.TestCase):
                 self.call("run", "swarm.yaml", "--quiet", "--json", "one.json", *flags(sets))
                 self.assertEqual(self.apart(sets)["model_hash"],
                                  self.read("one.json")["model_hash"])
+
+    def test_a_run_reports_the_figures_of_its_saved_model(self) -> None:
+        rows = [[math.sin(i * k) for k in (1, 2.3, 3.7)] for i in range(600)]
+        (self.folder / "table.csv").write_text(
+            "x,y,z,label\n" + "".join(f"{x},{y},{z},{int(x + y > z + 0.5)}\n" for x, y, z in rows),
+            encoding="utf-8")
+        (self.folder / "table.yaml").write_text(TABLE_SWARM, encoding="utf-8")
+        for number, sets in enumerate(("strategy.personal=[bias] server.kind=adam",
+                                       "exchange.overlap=true server.kind=adam",
+                                       "exchange.fragments=4 swarm.nodes=1")):
+            with self.subTest(sets):
+                out = f"out{number}"
+                self.call("run", "table.yaml", "--virtual-time", "--report", out, *flags(sets))
+                reported = self.read(f"{out}/run.json")
+                saved = json.loads(self.call("evaluate", out, "table.csv", "--held-out", "--json"))
+                self.assertAlmostEqual(reported["accuracy"], saved["accuracy"], places=6)
+
+    def test_every_host_reports_the_figures_of_the_global_model(self) -> None:
+        self.fleet.nodes_each = 1
+        self.fleet.write(SWARM)
+        for sets in ("exchange.fragments=4 topology.kind=mesh", "exchange.fragments=4",
+                     "strategy.personal=[bias]"):
+            with self.subTest(sets):
+                sets += " swarm.nodes=3 adversaries.count=0 rounds.max=6"
+                self.call("run", "swarm.yaml", "--quiet", "--json", "one.json", *flags(sets))
+                self.apart(sets)
+                for key in "model_hash", "accuracy", "loss":
+                    self.assertEqual([self.fleet.result(name)[key] for name in self.fleet.names],
+                                     3 * [self.read("one.json")[key]])
 
     def test_fedbuff_learns_between_hosts(self) -> None:
         result = self.apart("rounds.mode=asynchronous rounds.fedbuff=true rounds.buffer=5 "

@@ -44,8 +44,11 @@ void progress::judge_models(round_report& report, open_round& r) {
   if (report.loss_min > report.loss_max) report.loss_min = report.loss_max = unknown_figure;
   result_.model = mean_of(models);
   const bool one = models.size() == 1 || result_.model.same_storage(models.front());
-  // External members evaluate on different data, and some on none.
-  const bool by_library = plan_->external && plan_->evaluate && !tree();
+  // A node's figures are not always those of the model that it reports. External members evaluate
+  // on different data, and some on none. Other nodes include what they have not exchanged.
+  const auto& exchange = plan_->options.exchange;
+  const bool keeps_local = plan_->personal || exchange.fragments > 1 || exchange.overlap;
+  const bool by_library = (plan_->external || keeps_local) && plan_->evaluate && !tree();
   if (one && !by_library) {
     report.loss = r.verdicts.front().loss;
     report.accuracy = r.verdicts.front().accuracy;
