@@ -19,6 +19,7 @@ double changes_between_calls(const swarm_options& options) {
 
 std::optional<messages::compression_chain> automatic_downlink(const swarm_options& options,
                                                               std::size_t dimension) {
+  if (options.exchange.compression == "none") return std::nullopt;
   auto chain = messages::parse_chain(options.exchange.compression);
   if (!chain || hosts_compress_lossily(options)) return std::nullopt;
   chain->delta = false;
@@ -47,6 +48,7 @@ messages::result<std::optional<messages::compression_chain>, std::string> choose
 }
 
 bool hosts_compress_lossily(const swarm_options& options) {
+  if (options.hosts.compression == "none") return false;
   const auto chain = messages::parse_chain(options.hosts.compression);
   return !chain || chain->lossy();  // "auto" is no chain
 }

@@ -85,6 +85,7 @@ void check_split(const Data& data, value_checks& checks) {
 /// the few changes for outliers.
 bool rule_discards_sparse_changes(const swarm_facts& facts) {
   constexpr double kept_min = 0.5;
+  if (facts.options.exchange.compression == "none") return false;
   const auto chain = messages::parse_chain(facts.options.exchange.compression);
   if (!chain || chain->sparse == messages::sparsifier::none || chain->kept >= kept_min)
     return false;

@@ -79,7 +79,7 @@ class Hosts(unittest.TestCase):
 
     def test_a_large_model_goes_to_each_host_once(self):
         for topology in ("{kind: mesh}", "{kind: star}"):
-            self.fleet.write(SWARM.replace("{kind: mesh}", topology)
+            self.fleet.write(SWARM.replace("{kind: mesh}", topology + "\nexchange: {shards: off}")
                              .replace("[784, 16, 10]", "[784, 512, 10]"))  # 1.6 MB: two chunks
             alone = self.in_one_process()
             self.fleet.start()

@@ -67,7 +67,7 @@ TEST_CASE("two hosts that know nothing but a rendezvous exchange frames, and kno
   }
   CHECK(there.seen.frames() == std::vector<frame>{large});
   CHECK(told == 2);
-  CHECK(p.server->counts().at("introduced") == 2);
+  CHECK(p.server->counts().at("introduced") >= 2);  // a request may be repeated
 }
 
 TEST_CASE("who has no keys, listens nowhere, or looks for nobody is told") {

@@ -106,7 +106,7 @@ TEST_CASE("each thing that can be wrong has its refusal") {
   // A node is 32 bits; the seventh kind of content is not known.
   CHECK(why<letter>(bytes({0x93, 0xcf, 0, 0, 0, 1, 0, 0, 0, 0, 2, 0x92, 0, 0x91, 7})) ==
         codec_refusal::out_of_range);
-  CHECK(why<letter>(bytes({0x93, 1, 2, 0x92, 11, 0x91, 7})) == codec_refusal::unknown_kind);
+  CHECK(why<letter>(bytes({0x93, 1, 2, 0x92, 99, 0x91, 7})) == codec_refusal::unknown_kind);
   CHECK(why<letter>(bytes({0x93, 1, 2, 0x91, 0, 0x91, 7})) == codec_refusal::truncated);
   const auto painted = [](unsigned colour, unsigned key) {
     return bytes({0x96, 5, 0xa0, 0x90, colour, 0xc4, key, 1, 2, 3, 0xff});
