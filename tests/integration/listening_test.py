@@ -20,6 +20,7 @@ import emulated_network
 import hosts
 
 STRANGERS = 1000  # of each kind, at each port
+ENDINGS = 5
 SWARM = """\
 swarm: {name: open, nodes: 2, seed: 7}
 topology: {kind: mesh}
@@ -120,6 +121,22 @@ class Strangers(Listening):
                 self.begin([scheme.format(port) for port in ports], secured)
                 self.knock(socket.AF_INET, ("127.0.0.1", ports[0]))
                 self.end_untouched()
+
+    def test_a_host_ends_in_order_while_tls_handshakes_are_under_way(self):
+        for _ in range(ENDINGS):
+            ports = hosts.free_ports(2)
+            self.begin([f"wss://localhost:{port}/swarm" for port in ports], True)
+            with contextlib.ExitStack() as held:
+                lines = [held.enter_context(socket.create_connection(("127.0.0.1", ports[0]), 10))
+                         for _ in range(STRANGERS)]
+                hello = half_a_handshake()
+                self.fleet.signal("a", signal.SIGTERM)
+                for line in lines:
+                    with contextlib.suppress(OSError):
+                        line.sendall(hello)
+                self.assertEqual(self.fleet.wait("a"), {"a": 1})
+            self.fleet.signal("b", signal.SIGTERM)
+            self.assertEqual(self.fleet.wait("b"), {"b": 1})
 
     def test_at_shared_memory(self):
         name = f"starling-test-{os.getpid()}"

@@ -1,5 +1,7 @@
 #include "transports/ip/io_thread_driver.hpp"
 
+#include <openssl/crypto.h>
+
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
@@ -13,6 +15,11 @@
 namespace starling::transports {
 
 namespace {
+
+/// The I/O thread may still be closing TLS connections while the process exits, so OpenSSL must not
+/// free its state then. Only the first initialisation decides that, hence before `main`.
+[[maybe_unused]] const int openssl_outlives_main =
+    OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
 
 /// Never destroyed: channels may outlive every static object.
 struct running_context {
