@@ -249,7 +249,8 @@ void reject_federated_methods(rejection_rows& rows) {
 
 void reject_exchange(rejection_rows& rows) {
   for (const feature& setting : {fragments, overlap, compression, compression_down}) {
-    exclude(rows, setting, {no_library_model}, "it needs a model and data that Starling holds");
+    exclude(rows, setting, {searching, own_strategies},
+            "it needs a model and data that Starling holds");
   }
   for (const feature& setting : {overlap, fragments}) {
     exclude(rows, setting, {variates}, "a correction needs the whole aggregate of its own round");

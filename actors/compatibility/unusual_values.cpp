@@ -98,6 +98,15 @@ bool rule_discards_sparse_changes(const swarm_facts& facts) {
                              [&](const auto& change) { return ranks_coordinates(change.round); });
 }
 
+bool trains_all_despite_adapters(const swarm_facts& facts) {
+  const auto has_adapters = [](const auto& model) {
+    if constexpr (requires { model.lora; }) return model.lora > 0;
+    return false;
+  };
+  return facts.learns && facts.gradients && facts.work.trainable.empty() &&
+         std::visit(has_adapters, facts.options.model);
+}
+
 }  // namespace
 
 std::vector<std::string> unusual_value_warnings(const swarm_facts& facts) {
@@ -126,6 +135,11 @@ std::vector<std::string> unusual_value_warnings(const swarm_facts& facts) {
         "exchange.compression leaves most coordinates of an update unchanged, so this "
         "aggregation.rule discards the changes as outliers and the model may not learn; use int4 "
         "alone, or a rule that compares whole updates, such as multi_krum or geometric_median");
+  }
+  if (trains_all_despite_adapters(facts)) {
+    warnings.emplace_back(
+        "model.lora adds adapters, but all parameters are trained and sent; set "
+        "strategy.trainable: [lora_] to train only the adapters");
   }
   if (options.exchange.fragments > options.rounds.max) {
     warnings.emplace_back(

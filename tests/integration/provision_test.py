@@ -128,6 +128,18 @@ class Provision(unittest.TestCase):
             f"{here}/my table.csv"])
         self.assertEqual(done.stderr, f"start.sh: takes {here}/hosts/a/both, not {here}/both\n")
 
+    def test_it_says_that_hosts_ignore_the_checkpoint_path_and_how_to_set_one(self):
+        self.write(swarm="checkpoint: {every: 5, path: shared}\n" + SWARM)
+        self.assertIn("checkpoint.path is not used", self.call("provision", "swarm.yaml"))
+        words = ["--quiet", "--set", "checkpoint.path=own"]
+        started = [subprocess.Popen([self.folder / "hosts" / name / "start.sh", *words],
+                                    env=self.environment, stdout=subprocess.DEVNULL)
+                   for name in "abc"]
+        for one in started:
+            self.addCleanup(one.kill)
+        self.assertEqual([one.wait(hosts.SECONDS_MAX) for one in started], [0] * 3)
+        self.assertTrue((self.folder / "hosts/a/own").exists())
+
     def test_bad_input_is_refused_and_nothing_is_written(self):
         self.write()
         for words, says in (

@@ -153,6 +153,11 @@ void tell(const fleet& f, const provision_wishes& wishes,
   std::cout << "The swarm file with the peer ids is " << (wishes.output / "swarm.yaml").string()
             << "; each folder has a copy.\n";
   tell_places(f.swarm);
+  if (f.swarm.checkpoint.every > 0 && !f.swarm.checkpoint.path.empty()) {
+    std::cout
+        << "checkpoint.path is not used: each host writes the file `checkpoint` in its folder."
+        << " For another place, pass --set checkpoint.path=FILE to its start.sh.\n";
+  }
   if (ends_soon) std::cout << "Certificates end soon: --renew makes new ones.\n";
   if (hosts.front().until) {
     std::cout << "Who has " << (wishes.output / "authority.key.pem").string()

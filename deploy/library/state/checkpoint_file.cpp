@@ -132,7 +132,10 @@ read_outcome read_parts(std::string_view bytes, unsigned version, const std::str
     return refused("it is no checkpoint");
   }
   if (json_member(head, "swarm") != swarm) {
-    return refused("it is of another swarm, or its file has been changed since");
+    return refused(
+        "it is of another swarm, or its file has been changed since; resume with the model, data "
+        "and settings of the run that wrote it, and with its --start-from if that named a "
+        "pretrained model");
   }
   if (first && json_member(head, "hash") != hash_of(body)) return damaged();
   data_names names;

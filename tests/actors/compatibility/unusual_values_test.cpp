@@ -35,6 +35,14 @@ TEST_CASE("an unusual value is named with its key and the usual range") {
   CHECK(unusual_in(options).starts_with("server.learning_rate is 7"));
 }
 
+TEST_CASE("adapters get a warning unless strategy.trainable selects what is trained") {
+  swarm_options options;
+  options.model = model::pretrained{.folder = "gpt2", .lora = 4};
+  CHECK(unusual_in(options).starts_with("model.lora adds adapters, but all parameters"));
+  options.strategy = strategy::sgd{.work = {.trainable = {"lora_"}}};
+  CHECK(unusual_in(options).empty());
+}
+
 TEST_CASE("a fanout is unusual above 64") {
   CHECK(unusual_in(sample_swarms::of(100, topology::gossip{.fanout = 64})).empty());
   CHECK(unusual_in(sample_swarms::of(100, topology::gossip{.fanout = 65}))
