@@ -17,12 +17,12 @@ constexpr unsigned digit_value(char c) {
 }  // namespace
 
 std::string to_hex(std::span<const std::byte> bytes) {
-  std::string text;
-  text.reserve(2 * bytes.size());
+  std::string text(2 * bytes.size(), '0');
+  auto digit = text.begin();
   for (const std::byte b : bytes) {
     const auto value = std::to_integer<unsigned>(b);
-    text += hex_digits[value >> 4U];
-    text += hex_digits[value & 15U];
+    *digit++ = hex_digits[value >> 4U];
+    *digit++ = hex_digits[value & 15U];
   }
   return text;
 }

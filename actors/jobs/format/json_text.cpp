@@ -1,7 +1,9 @@
 #include "actors/jobs/format/json_text.hpp"
 
 #include <array>
+#include <cstdint>
 #include <memory>
+#include <utility>
 
 #include <openssl/evp.h>
 
@@ -15,10 +17,56 @@ const unsigned char* unsigned_bytes(std::string_view text) {
   return reinterpret_cast<const unsigned char*>(text.data());
 }
 
+std::string dumped(const json_value& value) {
+  return value.dump(-1, ' ', false, json_value::error_handler_t::replace);
+}
+
+/// nlohmann decodes every byte as UTF-8, and nearly all strings of a job are printable ASCII.
+void append_quoted(const std::string& content, std::string& text) {
+  std::uint8_t unprintable = 0;  // no early exit, so that the loop is vectorised
+  for (const unsigned char c : content) unprintable |= (c < 0x20) | (c >= 0x7f);
+  if (unprintable != 0) {
+    text += dumped(content);
+    return;
+  }
+  text += '"';
+  auto rest = content.begin();
+  for (auto at = rest; at != content.end(); ++at) {
+    if (*at != '"' && *at != '\\') continue;
+    text.append(std::to_address(rest), std::to_address(at)).push_back('\\');
+    rest = at;
+  }
+  text.append(std::to_address(rest), std::to_address(content.end())).push_back('"');
+}
+
+/// The same text as `dumped` gives.
+void append_json(const json_value& value, std::string& text) {
+  if (value.is_string()) {
+    append_quoted(value.get_ref<const std::string&>(), text);
+  } else if (value.is_number_unsigned()) {
+    text += std::to_string(value.get<std::uint64_t>());
+  } else if (value.is_number_integer()) {
+    text += std::to_string(value.get<std::int64_t>());
+  } else if (value.is_object() && !value.empty()) {
+    char separator = '{';
+    for (const auto& [key, member] : value.get_ref<const json_value::object_t&>()) {
+      text += std::exchange(separator, ',');
+      append_quoted(key, text);
+      text += ':';
+      append_json(member, text);
+    }
+    text += '}';
+  } else {
+    text += dumped(value);
+  }
+}
+
 }  // namespace
 
 std::string as_text(const json_value& value) {
-  return value.dump(-1, ' ', false, json_value::error_handler_t::replace);
+  std::string text;
+  append_json(value, text);
+  return text;
 }
 
 std::string to_base64(std::string_view bytes) {
