@@ -67,6 +67,11 @@ std::optional<private_rejection> check_private_numbers(const private_options& pr
   if (privacy.samples.value == 0) {
     return private_rejection{"privacy.rows", "a node must declare at least one row"};
   }
+  if (privacy.expected_batch() > private_batch_max) {
+    return private_rejection{"privacy.sample_rate",
+                             "it gives batches of more than 250,000 rows, whose float32 sums are "
+                             "too coarse for the guarantee: lower it"};
+  }
   if (!(privacy.variance_share >= 1e-6 && privacy.variance_share <= 1)) {
     return private_rejection{"privacy.shared_noise",
                              "a node's share of the variance must be from 1e-6 to 1"};

@@ -12,10 +12,16 @@ namespace starling::optimizers {
 
 namespace {
 
-/// Examples are clipped this fraction below the norm, to absorb the rounding of float32 sums.
-constexpr double float_rounding_margin = 0x1p-10;
 /// Rows are copied and clipped in groups that stay in the cache.
 constexpr std::size_t private_rows_at_once = 384;
+
+/// Returns the fraction by which examples are clipped below the norm, to absorb the rounding of
+/// float32 sums. A sum is at most `batch` norms long, and is rounded once for each group of rows.
+/// This is an estimate for independent rounding errors, not a bound for the worst case.
+double float_rounding_margin(double batch) {
+  const double groups = batch / static_cast<double>(private_rows_at_once);
+  return std::max(0x1p-10, 0x1p-24 * batch * (2 + std::sqrt(groups)));
+}
 
 /// Each use has its own stream in each step, so the noise does not depend on the number of rows.
 enum class stream_use : std::uint8_t { sampling, dropout, noise };
@@ -105,7 +111,7 @@ void private_model::add_rows(std::span<const float> parameters, const sampled_ro
                              std::span<float> sum) const {
   thread_local std::vector<float> inputs;
   thread_local std::vector<float> targets;
-  const double norm = grid_.clip * (1 - float_rounding_margin);
+  const double norm = grid_.clip * (1 - float_rounding_margin(o_.privacy.expected_batch()));
   const std::size_t groups =
       (sample.positions.size() + private_rows_at_once - 1) / private_rows_at_once;
   for (std::size_t i = 0; i < groups; ++i) {

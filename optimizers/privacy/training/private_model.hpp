@@ -13,6 +13,10 @@
 
 namespace starling::optimizers {
 
+/// The largest expected batch. At this size the margin for rounding takes 41 % of the clipping
+/// norm.
+inline constexpr double private_batch_max = 250'000;
+
 /// Returns the grid of the noise for a model of `dimension` parameters, or why there is none.
 [[nodiscard]] messages::result<noise_grid, std::string> private_noise_grid(
     const private_options& privacy, std::size_t dimension);

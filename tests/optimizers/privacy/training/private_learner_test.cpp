@@ -191,6 +191,7 @@ TEST_CASE("weights from class counts, and numbers out of range, are rejected") {
   CHECK(key({.clip = std::nan(""), .samples = {1}}) == "privacy.clip");
   CHECK(key({.noise_multiplier = 0, .samples = {1}}) == "privacy.noise_multiplier");
   CHECK(key({.sample_rate = 1.5, .samples = {1}}) == "privacy.sample_rate");
+  CHECK(key({.sample_rate = 0.5, .samples = {600'000}}) == "privacy.sample_rate");
   CHECK(key({}) == "privacy.rows");
   CHECK(key({.samples = {1}, .variance_share = 0}) == "privacy.shared_noise");
   CHECK_THROWS_AS(learner_of(kind::sgd{}, task, {}), std::invalid_argument);

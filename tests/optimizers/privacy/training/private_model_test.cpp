@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <cmath>
 #include <functional>
 #include <vector>
@@ -62,6 +63,24 @@ TEST_CASE("with the same key, one more row moves the released sum by at most the
       CHECK(moved <= privacy.clip);
       CHECK(moved > 0.99 * privacy.clip);
     }
+  }
+}
+
+TEST_CASE("the margin covers the rounding of large sums of nearly parallel gradients") {
+  for (const std::size_t rows : {2'000U, 49'920U}) {  // the larger is 130 full groups
+    CAPTURE(rows);
+    auto task = clusters_task(rows + 1, 20, 20);
+    auto data = std::make_shared<dataset>(*task.examples.data);
+    for (float& x : data->inputs) x = 1 + x / 100;
+    std::ranges::fill(data->targets, 0.0F);
+    task.examples.data = data;
+    const private_options privacy{.clip = 1e-3, .sample_rate = 1, .samples = {rows}};
+    const auto with_row = first_gradient(task, {privacy});
+    task.examples.indices.erase(task.examples.indices.begin());  // all others change their place
+    const double moved =
+        privacy.expected_batch() * distance(with_row, first_gradient(task, {privacy}));
+    CHECK(moved <= privacy.clip);
+    CHECK(moved > 0.9 * privacy.clip);
   }
 }
 
