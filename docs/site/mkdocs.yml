@@ -88,7 +88,9 @@ nav:
           - docs/reference/swarm-file.md
           - docs/reference/limits.md
           - docs/reference/metrics.md
+          - docs/reference/privacy-accounting.md
           - docs/reference/glossary.md
+          - docs/reference/formal-model.md
       - Programming:
           - Python API: docs/reference/python.md
           - docs/reference/cpp.md
@@ -155,6 +157,7 @@ nav:
       - docs/protocols/compression.md
       - docs/protocols/envelope.md
       - docs/protocols/sealed-file.md
+      - docs/protocols/secure-aggregation.md
       - docs/protocols/links.md
       - docs/protocols/http-channels.md
       - docs/protocols/nat.md
@@ -172,6 +175,7 @@ nav:
   - Development:
       - docs/architecture.md
       - CONTRIBUTING.md
+      - docs/guides/fault-simulator.md
       - Design decisions:
           - docs/decisions/README.md
           - docs/decisions/0001-virtual-time-is-the-same-actors.md
@@ -195,6 +199,7 @@ nav:
           - docs/decisions/0019-a-star-pulls-ranges-and-sends-changes.md
           - docs/decisions/0020-own-matrix-kernels.md
           - docs/decisions/0021-tensors-are-not-copied.md
+          - docs/decisions/0022-privacy-noise-and-ledger.md
           - docs/decisions/0024-private-rows-draw-their-own-place.md
           - docs/decisions/0027-the-log-binds-the-files.md
   - Security: SECURITY.md

@@ -12,7 +12,7 @@ import sys
 
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
-from cryptography.hazmat.primitives.ciphers import Cipher, algorithms
+from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
 from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.kdf.hkdf import HKDFExpand
@@ -51,12 +51,13 @@ def pack(value):
 
 
 def key_stream(key, size):
-    return Cipher(algorithms.ChaCha20(key, bytes(16)), None).encryptor().update(bytes(size))
+    return Cipher(algorithms.AES(key), modes.CTR(bytes(16))).encryptor().update(bytes(size))
 
 
 def encrypt(key, text):
     """XChaCha20-Poly1305 with a nonce of zeros. HChaCha20 is a block without the final addition."""
-    block = struct.unpack("<16I", key_stream(key, 64))
+    chacha = Cipher(algorithms.ChaCha20(key, bytes(16)), None).encryptor()
+    block = struct.unpack("<16I", chacha.update(bytes(64)))
     constants = struct.unpack("<4I", b"expand 32-byte k")
     words = [(word - constant) % 2**32 for word, constant in zip(block, constants)]
     return ChaCha20Poly1305(struct.pack("<8I", *words, *block[12:])).encrypt(bytes(12), text, None)

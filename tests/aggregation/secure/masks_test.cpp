@@ -5,12 +5,13 @@
 #include <vector>
 
 #include <doctest/doctest.h>
-#include <sodium/crypto_stream_chacha20.h>
+
+#include "messages/security/stream/key_stream.hpp"
 
 using namespace starling;
 using namespace starling::aggregation;
 
-TEST_CASE("masks are libsodium's ChaCha20 streams, added or subtracted at any alignment") {
+TEST_CASE("masks are whole key streams, added or subtracted at any alignment") {
   std::vector<word_mask> masks(3);
   masks[1].key.mutate()[0] = std::byte{1};
   masks[1].subtract = true;
@@ -23,9 +24,7 @@ TEST_CASE("masks are libsodium's ChaCha20 streams, added or subtracted at any al
     apply_masks(masks, words);
     for (const auto& mask : masks) {
       std::vector<std::uint32_t> stream(count);
-      const unsigned char nonce[8] = {};
-      crypto_stream_chacha20(reinterpret_cast<unsigned char*>(stream.data()), 4 * count, nonce,
-                             messages::sodium_bytes(mask.key.bytes()));
+      messages::key_stream(messages::stream_key(mask.key.bytes())).fill(stream);
       for (std::size_t i = 0; i < count; ++i) expected[i] += mask.subtract ? -stream[i] : stream[i];
     }
     CHECK(std::memcmp(words.data(), expected.data(), words.size()) == 0);
