@@ -136,6 +136,7 @@ starling_library(deploy
     library/described_swarm.cpp
     library/guest_seat_driver.cpp
     library/model_record.cpp
+    library/run_wishes.cpp
     library/saved_model.cpp
     library/swarm_builder.cpp
     library/training.cpp

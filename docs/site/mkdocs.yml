@@ -201,6 +201,7 @@ nav:
           - docs/decisions/0021-tensors-are-not-copied.md
           - docs/decisions/0022-privacy-noise-and-ledger.md
           - docs/decisions/0024-private-rows-draw-their-own-place.md
+          - docs/decisions/0026-a-mesh-votes-on-bucket-means.md
           - docs/decisions/0027-the-log-binds-the-files.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

@@ -4,6 +4,8 @@ set(source ${PROJECT_SOURCE_DIR})
 if(TARGET starling)
   starling_script_test("integration: the command line keeps its contract"
     cli_test.py ${program} ${source})
+  starling_script_test("integration: starling privacy computes epsilon and noise, and shows ledgers"
+    privacy_command_test.py ${program} ${source})
   starling_script_test("integration: shells complete words, and mistyped ones are understood"
     words_test.py ${program} ${source} TIMEOUT 300)
   starling_script_test("integration: the troubleshooting page quotes real messages"

@@ -58,7 +58,7 @@ std::string ledger_header_problem(std::string_view text) {
     return "not a privacy ledger: it must start with `starling-privacy-ledger`";
   }
   const auto rest = text.substr(ledger_magic.size());
-  const auto version = rest.substr(0, std::min(rest.find_first_of("\r\n"), std::size_t{20}));
+  const auto version = rest.substr(0, std::min(rest.find_first_of(" \t\r\n"), std::size_t{20}));
   if (!version.empty() && version != ledger_version) {
     return "the ledger has version " + messages::printable(version) +
            ", and this release reads version " + std::string(ledger_version);

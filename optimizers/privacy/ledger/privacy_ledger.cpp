@@ -5,7 +5,6 @@
 
 #include "messages/text/number_format.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
-#include "optimizers/privacy/accounting/calibration.hpp"
 
 namespace starling::optimizers {
 namespace {
@@ -50,11 +49,6 @@ std::string over_budget_message(const privacy_ledger& ledger, const ledger_charg
 
 std::string_view name_of(ledger_unit unit) {
   return unit == ledger_unit::example ? "example" : "member";
-}
-
-std::uint64_t steps_left(const privacy_ledger& ledger, const ledger_charge& charge) {
-  if (!charge_problem(ledger, charge).empty()) return 0;
-  return steps_within_budget(ledger.limit.value_or(charge.budget), charge.steps, ledger.entries);
 }
 
 messages::result<privacy_ledger, ledger_error> ledger_guard::charge(privacy_ledger ledger,

@@ -45,9 +45,6 @@ struct ledger_error {
   std::string message;
 };
 
-/// Returns how many of the charge's steps the ledger has room for.
-[[nodiscard]] std::uint64_t steps_left(const privacy_ledger& ledger, const ledger_charge& charge);
-
 /// Decides on charges. It remembers a larger history that was within the limit, so a run that
 /// charges every round rarely calls the accountant.
 class ledger_guard {

@@ -36,7 +36,6 @@ int charge_all(ledger_guard& guard, privacy_ledger& ledger, const privacy_budget
 TEST_CASE("a ledger takes steps up to the budget, and a second run finds it spent") {
   privacy_ledger ledger;
   ledger_guard guard;
-  CHECK(steps_left(ledger, {{10, 1, 500}, budget_for(100)}) == 100);
   CHECK(charge_all(guard, ledger, budget_for(100)) == 100);
   CHECK(ledger.entries == std::vector<gaussian_steps>{{10, 1, 100}});
   ledger_guard second_run;
@@ -49,7 +48,6 @@ TEST_CASE("a ledger's own limit overrides a larger and a smaller budget") {
     privacy_ledger ledger;
     ledger.limit = budget_for(40);
     ledger_guard guard;
-    CHECK(steps_left(ledger, {{10, 1, 500}, budget_for(budget)}) == 40);
     CHECK(charge_all(guard, ledger, budget_for(budget)) == 40);
     const auto rejected = guard.charge(ledger, {{10, 1, 1}, budget_for(budget)});
     CHECK(rejected.error().message.find("1 more step would exceed the ledger's limit") !=
@@ -72,7 +70,6 @@ TEST_CASE("what a ledger guard remembers does not outlive a new limit or another
 
 TEST_CASE("a ledger rejects another unit, invalid values and too many settings") {
   const auto cause = [](const privacy_ledger& ledger, const ledger_charge& charge) {
-    CHECK(steps_left(ledger, charge) == 0);
     return ledger_guard().charge(ledger, charge).error().cause;
   };
   const auto members = ledger_guard().charge({}, {{10, 1, 1}, {9, 1e-5}, ledger_unit::member});
