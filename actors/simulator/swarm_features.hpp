@@ -98,7 +98,7 @@ inline const std::vector<swarm_feature> swarm_features{
     {"yogi", "server.kind=yogi"},
     // Differential privacy, with room in the budget for the steps that a restart repeats.
     {"private_rows",
-     "privacy.epsilon=1000; privacy.noise_multiplier=1; privacy.sample_rate=0.3; privacy.rows=14; "
+     "privacy.epsilon=1000; privacy.noise_multiplier=1; privacy.sample_rate=0.3; "
      "privacy.danger_seeded_noise=true; privacy.unit=row"},
     {"private_members",
      "privacy.epsilon=1000; privacy.noise_multiplier=0.5; privacy.clip=0.2; "

@@ -41,7 +41,7 @@ void list_hosts(swarm_options& options, std::size_t count) {
 
 TEST_CASE("secure aggregation accepts a star, a hierarchy, a voting mesh and three sites") {
   CHECK(rejection([](auto& o) { o.aggregation.rule = rule::trimmed_mean{2}; }) == "");
-  CHECK(rejection([](auto& o) { o.topology = topology::hierarchical{}; }) == "");
+  CHECK(rejection([](auto& o) { o.topology = topology::hierarchical{2, 10}; }) == "");
   CHECK(rejection([](auto& o) { list_hosts(o, 4); }) == "");
   CHECK(rejection([](auto& o) {
           o.nodes = 3;
