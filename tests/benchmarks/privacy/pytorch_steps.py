@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Examples per second of PyTorch and Opacus on one thread, with random data in memory.
 
-Usage: pytorch_steps.py mlp|cnn_small plain|hooks|ghost BATCH SECONDS
+Usage: pytorch_steps.py mlp|cnn-small plain|hooks|ghost BATCH SECONDS
 training.py runs this with a Python that has the packages of opacus.txt. It prints JSON.
 """
 import json

@@ -19,7 +19,7 @@ import tempfile
 from typing import Any
 
 ROWS = 60_000
-MODELS = {"mlp": {"kind": "mlp", "layers": [784, 128, 10]}, "cnn_small": {"kind": "cnn_small"}}
+MODELS = {"mlp": {"kind": "mlp", "layers": [784, 128, 10]}, "cnn-small": {"kind": "cnn-small"}}
 COLUMNS = {"starling": "Starling", "private": "Starling, private", "plain": "PyTorch",
            "hooks": "Opacus, default", "ghost": "Opacus, ghost"}
 
@@ -36,7 +36,7 @@ class Case:
         return f"{self.model}, batch {self.batch}"
 
 
-CASES = [Case("mlp", 256, 0.55, 2), Case("mlp", 1024, 0.75), Case("cnn_small", 256, 0.6)]
+CASES = [Case("mlp", 256, 0.55, 2), Case("mlp", 1024, 0.75), Case("cnn-small", 256, 0.6)]
 
 
 def write_random_images(folder: pathlib.Path) -> None:
