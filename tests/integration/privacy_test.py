@@ -202,7 +202,8 @@ class Privacy(unittest.TestCase):
     def test_a_table_without_a_schema_gets_a_template(self):
         self.fleet.write(SWARM.replace(SCHEMA, ""))
         said = self.command("run", "swarm.yaml", status=2)
-        self.assertIn('\n    - {name: "dose", mean: MEAN, deviation: DEVIATION, fill: FILL}\n', said)
+        self.assertIn('\n    - {name: "dose", mean: MEAN, deviation: DEVIATION, fill: FILL}\n',
+                      said)
         self.assertNotIn("east", said)
 
     def test_metrics_show_epsilon_and_no_held_out_figure(self):
