@@ -23,8 +23,9 @@ data: {kind: digits, samples: 1200, side: 8}
 STAR = "topology: {kind: star}\n"
 MESH = "topology: {kind: mesh}\ncoordination: {mode: vote}\n"
 # The example's swarm on generated digits. Its masked updates are large enough to travel in chunks.
-SMALL_EXAMPLE = ("data={kind: digits, samples: 7000}", "privacy.rows=300", "rounds.max=12",
-                 "privacy.sample_rate=0.5", "model.layers=[784, 32, 10]", "privacy.epsilon=8")
+SMALL_DATA = "data: {kind: digits, samples: 7000}"
+SMALL_EXAMPLE = ("privacy.rows=300", "privacy.sample_rate=0.5", "privacy.epsilon=8",
+                 "rounds.max=12", "model.layers=[784, 32, 10]")
 
 
 class Case(unittest.TestCase):
@@ -54,11 +55,11 @@ class Case(unittest.TestCase):
         for name, status in fleet.wait(*names).items():
             self.assertEqual(status, 0, fleet.log(name)[-1500:])
 
-    def write_example(self):
-        """The example with the addresses and peer ids of four new hosts."""
+    def write_example(self, data):
+        """The example with this data, and the addresses and peer ids of four new hosts."""
         fleet = self.fleet(4, 5)
         text = (self.source / "examples/secure/mnist.yaml").read_text("utf-8")
-        fleet.write(text[:text.index("  list:")])
+        fleet.write(text[:text.index("  list:")].replace("data: {kind: idx, path: mnist}", data))
         return fleet
 
     def run_on_hosts(self, fleet, settings):
@@ -113,7 +114,7 @@ class Hosts(Case):
         self.check_going_on_without_a_host(MESH)
 
     def test_a_small_version_of_the_example_learns_privately(self):
-        fleet = self.write_example()
+        fleet = self.write_example(SMALL_DATA)
         settings = [word for one in SMALL_EXAMPLE for word in ("--set", one)]
         for result in self.in_one_process(*settings), self.run_on_hosts(fleet, settings):
             self.assertEqual(result["secure_aggregation"]["sums"], 5 * 12)
@@ -126,12 +127,10 @@ class Mnist(Case):
         if not (self.data / "mnist").is_dir():
             self.skipTest("no mnist in STARLING_TEST_DATA")
         hosts.SECONDS_MAX = 900
-        fleet = self.write_example()
-        settings = ["--set", f"data.path={self.data / 'mnist'}"]
+        fleet = self.write_example(f'data: {{kind: idx, path: "{self.data}/mnist"}}')
         # The noise is secret and differs in each run, so the target is for a mean of five.
-        results = [self.in_one_process(*settings, "--set", f"swarm.seed={seed}")
-                   for seed in range(1, 5)]
-        results.append(self.run_on_hosts(fleet, settings))
+        results = [self.in_one_process("--set", f"swarm.seed={seed}") for seed in range(1, 5)]
+        results.append(self.run_on_hosts(fleet, []))
         accuracies = [result["accuracy"] for result in results]
         print("accuracies:", accuracies)
         self.assertGreaterEqual(sum(accuracies) / len(accuracies), 0.913)
