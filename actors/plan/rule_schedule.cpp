@@ -11,9 +11,6 @@ using messages::round_number;
 
 std::optional<unfit_rule> refuse_rule(const rule_in_force& rule, const rule_terms& terms,
                                       const std::string& byzantine_key) {
-  if (!terms.fixed_by.empty()) {
-    return unfit_rule{terms.fixed_by, terms.fixed_by + " allows no other rule in this run"};
-  }
   const auto made = rule.make();
   for (const std::size_t n : terms.heard) {
     auto why = aggregation::refuse_illegal(*made, n, rule.byzantine(n));

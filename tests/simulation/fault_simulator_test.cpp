@@ -6,8 +6,10 @@
 #include <string>
 #include <vector>
 
+#include "actors/compatibility/table.hpp"
 #include "actors/simulator/invariants/run_invariants.hpp"
 #include "actors/simulator/scenario_driver.hpp"
+#include "actors/swarm/prepare.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/experiments/simulate/small_swarm_reader.hpp"
 
@@ -43,7 +45,7 @@ TEST_CASE("simulator: the swarm file of a seed gives the trace of that seed") {
 TEST_CASE("simulator: a swarm file names the faults that it cannot express") {
   auto drawn = scenario_with("topology.kind=star");
   drawn.seed = 9;
-  drawn.options.hosts.list = {{.name = "a", .nodes = 3}, {.name = "b", .nodes = 4}};
+  drawn.options.hosts.list = {{"a", "", 3}, {"b", "", 4}};
   drawn.message_crashes = {{{2}, 5}};
   drawn.host_faults = {{actors::host_fault::kind::suspend, 1, 30ms, 400ms}};
   CHECK(faults_of(drawn) == std::vector<std::string>{"crash_on_message", "host_suspend"});
@@ -76,4 +78,15 @@ TEST_CASE("simulator: a real run violates the invariants of a stricter swarm") {
   history.options.rounds.quorum = 1;
   actors::check_history(history, checks);
   CHECK(checks.violated(actors::invariant::quorum_to_close));
+}
+
+TEST_CASE("simulator: member-level privacy passes the check that precedes a run, and is charged") {
+  const auto drawn = scenario_with(
+      "topology.kind=star; privacy.epsilon=1000; privacy.noise_multiplier=0.5; "
+      "privacy.danger_seeded_noise=true; privacy.unit=member");
+  const auto ready = actors::prepare(drawn.options);
+  CHECK_NOTHROW(actors::check_compatibility({ready.run, {}, {}}));
+  const auto report = actors::simulate_scenario(drawn);
+  CHECK_FALSE(report.failed());
+  CHECK(report.checks.count(actors::invariant::epsilon_never_falls) == drawn.options.rounds.max);
 }
