@@ -26,6 +26,13 @@ const std::vector<swarm_feature> more_topologies{
     {"mesh", "topology.kind=mesh"},
 };
 
+/// It needs too many other settings to be drawn by chance.
+constexpr swarm_feature shared_noise_feature{
+    "shared_noise",
+    "privacy.shared_noise=true; privacy.epsilon=1000; privacy.noise_multiplier=1; "
+    "privacy.sample_rate=0.3; privacy.rows=14; privacy.danger_seeded_noise=true",
+    "secure_aggregation.enabled=true; strategy.local_steps=1"};
+
 constexpr auto drawn_attacks = std::to_array<std::string_view>(
     {"sign_flip", "gaussian", "infinity", "nan", "model_replacement", "free_rider", "drop",
      "inner_product", "a_little_is_enough", "mimic", "min_max", "colluding_cluster"});
@@ -43,7 +50,7 @@ const auto& draw_from(const List& list, messages::random_source& random) {
 /// What a seed keeps when the rest is drawn again, so that rejections do not make it rare.
 struct scenario_theme {
   bool on_hosts = false;
-  std::vector<const swarm_feature*> protocols{};  ///< One of these is among its features.
+  const swarm_feature* protocol = nullptr;  ///< It is among its features; null: none must be.
 };
 
 scenario_theme draw_theme(std::uint64_t seed) {
@@ -51,9 +58,12 @@ scenario_theme draw_theme(std::uint64_t seed) {
   scenario_theme theme{.on_hosts = random.below(4) == 0};
   const auto choice = random.below(2 * protocol_settings.size());
   if (choice >= protocol_settings.size()) return theme;
+  std::vector<const swarm_feature*> variants;
+  if (protocol_settings[choice] == "privacy.") variants.push_back(&shared_noise_feature);
   for (const auto& one : swarm_features) {
-    if (one.settings.starts_with(protocol_settings[choice])) theme.protocols.push_back(&one);
+    if (one.settings.starts_with(protocol_settings[choice])) variants.push_back(&one);
   }
+  theme.protocol = draw_from(variants, random);
   return theme;
 }
 
@@ -64,7 +74,7 @@ std::vector<const swarm_feature*> draw_features(const scenario_theme& theme,
   std::vector chosen{place < swarm_topologies.size()
                          ? &swarm_topologies[place]
                          : &more_topologies[place - swarm_topologies.size()]};
-  if (!theme.protocols.empty()) chosen.push_back(draw_from(theme.protocols, random));
+  if (theme.protocol != nullptr) chosen.push_back(theme.protocol);
   for (auto n = random.below(features_per_scenario_max + 1); n > 0; --n) {
     const auto* next = &draw_from(swarm_features, random);
     if (std::ranges::count(chosen, next) == 0) chosen.push_back(next);

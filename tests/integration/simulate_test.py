@@ -37,6 +37,8 @@ class Simulate(unittest.TestCase):
         summary = json.loads(self.call("--seeds", str(SEEDS), "--timeout", "10min", "--json"))
         self.assertEqual((summary["seeds"], summary["failures"]), (SEEDS, []))
         self.assertEqual(set(summary["faults"]), FAULTS)
+        self.assertLessEqual({"hosts", "vote", "secure", "shared_noise", "private_rows",
+                              "private_members"}, set(summary["features"]))
         for name, counts in summary["invariants"].items():
             self.assertGreater(counts["seeds"], 0, name)
         self.assertGreater(summary["redrawn"]["compatibility_table"], 0)
