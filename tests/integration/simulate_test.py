@@ -27,9 +27,9 @@ def catches_interrupts(pid):
 class Simulate(unittest.TestCase):
     starling = None
 
-    def call(self, *words, status=0):
+    def call(self, *words, status=0, folder=None):
         done = subprocess.run([self.starling, "simulate", *words], text=True, capture_output=True,
-                              check=False, timeout=800)
+                              check=False, timeout=800, cwd=folder)
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done.stdout if status == 0 else done.stderr
 
@@ -59,7 +59,7 @@ class Simulate(unittest.TestCase):
         with tempfile.TemporaryDirectory(prefix="starling-simulate-test-") as folder:
             for seed in ("1", "2", "3"):
                 path = pathlib.Path(folder) / f"{seed}.yaml"
-                text = self.call("--seed", seed, "--swarm-file")
+                text = self.call("--seed", seed, "--swarm-file", folder=folder)
                 path.write_text(text, encoding="utf-8")
                 done = subprocess.run([self.starling, "run", path, "--virtual-time"], text=True,
                                       capture_output=True, check=False, timeout=120, cwd=folder)
