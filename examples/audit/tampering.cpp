@@ -43,8 +43,7 @@ int main(int count, char** words) {
 
   const auto finds = [&](const char* change, const std::string& file, const auto& tamper) {
     const auto copy = out / "copy";
-    fs::create_directories(copy);
-    fs::copy(original, copy, fs::copy_options::overwrite_existing);
+    fs::copy(original, copy, fs::copy_options::recursive | fs::copy_options::overwrite_existing);
     tamper(copy);
     const auto found = verify_run(copy, trust);
     std::cout << change << ": " << to_string(found.status) << '\n';
