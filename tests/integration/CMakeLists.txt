@@ -99,7 +99,7 @@ if(TARGET starling)
     ${source}/examples/hospitals/secure.py ${program} TIMEOUT 60)
   starling_script_test("integration: hosts sum masked updates, also after one is killed"
     secure_aggregation_test.py ${program} ${source} ${STARLING_TEST_DATA} Hosts)
-  starling_script_test("integration: five buckets with shared noise learn MNIST despite an adversary"
+  starling_script_test("integration: five noisy buckets learn MNIST despite an adversary"
     secure_aggregation_test.py ${program} ${source} ${STARLING_TEST_DATA} Mnist
     GROUP soak TIMEOUT 1800 SERIAL)
 

@@ -132,7 +132,7 @@ TEST_CASE("a checkpoint holds no key, and a resumed learner draws new noise") {
   const auto original = learner_of(kind::adam{}, task, privacy);
   train(*original, 2);
   const auto bytes = checkpoint_of(*original);
-  CHECK(std::ranges::search_n(bytes, 4, std::byte{0xa7}).empty());
+  CHECK(std::search_n(bytes.begin(), bytes.end(), 4, std::byte{0xa7}) == bytes.end());
   const auto resumed = [&](const private_options& with) {
     const auto learner = learner_of(kind::adam{}, task, with);
     state s(bytes);
