@@ -37,7 +37,9 @@ class history_recorder final : public member_observer {
 
   template <class Event>
   void record(Event what) {
-    history_.events.push_back({std::move(what), now_});
+    auto& added = history_.events.emplace_back();
+    added.what.template emplace<Event>(std::move(what));
+    added.at = now_;
   }
   /// Whether a limit has been reached; fits `run_settings::interrupt`.
   [[nodiscard]] const std::atomic<bool>& exhausted() const { return exhausted_; }
