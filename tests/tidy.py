@@ -17,8 +17,13 @@ import subprocess
 import sys
 import tempfile
 
+# These take a quarter of the time, nearly all of it in system headers; `tests/run.sh --tidy` runs
+# them. GCC's warnings cover the last three.
+SLOW_CHECKS = ["reserved-identifier", "stringview-nullptr", "multiple-statement-macro",
+               "suspicious-semicolon"]
 # The static analyzer follows fewer paths than in `tests/run.sh --tidy`, in a fraction of the time.
 CHECKER = ["clang-tidy-14", "--quiet", "--config-file=.clang-tidy", "--header-filter=.*",
+           "--checks=" + ",".join(f"-bugprone-{name}" for name in SLOW_CHECKS),
            *(f"--extra-arg={word}"
              for word in ("-Xclang", "-analyzer-config", "-Xclang", "mode=shallow"))]
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache",
@@ -145,10 +150,12 @@ def main():
                   or "-std=c++17" in known.get(path, ()) else area_of(path))
     units.sort(key=len, reverse=True)
     CACHE.mkdir(parents=True, exist_ok=True)
+    os.environ.setdefault("GLIBC_TUNABLES", "glibc.malloc.hugetlb=1")  # far fewer page faults
     failures = 0
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        for findings in pool.map(lambda unit: check(unit, lines, known), units):
-            if findings:
+        running = [pool.submit(check, unit, lines, known) for unit in units]
+        for done in concurrent.futures.as_completed(running):
+            if findings := done.result():
                 failures += 1
                 print(findings, flush=True)
     print(f"clang-tidy: {len(paths)} files in {len(units)} units, findings in {failures}")

@@ -71,8 +71,8 @@ TEST_CASE("forged and replayed frames in another's name are counted and ban nobo
 TEST_CASE("a whole recorded handshake, replayed on a new link, proves nothing and bans nobody") {
   peer_network network;
   add_peers(network, 3);
-  std::vector<frame> recorded;
-  network.tap = [&](std::size_t from, const frame& bytes) {
+  std::vector<raw_frame> recorded;
+  network.tap = [&](std::size_t from, const raw_frame& bytes) {
     if (from == 1) recorded.push_back(bytes);
     return from != 2;
   };
@@ -208,7 +208,7 @@ TEST_CASE("an invalid command to a peer gives a warning, and sends nothing") {
   peer_core core(options_of(1));
   scripted_peer remote(core, {1}, 2);
   remote.join();
-  const frame too_long(peer_message_max + 1);
+  const raw_frame too_long(peer_message_max + 1);
   for (const peer_command& command : std::vector<peer_command>{
            send_message{{1}, too_long}, publish_message{"news", messages::shared_bytes(too_long)},
            publish_message{std::string(65, 't'), {}}, subscribe_topic{""}}) {
@@ -225,12 +225,12 @@ TEST_CASE("the largest publication and the largest manifest fit a frame") {
   options.network = std::string(peer_name_max, 'n');
   const auto publication =
       topic_table(options, ~std::uint64_t{0})
-          .publish(options.network, messages::shared_bytes(frame(peer_message_max)), INT64_MAX);
+          .publish(options.network, messages::shared_bytes(raw_frame(peer_message_max)), INT64_MAX);
   const messages::content_manifest manifest{
       ~std::uint64_t{0},
       {},
       content_item_ceiling,
-      messages::shared_bytes(frame(content_chunk_count(content_item_ceiling) * 32))};
+      messages::shared_bytes(raw_frame(content_chunk_count(content_item_ceiling) * 32))};
   for (const auto& control : std::vector<messages::peer_control>{publication, manifest}) {
     CHECK(messages::encoded_size(control) + messages::envelope_overhead_max <= peer_frame_max);
   }
@@ -256,8 +256,8 @@ TEST_CASE("the same seeds give the same frames, and other entropy gives others")
     peer_network network;
     network.add(options_of(1, start));
     network.add(options_of(2));
-    std::vector<frame> frames;
-    network.tap = [&](std::size_t, const frame& bytes) {
+    std::vector<raw_frame> frames;
+    network.tap = [&](std::size_t, const raw_frame& bytes) {
       frames.push_back(bytes);
       return true;
     };

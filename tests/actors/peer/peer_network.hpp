@@ -23,7 +23,7 @@ namespace peer_testing {
 
 namespace actors = starling::actors;
 namespace messages = starling::messages;
-using frame = std::vector<std::byte>;
+using raw_frame = std::vector<std::byte>;
 
 /// 2030-01-01, the wall time at which every test starts.
 inline constexpr std::chrono::sys_seconds start_time{std::chrono::seconds(1'893'456'000)};
@@ -44,7 +44,7 @@ inline messages::peer_id id_of(std::uint64_t key) {
   return options_of(key).identity->id();
 }
 
-inline frame text_frame(std::string_view text) {
+inline raw_frame text_frame(std::string_view text) {
   const auto bytes = messages::bytes_of(text);
   return {bytes.begin(), bytes.end()};
 }
@@ -107,7 +107,7 @@ class peer_network {
     perform(peer, peers[peer].core.step(std::move(command), time_of(peer)));
   }
   /// Hands a peer a frame as if it had come over the link.
-  void inject(std::size_t peer, actors::session_id session, frame bytes) {
+  void inject(std::size_t peer, actors::session_id session, raw_frame bytes) {
     perform(peer, peers[peer].core.receive(session, std::move(bytes), time_of(peer)));
   }
 
@@ -147,7 +147,7 @@ class peer_network {
   messages::duration now{};
   std::size_t wire_bytes = 0;  ///< Of all frames, in all directions.
   /// Sees each frame as it is sent. Returning false loses it.
-  std::function<bool(std::size_t from, const frame& bytes)> tap;
+  std::function<bool(std::size_t from, const raw_frame& bytes)> tap;
 
  private:
   struct link {
@@ -157,7 +157,7 @@ class peer_network {
   struct arrival {
     std::size_t peer;
     actors::session_id session;
-    frame bytes;
+    raw_frame bytes;
   };
 
   [[nodiscard]] actors::peer_time time_of(std::size_t peer) const {

@@ -34,21 +34,21 @@ class scripted_peer {
     send(messages::peer_heartbeat{});
   }
 
-  frame seal(actors::link_payload kind, std::span<const std::byte> payload, bool sign = false) {
+  raw_frame seal(actors::link_payload kind, std::span<const std::byte> payload, bool sign = false) {
     return cipher_->seal(kind, payload, sign, {});
   }
-  frame seal(const messages::peer_control& control, bool sign = false) {
+  raw_frame seal(const messages::peer_control& control, bool sign = false) {
     return seal(actors::link_payload::control, messages::encode(control).value(), sign);
   }
   void send(const messages::peer_control& control) { inject(seal(control)); }
 
   /// An envelope under the link's key that names `sender`, with a signature of zeros inside.
-  frame seal_with_bad_signature(const messages::peer_id& sender) {
+  raw_frame seal_with_bad_signature(const messages::peer_id& sender) {
     const auto genuine = seal(messages::peer_heartbeat{}, true);
     const auto read = messages::read_frame(genuine);
     auto header = read.header;
     header.sender = sender;
-    frame forged = genuine;
+    raw_frame forged = genuine;
     const auto header_bytes = messages::write_header(header, forged);
     const auto body = std::span(forged).last(read.body.size());
     std::ranges::fill(body, std::byte{0});
@@ -61,7 +61,7 @@ class scripted_peer {
     return forged;
   }
 
-  void inject(frame bytes) { take(core_->receive(session_, std::move(bytes), time_at({}))); }
+  void inject(raw_frame bytes) { take(core_->receive(session_, std::move(bytes), time_at({}))); }
 
   /// Collects the events, and the control messages for this link.
   void take(actors::peer_effects effects) {

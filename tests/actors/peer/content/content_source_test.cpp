@@ -89,7 +89,9 @@ TEST_CASE_FIXTURE(transfer_fixture, "a small item passes a large one, and a queu
 }
 
 TEST_CASE_FIXTURE(transfer_fixture, "a peer that lives but sends no chunks stalls the fetch") {
-  network.tap = [](std::size_t, const frame& bytes) { return bytes.size() < content_chunk_size; };
+  network.tap = [](std::size_t, const raw_frame& bytes) {
+    return bytes.size() < content_chunk_size;
+  };
   start(100'000, {});
   REQUIRE(network.await<content_failed>(0, 61s));
   CHECK(network.now >= 60s);

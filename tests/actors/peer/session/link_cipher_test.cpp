@@ -21,7 +21,7 @@ link_cipher cipher_of(const peer_options& self, const peer_options& remote) {
   return link_cipher::agree(self, own, hello).value();
 }
 
-bool opens(link_cipher& cipher, frame bytes) {
+bool opens(link_cipher& cipher, raw_frame bytes) {
   const auto opened = cipher.open(bytes);
   if (!opened) CHECK(opened.error() == link_open_error::unauthenticated);
   return static_cast<bool>(opened);
@@ -45,7 +45,7 @@ TEST_CASE("a link's envelopes open once, in any order, and only the first of a k
   const auto opened = receiver.open(second);
   REQUIRE(opened);
   CHECK_FALSE(opened->is_signed);
-  CHECK(frame(opened->bytes.begin(), opened->bytes.end()) == text_frame("secret"));
+  CHECK(raw_frame(opened->bytes.begin(), opened->bytes.end()) == text_frame("secret"));
   CHECK(receiver.open(first).value().is_signed);
   CHECK_FALSE(opens(receiver, replay));
   CHECK(opens(receiver, seal(24h * 400)));

@@ -11,7 +11,7 @@ using namespace std::chrono_literals;
 
 namespace {
 
-frame hello_of(const peer_options& options) {
+raw_frame hello_of(const peer_options& options) {
   return hello_frame(options, options_of(7).identity->agreement().public_key());
 }
 
@@ -39,7 +39,7 @@ TEST_CASE("a hello with any byte changed is rejected") {
 }
 
 TEST_CASE("a hello of another version, another network or one's own key is rejected as such") {
-  const frame version_2{std::byte{0xc1}, std::byte{0x91}, std::byte{2}};
+  const raw_frame version_2{std::byte{0xc1}, std::byte{0x91}, std::byte{2}};
   CHECK(read_hello(version_2, options_of(2)).error().reason == close_reason::wrong_version);
   auto other = options_of(1);
   other.network = "north";

@@ -35,7 +35,7 @@ TEST_CASE("two peers join in three one-way trips and exchange messages, whatever
   CHECK(joined.role == "worker");
   CHECK(joined.clock_offset == network.peers[1].clock_offset);
   CHECK(network.events<peer_joined>(1).at(0).role == "server");
-  for (const auto& payload : {text_frame("hello"), frame(), frame(peer_message_max)}) {
+  for (const auto& payload : {text_frame("hello"), raw_frame(), raw_frame(peer_message_max)}) {
     network.command(1, send_message{session, payload});
     network.run(1s);
     CHECK((network.events<message_received>(0).back().payload == payload));
@@ -56,7 +56,7 @@ TEST_CASE("the handshake survives loss, duplicates and reordering; no message co
       network.command(0, send_message{session, text_frame(std::to_string(n))});
     }
     network.run(5s);
-    std::set<frame> distinct;
+    std::set<raw_frame> distinct;
     const auto received = network.events<message_received>(1);
     for (const auto& message : received) distinct.insert(message.payload);
     CHECK(network.events<peer_joined>(1).size() == 1);
@@ -74,7 +74,7 @@ TEST_CASE("heartbeats follow the other side's silence limit, and silence ends a 
   network.connect(0, 1);
   network.run(2min);
   CHECK(network.statistics(0).sessions == 1);
-  network.tap = [](std::size_t from, const frame&) { return from == 0; };
+  network.tap = [](std::size_t from, const raw_frame&) { return from == 0; };
   const auto cut_at = network.now;
   REQUIRE(network.await<peer_left>(0, 1s));
   CHECK(network.now - cut_at <= 600ms);
@@ -89,7 +89,7 @@ TEST_CASE("forged frames are no sign of life") {
   add_peers(network, 2);
   const auto session = network.connect(0, 1);
   network.run(1s);
-  network.tap = [](std::size_t, const frame&) { return false; };
+  network.tap = [](std::size_t, const raw_frame&) { return false; };
   for (int second = 0; second < 30; ++second) {
     network.inject(0, session, text_frame("noise"));
     network.run(1s);
@@ -160,7 +160,7 @@ TEST_CASE("before admission a link has a deadline, a small frame limit, and deli
     stranger.take(core.advance(time_at(20s)));
   }
   SUBCASE("frame limit") {
-    stranger.inject(frame(handshake_frame_max + 1));
+    stranger.inject(raw_frame(handshake_frame_max + 1));
     expected = close_reason::protocol_error;
   }
   CHECK(events_in<peer_rejected>(stranger.events).at(0).cause.reason == expected);
