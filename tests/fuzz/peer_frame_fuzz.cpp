@@ -13,7 +13,7 @@ namespace {
 
 /// As a frame from anybody: nobody joins, and a joined session only counts it.
 void send_raw(actors::peer_core& core, scripted_peer& member, std::span<const std::byte> input) {
-  const frame bytes(input.begin(), input.end());
+  const raw_frame bytes(input.begin(), input.end());
   static_cast<void>(core.attach({2}, {.role = "member"}, time_at({})));
   static_cast<void>(core.receive({2}, bytes, time_at({})));
   require(core.statistics().sessions == 1);
