@@ -8,8 +8,8 @@ namespace starling::deploy {
 class web_client {
  public:
   /// See transports::http_client.
-  web_client(std::string url, std::string token, const std::string& authority)
-      : client_(std::move(url), authority), token_(std::move(token)) {}
+  web_client(const std::string& url, std::string token, const std::string& authority)
+      : client_(url, authority), token_(std::move(token)) {}
 
   /// Returns the body. Throws: http_error, with the server's reason; connection_error.
   std::string ask(transports::http_request request);
