@@ -66,9 +66,10 @@ class Star(unittest.TestCase):
     def test_ranges_give_the_bits_of_one_process(self):
         sets = f"{LARGE} rounds.max=2 aggregation.rule=median server.kind=momentum"
         self.assertEqual(self.apart(sets)["model_hash"], self.together(sets)["model_hash"])
-        # Only for ranges does the root send more than its calls and the final model.
-        requested = self.fleet.result("a")["bytes_encoded"]
-        self.assertGreater(requested, self.apart(f"{sets} exchange.shards=off")["bytes_encoded"])
+        # Each range has a header. The root's count varies: it may end before the final model.
+        in_ranges = self.fleet.result("b")["bytes_encoded"]
+        self.apart(f"{sets} exchange.shards=off")
+        self.assertGreater(in_ranges, self.fleet.result("b")["bytes_encoded"])
 
     def test_ranges_go_on_without_a_leaf_that_is_killed(self):
         self.fleet.start(more=flags(f"{LARGE} rounds.max=12 faults.work=100ms rounds.deadline=2s"))
