@@ -47,8 +47,7 @@ deploy::host_flags host_flags_of(const object& arguments) {
           .certificate = text("certificate"),
           .tls_key = text("tls_key"),
           .authority = text("authority"),
-          .absent = std::move(absent),
-          .ledger = arguments.has("ledger") ? text("ledger") : ""};
+          .absent = std::move(absent)};
 }
 
 }  // namespace starling::python

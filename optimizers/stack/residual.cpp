@@ -87,8 +87,7 @@ void residual::backward(const step& s, const step_back& d) const {
   step aside = s;
   aside.parameters += body_dimension_;
   float* const deltas = d.input_deltas == nullptr ? nullptr : s.scratch->take(size);
-  shortcut_->backward(aside,
-                      {d.output_deltas, deltas, d.gradient + body_dimension_, d.per_example});
+  shortcut_->backward(aside, {d.output_deltas, deltas, d.gradient + body_dimension_});
   if (deltas != nullptr) add(deltas, size, d.input_deltas);
 }
 

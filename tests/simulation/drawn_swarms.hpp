@@ -1,43 +1,37 @@
-#include "actors/simulator/drawn_swarms.hpp"
+#pragma once
 
 #include <algorithm>
-#include <chrono>
 
-namespace starling::actors {
+#include "tests/simulation/swarms.hpp"
 
-using namespace std::chrono_literals;
-using messages::node_id;
-using messages::round_number;
+/// Swarms and faults drawn from a seed.
+namespace simulation {
 
-namespace {
-
-starling::topology::options draw_topology(messages::random_source& random, std::size_t& nodes) {
+inline topology::options draw_topology(messages::random_source& random, std::size_t& nodes) {
   nodes = 4 + random.below(13);
   switch (random.below(8)) {
     case 0:
-      return starling::topology::gossip{.fanout = 1 + random.below(3)};
+      return topology::gossip{.fanout = 1 + random.below(3)};
     case 1:
-      return starling::topology::gossip{.fanout = 2, .pull = true};
+      return topology::gossip{.fanout = 2, .pull = true};
     case 2:
-      return starling::topology::ring{};
+      return topology::ring{};
     case 3:
-      return starling::topology::mesh{};
+      return topology::mesh{};
     case 4:
       nodes = 12;
-      return starling::topology::torus{.rows = 3, .columns = 4};
+      return topology::torus{.rows = 3, .columns = 4};
     case 5:
       nodes = 8;
-      return starling::topology::hypercube{};
+      return topology::hypercube{};
     case 6:
-      return starling::topology::hierarchical{.layers = 2 + random.below(2)};
+      return topology::hierarchical{.layers = 2 + random.below(2)};
     default:
-      return starling::topology::star{};
+      return topology::star{};
   }
 }
 
-}  // namespace
-
-link::emulation draw_links(messages::random_source& random) {
+inline link::emulation draw_links(messages::random_source& random) {
   link::emulation e;
   e.loss = std::max(0.0, random.uniform(-0.3, 0.3));
   e.duplicate = std::max(0.0, random.uniform(-0.2, 0.2));
@@ -48,8 +42,8 @@ link::emulation draw_links(messages::random_source& random) {
   return e;
 }
 
-fault_options draw_faults(messages::random_source& random, std::size_t nodes,
-                          std::uint64_t rounds) {
+inline fault_options draw_faults(messages::random_source& random, std::size_t nodes,
+                                 std::uint64_t rounds) {
   fault_options f;
   const auto somebody = [&] { return node_id{static_cast<std::uint32_t>(random.below(nodes))}; };
   f.work = std::chrono::milliseconds(random.below(100));
@@ -66,12 +60,13 @@ fault_options draw_faults(messages::random_source& random, std::size_t nodes,
   return f;
 }
 
-swarm_options draw_swarm(std::uint64_t seed) {
+/// Any swarm beside any faults.
+inline swarm_options draw_swarm(std::uint64_t seed) {
   messages::random_source random(seed);
   swarm_options o;
   o.seed = seed;
   o.topology = draw_topology(random, o.nodes);
-  const bool layers = std::holds_alternative<starling::topology::hierarchical>(o.topology);
+  const bool layers = std::holds_alternative<topology::hierarchical>(o.topology);
   o.rounds.max = 25;
   o.rounds.mode = static_cast<round_mode>(random.below(layers ? 2 : 3));
   o.rounds.quorum = random.uniform(0.3, 1.0);
@@ -85,4 +80,4 @@ swarm_options draw_swarm(std::uint64_t seed) {
   return o;
 }
 
-}  // namespace starling::actors
+}  // namespace simulation
