@@ -4,6 +4,7 @@ starling_library(actors
     agent/agent.cpp
     aggregator/aggregator.cpp
     aggregator/aggregator_async.cpp
+    aggregator/aggregator_buckets.cpp
     aggregator/aggregator_downlink.cpp
     aggregator/aggregator_ranges.cpp
     aggregator/aggregator_rewind.cpp
@@ -17,6 +18,23 @@ starling_library(actors
     jobs/format/result_check.cpp
     jobs/format/signed_document.cpp
     aggregator/aggregator_checkpoint.cpp
+    buckets/bucket_collector.cpp
+    buckets/bucket_keys.cpp
+    buckets/bucket_layout.cpp
+    buckets/bucket_member.cpp
+    buckets/bucket_peer.cpp
+    buckets/bucket_rows.cpp
+    buckets/bucket_session.cpp
+    buckets/bucket_sum.cpp
+    buckets/bucket_summary.cpp
+    buckets/bucket_words.cpp
+    audit/cosigning/cosign_message.cpp
+    audit/cosigning/cosigning.cpp
+    audit/log/log_reader.cpp
+    audit/log/log_records.cpp
+    audit/log/tree_heads.cpp
+    audit/log_check.cpp
+    audit/manifest/manifest.cpp
     calls/call_coordinator.cpp
     calls/call_endpoint.cpp
     calls/call_server.cpp
@@ -32,6 +50,8 @@ starling_library(actors
     external/metric_names.cpp
     external/metric_records.cpp
     gateway/agent_dialogue.cpp
+    compatibility/bucket_rejections.cpp
+    compatibility/privacy_rejections.cpp
     compatibility/rejections.cpp
     compatibility/rule_limits.cpp
     compatibility/swarm_facts.cpp
@@ -94,6 +114,7 @@ starling_library(actors
     membership/wire/member_line.cpp
     node/leaf.cpp
     node/node.cpp
+    node/node_buckets.cpp
     node/node_catch_up.cpp
     node/node_checkpoint.cpp
     node/node_in_council.cpp
@@ -118,6 +139,10 @@ starling_library(actors
     peer/session/peer_session.cpp
     peer/topics/topic_table.cpp
     plan/round_roster.cpp
+    privacy/member_noise.cpp
+    privacy/noise_plan.cpp
+    privacy/private_data.cpp
+    privacy/private_training.cpp
     ranges/range_pull.cpp
     ranges/range_result.cpp
     ranges/range_source.cpp
@@ -144,12 +169,28 @@ starling_library(actors
     shards/sharded_exchange_sends.cpp
     round/arrival_statistics.cpp
     round/round.cpp
+    simulator/drawn_swarms.cpp
+    simulator/fault_schedule.cpp
+    simulator/feature_settings.cpp
+    simulator/hosts/simulated_envelopes.cpp
+    simulator/hosts/simulated_hosts.cpp
+    simulator/hosts/simulated_members.cpp
+    simulator/hosts/simulated_process.cpp
+    simulator/invariants/history_recorder.cpp
+    simulator/invariants/model_invariants.cpp
+    simulator/invariants/privacy_invariants.cpp
+    simulator/invariants/round_invariants.cpp
+    simulator/invariants/run_invariants.cpp
+    simulator/scenario.cpp
+    simulator/scenario_draw.cpp
+    simulator/seed_report.cpp
     supervisor/restart_policy.cpp
     swarm/memory_forecast.cpp
     swarm/prepare.cpp
     swarm/monitor/counted_shares.cpp
     swarm/monitor/progress.cpp
     swarm/monitor/progress_checkpoint.cpp
+    swarm/monitor/progress_privacy.cpp
     swarm/monitor/progress_verdicts.cpp
     swarm/monitor/progress_external.cpp
     task/agents.cpp
@@ -178,6 +219,10 @@ starling_library(actors
     vote/council.cpp
     vote/motion.cpp
   SHELLS
+    audit/audit_log_driver.cpp
+    audit/log/log_file_driver.cpp
+    audit/manifest/directory_driver.cpp
+    audit/verification_driver.cpp
     calls/runtime/endpoint_actor.cpp
     calls/runtime/endpoint_driver.cpp
     calls/runtime/handler_actor.cpp
@@ -188,6 +233,7 @@ starling_library(actors
     host/bans/ban_list_driver.cpp
     host/bans/guest_log_driver.cpp
     adversary/conspiracy_actor.cpp
+    buckets/bucket_setup_driver.cpp
     host/settings/page_advice_driver.cpp
     host/channel_actor.cpp
     host/connector_driver.cpp
@@ -217,7 +263,12 @@ starling_library(actors
     node/member_actor.cpp
     peer/memory_link_actor.cpp
     peer/peer_actor.cpp
+    privacy/ledger_store_driver.cpp
+    privacy/privacy_account_driver.cpp
+    simulator/scenario_driver.cpp
+    simulator/seed_process_driver.cpp
     supervisor/supervisor_actor.cpp
+    ledger/ledger_file_driver.cpp
     system/descriptor_driver.cpp
     system/output_directory_driver.cpp
     system/output_place_driver.cpp
@@ -329,6 +380,7 @@ endif()
 # The headers of wabt are not valid C++20 for g++ 12.
 set_source_files_properties(${wabt_sources} PROPERTIES COMPILE_OPTIONS -std=c++17)
 
-starling_first_run_part(starling_actors adversary agent aggregator checkpoint compatibility control
+starling_first_run_part(starling_actors audit/audit_log_driver audit/log audit/manifest
+  adversary agent aggregator checkpoint compatibility control
   external gateway jury link metrics node plan ranges resources round shards supervisor swarm
   system task topology vote)

@@ -1,6 +1,15 @@
 starling_library(aggregation
   CORES
     rule.cpp
+    secure/bucket_terms.cpp
+    secure/fixed_point_scale.cpp
+    secure/masks.cpp
+    secure/secure_combiner.cpp
+    secure/secure_keys.cpp
+    secure/secure_member.cpp
+    secure/secure_messages.cpp
+    secure/secure_session.cpp
+    secure/shamir.cpp
     catalogue/rules.cpp
     attacks/blind/gaussian.cpp
     attacks/blind/non_finite.cpp

@@ -23,6 +23,7 @@ starling_library(deploy
     config/keys/learning.cpp
     config/keys/operation.cpp
     config/keys/optimizing.cpp
+    config/keys/privacy/privacy.cpp
     config/keys/radio.cpp
     config/keys/swarm.cpp
     config/keys/table_column.cpp
@@ -84,8 +85,11 @@ starling_library(deploy
     report/progress.cpp
     report/rounds_csv.cpp
     report/run_directory.cpp
+    report/privacy/privacy_forecast.cpp
+    report/privacy/privacy_report.cpp
     report/run_json.cpp
     report/run_summary.cpp
+    report/verify_run.cpp
     fleet/schedulers/manifests.cpp
     fleet/schedulers/memory_requests.cpp
     library/state/checkpoint_file.cpp
@@ -95,6 +99,8 @@ starling_library(deploy
     library/state/reputation_file.cpp
     library/state/swarm_identity.cpp
     library/state/ticket.cpp
+    experiments/simulate/small_swarm_reader.cpp
+    experiments/simulate/summary_text.cpp
     experiments/sweep/sweep_page.cpp
     experiments/sweep/sweep_results.cpp
     experiments/sweep/variations.cpp
@@ -130,12 +136,14 @@ starling_library(deploy
     library/described_swarm.cpp
     library/guest_seat_driver.cpp
     library/model_record.cpp
+    library/run_wishes.cpp
     library/saved_model.cpp
     library/swarm_builder.cpp
     library/training.cpp
     library/whole_run.cpp
     library/start_exchange_driver.cpp
     library/state/key_file_driver.cpp
+    library/state/run_recorder_driver.cpp
     experiments/sweep/sweep_runs_driver.cpp
     server/api/web_client_driver.cpp
     server/api/web_server_driver.cpp
@@ -185,10 +193,13 @@ add_library(starling_program STATIC
   cli/identity/evidence_command.cpp
   cli/identity/keygen_command.cpp
   cli/identity/provision_command.cpp
+  cli/identity/verify_command.cpp
   cli/inputs/command_inputs.cpp
   cli/model_commands.cpp
   cli/node_command.cpp
   cli/other_commands.cpp
+  cli/privacy/audit_command.cpp
+  cli/privacy/privacy_command.cpp
   cli/process/end_signals.cpp
   cli/flags/log_lines.cpp
   cli/flags/model_loading.cpp
@@ -196,6 +207,7 @@ add_library(starling_program STATIC
   cli/process/terminal_text.cpp
   cli/program.cpp
   cli/run_command.cpp
+  cli/simulate/simulate_command.cpp
   cli/sweep/sweep_command.cpp)
 starling_optional_part(starling_program STARLING_BENCHMARKS
   SHELLS
@@ -217,6 +229,7 @@ starling_optional_part(starling_program STARLING_BENCHMARKS
     experiments/bench/link/host_pair.cpp
     experiments/bench/link/paired_host.cpp
     experiments/bench/link/raw_socket.cpp
+    experiments/bench/masking/bench_masking.cpp
     experiments/bench/membership/simulated_swarm.cpp
     experiments/bench/scaling/bench_scaling.cpp
     cli/bench_command.cpp

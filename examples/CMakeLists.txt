@@ -26,6 +26,7 @@ starling_example(09_particles)
 starling_example(10_hyper_parameters)
 starling_example(11_files)
 starling_example(12_own_metrics)
+starling_example(tampering FOLDER audit/)
 starling_example(peers FOLDER topics/)
 starling_example(sightings FOLDER topics/)
 add_executable(planes codec/planes.cpp)  # tests/integration/own_codec_test.py runs it

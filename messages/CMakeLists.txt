@@ -2,6 +2,9 @@ starling_library(messages
   CORES
     agent/agent_session.cpp
     agent/packed_change.cpp
+    audit/base64.cpp
+    audit/merkle_tree.cpp
+    audit/signed_note.cpp
     compression/byte_codec.cpp
     compression/chain.cpp
     compression/choose_compression.cpp
@@ -28,6 +31,8 @@ starling_library(messages
     security/peer_registry.cpp
     security/registration.cpp
     security/files/sealed_file.cpp
+    security/stream/aes_ctr.cpp
+    security/stream/key_stream.cpp
     text/csv_field.cpp
     text/number_format.cpp
     text/printable.cpp
@@ -42,6 +47,10 @@ starling_library(messages
   DEPENDS PkgConfig::SODIUM)
 target_link_libraries(starling_messages
   PRIVATE PkgConfig::LZ4 PkgConfig::ZSTD hwy::hwy $<BUILD_INTERFACE:BLAKE3::blake3>)
+starling_optional_part(starling_messages STARLING_SHELLS
+  SHELLS security/stream/fresh_key_driver.cpp security/stream/openssl_driver.cpp
+  SHELL_DEPENDS OpenSSL::Crypto
+  OTHERWISE security/stream/no_openssl.cpp)
 # A fused multiply-add rounds once where two instructions round twice: without it the kernels
 # write the same bytes on every instruction set.
 set_source_files_properties(compression/half.cpp compression/quantise.cpp
@@ -50,4 +59,4 @@ set_source_files_properties(compression/half.cpp compression/quantise.cpp
 set_source_files_properties(compression/sparse/selection.cpp
   PROPERTIES COMPILE_OPTIONS -falign-loops=64)
 
-starling_first_run_part(starling_messages text types)
+starling_first_run_part(starling_messages audit security/keys text types)

@@ -14,6 +14,9 @@ endif()
 
 starling_library(optimizers
   CORES
+    datasets/declared/declared_data.cpp
+    datasets/declared/declared_table.cpp
+    datasets/declared/row_draws.cpp
     datasets/array/halves.cpp
     datasets/array/idx.cpp
     datasets/array/idx_folder.cpp
@@ -132,6 +135,7 @@ starling_library(optimizers
     layers/picture/sparse_backward.cpp
     layers/dense.cpp
     layers/dropout.cpp
+    layers/example_gradients.cpp
     layers/gradient_error.cpp
     layers/graph/graph_attention.cpp
     layers/picture/group_norm.cpp
@@ -148,6 +152,7 @@ starling_library(optimizers
     machine/control_group.cpp
     machine/memory.cpp
     models/catalogue.cpp
+    models/clipped_sum.cpp
     models/loss.cpp
     models/mlp.cpp
     models/model.cpp
@@ -163,6 +168,28 @@ starling_library(optimizers
     pretrained/pretrained_model.cpp
     pretrained/transformers_export.cpp
     pretrained/transformers_folder.cpp
+    privacy/audit/audit_bound.cpp
+    privacy/audit/canary_audit.cpp
+    privacy/audit/canary_model.cpp
+    privacy/training/poisson_sampling.cpp
+    privacy/training/private_learner.cpp
+    privacy/training/private_model.cpp
+    privacy/accounting/accountant.cpp
+    privacy/accounting/analytic_gaussian.cpp
+    privacy/accounting/calibration.cpp
+    privacy/accounting/epsilon_curve.cpp
+    privacy/accounting/fourier.cpp
+    privacy/accounting/gaussian_steps.cpp
+    privacy/accounting/loss_composition.cpp
+    privacy/accounting/loss_distribution.cpp
+    privacy/accounting/loss_tails.cpp
+    privacy/accounting/pld.cpp
+    privacy/accounting/renyi.cpp
+    privacy/ledger/ledger_text.cpp
+    privacy/ledger/privacy_ledger.cpp
+    privacy/noise/discrete_gaussian.cpp
+    privacy/noise/gaussian_mechanism.cpp
+    privacy/noise/gaussian_table.cpp
     problems/catalogue.cpp
     problems/model_objective.cpp
     problems/standard_functions.cpp

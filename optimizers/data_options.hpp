@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -49,6 +50,15 @@ struct given_scale {
   float mean = 0;
   float deviation = 1;  ///< Above 0.
   bool operator==(const given_scale&) const = default;
+};
+/// A column of a table in a private run. Nothing here is computed from the rows.
+struct declared_column {
+  std::string name;
+  std::vector<std::string> words{};  ///< One input for each; empty: the column holds numbers.
+  double mean = 0;                   ///< Numbers become (x - mean) / deviation.
+  double deviation = 1;
+  std::optional<double> fill{};  ///< Replaces a missing number; none: `mean` does.
+  bool operator==(const declared_column&) const = default;
 };
 /// A table, as spreadsheets and programs write it. What is 0 or empty is found out by the reader.
 struct csv {

@@ -12,6 +12,8 @@
 
 namespace starling::optimizers {
 
+struct integer_update;
+
 /// What a node tells its neighbours.
 struct proposal {
   messages::tensor parameters;     ///< Shape: d.
@@ -23,6 +25,8 @@ struct proposal {
   /// only while `parameters` shares its storage with `packed_from`.
   messages::tensor packed{};
   messages::tensor packed_from{};
+  /// With shared noise: the update before it was rounded to floats. Else null.
+  std::shared_ptr<const integer_update> exact{};
 };
 
 /// How good a set of parameters is.

@@ -32,6 +32,9 @@ group torch 2 \
 group devices 1 \
   '^(tests/)?optimizers/(devices|kernels)/' \
   'libclblast1 pocl-opencl-icd'
+group formal 2 \
+  '^(tests/formal|aggregation/secure|actors/round|messages/security)/' \
+  ''
 group serve 5 \
   '^actors/jobs/|^deploy/(server|jobs|systemd|monitoring|containers)/|/(serve|schedulers|http)/' \
   "curl chromium strace systemd ${packages_clang:+clang-14 lld-14}"

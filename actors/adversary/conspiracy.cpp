@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "actors/adversary/adversary.hpp"
+#include "actors/buckets/bucket_rows.hpp"
 #include "actors/external/work_tracker.hpp"
 #include "actors/jury/jury.hpp"
 #include "actors/plan/round_roster.hpp"
@@ -172,7 +173,7 @@ void conspiracy::speak(plot& p, std::vector<instruction>& out) {
 }
 
 forgery conspiracy::forge_once(const whisper& asked, plot& p) const {
-  if (!p.how->forges_alike() || p.overheard.empty()) {
+  if (!p.how->forges_alike() || p.overheard.empty() || dictates_sums()) {
     return forge(asked, p.overheard, &p);
   }
   const auto parent = plan_->graph->parent(asked.from);
@@ -214,8 +215,19 @@ void conspiracy::learn(const aggregation::knowledge& known) {
 forgery conspiracy::forge(const whisper& asked, std::span<const contribution> overheard,
                           const plot* where) const {
   const auto& how = where != nullptr ? where->how : how_;
+  if (where != nullptr && dictates_sums()) return dictate_sum(asked, *where);
   return {asked.what.round, how->forge(known_to(asked, overheard, where)),
           where != nullptr ? where->learned : how_};
+}
+
+/// The attack sees the buckets as the rule will: each is one row, honest or forged.
+forgery conspiracy::dictate_sum(const whisper& asked, const plot& p) const {
+  const auto rows = honest_bucket_means(*plan_, p.overheard);
+  auto known = known_to(asked, rows, &p);
+  known.nodes = rows.size() + known.adversaries;
+  auto forged = p.how->forge(known);
+  if (forged) forged = update_for_bucket_mean(*plan_, asked.from, p.liars, p.overheard, *forged);
+  return {asked.what.round, std::move(forged), p.learned};
 }
 
 aggregation::knowledge conspiracy::known_to(const whisper& asked,

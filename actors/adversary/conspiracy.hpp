@@ -91,6 +91,11 @@ class conspiracy {
   [[nodiscard]] forgery forge(const whisper& asked,
                               std::span<const messages::contribution> overheard,
                               const plot* where) const;
+  /// Forges the mean of the liar's bucket, and returns the update that brings it about.
+  [[nodiscard]] forgery dictate_sum(const whisper& asked, const plot& p) const;
+  [[nodiscard]] bool dictates_sums() const {
+    return plan_->buckets && plan_->options.adversaries.in_bucket == bucket_attack::whole_sum;
+  }
   /// `asked` outlives it.
   [[nodiscard]] aggregation::knowledge known_to(const whisper& asked,
                                                 std::span<const messages::contribution> overheard,

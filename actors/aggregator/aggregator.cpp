@@ -46,6 +46,9 @@ aggregator::aggregator(node_id id, std::shared_ptr<const plan> shared)
   const auto roster = plan_->roster();
   workers_ = children_.size() - static_cast<std::size_t>(std::ranges::count_if(
                                     children_, [&](node_id m) { return roster.observes(m); }));
+  if (plan_->buckets && children_.front().value < plan_->graph->nodes()) {
+    buckets_ = std::make_unique<bucket_collector>(plan_);
+  }
   if (plan_->downlink) {
     downlink_ = std::make_unique<downlink>(downlink::options{*plan_->downlink, plan_->fragments(),
                                                              children_.size(), plan_->options.seed},
@@ -56,12 +59,14 @@ aggregator::aggregator(node_id id, std::shared_ptr<const plan> shared)
 void aggregator::start(time_point now, effects& out) {
   if (plan_->resumed) resume();
   if (parent_) return;
+  if (plan_->buckets) model_ = origin();  // masks are bound to it, so even round 1 names it
   const round_number first{plan_->rounds_before() + 1};
   if (plan_->options.rounds.fedbuff) buffer_.publish(first, origin());
   begin(first, now, out);
 }
 
 void aggregator::hear(const messages::letter& what, time_point now, effects& out) {
+  if (buckets_ && hear_buckets(what, now, out)) return;
   if (const auto* update = std::get_if<messages::model_update>(&what.what)) {
     if (plan_->roster().observes(what.from)) {
       refused_.push_back({what.from, messages::refusal::observer});
@@ -133,6 +138,7 @@ void aggregator::wake(time_point now, effects& out) {
 
 std::optional<time_point> aggregator::next_deadline() const {
   if (!collecting_) return std::nullopt;
+  if (buckets_) return messages::earlier(buckets_->next_deadline(), held_until_);
   if (pulling()) return announced_->pull->next_deadline();
   if (!asynchronous()) return round_.next_deadline();
   const auto first = std::min_element(calls_.begin(), calls_.end(),
@@ -148,6 +154,7 @@ void aggregator::begin(round_number r, time_point now, effects& out) {
   const auto working = working_children(r);
   collecting_ = !working.empty();
   round_.open(r, working, dimension(), now);
+  if (buckets_) buckets_->open(r, working, origin(), now);
   announced_.reset();
   heard_at_ = now;
   // Who has answered the round before lacks its fragment alone.
@@ -208,6 +215,7 @@ void aggregator::show(effects& out) const {
 
 void aggregator::progress(time_point now, effects& out) {
   if (!collecting_) return;
+  if (buckets_) return wake_buckets(now, out);
   if (asynchronous()) return call_overdue(now, out);
   if (pulling()) return continue_pull(now, out);
   if (plan_->presence) note_presence(now);
@@ -255,7 +263,7 @@ void aggregator::conclude(jury::verdict decided, std::vector<node_id> senders, e
     if (!parent_ && downlink_) next = downlink_->advance(origin(), std::move(next), number_);
   }
   publish(*std::move(decided.combined), answered_.size(), out);
-  out.reports.back().counted = std::move(decided.counted);
+  if (!plan_->buckets) out.reports.back().counted = std::move(decided.counted);
 }
 
 /// The round fails, the model stays; too many in a row, and the run is lost. A parent is told
@@ -319,7 +327,7 @@ void aggregator::report(std::size_t accepted, double score, effects& out, std::s
   r.member = id_;
   r.round = number_;
   r.accepted = accepted;
-  r.train_score = score;
+  r.train_score = plan_->buckets ? std::numeric_limits<double>::quiet_NaN() : score;
   r.refused = std::exchange(refused_, {});
   r.held_for_liars = held_for_liars_;
   r.failure = std::move(failure);

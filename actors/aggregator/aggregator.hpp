@@ -10,6 +10,7 @@
 
 #include "actors/aggregator/downlink.hpp"
 #include "actors/aggregator/update_buffer.hpp"
+#include "actors/buckets/bucket_collector.hpp"
 #include "actors/jury/jury.hpp"
 #include "actors/plan/plan.hpp"
 #include "actors/plan/round_roster.hpp"
@@ -133,6 +134,12 @@ class aggregator {
   void drop(messages::node_id member, messages::time_point now);
   void end_pull(jury::verdict decided, effects& out);
   [[nodiscard]] bool pulling() const { return announced_ && announced_->pull; }
+  // Secure sums: aggregator_buckets.cpp.
+  /// False: the letter is not about the updates of nodes.
+  bool hear_buckets(const messages::letter& what, messages::time_point now, effects& out);
+  void wake_buckets(messages::time_point now, effects& out);
+  void serve_buckets(std::vector<bucket_request> requests, messages::time_point now, effects& out);
+  void close_buckets(effects& out);
   // Checkpoints: aggregator_checkpoint.cpp.
   void exchange_extras(archive& a);
   void save_into(member_report& report);
@@ -164,6 +171,9 @@ class aggregator {
   std::size_t held_for_liars_ = 0;              ///< As the last verdict said.
   std::unique_ptr<downlink> downlink_;          ///< Null: models are sent as they are.
   std::unique_ptr<announced_round> announced_;  ///< Null: all updates of this round came whole.
+  /// Null unless its children are nodes that mask their updates. Never saved.
+  std::unique_ptr<bucket_collector> buckets_;
+  std::optional<messages::time_point> held_until_;  ///< While finished sums wait for hosts.
 };
 
 }  // namespace starling::actors

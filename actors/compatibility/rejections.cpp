@@ -6,8 +6,10 @@
 #include <vector>
 
 #include "actors/aggregator/downlink_choice.hpp"
+#include "actors/compatibility/bucket_rejections.hpp"
 #include "actors/compatibility/external.hpp"
 #include "actors/compatibility/features.hpp"
+#include "actors/compatibility/privacy_rejections.hpp"
 #include "actors/compatibility/shard_rejections.hpp"
 #include "aggregation/catalogue/attacks.hpp"
 
@@ -356,6 +358,8 @@ std::span<const incompatibility> rejected_combinations() {
   static const auto table = [] {
     std::vector<incompatibility> rows;
     features::reject_with_clients(rows);
+    features::reject_with_privacy(rows);
+    features::reject_buckets(rows);
     features::reject_rounds(rows);
     features::reject_particles(rows);
     features::reject_defences(rows);

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "actors/buckets/bucket_layout.hpp"
 #include "aggregation/detection/detector.hpp"
 
 namespace starling::actors {
@@ -53,8 +54,23 @@ std::vector<scheduled_rule> scheduled_rules(const plan& run) {
   return all;
 }
 
+/// With secure aggregation, each bucket is one update to the aggregator above it.
+std::vector<std::size_t> rows_expected(const plan& run) {
+  auto all = updates_expected(*run.graph, round_roster(run.options));
+  if (!run.buckets) return all;
+  auto rows = run.buckets->per_aggregator();
+  const auto nodes = static_cast<std::uint32_t>(run.graph->nodes());
+  const auto last = run.graph->parent({nodes - 1});
+  for (auto i = last ? last->value - nodes + 1 : all.size(); i < all.size(); ++i) {
+    rows.push_back(all[i]);
+  }
+  return rows;
+}
+
 /// With how many updates any node may have to aggregate a round.
-std::set<std::size_t> update_counts(const topology& graph, const swarm_options& o) {
+std::set<std::size_t> update_counts(const plan& run) {
+  const auto& graph = *run.graph;
+  const auto& o = run.options;
   const auto& rounds = o.rounds;
   const round_roster roster(o);
   const auto contributors = graph.nodes() - roster.observers();
@@ -69,11 +85,11 @@ std::set<std::size_t> update_counts(const topology& graph, const swarm_options& 
     return std::max<std::size_t>(1, static_cast<std::size_t>(std::ceil(share - 1e-9)));
   };
   std::set<std::size_t> counts;
-  const auto all = updates_expected(graph, roster);
+  const auto all = rows_expected(run);
   for (const std::size_t expected : std::set(all.begin(), all.end())) {
     if (expected == 0) continue;  // it receives nothing, and aggregates nothing
     const auto fewest = async ? 1 : quorum_of(drawn_of(expected));
-    const auto most = std::min(expected, drawn_of(graph.nodes()));
+    const auto most = std::min(expected, drawn_of(run.groups ? run.groups->count : graph.nodes()));
     for (std::size_t n = fewest; n <= most; ++n) counts.insert(counts.end(), n);
   }
   return counts;
@@ -82,7 +98,10 @@ std::set<std::size_t> update_counts(const topology& graph, const swarm_options& 
 /// Names the setting that keeps aggregations small, and how to make them larger.
 void name_size_limit(const swarm_facts& facts, conflict& found) {
   const auto& o = facts.options;
-  if (facts.asynchronous && facts.tree && o.rounds.buffer < o.nodes) {
+  if (facts.run.buckets) {
+    found.other = "secure_aggregation.enabled, where each bucket is one proposal";
+    found.remedy = "use more nodes, or a smaller secure_aggregation.bucket_size";
+  } else if (facts.asynchronous && facts.tree && o.rounds.buffer < o.nodes) {
     found.other = "rounds.buffer: " + std::to_string(o.rounds.buffer);
     found.remedy = "raise rounds.buffer, or use rounds.mode: synchronous";
   } else if (updates_max(facts) <
@@ -141,7 +160,7 @@ std::vector<std::size_t> updates_expected(const topology& graph, const round_ros
 rule_terms terms_of(const plan& run) {
   const auto& o = run.options.aggregation;
   rule_terms terms;
-  terms.heard = update_counts(*run.graph, run.options);
+  terms.heard = update_counts(run);
   terms.whole = terms.heard == std::set{run.graph->nodes() - run.roster().observers()};
   terms.trusting = o.trusted || run.graph->aggregators() == 0;
   if (o.weights.reputation) terms.weighed_by = "aggregation.weights.reputation";

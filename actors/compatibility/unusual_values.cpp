@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <locale>
 #include <sstream>
+#include <string_view>
 #include <variant>
 
 #include "messages/compression/chain.hpp"
@@ -115,6 +116,14 @@ std::vector<std::string> unusual_value_warnings(const swarm_facts& facts) {
   // An objective function has its own scale, for which any rate may be right.
   if (facts.learns && facts.gradients) {
     std::visit([&](const auto& how) { check_local_optimizer(how, checks); }, options.strategy);
+  }
+  if (options.privacy.protects_rows() && facts.strategy_is<strategy::sgd>()) {
+    // Clipped gradients are short, so private training needs larger rates.
+    constexpr double private_rate_max = 20;
+    std::erase_if(checks, [](const value_check& check) {
+      return std::string_view(check.key) == "strategy.learning_rate" && check.value > 1 &&
+             check.value <= private_rate_max;
+    });
   }
   if (!facts.searches && !facts.own.server) {
     std::visit([&](const auto& step) { check_server_step(step, checks); }, options.server.step);

@@ -6,8 +6,10 @@
 #include <variant>
 #include <vector>
 
+#include "actors/compatibility/bucket_rejections.hpp"
 #include "actors/compatibility/external.hpp"
 #include "actors/compatibility/features.hpp"
+#include "actors/compatibility/privacy_rejections.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
 #include "optimizers/datasets/schema/member_tables.hpp"
@@ -146,6 +148,7 @@ void warn_of_evaluation(warning_rows& rows) {
 void warn_of_strategies(warning_rows& rows) {
   using shape = decltype(strategy::rate_schedule::shape);
   warn_with_clients(rows);
+  warn_with_buckets(rows);
   rows.push_back({{"objective.*"}, own_strategies, "they decide themselves what they minimise"});
   rows.push_back({{"strategy.batch, strategy.local_epochs, strategy.micro_batches, strategy.clip, "
                    "strategy.trainable, strategy.device"},
@@ -370,6 +373,7 @@ std::span<const incompatibility> ineffective_combinations() {
     features::warn_of_rules(rows);
     features::warn_of_defences(rows);
     features::warn_of_operation(rows);
+    features::warn_with_privacy(rows);
     return rows;
   }();
   return table;

@@ -61,6 +61,9 @@ run_control::changed run_control::between_rounds(std::uint64_t from, Change chan
 
 run_control::changed run_control::change(const aggregation_options& options, std::uint64_t from) {
   return between_rounds(from, [&](const actors::live_plan& run, round_number round) {
+    if (const auto& key = run.terms.fixed_by; !key.empty()) {
+      return key + " allows no other rule in this run";
+    }
     auto next = actors::in_force(options);
     if (!next) return next.error();
     if (auto unfit = actors::refuse_rule(*next, run.terms, "")) return std::move(unfit->why);

@@ -7,6 +7,7 @@
 #include "actors/host/bulk/protocol_version.hpp"
 #include "actors/host/connector_driver.hpp"
 #include "actors/host/guests/seat.hpp"
+#include "actors/host/muster.hpp"
 #include "actors/host/settings/host_counters.hpp"
 #include "actors/host/settings/memory_budget.hpp"
 #include "actors/host/settings/queue_sizes.hpp"
@@ -53,14 +54,6 @@ packing packing_to(const plan& shared, std::size_t host) {
   if (!how) return {};
   how->wide_is_packed = shared.codec.has_value();
   return *std::move(how);
-}
-
-/// The round for which a message proposes an update; none for other messages.
-std::optional<messages::round_number> proposed_round(const messages::content& what) {
-  if (const auto* whole = std::get_if<messages::model_update>(&what)) return whole->round;
-  if (const auto* shards = std::get_if<messages::shard_list>(&what)) return shards->round;
-  if (const auto* ranges = std::get_if<messages::range_list>(&what)) return ranges->round;
-  return std::nullopt;
 }
 
 }  // namespace

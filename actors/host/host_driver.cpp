@@ -15,6 +15,7 @@
 #include <caf/openssl/manager.hpp>
 #include <caf/send.hpp>
 
+#include "actors/audit/audit_log_driver.hpp"
 #include "actors/host/caf/caf_port_driver.hpp"
 #include "actors/host/caf/tls_guard_driver.hpp"
 #include "actors/host/channel_actor.hpp"
@@ -37,33 +38,6 @@ namespace {
 address listening_address(const plan& shared, const host_settings& settings) {
   const auto& listed = shared.options.hosts.list[shared.home->here()].address;
   return *parse_address(settings.listen.empty() ? listed : settings.listen);
-}
-
-muster_options muster_of(const plan& shared, const host_settings& settings) {
-  const auto& hosts = shared.options.hosts;
-  muster_options o;
-  for (std::size_t i = 0; i < hosts.list.size(); ++i) {
-    o.hosts.push_back(hosts.list[i].name);
-    o.nodes.push_back(hosts.list[i].nodes);
-    o.seats.push_back(hosts.list[i].is_seat());
-    o.speaks_with.push_back(shared.home->speaks_with(i));
-    o.leaves.push_back(hosts.list[i].gateway == hosts.list[shared.home->here()].name);
-  }
-  o.here = shared.home->here();
-  o.leaf = !hosts.list[o.here].gateway.empty();
-  for (std::size_t i = 0; i < hosts.list.size(); ++i) {
-    if (i == o.here || o.speaks_with[i]) continue;
-    const auto way = std::ranges::find(hosts.list, hosts.list[i].gateway, &host_options::name);
-    // A gateway is ready with its leaves.
-    if (way != hosts.list.end()) {
-      o.nodes[static_cast<std::size_t>(way - hosts.list.begin())] += hosts.list[i].nodes;
-    }
-  }
-  o.quorum = shared.options.rounds.quorum;
-  o.absent = settings.absent;
-  o.start_within = hosts.start_within;
-  o.finish_within = hosts.finish_within;
-  return o;
 }
 
 /// Strangers get half of the descriptors that this process may have, and the run the rest.
@@ -166,7 +140,7 @@ host_actors::host_actors(caf::actor_system& system, const std::shared_ptr<wiring
                          const supervisor_handle& supervisor,
                          std::shared_ptr<const host_settings> settings)
     : host_actors(system, wires, settings, [&](auto over) -> muster_handle {
-        return system.spawn<muster_actor>(muster_of(*wires->shared, *settings),
+        return system.spawn<muster_actor>(muster_of(*wires->shared, settings->absent),
                                           std::shared_ptr<const wiring>(wires), supervisor,
                                           std::move(over), *settings);
       }) {}
@@ -191,6 +165,11 @@ host_actors::host_actors(caf::actor_system& system, const std::shared_ptr<wiring
   over_ = over->get_future();
   const std::shared_ptr<const wiring> wired = wires;
   muster_ = make_muster(std::move(over));
+  if (settings_->audit) {
+    settings_->audit->attach([to = muster_](std::size_t host, std::vector<std::uint8_t> message) {
+      caf::anon_send(to, posting_wanted{std::string(cosign_topic), std::move(message), host});
+    });
+  }
   connector_ = system.spawn<connector_driver>(settings_->tls(),
                                               channel_options_of(settings_, shared), wires->shared);
   wires->hosts.resize(shared.options.hosts.list.size());
@@ -322,13 +301,25 @@ void host_actors::refused(const member_report& by) {
 }
 
 farewell host_actors::finish(bool leaving, std::vector<std::uint8_t> result) {
-  caf::anon_send(muster_, swarm_done{leaving, std::move(result)});
-  auto left = over_.get();
+  auto left = wait_for_others(leaving, std::move(result));
   dismiss();
   return left;
 }
 
+farewell host_actors::wait_for_others(bool leaving, std::vector<std::uint8_t> result) {
+  caf::anon_send(muster_, swarm_done{leaving, std::move(result)});
+  return over_.get();
+}
+
+void host_actors::await_cosignatures(bool patient) {
+  if (!settings_->audit) return;
+  const auto patience = wires_->shared->options.hosts.finish_within;
+  constexpr std::chrono::microseconds brief = std::chrono::seconds(1);
+  settings_->audit->settle(patient ? patience : std::min(patience, brief), patient);
+}
+
 void host_actors::dismiss() {
+  if (settings_->audit) settings_->audit->attach(nullptr);
   if (membership_) caf::anon_send(membership_, membership_ends{});
   listener_.reset();
   end_handshakes();

@@ -51,6 +51,11 @@ class host_actors {
   /// The nodes here are done: waits until the others are, too, and then takes the actors down.
   /// `result`: what they are to know of it, in msgpack.
   farewell finish(bool leaving, std::vector<std::uint8_t> result = {});
+  /// The first half of `finish`: the connections stay open until `dismiss`.
+  farewell wait_for_others(bool leaving, std::vector<std::uint8_t> result);
+  /// Waits until the audit log is cosigned. If `patient`, also for the other hosts' last requests,
+  /// and for up to `hosts.finish_within`; otherwise for one second at most.
+  void await_cosignatures(bool patient);
   /// Ends all actors without a word to the others: where `open` has thrown.
   void dismiss();
 

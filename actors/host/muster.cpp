@@ -3,11 +3,74 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/plan/plan.hpp"
+
 namespace starling::actors {
 
 using messages::host_phase;
 using messages::host_status;
 using messages::time_point;
+
+muster_options muster_of(const plan& shared, std::vector<std::size_t> absent) {
+  const auto& hosts = shared.options.hosts;
+  muster_options o;
+  for (std::size_t i = 0; i < hosts.list.size(); ++i) {
+    o.hosts.push_back(hosts.list[i].name);
+    o.nodes.push_back(hosts.list[i].nodes);
+    o.seats.push_back(hosts.list[i].is_seat());
+    o.speaks_with.push_back(shared.home->speaks_with(i));
+    o.leaves.push_back(hosts.list[i].gateway == hosts.list[shared.home->here()].name);
+  }
+  o.here = shared.home->here();
+  o.leaf = !hosts.list[o.here].gateway.empty();
+  for (std::size_t i = 0; i < hosts.list.size(); ++i) {
+    if (i == o.here || o.speaks_with[i]) continue;
+    const auto way = std::ranges::find(hosts.list, hosts.list[i].gateway, &host_options::name);
+    // A gateway is ready with its leaves.
+    if (way != hosts.list.end()) {
+      o.nodes[static_cast<std::size_t>(way - hosts.list.begin())] += hosts.list[i].nodes;
+    }
+  }
+  o.quorum = shared.options.rounds.quorum;
+  o.absent = std::move(absent);
+  o.start_within = hosts.start_within;
+  o.finish_within = hosts.finish_within;
+  return o;
+}
+
+attendance_options attendance_of(const muster_options& muster, const plan& shared) {
+  const auto& hosts = shared.options.hosts;
+  attendance_options o;
+  o.hosts = muster.hosts;
+  o.nodes = muster.nodes;
+  o.speaks_with = muster.speaks_with;
+  o.here = muster.here;
+  o.seats = muster.seats;
+  for (std::size_t i = 0; i < hosts.list.size(); ++i) {
+    if (hosts.list[i].role == host_role::observer) o.nodes[i] = 0;
+  }
+  o.above.resize(hosts.list.size());
+  const auto members = static_cast<std::uint32_t>(shared.graph->members());
+  for (std::uint32_t i = 0; i < members && shared.graph->aggregators() > 0; ++i) {
+    const auto parent = shared.graph->parent({i});
+    if (!parent || !shared.lives_here({i}) || shared.lives_here(*parent)) continue;
+    o.above[shared.home->host_of(*parent)] = true;
+  }
+  o.quorum = shared.options.rounds.quorum;
+  if (shared.votes()) o.voters_min = (shared.roster().voters() + shared.voting_liars()) / 2 + 1;
+  o.waits = shared.options.rounds.mode != round_mode::asynchronous;
+  o.back_within = hosts.silence_max / 2;
+  o.return_within = hosts.return_within;
+  return o;
+}
+
+std::optional<messages::round_number> proposed_round(const messages::content& what) {
+  if (const auto* whole = std::get_if<messages::model_update>(&what)) return whole->round;
+  if (const auto* shards = std::get_if<messages::shard_list>(&what)) return shards->round;
+  if (const auto* ranges = std::get_if<messages::range_list>(&what)) return ranges->round;
+  if (const auto* masked = std::get_if<messages::bucket_packet>(&what)) return masked->round;
+  return std::nullopt;
+}
 
 muster::muster(muster_options options, time_point now)
     : options_(std::move(options)),

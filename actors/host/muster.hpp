@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/membership/attendance.hpp"
 #include "messages/types/time.hpp"
 #include "messages/vocabulary/host_messages.hpp"
 
@@ -23,6 +24,15 @@ struct muster_options {
   /// Hosts that were waited for before the run: it begins without waiting for them again.
   std::vector<std::size_t> absent{};
 };
+
+struct plan;
+
+/// For the host that `shared.home` names. `absent`: see `muster_options`.
+[[nodiscard]] muster_options muster_of(const plan& shared, std::vector<std::size_t> absent);
+[[nodiscard]] attendance_options attendance_of(const muster_options& muster, const plan& shared);
+
+/// The round for which a message proposes an update; none for other messages.
+[[nodiscard]] std::optional<messages::round_number> proposed_round(const messages::content& what);
 
 /// Brings the hosts of a swarm to begin together and to end together.
 ///

@@ -1,6 +1,7 @@
 #include "actors/host/muster_actor.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <chrono>
 #include <span>
 #include <tuple>
@@ -8,6 +9,7 @@
 
 #include <caf/send.hpp>
 
+#include "actors/audit/audit_log_driver.hpp"
 #include "actors/external/work_tracker.hpp"
 #include "actors/host/postings/topics_driver.hpp"
 #include "actors/host/settings/host_counters.hpp"
@@ -16,32 +18,6 @@
 namespace starling::actors {
 
 namespace {
-
-attendance_options attendance_of(const muster_options& muster, const plan& shared) {
-  const auto& hosts = shared.options.hosts;
-  attendance_options o;
-  o.hosts = muster.hosts;
-  o.nodes = muster.nodes;
-  o.speaks_with = muster.speaks_with;
-  o.here = muster.here;
-  o.seats = muster.seats;
-  for (std::size_t i = 0; i < hosts.list.size(); ++i) {
-    if (hosts.list[i].role == host_role::observer) o.nodes[i] = 0;
-  }
-  o.above.resize(hosts.list.size());
-  const auto members = static_cast<std::uint32_t>(shared.graph->members());
-  for (std::uint32_t i = 0; i < members && shared.graph->aggregators() > 0; ++i) {
-    const auto parent = shared.graph->parent({i});
-    if (!parent || !shared.lives_here({i}) || shared.lives_here(*parent)) continue;
-    o.above[shared.home->host_of(*parent)] = true;
-  }
-  o.quorum = shared.options.rounds.quorum;
-  if (shared.votes()) o.voters_min = (shared.roster().voters() + shared.voting_liars()) / 2 + 1;
-  o.waits = shared.options.rounds.mode != round_mode::asynchronous;
-  o.back_within = hosts.silence_max / 2;
-  o.return_within = hosts.return_within;
-  return o;
-}
 
 posting_terms posting_terms_of(const swarm_options& options) {
   posting_terms terms{options.name, {}};
@@ -62,6 +38,7 @@ muster_actor::muster_actor(caf::actor_config& config, muster_options options,
       notices_(settings.notices),
       self_(settings.self),
       said_(settings.said),
+      audit_(settings.audit),
       board_(posting_terms_of(wires->shared->options)),
       wires_(std::move(wires)),
       supervisor_(std::move(supervisor)),
@@ -73,6 +50,10 @@ muster_actor::behavior_type muster_actor::make_behavior() {
   return {
       [this](const host_line& line) {
         const auto now = clock().now();
+        if (audit_) audit_->lost(line.host);
+        if (line.connected && cosigns_with(line.host)) {
+          send_cosign(line.host, audit_->connected(line.host));
+        }
         if (line.new_guest) others_.replace_guest(line.host);
         if (line.rejected) note(others_.rejected(line.host, now));
         note(line.connected ? others_.connected(line.host, now) : others_.lost(line.host, now));
@@ -120,9 +101,23 @@ void muster_actor::hear(host_told_notices said) {
 void muster_actor::publish(posting_wanted what) {
   const auto now =
       std::chrono::time_point_cast<std::chrono::microseconds>(std::chrono::system_clock::now());
-  pass_on(board_.publish(options_.here, std::move(what.topic), std::move(what.content), self_->keys,
-                         now),
-          options_.here, options_.here);
+  auto posting = board_.publish(options_.here, std::move(what.topic), std::move(what.content),
+                                self_->keys, now);
+  if (!what.only_to) return pass_on(posting, options_.here, options_.here);
+  posting.hops = 0;
+  send(caf::actor_cast<courier_handle>(wires_->hosts[*what.only_to]), std::move(posting));
+}
+
+/// Guests cannot sign postings, and hosts of the first protocol version may not know them.
+bool muster_actor::cosigns_with(std::size_t host) const {
+  const auto& shared = *wires_->shared;
+  const auto& list = shared.options.hosts.list;
+  return audit_ && !list[host].is_seat() && !list[options_.here].is_seat() &&
+         shared.presence->protocol(host) >= host_protocol::v2;
+}
+
+void muster_actor::send_cosign(std::size_t host, std::vector<std::uint8_t> message) {
+  if (!message.empty()) publish({std::string(cosign_topic), std::move(message), host});
 }
 
 void muster_actor::hear(host_posted said) {
@@ -136,6 +131,11 @@ void muster_actor::hear(host_posted said) {
     // The runtime's own postings arrive once from each host that passes them on.
     if (*why == posting_refusal::repeated && what.topic.starts_with("starling/")) return;
     return count(wires_->shared->between_hosts->postings_refused[static_cast<std::size_t>(*why)]);
+  }
+  if (what.topic == cosign_topic) {
+    if (what.host != said.host || !cosigns_with(said.host)) return;
+    const auto key = std::bit_cast<messages::verification_key>(what.key);
+    return send_cosign(said.host, audit_->receive(said.host, key, what.content));
   }
   if (said_) {
     said_->hear(options_.hosts[what.host], what.topic, std::as_bytes(std::span(what.content)));

@@ -35,6 +35,9 @@ class muster_actor : public muster_handle::base {
   void hear(host_told_notices said);
   void publish(posting_wanted what);
   void hear(host_posted said);
+  /// Whether this host and that one can exchange cosignatures.
+  [[nodiscard]] bool cosigns_with(std::size_t host) const;
+  void send_cosign(std::size_t host, std::vector<std::uint8_t> message);
   /// To all hosts that are connected, but those two.
   void pass_on(const messages::posting& what, std::size_t from, std::size_t author);
   void tell_result(std::vector<std::uint8_t> result);
@@ -48,6 +51,7 @@ class muster_actor : public muster_handle::base {
   std::shared_ptr<const messages::notices> notices_;
   std::shared_ptr<const own_identity> self_;
   std::shared_ptr<topics> said_;
+  std::shared_ptr<audit_log> audit_;
   posting_board board_;
   std::optional<messages::time_point> armed_;
   std::shared_ptr<const wiring> wires_;

@@ -83,8 +83,19 @@ struct swarm_metrics::instruments {
                               "Shards taken as the median of their owners' differing results.");
   Counter& replaced = counter("starling_shard_owners_replaced_total",
                               "Shard owners passed over in a round, summed over nodes.");
+  Counter& secure_sums =
+      counter("starling_secure_sums_total", "Sums of buckets that were unmasked in this process.");
+  Counter& secure_missing = counter("starling_secure_sums_missing_total",
+                                    "Sums of buckets that were given up in this process.");
+  Counter& secure_dropouts =
+      counter("starling_secure_dropouts_total", "Members whose update an unmasked sum lacks.");
+  Counter& secure_rejected = counter("starling_secure_packets_rejected_total",
+                                     "Invalid or inconsistent packets of secure sums.");
+  Counter& secure_clipped = counter("starling_secure_values_clipped_total",
+                                    "Elements of updates outside secure_aggregation.range.");
   Gauge& server_state = gauge("starling_server_state_bytes",
                               "The most server optimizer state that one node has held.");
+  Gauge* epsilon = nullptr;  ///< Only in a private run.
   Gauge& build_info = gauge("starling_build_info", "Always 1; the version is in the label.",
                             {{"version", STARLING_VERSION}});
 
@@ -150,6 +161,14 @@ void swarm_metrics::closed(const round_report& report, std::uint64_t restarts) {
       static_cast<double>(report.hosts.empty() ? report.bytes : report.bytes_encoded));
   if (!std::isnan(report.loss)) to.loss.Set(report.loss);
   if (!std::isnan(report.accuracy)) to.accuracy.Set(report.accuracy);
+  if (!std::isnan(report.epsilon)) {
+    if (to.epsilon == nullptr) {
+      to.epsilon = &to.gauge("starling_privacy_epsilon",
+                             "Privacy loss of this process's data, over all runs in its ledger.",
+                             {{"noise", report.seeded_noise ? "seeded_not_private" : "secret"}});
+    }
+    to.epsilon->Set(report.epsilon);
+  }
   to.guarantee_lost.Set(report.guarantee_lost ? 1 : 0);
   to.committed.Increment(report.committed.empty() ? 0 : 1);
   to.term.Set(static_cast<double>(report.term));
@@ -166,6 +185,11 @@ void swarm_metrics::show_totals(const run_counters& totals) {
   raise(to.sharded, totals.sharded_rounds);
   raise(to.disputed, totals.shards_disputed);
   raise(to.replaced, totals.shard_owners_replaced);
+  raise(to.secure_sums, totals.buckets_summed);
+  raise(to.secure_missing, totals.buckets_missing);
+  raise(to.secure_dropouts, totals.bucket_dropouts);
+  raise(to.secure_rejected, totals.bucket_packets_rejected);
+  raise(to.secure_clipped, totals.bucket_values_clipped);
   to.server_state.Set(static_cast<double>(totals.server_state_bytes));
 }
 

@@ -16,7 +16,9 @@ using messages::round_number;
 using messages::time_point;
 
 leaf::leaf(node_id id, std::shared_ptr<const plan> shared, std::size_t incarnation)
-    : participant(id, std::move(shared), incarnation), parent_(*plan_->graph->parent(id)) {}
+    : participant(id, std::move(shared), incarnation), parent_(*plan_->graph->parent(id)) {
+  if (plan_->buckets) bucket_ = std::make_unique<bucket_member>(id_, plan_);
+}
 
 void leaf::start(time_point now, effects& out) {
   if (incarnation_ == 0 && plan_->resumed) resume(read_extras(*plan_, id_, {}).saved_in);
@@ -38,6 +40,9 @@ void leaf::hear(const messages::letter& what, time_point now, effects& out) {
     if (what.from == parent_ && over->round > number_ && !unsent()) rest(over->round);
   } else if (const auto* ranges = std::get_if<messages::range_request>(&what.what)) {
     if (what.from == parent_) send_ranges(*ranges, out);
+  } else if (const auto* packet = std::get_if<messages::bucket_packet>(&what.what);
+             packet != nullptr && bucket_ && what.from == parent_) {
+    answer_bucket(*packet, out);
   } else if (std::holds_alternative<messages::model_update>(what.what)) {
     return;
   } else if (what.from != parent_ || (order == nullptr && snapshot == nullptr)) {
@@ -52,7 +57,7 @@ void leaf::hear(const messages::letter& what, time_point now, effects& out) {
 }
 
 void leaf::send_ranges(const messages::range_request& request, effects& out) const {
-  if (telling_ != telling::told) return;
+  if (telling_ != telling::told || bucket_) return;
   for (auto& part : answer_ranges(mine_, request)) send(parent_, std::move(part), out);
 }
 
@@ -86,6 +91,7 @@ void leaf::rest(round_number r) {
 void leaf::forget_round() {
   number_ = adopted_ = {};
   mine_ = {};
+  if (bucket_) bucket_->rewind();
   telling_ = telling::told;
   timers_.stop(timer::work);
   timers_.stop(timer::listen);
@@ -127,6 +133,7 @@ void leaf::hear_start(const messages::start_round& s, time_point now, effects& o
   if (fragment && number_ != before) return;  // it lacks the others; the next call has them all
   // A straggler may be called again before it ever sends an update.
   if (telling_ == telling::working || telling_ == telling::conspired) write_down(out);
+  if (bucket_) bucket_->end();
   renew(s.round);
   adopt(fragment ? parts.with(strategy_->parameters(), *model, before) : *model, before, out);
   if (s.round.value > plan_->options.rounds.max) return timers_.stop_all();
@@ -159,6 +166,7 @@ void leaf::adopt(const messages::tensor& model, round_number r, effects& out) {
 void leaf::tell(effects& out) {
   write_down(out);
   if (telling_ != telling::told) return;
+  if (bucket_ && !bucket_->begin(take_update())) return;
   if (plan_->codec) {  // has no effect on what error feedback has packed
     const auto base = plan_->fragments().of(strategy_->parameters(), number_);
     mine_.parameters = plan_->codec->pack(mine_.parameters, base, id_, number_);
@@ -167,7 +175,12 @@ void leaf::tell(effects& out) {
 }
 
 void leaf::send_update(effects& out) const {
+  if (bucket_) return answer_bucket(keys_request(number_), out);
   send(parent_, announce_update(*plan_, parent_, mine_), out);
+}
+
+void leaf::answer_bucket(const messages::bucket_packet& asked, effects& out) const {
+  if (auto answer = bucket_->answer(asked)) send(parent_, *std::move(answer), out);
 }
 
 /// Before its proposal goes up: so the monitor has it before the root can close the round.

@@ -1,5 +1,8 @@
 #pragma once
 
+#include <memory>
+
+#include "actors/buckets/bucket_member.hpp"
 #include "actors/node/participant.hpp"
 
 namespace starling::actors {
@@ -29,6 +32,7 @@ class leaf final : public participant {
                                                              messages::round_number r,
                                                              effects& out) const;
   void send_update(effects& out) const;
+  void answer_bucket(const messages::bucket_packet& asked, effects& out) const;
   void send_ranges(const messages::range_request& request, effects& out) const;
   void save_if_resting(effects& out);
   void tell(effects& out) override;
@@ -42,6 +46,7 @@ class leaf final : public participant {
   }
 
   messages::node_id parent_;
+  std::unique_ptr<bucket_member> bucket_;  ///< Null without secure aggregation; never saved.
 };
 
 }  // namespace starling::actors

@@ -6,6 +6,7 @@
 #include "actors/external/work_tracker.hpp"
 #include "actors/host/settings/host_counters.hpp"
 #include "actors/link/batches_actor.hpp"
+#include "actors/reports/member_observer.hpp"
 #include "messages/codec/encoded_size.hpp"
 #include "optimizers/machine/memory.hpp"
 
@@ -38,10 +39,11 @@ template <class Core>
 member_actor<Core>::member_actor(caf::actor_config& config, Core core, messages::node_id id,
                                  std::shared_ptr<const wiring> wires)
     : member_handle::base(config), core_(std::move(core)), id_(id), wires_(std::move(wires)) {
-  set_exception_handler([](std::exception_ptr& problem) -> caf::error {
+  set_exception_handler([this](std::exception_ptr& problem) -> caf::error {
     try {
       std::rethrow_exception(problem);
     } catch (const std::exception& e) {
+      if (const auto& observer = wires_->shared->observer) observer->on_crash(id_, e);
       return caf::make_error(caf::sec::runtime_error, optimizers::failure_text(e));
     } catch (...) {
       return caf::make_error(caf::sec::runtime_error, std::string("an exception of unknown type"));
@@ -54,6 +56,7 @@ auto member_actor<Core>::make_behavior() -> behavior_type {
   return {
       [this](messages::letter& what) {
         trace(*wires_->shared, clock(), id_, what.what.index(), what.from.value);
+        if (const auto& observer = wires_->shared->observer) observer->on_receive(what);
         step([&](auto now, effects& out) {
           // A parent on another host may call before this one has begun.
           if (!started_ && wires_->shared->graph->parent(id_) == what.from) {
@@ -124,6 +127,9 @@ bool member_actor<Core>::may_step_at_once() {
 
 template <class Core>
 void member_actor<Core>::carry_out(effects& todo) {
+  if (const auto& observer = wires_->shared->observer) {
+    observer->on_step(id_, todo, clock().now() - wires_->shared->start);
+  }
   for (const auto& letter : todo.letters) {
     const std::uint64_t bytes = messages::encoded_size(letter.what);
     sent_bytes_ += bytes;

@@ -33,6 +33,7 @@ node::node(node_id id, std::shared_ptr<const plan> shared, std::size_t incarnati
       round_(plan_->options.rounds, plan_->options.aggregation.weights, plan_->precision),
       shards_(sharded_exchange::make(id_, plan_)) {
   if (plan_->votes()) convene();
+  if (plan_->buckets) join_bucket();
 }
 
 void node::start(time_point now, effects& out) {
@@ -59,6 +60,9 @@ void node::hear(const messages::letter& what, time_point now, effects& out) {
     if (!take(what.from, *particle, out)) return;
     offer(id_, mine_, now);
     progress(now, out);
+  } else if (const auto* packet = std::get_if<messages::bucket_packet>(&what.what);
+             packet != nullptr && bucket_) {
+    hear_bucket(what.from, *packet, now, out);
   } else if (is_about_shards(what.what)) {
     hear_shards(what, round_of(what.what), now, out);
     if (state_ != state::idle) progress(now, out);
@@ -84,7 +88,7 @@ void node::wake(time_point now, effects& out) {
 std::optional<time_point> node::next_deadline() const {
   auto first = timers_.next();
   if (state_ == state::collecting && !unsent())
-    first = messages::earlier(first, round_.next_deadline());
+    first = messages::earlier(first, summing() ? bucket_->next_deadline() : round_.next_deadline());
   if (state_ == state::gathering) first = messages::earlier(first, shards_->next_deadline());
   if (voting_) first = messages::earlier(first, voting_->body.next_deadline());
   return first;
@@ -93,6 +97,7 @@ std::optional<time_point> node::next_deadline() const {
 void node::begin(round_number r, time_point now, effects& out) {
   if (shards_) shards_->abandon(out);
   if (r.value > plan_->options.rounds.max) return finish();
+  if (bucket_) bucket_->enter(r);
   enter(r);
   timers_.stop(timer::listen);
   timers_.stop(timer::give_up);
@@ -118,7 +123,8 @@ void node::begin(round_number r, time_point now, effects& out) {
   const bool proposed = pace_ == pace::behind || begin_work(now, out);
   if (shards_) open_exchange(d, out);
   round_.open(r, expected(r), sharded() ? 1 : d, now);
-  if (proposed && roster.active(id_, r)) offer(id_, mine_, now);
+  const bool masked = bucket_ && roster.drawn(id_, r);
+  if (proposed && roster.active(id_, r) && !masked) offer(id_, mine_, now);
   const auto due = asynchronous() ? early_.take_all() : early_.take(r);
   for (const auto& e : due) offer(e.from, e.update, now);
   if (!shards_) return;
@@ -131,6 +137,7 @@ void node::finish() {
 }
 
 void node::tell(effects& out) {
+  if (bucket_) return submit_to_bucket();
   // `open_exchange` calls this again once the round's exchange is chosen.
   if (telling_ != telling::told || (shards_ && shards_->round() != number_)) return;
   if (sharded()) return shards_->send_update(mine_, out);
@@ -147,7 +154,11 @@ void node::progress(time_point now, effects& out) {
     voting_ ? catch_up_with_decisions(now, out) : catch_up(now, out);
   }
   if (state_ != state::collecting || unsent()) return;  // a round just joined has its own work
-  if (const auto& others = plan_->presence) {
+  if (bucket_) {
+    continue_bucket(now, out);
+    if (summing()) return;
+    round_.note(count_not_awaited(), plan_->presence && plan_->presence->held(), now);
+  } else if (const auto& others = plan_->presence) {
     const auto missing = others->any_gone() ? round_.missing() : std::vector<node_id>();
     const auto gone = std::ranges::count_if(missing, [&](node_id m) { return plan_->gone(m); });
     round_.note(static_cast<std::size_t>(gone), others->held(), now);
@@ -174,6 +185,7 @@ void node::close(time_point now, effects& out) {
   jury_->note(refused_, round_);
   release_previous_round();
   if (sharded()) return begin_gather(now, out);
+  if (bucket_) return close_buckets(now, out);
   const auto arrived = round_.arrived();
   auto heard = round_.take();
   if (!asynchronous()) {

@@ -11,10 +11,11 @@
 #include <tuple>
 #include <vector>
 
+#include "actors/buckets/bucket_peer.hpp"
 #include "actors/jury/jury.hpp"
 #include "actors/node/early_proposals.hpp"
-#include "actors/node/life_signs.hpp"
 #include "actors/node/participant.hpp"
+#include "actors/round/life_signs.hpp"
 #include "actors/round/round.hpp"
 #include "actors/shards/sharded_exchange.hpp"
 #include "actors/vote/council.hpp"
@@ -118,6 +119,21 @@ class node final : public participant {
   void begin_gather(messages::time_point now, effects& out);
   void gather(messages::time_point now, effects& out);
 
+  // Secure sums: node_buckets.cpp.
+  [[nodiscard]] bool summing() const { return bucket_ && bucket_->summing(); }
+  void join_bucket();
+  void submit_to_bucket();
+  void hear_bucket(messages::node_id from, const messages::bucket_packet& packet,
+                   messages::time_point now, effects& out);
+  /// Goes on with the bucket's sum; once it has ended, announces its mean as this node's update.
+  void continue_bucket(messages::time_point now, effects& out);
+  void close_buckets(messages::time_point now, effects& out);
+  /// How many of the missing nodes are gone, or have a bucket mate that has answered for them.
+  [[nodiscard]] std::size_t count_not_awaited() const;
+  /// Whether `peer` is silent, while a bucket mate of it has answered or is known to be alive.
+  [[nodiscard]] bool has_dropped_out(messages::node_id peer,
+                                     std::span<const messages::node_id> missing) const;
+
   // Rounds that go on without it: node_catch_up.cpp.
   void repair(messages::time_point now, effects& out);
   void request_update(messages::node_id peer, effects& out);
@@ -166,6 +182,7 @@ class node final : public participant {
   std::size_t held_for_liars_ = 0;  ///< As the last verdict said.
   /// Null where updates are always exchanged whole. A snapshot holds it only if it is there.
   std::unique_ptr<sharded_exchange> shards_;
+  std::unique_ptr<bucket_peer> bucket_;  ///< Null without secure aggregation; never saved.
 
   static auto saved_fields(auto& self) {
     return std::tie(self.state_, self.asked_, self.silent_, self.pace_, self.waits_left_,

@@ -30,6 +30,10 @@ void node::request_update(node_id peer, effects& out) {
 void node::overdue(time_point now, effects& out) {
   auto missing = round_.missing();
   std::erase_if(missing, [&](node_id peer) { return plan_->gone(peer); });
+  if (bucket_) {
+    const auto all = round_.missing();
+    std::erase_if(missing, [&](node_id peer) { return peer == id_ || has_dropped_out(peer, all); });
+  }
   std::size_t coming = 0;
   std::size_t past = 0;
   for (node_id peer : missing) {

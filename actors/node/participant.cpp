@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <limits>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -100,6 +101,10 @@ void participant::work(effects& out) {
   replace_mine({number_, adopted_, proposed.samples, proposed.score,
                 packed ? std::move(proposed.packed)
                        : plan_->fragments().of(std::move(proposed.parameters), number_)});
+  if (plan_->buckets) {
+    unmasked_ = std::make_unique<local_update>(
+        local_update{number_, strategy_->parameters(), {}, std::move(proposed.exact)});
+  }
   // Known from here on: whoever hears all members would look at one after the other.
   static_cast<void>(mine_.parameters.all_finite());
   count_work();
@@ -137,6 +142,15 @@ bool participant::take(const forgery& what, effects& out) {
   telling_ = what.parameters ? telling::told : telling::withheld;
   tell(out);
   return true;
+}
+
+local_update participant::take_update() {
+  mine_.samples = {};
+  mine_.score = std::numeric_limits<double>::quiet_NaN();
+  auto update = unmasked_ ? std::move(*unmasked_) : local_update{};
+  unmasked_.reset();
+  update.parameters = std::exchange(mine_.parameters, {});
+  return update;
 }
 
 void participant::beat(time_point now, effects& out) {

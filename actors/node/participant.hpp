@@ -7,6 +7,7 @@
 #include <tuple>
 #include <vector>
 
+#include "actors/buckets/bucket_words.hpp"
 #include "actors/plan/plan.hpp"
 #include "actors/plan/round_roster.hpp"
 #include "actors/reports/effects.hpp"
@@ -70,6 +71,9 @@ class participant {
   bool hand_over_again(messages::node_id to, messages::round_number r, effects& out);
   /// The proposal is there, or is withheld for good.
   virtual void tell(effects& out) = 0;
+  /// For secure aggregation: moves the update out of `mine_`, with its score and sample count, so
+  /// that no message can carry them.
+  [[nodiscard]] local_update take_update();
 
   void beat(messages::time_point now, effects& out);
   void send(messages::node_id to, messages::content what, effects& out) const;
@@ -126,6 +130,7 @@ class participant {
   /// Of a liar who eavesdrops: what the attack had become when it last spoke.
   std::shared_ptr<const aggregation::attack> attack_;
   std::unique_ptr<messages::hand_over> luggage_;  ///< A particle that has left, or come too early.
+  std::unique_ptr<local_update> unmasked_;        ///< What a secure sum needs besides `mine_`.
   messages::time_point work_ends_;                ///< As it was when the round began.
   std::uint64_t worked_ = 0;
   std::uint64_t reported_ = 0;  ///< Of `worked_`, to the monitor.

@@ -13,6 +13,7 @@
 #include "actors/plan/round_roster.hpp"
 #include "actors/plan/rule_schedule.hpp"
 #include "actors/plan/swarm_options.hpp"
+#include "actors/reports/audit_record.hpp"
 #include "actors/reports/host_presence.hpp"
 #include "actors/topology/topology.hpp"
 #include "aggregation/attacks/attack.hpp"
@@ -42,6 +43,12 @@ struct run_counters {
   std::atomic<std::uint64_t> shards_disputed{0};  ///< Taken as the median of differing results.
   std::atomic<std::uint64_t> shard_owners_replaced{0};
   std::atomic<std::uint64_t> server_state_bytes{0};  ///< The most moments that one node has held.
+  // Secure aggregation. In a mesh every member of a bucket counts its sum.
+  std::atomic<std::uint64_t> buckets_summed{0};
+  std::atomic<std::uint64_t> buckets_missing{0};  ///< Too few members stayed, or it was too late.
+  std::atomic<std::uint64_t> bucket_dropouts{0};  ///< Members whose update a sum lacks.
+  std::atomic<std::uint64_t> bucket_packets_rejected{0};
+  std::atomic<std::uint64_t> bucket_values_clipped{0};
 };
 
 /// What a run resumes from: the last state that each member had saved when `round` closed.
@@ -72,8 +79,12 @@ struct live_plan {
   bool movable = false;  ///< Particles may go from node to node.
 };
 
+class bucket_keys;
+class bucket_layout;
 class external_members;
 struct host_counters;
+class member_observer;
+class privacy_account;
 struct shard_owners;
 class stand_in;
 class work_tracker;
@@ -138,6 +149,21 @@ struct plan {
   std::optional<messages::compression_chain> downlink{};
   /// Who may own shards; null where the nodes always exchange whole updates.
   std::shared_ptr<const shard_owners> shards{};
+  /// Who forms a bucket with whom; null without secure aggregation.
+  std::shared_ptr<const bucket_layout> buckets{};
+  std::shared_ptr<const node_groups> groups{};  ///< The buckets, as sampling needs them.
+  /// What the members of this process sign with and draw keys from; null as `buckets`.
+  std::shared_ptr<bucket_keys> secure_keys{};
+  /// With shared noise: the change of a parameter that the integer 1 stands for in a round.
+  std::function<double(messages::round_number)> shared_noise_unit{};
+  /// What this process has spent of its privacy budget; null where the run is not private.
+  std::shared_ptr<privacy_account> privacy{};
+  /// Virtual time only; null: nobody watches the members.
+  std::shared_ptr<member_observer> observer{};
+  /// For the audit log, on the monitor's thread: every decision, also beyond `audit_records_max`,
+  /// and the model of each round that has one, before the round is reported.
+  std::function<void(const audit_record&)> on_decision{};
+  std::function<void(std::uint64_t round, const messages::tensor&)> on_round_model{};
 
   [[nodiscard]] optimizers::fragments fragments() const {
     return {options.exchange.fragments, dimension};
@@ -152,7 +178,7 @@ struct plan {
   }
   /// Who works in which round, as it is known now.
   [[nodiscard]] round_roster roster() const {
-    return live.population ? round_roster(options, live.population->now()) : round_roster(options);
+    return {options, live.population ? live.population->now() : options.population, groups.get()};
   }
   /// Whether a node draws anew whom it tells only when nothing has become better.
   [[nodiscard]] bool adaptive() const {

@@ -43,6 +43,7 @@ class invalid_swarm : public std::invalid_argument {
 namespace starling::actors {
 
 struct checkpoint;
+class ledger_store;
 struct prepared;
 
 /// Makes a learner of the user's own from a node's share of the data.
@@ -103,6 +104,8 @@ struct plug_ins {
   /// Is called when the data and the model are known, before any parameters are allocated. It may
   /// throw invalid_swarm.
   std::function<void(const prepared&)> check_size{};
+  /// Records what a private run spends. Null: the file `privacy.ledger`, or else memory.
+  std::shared_ptr<ledger_store> ledger{};
 };
 
 }  // namespace starling::actors

@@ -11,15 +11,32 @@ namespace starling::actors {
 using messages::node_id;
 using messages::round_number;
 
+std::size_t node_groups::drawn(double sample) const {
+  const auto share = static_cast<std::size_t>(std::llround(sample * static_cast<double>(count)));
+  return std::min(std::max<std::size_t>(share, 1), count);
+}
+
 bool round_roster::drawn(node_id node, round_number round) const {
   if (!active(node, round)) return false;
   if (options_->rounds.sample >= 1) return true;
+  if (groups_ != nullptr) {
+    if (node.value >= groups_->group_of.size()) return false;
+    const random_permutation order(groups_->count,
+                                   messages::substream(options_->seed, "sample", round.value));
+    return order.position(groups_->group_of[node.value]) < groups_->drawn(options_->rounds.sample);
+  }
   const stratum s = stratum_of(node, round);
   return random_permutation(s.size, s.seed).position(node.value - s.first) < s.drawn;
 }
 
 std::vector<node_id> round_roster::all_drawn(round_number round) const {
   std::vector<node_id> all;
+  if (groups_ != nullptr) {
+    for (std::uint32_t i = 0; i < options_->nodes; ++i) {
+      if (drawn({i}, round)) all.push_back({i});
+    }
+    return all;
+  }
   for (std::uint64_t next = 0; next < options_->nodes;) {
     const stratum s = stratum_of({static_cast<std::uint32_t>(next)}, round);
     const random_permutation order(s.size, s.seed);

@@ -10,16 +10,26 @@
 
 namespace starling::actors {
 
+/// Groups of nodes that sampling draws as a whole.
+struct node_groups {
+  std::vector<std::uint32_t> group_of;  ///< By node; `count` or more: it is in none.
+  std::size_t count = 0;
+
+  /// How many a round draws: max(1, round(sample · count)).
+  [[nodiscard]] std::size_t drawn(double sample) const;
+};
+
 /// Who works in a round and who is kept from it; a pure function of the options and of what was
 /// changed before the round began, so all members agree.
 class round_roster {
  public:
   explicit round_roster(const swarm_options& options) : round_roster(options, options.population) {}
-  round_roster(const swarm_options& options, const population_options& events)
-      : options_(&options), events_(&events) {}
+  round_roster(const swarm_options& options, const population_options& events,
+               const node_groups* groups = nullptr)
+      : options_(&options), events_(&events), groups_(groups) {}
 
   /// Whether `node` works in `round`: it is active, and among the sampled, which are exactly
-  /// max(1, round(sample · nodes)).
+  /// max(1, round(sample · nodes)), or that share of the groups.
   [[nodiscard]] bool drawn(messages::node_id node, messages::round_number round) const;
   /// All of whom that is true, ascending. Cost: follows their number, not that of the nodes.
   [[nodiscard]] std::vector<messages::node_id> all_drawn(messages::round_number round) const;
@@ -60,6 +70,7 @@ class round_roster {
 
   const swarm_options* options_;
   const population_options* events_;
+  const node_groups* groups_;  ///< Null: sampling draws single nodes.
 };
 
 }  // namespace starling::actors

@@ -33,6 +33,8 @@ struct rule_terms {
   bool trusting = true;  ///< Each member that combines has a proposal to trust.
   /// The key that has proposals weighed for more than what is behind them; empty: none.
   std::string weighed_by{};
+  /// The key that forbids any other rule than the first; empty: none.
+  std::string fixed_by{};
 };
 /// What stands in the way of a rule: the key, and why in one sentence.
 struct unfit_rule {

@@ -29,6 +29,9 @@ struct run_settings {
   /// Of a plan that has a `home`: how this process reaches the others and is reached.
   std::shared_ptr<const host_settings> host{};
   const std::atomic<bool>* interrupt = nullptr;  ///< Looked at about twenty times a second.
+  /// Once, when the members have ended and the other hosts are still connected. It may complete
+  /// the result.
+  std::function<void(run_result&)> on_result{};
 };
 
 }  // namespace starling::actors

@@ -82,10 +82,31 @@ struct coordination_options {
   std::chrono::microseconds wait = std::chrono::milliseconds(500);
 };
 
+/// Members form fixed buckets, and only each bucket's mean update can be read.
+struct secure_aggregation_options {
+  bool enabled = false;
+  std::optional<std::size_t> bucket_size{};  ///< s: the most members of a bucket; none: 4.
+  /// t: the members that a bucket needs until its sum is unmasked; none: the fewest that are
+  /// secure.
+  std::optional<std::size_t> threshold{};
+  /// c: the members of a bucket that may collude with whoever aggregates; none: 1.
+  std::optional<std::size_t> colluders{};
+  /// Each element of an update is clipped to plus or minus this; none: 64.
+  std::optional<double> range{};
+};
+
+/// What a simulated adversary does to the secure sum of its bucket.
+enum class bucket_attack : unsigned char {
+  own_update,    ///< It masks its forged update, as an honest member would.
+  whole_sum,     ///< It cancels the others' updates, so that the forgery is the bucket's mean.
+  random_words,  ///< It sends uniformly random words.
+};
+
 struct adversary_options {
   std::size_t count = 0;  ///< The nodes with the highest numbers.
   attack::options how = attack::sign_flip{};
   bool in_every_draw = false;  ///< `rounds.sample` draws its share of them, and of the others.
+  bucket_attack in_bucket = bucket_attack::own_update;
 };
 
 /// Faults injected on purpose.
@@ -203,6 +224,36 @@ struct hosts_options {
   std::size_t buffer_max = 0;
 };
 
+/// What differential privacy hides.
+enum class privacy_unit : unsigned char {
+  row,     ///< One training example, by noise on every gradient.
+  member,  ///< All data of one node, by noise on the sum of the updates.
+};
+
+/// Differential privacy; see docs/guides/privacy.md. All of it is public.
+struct privacy_options {
+  double epsilon = 0;  ///< The budget; 0: the run is not private.
+  double delta = 1e-5;
+  privacy_unit unit = privacy_unit::row;
+  double clip = 1;              ///< Of each gradient of a row, or the first of a whole update.
+  double sample_rate = 0.02;    ///< row: the probability that a row is in a batch.
+  std::uint64_t rows = 0;       ///< row: declared for each node; 0: a noisy count.
+  double noise_multiplier = 0;  ///< 0: the smallest that keeps the planned steps in the budget.
+  bool shared_noise = false;    ///< row: the members of a secure sum each add a part of the noise.
+  double clip_quantile = 0.5;   ///< member: `clip` follows this quantile of the norms; 0: fixed.
+  bool public_test_set = false;
+  bool danger_seeded_noise = false;  ///< The noise follows from the seed, so nothing is private.
+  std::filesystem::path ledger{};    ///< Empty: beside the host key or the checkpoint, if any.
+  std::vector<std::string> classes{};
+  std::vector<dataset::declared_column> columns{};
+
+  [[nodiscard]] bool enabled() const { return epsilon > 0; }
+  [[nodiscard]] bool protects_rows() const { return enabled() && unit == privacy_unit::row; }
+  [[nodiscard]] bool protects_members() const { return enabled() && unit == privacy_unit::member; }
+  /// Whether the held-out examples must not influence anything that leaves the process.
+  [[nodiscard]] bool hides_test_set() const { return enabled() && !public_test_set; }
+};
+
 /// A kind that the program has added, in the place of the library's; see `extensions`.
 struct own_choice {
   std::string name;
@@ -239,6 +290,8 @@ struct swarm_options {
   radio_options radio{};
   /// Set for a run that resumes from a checkpoint written when a site's file name seeded its split.
   bool split_by_file_name = false;
+  secure_aggregation_options secure_aggregation{};
+  privacy_options privacy{};
 };
 
 }  // namespace starling

@@ -6,6 +6,7 @@
 #include <limits>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -86,11 +87,12 @@ enum class stop_reason : unsigned char {
   hosts_gone,      ///< Too few hosts were left to go on; the result is that of the rounds before.
   no_improvement,  ///< The loss has not improved for `patience` evaluations.
   banned,          ///< Other hosts have banned this one, and too few remain.
+  privacy_budget,  ///< Another round would have exceeded the privacy budget.
 };
 constexpr std::string_view to_string(stop_reason r) {
-  constexpr std::array<std::string_view, 8> names = {
-      "rounds_done", "loss_reached", "interrupted",    "quorum_lost",
-      "node_failed", "hosts_gone",   "no_improvement", "banned"};
+  constexpr std::array<std::string_view, 9> names = {
+      "rounds_done", "loss_reached",   "interrupted", "quorum_lost",   "node_failed",
+      "hosts_gone",  "no_improvement", "banned",      "privacy_budget"};
   return names[static_cast<std::size_t>(r)];
 }
 
@@ -109,6 +111,32 @@ enum class host_state : unsigned char {
   disconnected,
   banned,
   free_seat,
+};
+
+/// The differential privacy of the data in this process.
+struct privacy_summary {
+  double epsilon = 0;  ///< Spent by all runs in the ledger, this one included.
+  double delta = 0;
+  double budget = 0;
+  std::string unit;  ///< "row" or "member".
+  double noise_multiplier = 0;
+  double sample_rate = 1;
+  double clip = 0;
+  std::uint64_t steps = 0;  ///< Of this run, at the node that took most.
+  bool shared_noise = false;
+  bool seeded = false;  ///< The noise follows from the seed: nothing is private.
+  bool public_test_set = false;
+};
+
+/// The secure sums that this process has unmasked. In a mesh, every member of a bucket counts them.
+struct secure_aggregation_summary {
+  std::string protection;  ///< One sentence that says what is hidden, and from whom.
+  std::uint64_t buckets = 0;
+  std::uint64_t sums = 0;
+  std::uint64_t missing = 0;   ///< Sums that were given up.
+  std::uint64_t dropouts = 0;  ///< Updates that the other sums lack.
+  std::uint64_t values_clipped = 0;
+  std::uint64_t packets_rejected = 0;
 };
 
 /// One closed round of the whole swarm. Where a round was not evaluated, the figures are NaN.
@@ -141,6 +169,9 @@ struct round_report {
   double seconds = 0;            ///< Since the round before; virtual under virtual time.
   std::uint64_t bytes = 0;       ///< Since the round before; see `run_result::bytes_sent`.
   std::map<std::string, double> metrics{};  ///< The program's own, of the honest nodes' mean.
+  /// The privacy loss so far, see `privacy_summary`; NaN where the run is not private.
+  double epsilon = std::numeric_limits<double>::quiet_NaN();
+  bool seeded_noise = false;  ///< Then `epsilon` is only what secret noise would have given.
 
   // Only on a host, and only as the round closes.
   std::uint64_t live_elsewhere = 0;  ///< The part of `live_nodes` that is on other hosts.
@@ -201,10 +232,13 @@ struct run_result {
   std::vector<node_group> groups{};  ///< Names of nodes; of two for one node the later holds.
   /// On a host: all messages of its members, as if encoded and not compressed; else 0.
   std::uint64_t bytes_encoded = 0;
+  std::optional<privacy_summary> privacy{};  ///< None where the run is not private.
+  std::optional<secure_aggregation_summary> secure_aggregation{};  ///< None where it is off.
 
   [[nodiscard]] bool succeeded() const {
     return stopped_by == stop_reason::rounds_done || stopped_by == stop_reason::loss_reached ||
-           stopped_by == stop_reason::hosts_gone || stopped_by == stop_reason::no_improvement;
+           stopped_by == stop_reason::hosts_gone || stopped_by == stop_reason::no_improvement ||
+           stopped_by == stop_reason::privacy_budget;
   }
 };
 

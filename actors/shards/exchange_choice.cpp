@@ -70,6 +70,7 @@ std::optional<std::string> needs_whole_updates(const plan& run) {
   if (options.aggregation.keeps_reputations()) {
     return "detectors and reputations need whole updates";
   }
+  if (options.secure_aggregation.enabled) return "secure aggregation masks whole updates";
   if (options.aggregation.by_loss.drop > 0) return "aggregation.by_loss needs whole updates";
   if (!options.hosts.list.empty() && options.hosts.compression != "none") {
     return "hosts.compression applies to whole updates";

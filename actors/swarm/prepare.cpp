@@ -6,12 +6,14 @@
 #include <vector>
 
 #include "actors/adversary/adversary.hpp"
+#include "actors/buckets/bucket_setup_driver.hpp"
 #include "actors/checkpoint/resume.hpp"
 #include "actors/compatibility/rule_limits.hpp"
 #include "actors/compatibility/table.hpp"
 #include "actors/external/external_members_driver.hpp"
 #include "actors/jury/suspicion.hpp"
 #include "actors/plan/round_roster.hpp"
+#include "actors/privacy/private_training.hpp"
 #include "actors/shards/exchange_choice.hpp"
 #include "actors/shards/shard_layout.hpp"
 #include "actors/task/learning.hpp"
@@ -165,7 +167,7 @@ void add_adversaries(plan& run, const plug_ins& own) {
   const auto& o = run.options;
   if (o.adversaries.count == 0) return;
   const auto how = own.attack ? own.attack : aggregation::make_attack(o.adversaries.how);
-  if (how->eavesdrops()) {
+  if (how->eavesdrops() || o.adversaries.in_bucket == bucket_attack::whole_sum) {
     run.eavesdropper = how;
     return;
   }
@@ -194,6 +196,7 @@ plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& c
     run.graph = *std::move(made);
   }
   check_options(run.options, *run.graph);
+  if (run.options.secure_aggregation.enabled) add_buckets(run);
   run.live.terms = terms_of(run);
   if (optimises(run.options, own)) choose_best(run.options, own);
   add_rules(run, own);
@@ -210,6 +213,7 @@ prepared prepare(swarm_options options, plug_ins own) {
   auto& run = out.run;
   const swarm_facts facts(run, own, context);
   run.books = empty_books(run);
+  if (run.options.privacy.enabled()) open_privacy_account(run, own);
   if (facts.external) {
     run.external = std::make_shared<external_members>(run.options);
     run.external->wrap_factories(own);
@@ -225,9 +229,15 @@ prepared prepare(swarm_options options, plug_ins own) {
   } else {
     add_learners(out, own);
   }
+  if (run.options.privacy.protects_members()) add_member_privacy(run);
   add_server_step(out, own);
   add_shard_owners(run, own);
   note_running_statistics(out, own);
+  if (run.options.privacy.protects_members() && !run.running_statistics.empty()) {
+    throw invalid_swarm("privacy.unit",
+                        "noise would make the variances of batch normalisation negative: use group "
+                        "or layer normalisation");
+  }
   if (own.metrics) {
     run.metrics = [metrics = own.metrics, learned = out.learned,
                    held_out = out.data.test](const messages::tensor& model) {
@@ -241,6 +251,7 @@ prepared prepare(swarm_options options, plug_ins own) {
   run.live.nodes = run.options.nodes;
   run.live.rounds_max = run.options.rounds.max;
   run.live.population = std::make_shared<population_schedule>(run.options.population);
+  if (run.buckets) settle_bucket_model(run);
   add_adversaries(run, own);
   run.resumed = std::move(own.resumed);
   check_state(run);

@@ -13,6 +13,7 @@
 #include <caf/send.hpp>
 
 #include "actors/adversary/conspiracy_actor.hpp"
+#include "actors/buckets/bucket_keys.hpp"
 #include "actors/external/external_members_driver.hpp"
 #include "actors/external/work_signal_driver.hpp"
 #include "actors/host/host_driver.hpp"
@@ -21,6 +22,8 @@
 #include "actors/jury/suspicion.hpp"
 #include "actors/jury/thread_workers_driver.hpp"
 #include "actors/link/link_actor.hpp"
+#include "actors/privacy/privacy_account_driver.hpp"
+#include "actors/privacy/private_training.hpp"
 #include "actors/supervisor/supervisor_actor.hpp"
 #include "actors/swarm/monitor/monitor_actor.hpp"
 #include "actors/swarm/virtual_run_driver.hpp"
@@ -165,9 +168,9 @@ void leave(host_actors& hosts, const plan& shared, run_result& result) {
     result.between_hosts[name] += f.value;
   }
   const auto own = result.held_out;
-  const bool tells = own && !own->members.empty();
-  auto left = hosts.finish(!result.succeeded(),
-                           tells ? to_msgpack(own->members.front()) : std::vector<std::uint8_t>());
+  const bool tells = own && !own->members.empty() && !shared.options.privacy.hides_test_set();
+  auto left = hosts.wait_for_others(
+      !result.succeeded(), tells ? to_msgpack(own->members.front()) : std::vector<std::uint8_t>());
   if (tells) result.held_out = with_hosts(*own, left.results, shared.options.hosts.list);
   if (left.why.empty() || result.succeeded()) return;
   result.stopped_by = result.rounds > 0 ? stop_reason::hosts_gone : stop_reason::quorum_lost;
@@ -203,9 +206,30 @@ std::shared_ptr<const plan> started_plan(plan description, const run_settings& s
   if (settings.virtual_time) description.trace = std::make_unique<messages::content_hash>();
   if (settings.host) {
     const auto& hosts = description.options.hosts.list;
+    if (const auto& self = settings.host->self; description.secure_keys) {
+      description.secure_keys->use_host_identity({self, &self->keys});
+    }
     if (!description.presence) description.presence = std::make_shared<host_presence>(hosts.size());
   }
   return std::make_shared<const plan>(std::move(description));
+}
+
+/// Completes the result while the other hosts can still cosign the record of it.
+void conclude(run_result& result, const plan& shared, const run_settings& settings,
+              host_actors* hosts) {
+  const bool succeeded = result.succeeded();
+  try {
+    // Nobody writes to the books now.
+    if (shared.personal && !result.model.empty()) result.personal = shared.personal(result.model);
+    if (shared.books) result.reputation = mean_reputations(*shared.books, result.adversaries);
+    if (settings.on_result) settings.on_result(result);
+  } catch (...) {
+    if (hosts != nullptr) hosts->dismiss();
+    throw;
+  }
+  if (hosts == nullptr) return;
+  hosts->await_cosignatures(succeeded);
+  hosts->dismiss();
 }
 
 run_result run_actors(plan description, const run_settings& settings) {
@@ -265,8 +289,10 @@ run_result run_actors(plan description, const run_settings& settings) {
       run_really(settings, done, wires->monitor);
     }
     result = done.get();
+    if (shared->privacy) complete_private_result(*shared->privacy, result);
   } catch (...) {
     disconnect_topics(settings);
+    if (hosts) hosts->dismiss();
     take_down(system, *wires, supervisor, settings.virtual_time);
     throw;
   }
@@ -274,6 +300,7 @@ run_result run_actors(plan description, const run_settings& settings) {
   if (hosts) leave(*hosts, *shared, result);
   take_measures(result, *shared, wall_start);
   take_down(system, *wires, supervisor, settings.virtual_time);
+  conclude(result, *shared, settings, hosts.get());
   return result;
 }
 
@@ -313,8 +340,7 @@ void share_threads(plan& run, std::size_t threads) {
 
 run_result run_in_process(plan description, const run_settings& settings) {
   if (settings.virtual_time) let_work_take_time(description);
-  const auto books = description.books;
-  const auto personal = description.personal;
+  if (description.privacy) description.options.rounds.max = description.privacy->last_round();
   const auto threads = description.options.aggregation.threads;
   if (threads > 1) description.workers = std::make_shared<thread_workers>(threads);
   share_threads(description, settings.threads);
@@ -323,11 +349,7 @@ run_result run_in_process(plan description, const run_settings& settings) {
   if (description.external) {
     description.external->begin(settings.virtual_time ? 1 : threads_of(settings), description.work);
   }
-  auto result = run_actors(std::move(description), with_topics);
-  // Nobody writes to the books now.
-  if (personal && !result.model.empty()) result.personal = personal(result.model);
-  if (books) result.reputation = mean_reputations(*books, result.adversaries);
-  return result;
+  return run_actors(std::move(description), with_topics);
 }
 
 }  // namespace starling::actors

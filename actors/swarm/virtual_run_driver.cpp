@@ -22,6 +22,7 @@ constexpr std::size_t jobs_per_look = 100;
 /// Why a run on virtual time can have no snapshot; null: it can.
 const char* snapshot_obstacle(const plan& run, const run_settings& settings) {
   if (!run.options.radio.agents.empty()) return "the state of radio.agents cannot be saved";
+  if (run.buckets && !in_lockstep(run.options)) return "the keys of secure sums are never saved";
   if (settings.links) return "the state of the program's own links cannot be saved";
   return settings.host ? "other hosts take part" : nullptr;
 }

@@ -8,6 +8,7 @@
 
 #include "actors/host/exchange_driver.hpp"
 #include "actors/host/guests/seat.hpp"
+#include "actors/privacy/private_data.hpp"
 #include "actors/task/learning.hpp"
 #include "actors/task/pretrained_task.hpp"
 #include "actors/task/rare_classes.hpp"
@@ -96,6 +97,47 @@ bool is_among_notices(const optimizers::member_schema& own,
   });
 }
 
+/// Gives the other hosts their places, without examples, around this host's.
+void add_other_hosts(optimizers::data_split& examples, const std::vector<host_options>& hosts,
+                     const host_options& here) {
+  auto mine = std::exchange(examples.members, {}).front();
+  for (const auto& host : hosts) {
+    if (&host == &here) {
+      mine.nodes = learns(host) ? host.nodes : 0;
+      examples.members.push_back(mine);
+    } else if (learns(host)) {
+      examples.members.push_back({host.name, 0, 0, host.nodes});
+    }
+  }
+}
+
+/// In a private run there is nothing to negotiate: hosts only check that they declare the same.
+result<host_data, no_host_data> compare_declared_data(const std::shared_ptr<const plan>& shared,
+                                                      const host_settings& settings,
+                                                      const std::filesystem::path& own,
+                                                      const std::atomic<bool>& interrupt) {
+  const auto& o = shared->options;
+  const auto& hosts = o.hosts.list;
+  const auto& here = hosts[shared->home->here()];
+  const optimizers::member_table site{
+      here.name, own.empty() ? data_of(here, *optimizers::path_of(o.data)) : own, 1, here.columns};
+  auto examples = load_private_data(o, {&site, 1});
+  if (!examples) return failure{no_host_data{to_string(examples.error())}};
+  const auto declared = public_schema_hash(*examples);
+  auto said = exchange_notices(
+      shared, settings, learns(here) && !here.is_seat() ? declared : std::vector<std::uint8_t>(),
+      interrupt);
+  if (!said) return failure{no_host_data{said.error(), true}};
+  for (const auto& notice : (*said)->all) {
+    if (notice.content.empty() || notice.content == declared) continue;
+    return failure{no_host_data{"host " + hosts[notice.host].name +
+                                " has other inputs or classes, or does not train privately: all "
+                                "need the same privacy.columns and privacy.classes"}};
+  }
+  add_other_hosts(*examples, hosts, here);
+  return host_data{*std::move(examples), *std::move(said)};
+}
+
 }  // namespace
 
 bool hosts_have_own_data(const swarm_options& o) {
@@ -117,6 +159,7 @@ result<host_data, no_host_data> agree_on_data(std::shared_ptr<const plan> shared
                                               const std::filesystem::path& own,
                                               const std::atomic<bool>& interrupt) {
   const auto& o = shared->options;
+  if (o.privacy.enabled()) return compare_declared_data(shared, settings, own, interrupt);
   const auto& hosts = o.hosts.list;
   const auto& here = hosts[shared->home->here()];
   const auto* table = std::get_if<dataset::csv>(&o.data);
@@ -145,15 +188,7 @@ result<host_data, no_host_data> agree_on_data(std::shared_ptr<const plan> shared
 
   auto examples = mine_alone->fit(*std::move(joint));
   if (!examples) return failure{no_host_data{to_string(examples.error())}};
-  auto mine = std::exchange(examples->members, {}).front();
-  for (const auto& host : hosts) {
-    if (&host == &here) {
-      mine.nodes = learns(host) ? host.nodes : 0;
-      examples->members.push_back(mine);
-    } else if (learns(host)) {
-      examples->members.push_back({host.name, 0, 0, host.nodes});
-    }
-  }
+  add_other_hosts(*examples, hosts, here);
   return host_data{*std::move(examples), *std::move(said)};
 }
 

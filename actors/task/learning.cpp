@@ -4,6 +4,8 @@
 #include <new>
 #include <string>
 
+#include "actors/privacy/private_data.hpp"
+#include "actors/privacy/private_training.hpp"
 #include "actors/resources/memory_needs.hpp"
 #include "actors/task/agents.hpp"
 #include "actors/task/federated.hpp"
@@ -104,7 +106,8 @@ optimizers::data_split load_data(const swarm_options& o, const plug_ins& own) tr
   const auto* table = std::get_if<starling::dataset::csv>(&o.data);
   auto tables = tables_of_hosts(o);
   if (tables.empty() && table != nullptr) tables = optimizers::member_tables(table->path, o.nodes);
-  auto loaded = tables.empty() ? optimizers::load(data_options_of(o), o.seed)
+  auto loaded = o.privacy.enabled() ? load_private_data(o, tables)
+                : tables.empty()    ? optimizers::load(data_options_of(o), o.seed)
                 : table == nullptr
                     ? load_examples_of(tables, o)
                     : optimizers::load_member_tables(tables, *table, o.seed, o.split_by_file_name);
@@ -171,7 +174,9 @@ optimizers::shares divide(const optimizers::data_split& data, const plan& run) {
   const auto roster = run.roster();
   const auto contributors = o.nodes - roster.observers();
   optimizers::shares divided;
-  if (data.members.empty()) {
+  if (o.privacy.enabled()) {
+    divided = private_shares(data, o, contributors);
+  } else if (data.members.empty()) {
     auto dealt = optimizers::partition_indices(*data.train, o.partition, contributors, o.seed);
     if (!dealt) throw invalid_swarm("data.partition", optimizers::to_string(dealt.error()));
     divided = *std::move(dealt);
@@ -234,6 +239,8 @@ void add_learners(prepared& out, const plug_ins& own) {
   auto learner = own.learner ? own.learner : library_learner(out, *how, shares);
   run.dimension = run.initial.size();
   learner = with_exchange(run, with_agents(out, std::move(learner)));
+  if (o.privacy.protects_rows())
+    learner = with_row_privacy(out, *learned, *how, std::move(learner));
   add_validation(out);
   run.evaluate = optimizers::test_evaluator(out.learned, data.test, o.evaluation.samples);
   run.examine = [learned = out.learned, test = data.test, scaled = data.target,

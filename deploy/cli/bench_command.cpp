@@ -6,11 +6,13 @@
 #include <CLI/Formatter.hpp>
 
 #include "actors/swarm/prepare.hpp"
+#include "aggregation/secure/secure_session.hpp"
 #include "deploy/cli/flags/build_kind.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/experiments/bench/bench.hpp"
+#include "deploy/experiments/bench/masking/bench_masking.hpp"
 #include "deploy/experiments/bench/scaling/bench_scaling.hpp"
 
 namespace starling::deploy {
@@ -261,6 +263,15 @@ void envelope_options(CLI::App& command, envelope_case& c) {
             runs_max);
 }
 
+void masking_options(CLI::App& command, masking_case& c) {
+  add_count(command, "--elements", c.elements, "Number of parameters in the update", 1,
+            aggregation::secure_dimension_max);
+  add_count(command, "--neighbours", c.neighbours, "Number of other members in the bucket", 1,
+            aggregation::bucket_size_max - 1);
+  add_count(command, "--repetitions", c.repetitions, "Number of runs. The median is reported", 1,
+            runs_max);
+}
+
 void membership_options(CLI::App& command, membership_case& c) {
   add_count(command, "--nodes", c.nodes,
             "Number of nodes. Message rates are also measured with a quarter and with eight times "
@@ -339,6 +350,9 @@ void add_bench(CLI::App& program, int& status) {
   add<envelope_case>(*bench, out, "envelope",
                      "Time signing, encrypting, decrypting and verifying a message", bench_envelope,
                      envelope_options);
+  add<masking_case>(*bench, out, "masking",
+                    "Time quantising and masking an update for secure aggregation", bench_masking,
+                    masking_options);
   add<firmware_case>(
       *bench, out, "firmware",
       "Measure the size and instruction counts of the firmware agent on emulated boards",

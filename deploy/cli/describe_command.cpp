@@ -8,6 +8,8 @@
 #include <variant>
 #include <vector>
 
+#include "actors/privacy/privacy_account_driver.hpp"
+#include "actors/privacy/private_training.hpp"
 #include "actors/swarm/memory_forecast.hpp"
 #include "actors/swarm/prepare.hpp"
 #include "deploy/cli/flags/commands.hpp"
@@ -16,9 +18,12 @@
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/experiments/bench/bench.hpp"
 #include "deploy/library/extension/extensions.hpp"
+#include "deploy/library/own_host_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/memory_report.hpp"
 #include "deploy/report/model_summary.hpp"
+#include "deploy/report/privacy/privacy_forecast.hpp"
+#include "deploy/report/privacy/privacy_report.hpp"
 #include "optimizers/inference/model_loader.hpp"
 #include "optimizers/machine/cores_driver.hpp"
 #include "optimizers/machine/memory.hpp"
@@ -92,7 +97,8 @@ std::string step_text(const swarm_options& options, const actors::plug_ins& own,
 
 /// Throws: invalid_swarm.
 int describe_options(const swarm_options& options, const describe_arguments& a) {
-  const auto own = plug_ins_for(options);
+  auto own = plug_ins_for(options);
+  choose_ledger(options, {}, own);
   auto forecast =
       actors::forecast_memory(options, own,
                               {.threads = a.threads > 0 ? a.threads : optimizers::usable_cores(),
@@ -100,8 +106,17 @@ int describe_options(const swarm_options& options, const describe_arguments& a) 
   const auto learned = forecast.known.learned;
   if (a.measure && !learned) return refuse("--measure: " + a.file + " has no model to train here");
   print_warnings(forecast.warnings);
+  auto& run = forecast.known.run;
+  if (options.privacy.enabled()) actors::open_privacy_account(run, own);
+  const auto privacy = forecast_privacy(run);
+  print_warnings(privacy.warnings);
   if (a.json) {
-    std::cout << memory_json(forecast) << '\n' << std::flush;
+    auto json = memory_json(forecast);
+    if (run.privacy) {
+      json.insert(json.find('{') + 1,
+                  "\"privacy\": " + privacy_json(run.privacy->forecast()) + ',');
+    }
+    std::cout << json << '\n' << std::flush;
     return std::cout ? exit_success : exit_failed;
   }
   std::string text;
@@ -109,6 +124,7 @@ int describe_options(const swarm_options& options, const describe_arguments& a) 
     forecast.known.data = {};  // a step loads them again
     text = summary_of(*learned) + '\n' + step_text(options, own, forecast.sizes, a.measure) + '\n';
   }
+  if (run.privacy) text += printable(privacy.plan) + "\n\n";
   std::cout << text << memory_text(forecast) << std::flush;
   return std::cout ? exit_success : exit_failed;
 }
@@ -133,6 +149,7 @@ int describe_model(const describe_arguments& a) {
   const auto model = load_model(a.file);
   if (!model) return refuse(model.error());
   std::cout << summary_of(*model->network);
+  if (!model->privacy.empty()) std::cout << "\nprivacy: " << printable(model->privacy) << '\n';
   const auto& units = model->units;
   if (units.differ_by_site()) {
     std::cout << "\nunit factors by site: " << printable(optimizers::describe_sites(units)) << '\n';

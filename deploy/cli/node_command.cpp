@@ -45,6 +45,11 @@ void add_node(CLI::App& program, int& status) {
                    "before compression and encryption")
       ->type_name("FILE");
   command
+      ->add_option("--ledger", host.ledger,
+                   "This host's privacy ledger, instead of `privacy.ledger`. With it, the host "
+                   "refuses a swarm file whose run is not private")
+      ->type_name("FILE");
+  command
       ->add_option("--certificate", host.certificate,
                    "This host's certificate (PEM) for mutual TLS. Required for `wss://` addresses "
                    "and for non-loopback `HOST:PORT` addresses")

@@ -16,9 +16,9 @@
 #include "deploy/config/suggestions/nearest.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/config/value.hpp"
-#include "deploy/report/html_report.hpp"
 #include "deploy/report/page/search/comparison.hpp"
 #include "deploy/report/run_directory.hpp"
+#include "deploy/report/verify_run.hpp"
 #include "optimizers/kernels/blas.hpp"
 
 namespace starling::deploy {
@@ -118,13 +118,13 @@ struct report_arguments {
 int report(const report_arguments& a) {
   const auto input = read_run_directory(a.directory);
   if (!input) return refuse(input.error());
+  if (const auto why = why_inputs_are_altered(a.directory); !why.empty()) return refuse(why);
   const auto others = read_compared({a.compared.begin(), a.compared.end()});
   if (!others) return refuse("--compare: " + others.error());
   if (const auto why = why_incomparable(together(*input, *others)); !why.empty()) {
     return refuse("--compare: " + why);
   }
-  const auto page =
-      write_whole(std::filesystem::path(a.directory) / "report.html", html_report(*input, *others));
+  const auto page = write_report_page(a.directory, *input, *others);
   if (!page) {
     std::cerr << "starling: " << page.error() << '\n';
     return exit_failed;
@@ -169,7 +169,8 @@ void add_report(CLI::App& program, int& status) {
   command->footer(
       "Each curve in a comparison is labelled with its topology, or with its run name if "
       "topologies are the same. You can compare up to 8 runs. They must be all swarm optimization "
-      "runs or all model training runs.");
+      "runs or all model training runs.\n"
+      "A directory whose inputs differ from its manifest is rejected.");
   command->callback([a, &status] { status = report(*a); });
 }
 

@@ -64,8 +64,10 @@ int run_program(int count, char** arguments, const extensions& own) {
   deploy::add_export(app, status);
   deploy::add_describe(app, status);
   deploy::add_config(app, status);
+  deploy::add_privacy(app, status);
   deploy::add_sweep(app, status);
   deploy::add_attack(app, status);
+  deploy::add_simulate(app, status);
   deploy::add_bench(app, status);
   deploy::add_report(app, status);
   deploy::add_version(app, status);

@@ -177,6 +177,7 @@ int run(const run_arguments& a) {
   std::optional<whole_run> all;
   try {
     auto wishes = wishes_of(a);
+    if (a.signing_key) wishes.signing_key = *a.signing_key;
     others.gather(a, wishes);
     all.emplace(file->options, actors::plug_ins(), std::move(wishes));
   } catch (const invalid_swarm& e) {
@@ -211,8 +212,8 @@ void add_more_run_flags(CLI::App& command, run_arguments& a) {
       ->type_name("OUT");
   command
       .add_option("--report", a.report,
-                  "Write `run.json`, `rounds.csv`, `audit.jsonl`, `report.html` and the model or "
-                  "objective to this directory")
+                  "Write `run.json`, `rounds.csv`, `audit.jsonl`, `report.html`, the model or "
+                  "objective, an audit log and a signed manifest to this directory")
       ->type_name("DIR");
   command
       .add_option("--metrics", a.metrics,
@@ -256,6 +257,11 @@ void add_run(CLI::App& program, int& status) {
   auto* command = program.add_subcommand("run", "Run a swarm in a single process");
   auto a = std::make_shared<run_arguments>();
   add_run_flags(*command, *a);
+  command
+      ->add_option("--key", a->signing_key,
+                   "Sign the `--report` directory with this private key file, created by `starling "
+                   "keygen`. Default: a one-time key")
+      ->type_name("FILE");
   command->add_flag("--virtual-time", a->virtual_time,
                     "Run on one thread with a simulated clock, so that the same seed always gives "
                     "the same trace");

@@ -29,6 +29,7 @@ struct run_arguments {
   replicator::options replicate{};
   bool skip_finished = false;
   bool exit_zero_on_stop = false;
+  std::optional<std::string> signing_key{};
 };
 
 /// The flags that running a swarm and running one host of it have in common.

@@ -73,9 +73,10 @@ key described(std::string path, std::string type, std::string accepted, std::str
 
 std::vector<key> library_keys() {
   std::vector<key> all = swarm_keys();
-  for (auto more : {coordination_keys(), objective_keys(), learning_keys(), belief_keys(),
-                    suspicion_keys(), by_loss_keys(), server_keys(), exchange_keys(),
-                    adversary_keys(), link_keys(), operation_keys(), radio_keys(), host_keys()}) {
+  for (auto more :
+       {coordination_keys(), objective_keys(), learning_keys(), belief_keys(), suspicion_keys(),
+        by_loss_keys(), server_keys(), exchange_keys(), privacy_keys(), secure_aggregation_keys(),
+        adversary_keys(), link_keys(), operation_keys(), radio_keys(), host_keys()}) {
     std::ranges::move(more, std::back_inserter(all));
   }
   return all;
@@ -114,6 +115,9 @@ std::span<const section> sections() {
               "A filter that evaluates updates on held-out data before aggregation."},
       section{"server", "The server optimizer, which applies the aggregate to the model."},
       section{"exchange", "Options that reduce communication or overlap it with training."},
+      section{"secure_aggregation",
+              "Masking of updates, so that only the mean of a bucket is seen."},
+      section{"privacy", "Differential privacy for each training row, or for each member."},
       section{"adversaries", "Simulated Byzantine nodes and their attack."},
       section{"links", "The transport between the nodes of one process."},
       section{"links.emulate",

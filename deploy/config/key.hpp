@@ -85,6 +85,8 @@ std::vector<key> data_keys();
 std::vector<key> by_loss_keys();
 std::vector<key> server_keys();
 std::vector<key> exchange_keys();
+std::vector<key> privacy_keys();
+std::vector<key> secure_aggregation_keys();
 std::vector<key> objective_keys();
 std::vector<key> coordination_keys();
 std::vector<key> belief_keys();

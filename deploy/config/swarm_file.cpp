@@ -318,6 +318,15 @@ std::vector<std::string> file_marks(const swarm_options& options) {
     // The first release scaled nothing and says nothing of it, so whoever scales says so.
     const std::string scaling = section == "data" ? scale->write(options).value_or("none") : "none";
     if (scaling != "none") values += scale->path + ": " + scaling + '\n';
+    if (section == "exchange" && options.secure_aggregation.enabled) {
+      for (const key* one : all) {
+        if (one->section == "secure_aggregation") values += one->write(options).value_or("") + '\n';
+      }
+    }
+    for (const key* one : all) {  // a registration has no room for one more mark
+      if (section != "strategy" || one->section != "privacy" || one->is_place()) continue;
+      values += one->path + ": " + one->write(options).value_or("") + '\n';
+    }
     if (section == "model")
       values += optimizers::pretrained_fingerprint(options.model, options.data);
     marks.push_back(actors::file_mark(section, values));

@@ -2,9 +2,11 @@
 
 #include <variant>
 
+#include "actors/privacy/privacy_account_driver.hpp"
 #include "actors/task/learning.hpp"
 #include "actors/task/pretrained_task.hpp"
 #include "deploy/library/extension/installed_model.hpp"
+#include "deploy/report/privacy/privacy_report.hpp"
 #include "optimizers/datasets/schema/member_tables.hpp"
 #include "optimizers/inference/inputs/held_out_rows.hpp"
 #include "optimizers/inference/model/model_hashes.hpp"
@@ -36,10 +38,16 @@ optimizers::unit_factors unit_factors_of(const swarm_options& options,
   return units;
 }
 
+void record_privacy(const privacy_summary& privacy, report_input& report) {
+  for (auto& [name, text] : privacy_notes(privacy)) report.inputs[name] = std::move(text);
+}
+
 void record_model(const swarm_options& options, const actors::plug_ins& own,
                   const actors::prepared& ready, const std::string& host, report_input& report) {
   const auto& data = ready.data;
   report.inputs = optimizers::notes_on_data(data);
+  // A model that is served during the run has spent no more than this.
+  if (ready.run.privacy) record_privacy(ready.run.privacy->forecast(), report);
   if (!ready.learned || !data.train) return;
   const auto& train = *data.train;
   if (!own.learned && !own.make_learned) {
@@ -58,10 +66,13 @@ void record_model(const swarm_options& options, const actors::plug_ins& own,
     }
   }
   const auto units = own.data ? optimizers::unit_factors() : unit_factors_of(options, train, host);
-  report.inputs.merge(
-      optimizers::notes_on_inputs(units, optimizers::input_range_of(data, options.data)));
+  // The range and the fingerprints are exact statistics of the rows.
+  const bool hidden = options.privacy.enabled();
+  report.inputs.merge(optimizers::notes_on_inputs(
+      units, hidden ? optimizers::input_range() : optimizers::input_range_of(data, options.data)));
   if (own.data) return;
   report.inputs.merge(optimizers::notes_on_table_format(options.data));
+  if (hidden) return;
   const auto splits = optimizers::held_out_splits(data, options.data, options.evaluation.samples);
   if (!splits.empty()) report.beside_model[optimizers::held_out_file_name] = to_json(splits);
 }

@@ -18,4 +18,7 @@ void record_model(const swarm_options& options, const actors::plug_ins& own,
 optimizers::unit_factors unit_factors_of(const swarm_options& options,
                                          const optimizers::dataset& train, const std::string& host);
 
+/// Puts the guarantee into the metadata of the model file, in place of an earlier one.
+void record_privacy(const privacy_summary& privacy, report_input& report);
+
 }  // namespace starling::deploy

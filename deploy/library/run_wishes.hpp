@@ -13,6 +13,7 @@
 
 namespace starling {
 
+struct run_result;
 class topics;
 
 /// What a run has to say beside its result.
@@ -52,6 +53,9 @@ struct host_flags {
   std::filesystem::path bans{};
   /// Hosts that were waited for before the run and did not come: it begins without them.
   std::vector<std::string> absent{};
+  /// Its privacy ledger. If it names one, it takes part in private runs only. Empty:
+  /// `privacy.ledger`, or a file beside its key.
+  std::string ledger{};
 };
 
 /// What is asked of a run beside its figures.
@@ -66,6 +70,16 @@ struct run_wishes {
   std::function<void(const run_news&)> on_news{};
   /// Gets the model after each round that is evaluated, on a thread of the runtime.
   std::function<void(const messages::tensor&)> on_model{};
+  /// The key file that signs the report; none: a host's own key, or else a one-time key.
+  std::optional<std::filesystem::path> signing_key{};
+  /// Files in the report's folder that change after the run, and that its manifest leaves out.
+  std::vector<std::string> unlisted_files{};
+  /// Makes the bytes of the report's model.safetensors; where it returns none, the usual ones.
+  std::function<std::string(const run_result&)> model_file{};
 };
+
+struct recorder_options;
+/// How the run is logged and signed. Reads the signing key. Throws: invalid_swarm, for `--key`.
+recorder_options recorder_options_of(const run_wishes& wishes);
 
 }  // namespace starling::deploy

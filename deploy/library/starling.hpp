@@ -20,5 +20,8 @@
 #include "deploy/library/program.hpp"
 #include "deploy/library/saved_model.hpp"
 #include "deploy/library/swarm_builder.hpp"
+#include "deploy/report/verify_run.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
 #include "optimizers/models/predictor.hpp"
+#include "optimizers/privacy/accounting/accountant.hpp"
+#include "optimizers/privacy/accounting/calibration.hpp"

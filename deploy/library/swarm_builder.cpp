@@ -108,6 +108,9 @@ swarm_builder swarm_builder::server(server::options value) && {
 swarm_builder swarm_builder::server(std::shared_ptr<const optimizers::server_step> own) && {
   return std::move(server(std::move(own)));
 }
+swarm_builder swarm_builder::secure_aggregation(secure_aggregation_options value) && {
+  return std::move(secure_aggregation(value));
+}
 swarm_builder swarm_builder::exchange(exchange_options value) && {
   return std::move(exchange(std::move(value)));
 }
@@ -141,6 +144,9 @@ swarm_builder swarm_builder::supervision(supervision_options value) && {
 }
 swarm_builder swarm_builder::heartbeat(heartbeat_options value) && {
   return std::move(heartbeat(std::move(value)));
+}
+swarm_builder swarm_builder::privacy(privacy_options value) && {
+  return std::move(privacy(std::move(value)));
 }
 swarm_builder swarm_builder::hosts(hosts_options value) && {
   return std::move(hosts(std::move(value)));
@@ -194,6 +200,10 @@ swarm_builder& swarm_builder::server(std::shared_ptr<const optimizers::server_st
   own_.server = std::move(own);
   return *this;
 }
+swarm_builder& swarm_builder::secure_aggregation(secure_aggregation_options value) & {
+  options_.secure_aggregation = value;
+  return *this;
+}
 swarm_builder& swarm_builder::exchange(exchange_options value) & {
   options_.exchange = std::move(value);
   return *this;
@@ -240,6 +250,10 @@ swarm_builder& swarm_builder::coordination(coordination_options value) & {
 }
 swarm_builder& swarm_builder::heartbeat(heartbeat_options value) & {
   options_.heartbeat = value;
+  return *this;
+}
+swarm_builder& swarm_builder::privacy(privacy_options value) & {
+  options_.privacy = std::move(value);
   return *this;
 }
 swarm_builder& swarm_builder::hosts(hosts_options value) & {

@@ -81,6 +81,8 @@ class swarm_builder {
   swarm_builder& server(server::options value) &;
   swarm_builder& server(std::shared_ptr<const optimizers::server_step> own) &;
   swarm_builder& exchange(exchange_options value) &;
+  /// Masks the updates: `{.enabled = true}` is buckets of four.
+  swarm_builder& secure_aggregation(secure_aggregation_options value) &;
   swarm_builder& links(link::in_process value) &;
   swarm_builder& links(transports::link_factory own) &;
   swarm_builder& rounds(round_options value) &;
@@ -93,6 +95,8 @@ class swarm_builder {
   swarm_builder& heartbeat(heartbeat_options value) &;
   /// The processes that the swarm spans; each says with `training::as_host` which it is.
   swarm_builder& hosts(hosts_options value) &;
+  /// Differential privacy: `privacy({.epsilon = 3, .delta = 1e-5})`.
+  swarm_builder& privacy(privacy_options value) &;
 
   swarm_builder name(std::string value) &&;
   swarm_builder nodes(std::size_t count) &&;
@@ -106,6 +110,7 @@ class swarm_builder {
   swarm_builder server(server::options value) &&;
   swarm_builder server(std::shared_ptr<const optimizers::server_step> own) &&;
   swarm_builder exchange(exchange_options value) &&;
+  swarm_builder secure_aggregation(secure_aggregation_options value) &&;
   swarm_builder links(link::in_process value) &&;
   swarm_builder links(transports::link_factory own) &&;
   swarm_builder rounds(round_options value) &&;
@@ -117,6 +122,7 @@ class swarm_builder {
   swarm_builder supervision(supervision_options value) &&;
   swarm_builder heartbeat(heartbeat_options value) &&;
   swarm_builder hosts(hosts_options value) &&;
+  swarm_builder privacy(privacy_options value) &&;
 
   /// Throws: invalid_swarm when topology, rule and numbers do not fit each other.
   [[nodiscard]] swarm build() const;

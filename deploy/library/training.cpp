@@ -58,6 +58,14 @@ training& training::report(std::filesystem::path folder) & {
   wishes_.report = folder.string();
   return *this;
 }
+training& training::signing_key(std::filesystem::path key_file) & {
+  wishes_.signing_key = std::move(key_file);
+  return *this;
+}
+training& training::model_file(std::function<std::string(const run_result&)> make) & {
+  wishes_.model_file = std::move(make);
+  return *this;
+}
 training& training::start_from(std::filesystem::path model) & {
   wishes_.start_from = std::move(model);
   return *this;
@@ -123,6 +131,12 @@ training training::resume(std::filesystem::path from) && {
 }
 training training::report(std::filesystem::path folder) && {
   return std::move(report(std::move(folder)));
+}
+training training::signing_key(std::filesystem::path key_file) && {
+  return std::move(signing_key(std::move(key_file)));
+}
+training training::model_file(std::function<std::string(const run_result&)> make) && {
+  return std::move(model_file(std::move(make)));
 }
 training training::start_from(std::filesystem::path model) && {
   return std::move(start_from(std::move(model)));

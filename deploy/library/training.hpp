@@ -70,6 +70,12 @@ class training {
   training& resume(std::filesystem::path from) &;
   /// Writes report.html, run.json, the model and more into a folder when the run is over.
   training& report(std::filesystem::path folder) &;
+  /// Signs that folder with a key from `starling keygen`, instead of a one-time key. A host always
+  /// signs with its own.
+  training& signing_key(std::filesystem::path key_file) &;
+  /// Makes the bytes of that folder's model.safetensors, for a model whose layout only the program
+  /// knows. A file that is written there after the run would not be signed.
+  training& model_file(std::function<std::string(const run_result&)> make) &;
   /// All nodes begin with the model of an earlier run: its report folder or model.safetensors.
   training& start_from(std::filesystem::path model) &;
   /// This process is one of the swarm's `hosts`, as `starling node` is:
@@ -95,6 +101,8 @@ class training {
                       std::filesystem::path key = {}) &&;
   training resume(std::filesystem::path from) &&;
   training report(std::filesystem::path folder) &&;
+  training signing_key(std::filesystem::path key_file) &&;
+  training model_file(std::function<std::string(const run_result&)> make) &&;
   training start_from(std::filesystem::path model) &&;
   training as_host(std::string name, deploy::host_flags how) &&;
   training topics(std::shared_ptr<class topics> said) &&;

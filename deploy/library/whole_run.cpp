@@ -17,6 +17,7 @@
 #include "actors/metrics/checkpoint_metrics_driver.hpp"
 #include "actors/metrics/host_metrics_driver.hpp"
 #include "actors/metrics/swarm_metrics_driver.hpp"
+#include "actors/privacy/public_figures.hpp"
 #include "actors/resources/memory_needs.hpp"
 #include "actors/shards/exchange_choice.hpp"
 #include "actors/topology/draw.hpp"
@@ -33,6 +34,7 @@
 #include "deploy/library/state/reputation_file.hpp"
 #include "deploy/report/diagnosis/diagnosis.hpp"
 #include "deploy/report/members/deployment_view.hpp"
+#include "deploy/report/privacy/privacy_forecast.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "messages/types/content_hash.hpp"
 #include "optimizers/datasets/text/bpe_tokenizer.hpp"
@@ -57,34 +59,6 @@ checkpoint_store usable_store(const swarm_options& options) {
   const auto why = store->writes() ? store->try_out() : std::string();
   if (!why.empty()) throw invalid_swarm("checkpoint.path", why);
   return *std::move(store);
-}
-
-/// The sections that say nothing of a run, for the program has brought something else along.
-std::vector<std::string> replaced(const actors::plug_ins& own, const swarm_options& options) {
-  std::vector<std::string> all;
-  const auto add = [&](const char* section, bool there) {
-    if (there && !options.own.contains(section)) all.emplace_back(section);
-  };
-  const bool strategies = static_cast<bool>(own.strategies);
-  add("topology", own.graph != nullptr);
-  add("objective", own.objective != nullptr);
-  add("model", own.learned || own.make_learned || strategies);
-  add("strategy", own.learner || own.population || strategies);
-  add("data", own.data.has_value() || strategies);
-  add("server", own.server != nullptr);
-  add("aggregation", static_cast<bool>(own.rules));
-  return all;
-}
-
-std::string configuration(const actors::plug_ins& own, const swarm_options& options) {
-  const auto without = replaced(own, options);
-  std::string text;
-  for (const auto& section : without) text += "# " + section + ": of the program's own\n";
-  std::vector<const key*> said;
-  for (const key& one : keys()) {
-    if (std::ranges::find(without, one.section) == without.end()) said.push_back(&one);
-  }
-  return text + to_yaml(options, said);
 }
 
 /// Refers to `options`.
@@ -139,6 +113,7 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
       checkpoints_(usable_store(options_)) {
   check_bounds(options_);
   listen();
+  recording_ = recorder_options_of(wishes_);
   if (wishes_.report) {
     if (const auto why = folder_.claim(*wishes_.report); !why.empty()) {
       throw invalid_swarm("--report", why);
@@ -146,6 +121,7 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
   }
   try {
     own = plug_ins_for(options_, std::move(own));
+    choose_ledger(options_, wishes_.host, own);
     if (own.strategies && (checkpoints_.writes() || wishes_.resume)) {
       own.strategies = actors::warning_of_unsaved_state(
           std::move(own.strategies),
@@ -288,7 +264,7 @@ void whole_run::describe(const actors::plug_ins& own) {
   deployment_->describe(input_.result);
   part_ = std::dynamic_pointer_cast<const optimizers::partial_model>(ready_.learned);
   if (!wishes_.report && !wishes_.on_model) return;
-  input_.configuration = configuration(own, options_);
+  input_.configuration = recorded_configuration(own, options_);
   if (ready_.learned) input_.layout = (part_ ? part_->whole() : *ready_.learned).layout();
   record_model(options_, own, ready_, wishes_.host ? wishes_.host->name : "", input_);
   if (const auto* net = std::get_if<model::network>(&options_.model);
@@ -320,6 +296,9 @@ const report_input& whole_run::run(actors::run_settings settings) {
   std::ranges::for_each(actors::unusual_value_warnings({ready_.run, own_, context}), warn);
   const auto threads = settings.threads > 0 ? settings.threads : optimizers::usable_cores();
   warn(memory_.warning(ready_.run, settings.virtual_time ? 1 : threads));
+  const auto privacy = forecast_privacy(ready_.run);
+  tell(run_news::kind::remark, privacy.plan);
+  std::ranges::for_each(privacy.warnings, warn);
   const auto external = ready_.run.external;
   if (external) external->on_warning(warn);
   if (checkpoints_.writes()) {
@@ -336,7 +315,8 @@ const report_input& whole_run::run(actors::run_settings settings) {
                          counters = ready_.run.counters](const round_report& r) {
       if (told) told(r);
       metrics_->show_totals(*counters);
-      metrics_->closed(r, counters->restarts.load());
+      metrics_->closed(options_.privacy.hides_test_set() ? actors::without_local_figures(r) : r,
+                       counters->restarts.load());
     };
   }
   if (ready_.run.graph->kind() == "mesh") {
@@ -349,6 +329,7 @@ const report_input& whole_run::run(actors::run_settings settings) {
       if (told) told(r);
     };
   }
+  recorder_ = std::make_unique<run_recorder>(recording_, input_, ready_, settings);
   if (host_) settings.on_round = deployment_->completing(std::move(settings.on_round));
   if (wishes_.on_model) {
     ready_.run.metrics = [this, own = ready_.run.metrics](const messages::tensor& model) {
@@ -356,8 +337,16 @@ const report_input& whole_run::run(actors::run_settings settings) {
       return own ? own(model) : std::map<std::string, double>();
     };
   }
-  input_.result = actors::run_in_process(std::move(ready_.run), settings);
+  settings.on_result = [&](run_result& result) {
+    complete(std::move(result), external != nullptr);
+  };
+  actors::run_in_process(std::move(ready_.run), settings);
+  return input_;
+}
+
+void whole_run::complete(run_result outcome, bool external) {
   auto& result = input_.result;
+  result = std::move(outcome);
   result.agents = agents_->by_agent();
   deployment_->complete(result);
   if (part_ && !result.model.empty()) {  // whoever asks it wants all of it
@@ -369,9 +358,14 @@ const report_input& whole_run::run(actors::run_settings settings) {
     hash.add(result.model.bytes());
     result.model_hash = hash.hex();
   }
+  if (result.privacy) record_privacy(*result.privacy, input_);
   const auto found = diagnose(input_.result, options_, guessing_of(ready_.data, options_));
   input_.diagnosis = to_string(external ? for_external_members(found) : found);
-  return input_;
+  if (wishes_.report && wishes_.model_file) {
+    auto bytes = wishes_.model_file(result);
+    if (!bytes.empty()) input_.beside_model["model.safetensors"] = std::move(bytes);
+  }
+  recorder_->conclude(input_);
 }
 
 std::string whole_run::write_reputations() {
@@ -381,14 +375,15 @@ std::string whole_run::write_reputations() {
 
 messages::result<std::filesystem::path, std::string> whole_run::write_report() const {
   if (!wishes_.report) return std::filesystem::path();
-  std::error_code unknown;
-  if (input_.result.per_round.empty() && !input_.result.succeeded() &&
-      std::filesystem::exists(std::filesystem::path(*wishes_.report) / "run.json", unknown)) {
+  if (recorder_ && recorder_->keeps_earlier_report()) {
     tell(run_news::kind::problem,
          "no round has closed, so the earlier report in " + *wishes_.report + " is kept");
     return std::filesystem::path();
   }
-  return write_run_directory(*wishes_.report, input_);
+  auto page = write_run_directory(*wishes_.report, input_);
+  auto problem = page && recorder_ ? recorder_->sign_directory() : std::string();
+  if (!problem.empty()) return messages::failure{std::move(problem)};
+  return page;
 }
 
 }  // namespace starling::deploy

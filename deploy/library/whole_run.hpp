@@ -11,6 +11,7 @@
 #include "deploy/library/run_wishes.hpp"
 #include "deploy/library/state/checkpoint_news.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"
+#include "deploy/library/state/run_recorder_driver.hpp"
 #include "deploy/report/figures/report_input.hpp"
 #include "messages/types/result.hpp"
 
@@ -68,6 +69,8 @@ class whole_run {
   void join_hosts();
   void keep_newer_checkpoint() const;
   void read_reputations();
+  /// After this `input_` must not change: the audit log has the hashes of its files.
+  void complete(run_result outcome, bool external);
   void tell(run_news::kind what, const std::string& text) const;
 
   swarm_options options_;
@@ -86,6 +89,8 @@ class whole_run {
   report_input input_;
   bool began_ = false;
   actors::memory_guard memory_;
+  recorder_options recording_;
+  std::unique_ptr<run_recorder> recorder_;
 };
 
 }  // namespace starling::deploy

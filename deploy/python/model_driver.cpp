@@ -11,6 +11,7 @@
 #include "deploy/python/arrays_driver.hpp"
 #include "deploy/python/module_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
+#include "deploy/report/verify_run.hpp"
 #include "optimizers/inference/model_examples.hpp"
 
 namespace starling::python {
@@ -109,13 +110,31 @@ object generate_text(const object& arguments) {
   return to_bytes(std::as_bytes(std::span(text)));
 }
 
+/// Arguments: directory, signer, witnesses, witnesses' directories. Returns JSON.
+object verify_directory(const object& arguments) {
+  const auto directory = arguments[0].as_text();
+  run_trust trust{arguments[1].as_text()};
+  for (const auto& one : arguments[2].as_vector()) trust.witnesses.push_back(one.as_text());
+  for (const auto& one : arguments[3].as_vector()) {
+    trust.witness_directories.emplace_back(one.as_text());
+  }
+  const auto json = [&] {
+    const gil_release unlocked;
+    return deploy::to_json(verify_run(directory, trust));
+  }();
+  return to_python(json);
+}
+
 }  // namespace
 
 PyMethodDef* model_functions() {
-  static PyMethodDef functions[] = {
-      function_entry<load_model>("load_model"),     function_entry<predict>("predict"),
-      function_entry<predict_file>("predict_file"), function_entry<predict_table>("predict_table"),
-      function_entry<generate_text>("generate"),    {}};
+  static PyMethodDef functions[] = {function_entry<load_model>("load_model"),
+                                    function_entry<predict>("predict"),
+                                    function_entry<predict_file>("predict_file"),
+                                    function_entry<predict_table>("predict_table"),
+                                    function_entry<generate_text>("generate"),
+                                    function_entry<verify_directory>("verify"),
+                                    {}};
   return functions;
 }
 

@@ -14,5 +14,6 @@ PyMethodDef* model_functions();
 PyMethodDef* calls_functions();
 PyMethodDef* jobs_functions();
 PyMethodDef* peer_functions();
+PyMethodDef* privacy_functions();
 
 }  // namespace starling::python

@@ -47,7 +47,8 @@ deploy::host_flags host_flags_of(const object& arguments) {
           .certificate = text("certificate"),
           .tls_key = text("tls_key"),
           .authority = text("authority"),
-          .absent = std::move(absent)};
+          .absent = std::move(absent),
+          .ledger = arguments.has("ledger") ? text("ledger") : ""};
 }
 
 }  // namespace starling::python

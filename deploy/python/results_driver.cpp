@@ -1,11 +1,13 @@
 #include "deploy/python/results_driver.hpp"
 
+#include <cmath>
 #include <cstdint>
 #include <string>
 #include <vector>
 
 #include "deploy/python/arrays_driver.hpp"
 #include "deploy/report/held_out/held_out_json.hpp"
+#include "deploy/report/privacy/privacy_report.hpp"
 
 namespace starling::python {
 
@@ -22,6 +24,8 @@ object dict_of(const round_report& r) {
   out.set("nodes", r.live_nodes);
   out.set("seconds", r.seconds);
   out.set("bytes", r.bytes);
+  if (!std::isnan(r.epsilon)) out.set("epsilon", r.epsilon);
+  if (r.seeded_noise) out.set("seeded_noise", true);
   for (const auto& [name, value] : r.metrics) out.set(name, value);
   return out;
 }
@@ -54,6 +58,12 @@ object dict_of(const run_result& r) {
   if (r.held_out) {  // as run.json has it; the member begins with a comma
     const auto json = '{' + deploy::held_out_member(r.held_out.get()).substr(1) + '}';
     out.set("held_out", object::import("json").attribute("loads")(json).at("held_out"));
+  }
+  if (r.privacy) {
+    auto notes = object::dict();
+    for (const auto& [name, text] : deploy::privacy_notes(*r.privacy)) notes.set(name, text);
+    out.set("privacy_metadata", notes);
+    out.set("privacy", object::import("json").attribute("loads")(deploy::privacy_json(*r.privacy)));
   }
   out.set("model", view_of(r.model));
   return out;

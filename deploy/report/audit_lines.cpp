@@ -5,8 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
-#include "deploy/report/figures/figures.hpp"
-#include "deploy/report/figures/json_values.hpp"
+#include "actors/audit/log/log_records.hpp"
 
 namespace starling::deploy {
 
@@ -17,21 +16,6 @@ using ordered = nlohmann::ordered_json;
 using audit_kind = audit_record::kind;
 
 constexpr std::size_t line_bytes_max = 4096;
-
-ordered to_object(const audit_record& r) {
-  ordered out = {{"what", std::string(to_string(r.what))}, {"round", r.round}};
-  if (r.what != audit_kind::rule_in_force) out["by"] = r.by.value;
-  out["rule"] = printable(r.rule);
-  if (r.what == audit_kind::refused || r.what == audit_kind::unused) {
-    out["peer"] = r.peer.value;
-    out["why"] = std::string(messages::to_string(r.why));
-    out["measured"] = json_number<ordered>(r.measured);
-    out["limit"] = json_number<ordered>(r.limit);
-  } else {
-    out["detail"] = printable(r.detail);
-  }
-  return out;
-}
 
 template <std::size_t N>
 std::optional<std::size_t> index_of(const std::array<std::string_view, N>& names,
@@ -96,7 +80,7 @@ std::optional<std::string> take(std::string_view line, run_result& result) {
 
 std::string audit_lines(const run_result& result) {
   std::string out;
-  for (const audit_record& r : result.audit) out += to_object(r).dump() + '\n';
+  for (const audit_record& r : result.audit) out += actors::decision_record(r).content + '\n';
   if (result.audit_left_out > 0) {
     out += ordered{{"left_out", result.audit_left_out}}.dump() + '\n';
   }

@@ -19,6 +19,7 @@
 #include "deploy/report/page/search/path_drawing.hpp"
 #include "deploy/report/page/search/tour_drawing.hpp"
 #include "deploy/report/page/topology_drawing.hpp"
+#include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/report/tiles.hpp"
 
 namespace starling::deploy {
@@ -80,6 +81,11 @@ std::string header(const report_input& input) {
   if (r.guarantee_lost_in > 0) {
     out += "<p class=\"detail\">More members lied than the rule withstands, from round " +
            std::to_string(r.guarantee_lost_in) + " on: nothing is proven about this model.</p>";
+  }
+  if (r.privacy) {
+    const auto local = local_figures_text(*r.privacy);
+    out += "<p class=\"detail\">Privacy: " + escaped(privacy_text(*r.privacy)) +
+           (local.empty() ? "" : ". Not covered: " + escaped(local)) + ".</p>";
   }
   if (!input.diagnosis.empty()) {
     out += "<p class=\"detail\">" + escaped(printable(input.diagnosis)) + "</p>";

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "deploy/report/figures/figures.hpp"
+#include "deploy/report/privacy/privacy_report.hpp"
 
 namespace starling::deploy {
 
@@ -60,7 +61,8 @@ bool of_particles(const round_report& r) {
 std::string figures(const round_report& r) {
   if (!of_particles(r)) {
     return "loss " + ascii(measure::real, r.loss) + "  accuracy " +
-           ascii(measure::fraction, r.accuracy);
+           ascii(measure::fraction, r.accuracy) +
+           (std::isnan(r.epsilon) ? "" : "  " + round_epsilon_text(r));
   }
   const double rate = r.seconds > 0 ? static_cast<double>(r.evaluations) / r.seconds : 0;
   return "best " + ascii(measure::real, r.loss) + "  median " +
@@ -157,6 +159,7 @@ std::vector<std::string> progress::figures(const round_report& report,
       std::to_string(report.round) + of,
       (of_particles(report) ? "best " : "loss ") + ascii(measure::real, loss_)};
   if (std::isfinite(accuracy_)) all.push_back("acc " + ascii(measure::fraction, accuracy_));
+  if (!std::isnan(report.epsilon)) all.push_back(round_epsilon_text(report));
   if (refused_ > 0) all.push_back("refused " + count(refused_));
   if (!(seconds_ > 0)) return all;
   const double rate = static_cast<double>(rounds_) / seconds_;

@@ -27,7 +27,8 @@ std::set<std::string> metrics_in(const run_result& result) {
   return names;
 }
 
-void append_line(std::string& out, const round_report& r, const std::set<std::string>& metrics) {
+void append_line(std::string& out, const round_report& r, const std::set<std::string>& metrics,
+                 bool with_epsilon) {
   out += std::to_string(r.round);
   for (const double figure :
        {r.loss, r.accuracy, r.loss_min, r.loss_max, r.accuracy_min, r.accuracy_max, r.train_loss}) {
@@ -42,6 +43,7 @@ void append_line(std::string& out, const round_report& r, const std::set<std::st
          field(r.seconds) + ',' + std::to_string(r.bytes) + ',' + field(r.loss_median) + ',' +
          field(r.diversity) + ',' + std::to_string(r.evaluations) + ',' +
          std::to_string(late(r.refused)) + ',' + std::to_string(repeated(r.refused));
+  if (with_epsilon) out += ',' + field(r.epsilon);
   for (const auto& name : metrics) {
     const auto found = r.metrics.find(name);
     out += ',' + (found == r.metrics.end() ? std::string() : field(found->second));
@@ -58,10 +60,13 @@ std::string rounds_csv(const run_result& result) {
     out += ",refused_" + std::string(reason);
   }
   out += ",failed,live_nodes,seconds,bytes,loss_median,diversity,evaluations,late,repeated";
+  if (result.privacy) out += result.privacy->seeded ? ",epsilon_not_private" : ",epsilon";
   const auto metrics = metrics_in(result);
   for (const auto& name : metrics) out += ',' + messages::csv_field(name);
   out += '\n';
-  for (const round_report& r : result.per_round) append_line(out, r, metrics);
+  for (const round_report& r : result.per_round) {
+    append_line(out, r, metrics, result.privacy.has_value());
+  }
   return out;
 }
 

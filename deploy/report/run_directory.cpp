@@ -10,6 +10,7 @@
 #include "deploy/report/page/search/comparison.hpp"
 #include "deploy/report/rounds_csv.hpp"
 #include "deploy/report/run_json.hpp"
+#include "deploy/report/verify_run.hpp"
 #include "optimizers/inference/model/safetensors.hpp"
 
 namespace starling::deploy {
@@ -72,6 +73,26 @@ write_result write_whole(const fs::path& path, std::string_view content) {
   return path;
 }
 
+void for_each_run_file(const report_input& input, const run_file_visitor& visit) {
+  visit("run.json", to_json(input.result, input.diagnosis));
+  if (!input.result.model.empty() && !is_point(input.result) &&
+      !input.beside_model.contains("model.safetensors")) {
+    visit("model.safetensors", model_file(input));
+  }
+  for (const auto& one : input.result.personal) {
+    if (one.model.empty()) continue;
+    visit("personal-" + std::to_string(one.node) + ".safetensors",
+          optimizers::to_safetensors(one.model.values(), input.layout, input.inputs));
+  }
+  for (const auto& [name, content] : input.beside_model) visit(name, content);
+  visit("rounds.csv", rounds_csv(input.result));
+  visit("audit.jsonl", audit_lines(input.result));
+  if (!input.configuration.empty()) visit("swarm.yaml", input.configuration);
+  if (!input.topology.empty()) visit("topology.json", input.topology);
+  if (input.objective) visit("objective.json", to_json(*input.objective));
+  visit("report.html", html_report(input));
+}
+
 write_result write_run_directory(const fs::path& directory, const report_input& input) {
   std::error_code error;
   fs::create_directories(directory, error);
@@ -82,27 +103,12 @@ write_result write_run_directory(const fs::path& directory, const report_input& 
     return failure{directory.string() + ": cannot be made a directory: " + error.message()};
   }
   std::string problem;  // the first; a file that has no room may leave some for the next
-  const auto write = [&](const char* name, const std::string& content) {
+  fs::remove(directory / compared_runs_file, error);
+  for_each_run_file(input, [&](const std::string& name, std::string_view content) {
     actors::remove_abandoned_parts(directory / name);
     const auto done = write_whole(directory / name, content);
     if (!done && problem.empty()) problem = done.error();
-  };
-  write("run.json", to_json(input.result, input.diagnosis));
-  if (!input.result.model.empty() && !is_point(input.result)) {
-    write("model.safetensors", model_file(input));
-  }
-  for (const auto& one : input.result.personal) {
-    if (one.model.empty()) continue;
-    write(("personal-" + std::to_string(one.node) + ".safetensors").c_str(),
-          optimizers::to_safetensors(one.model.values(), input.layout, input.inputs));
-  }
-  for (const auto& [name, content] : input.beside_model) write(name.c_str(), content);
-  write("rounds.csv", rounds_csv(input.result));
-  write("audit.jsonl", audit_lines(input.result));
-  if (!input.configuration.empty()) write("swarm.yaml", input.configuration);
-  if (!input.topology.empty()) write("topology.json", input.topology);
-  if (input.objective) write("objective.json", to_json(*input.objective));
-  write("report.html", html_report(input));
+  });
   if (!problem.empty()) return failure{std::move(problem)};
   return directory / "report.html";
 }
@@ -140,6 +146,7 @@ messages::result<std::vector<report_input>, std::string> read_compared(
   for (const fs::path& directory : directories) {
     auto run = read_run_directory(directory);
     if (!run) return failure{directory.string() + " is not a run directory: " + run.error()};
+    if (auto why = why_inputs_are_altered(directory); !why.empty()) return failure{std::move(why)};
     out.push_back(*std::move(run));
   }
   return out;
@@ -148,7 +155,8 @@ messages::result<std::vector<report_input>, std::string> read_compared(
 write_result redraw_report(const fs::path& directory) {
   const auto input = read_run_directory(directory);
   if (!input) return failure{input.error()};
-  return write_whole(directory / "report.html", html_report(*input));
+  if (auto why = why_inputs_are_altered(directory); !why.empty()) return failure{std::move(why)};
+  return write_report_page(directory, *input);
 }
 
 }  // namespace starling::deploy

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,6 +11,11 @@
 #include "optimizers/datasets/whole_file.hpp"
 
 namespace starling::deploy {
+
+using run_file_visitor = std::function<void(const std::string& name, std::string_view content)>;
+
+/// Makes each file that `write_run_directory` writes. The same input gives the same bytes.
+void for_each_run_file(const report_input& input, const run_file_visitor& visit);
 
 /// Writes run.json, rounds.csv, audit.jsonl, swarm.yaml, topology.json, objective.json,
 /// model.safetensors and report.html into `directory`, which is made where it is missing. Each file
@@ -27,11 +33,11 @@ messages::result<report_input, std::string> read_run_directory(
 
 /// The runs to draw beside another one, in their order: at most `compared_max` with that one.
 ///
-/// Errors: one sentence that names the directory that holds no run.
+/// Errors: one sentence that names the directory that holds no run, or an altered one.
 messages::result<std::vector<report_input>, std::string> read_compared(
     const std::vector<std::filesystem::path>& directories);
 
-/// Draws report.html anew from the other files. Returns its path.
+/// Draws report.html anew from the other files, unless they have been altered. Returns its path.
 messages::result<std::filesystem::path, std::string> redraw_report(
     const std::filesystem::path& directory);
 

@@ -9,6 +9,7 @@
 #include "deploy/report/figures/json_values.hpp"
 #include "deploy/report/held_out/held_out_json.hpp"
 #include "deploy/report/members/counted_json.hpp"
+#include "deploy/report/privacy/privacy_report.hpp"
 
 namespace starling::deploy {
 
@@ -69,6 +70,7 @@ ordered to_object(const round_report& r) {
   if (any_unused(r.refused)) out["unused"] = unused(r.refused);
   if (!std::isnan(r.loss_median)) out["loss_median"] = json_number<ordered>(r.loss_median);
   if (!std::isnan(r.diversity)) out["diversity"] = json_number<ordered>(r.diversity);
+  if (!std::isnan(r.epsilon)) out["epsilon"] = json_number<ordered>(r.epsilon);
   if (r.evaluations > 0) out["evaluations"] = r.evaluations;
   if (!r.positions.empty()) out["positions"] = r.positions;
   if (!r.metrics.empty()) out["metrics"] = to_object(r.metrics);
@@ -77,6 +79,16 @@ ordered to_object(const round_report& r) {
     out["term"] = r.term;
   }
   return out;
+}
+
+ordered to_object(const secure_aggregation_summary& sums) {
+  return {{"protection", printable(sums.protection)},
+          {"buckets", sums.buckets},
+          {"sums", sums.sums},
+          {"missing", sums.missing},
+          {"dropouts", sums.dropouts},
+          {"values_clipped", sums.values_clipped},
+          {"packets_rejected", sums.packets_rejected}};
 }
 
 refusal_counts refused_in_all(const run_result& result) {
@@ -130,6 +142,7 @@ ordered summary_json(const run_result& result, std::string_view diagnosis) {
   const refusal_counts all = refused_in_all(result);
   out["refused"] = to_object(all, true);
   out["unused"] = unused(all);
+  if (const auto& sums = result.secure_aggregation) out["secure_aggregation"] = to_object(*sums);
   if (!result.agents.empty()) out["agents"] = result.agents;
   if (!result.between_hosts.empty()) out["between_hosts"] = result.between_hosts;
   return out;
@@ -172,6 +185,7 @@ round_report to_round(const json& object, std::size_t index,
   in.read("seconds", r.seconds);
   in.read("bytes", r.bytes);
   in.read("loss_median", r.loss_median);
+  in.read("epsilon", r.epsilon);
   in.read("diversity", r.diversity);
   in.read("evaluations", r.evaluations);
   in.read("metrics", r.metrics);
@@ -185,7 +199,7 @@ void read_stop_reason(object_reader& in, stop_reason& out) {
   std::string name;
   in.require("stopped_by");
   in.read("stopped_by", name);
-  for (unsigned char i = 0; i <= static_cast<unsigned char>(stop_reason::banned); ++i) {
+  for (unsigned char i = 0; i <= static_cast<unsigned char>(stop_reason::privacy_budget); ++i) {
     if (name != to_string(static_cast<stop_reason>(i))) continue;
     out = static_cast<stop_reason>(i);
     return;
@@ -193,7 +207,7 @@ void read_stop_reason(object_reader& in, stop_reason& out) {
   in.complain(
       "stopped_by",
       "one of rounds_done, loss_reached, interrupted, quorum_lost, node_failed, hosts_gone, "
-      "no_improvement, banned");
+      "no_improvement, banned, privacy_budget");
 }
 
 void read_adversaries(object_reader& in, std::vector<node_id>& out) {
@@ -298,6 +312,7 @@ void read_head(object_reader& in, run_result& out) {
 std::string to_json(const run_result& result, std::string_view diagnosis) {
   std::string text = summary_json(result, diagnosis).dump(2);
   text.erase(text.size() - 2);  // "\n}"
+  if (result.privacy) text += ",\n  \"privacy\": " + privacy_json(*result.privacy);
   const auto by_peer = [&](const char* open, bool wanted(const refusal_counts&), auto&& counts_of) {
     std::map<node_id, refusal_counts> some;
     for (const auto& [peer, counts] : result.refused_by_peer) {
@@ -352,6 +367,8 @@ messages::result<run_result, std::string> from_json(std::string_view text, std::
   if (root.is_object() && !complaint) complaint = read_counted(root, out.counted);
   if (root.is_object() && !complaint) complaint = read_held_out(root, out.held_out);
   if (root.is_object() && !complaint) complaint = read_personal(root, out.personal);
+  if (root.is_object() && !complaint) complaint = read_privacy(root, out.privacy);
+  for (auto& round : out.per_round) round.seeded_noise = out.privacy && out.privacy->seeded;
   if (complaint) return failure{*complaint};
   return out;
 }

@@ -13,6 +13,7 @@
 #include "deploy/report/figures/node_names.hpp"
 #include "deploy/report/held_out/precision_recall.hpp"
 #include "deploy/report/members/kept_out.hpp"
+#include "deploy/report/privacy/privacy_report.hpp"
 
 namespace starling::deploy {
 
@@ -146,11 +147,44 @@ std::string agent_in_words(std::map<std::string, std::uint64_t> counted) {
   return text;
 }
 
+std::string summary_line(std::string label, const std::string& value) {
+  label.resize(std::max<std::size_t>(13, label.size() + 1), ' ');
+  return "  " + label + value + "\n";
+}
+
+std::string privacy_lines(const privacy_summary& privacy) {
+  const auto local = local_figures_text(privacy);
+  return summary_line("privacy", privacy_text(privacy)) +
+         (local.empty() ? "" : summary_line("not covered", local));
+}
+
+/// The last lines of a summary.
+std::string hash_lines(const run_result& result, bool particles) {
+  std::string out;
+  if (!result.model_hash.empty()) {
+    out += summary_line(particles ? "point hash" : "model hash", printable(result.model_hash));
+  }
+  if (!result.trace_hash.empty()) out += summary_line("trace hash", printable(result.trace_hash));
+  return out;
+}
+
 /// Empty where no class is the positive one.
 std::string positive_class_summary(const run_result& result) {
   const auto& f = result.held_out;
   if (!f || !has_positive_class(*f)) return "";
   return "'" + printable(f->labels[f->positive].name) + "'   " + positive_class_line(*f);
+}
+
+std::string secure_sums_text(const secure_aggregation_summary& sums) {
+  auto text = grouped(sums.buckets) + (sums.buckets == 1 ? " bucket" : " buckets");
+  if (sums.sums + sums.missing > 0) {
+    text += ", " + grouped(sums.sums) + " summed, " + grouped(sums.missing) + " missing, " +
+            grouped(sums.dropouts) + " dropouts";
+  }
+  if (sums.packets_rejected > 0)
+    text += ", " + grouped(sums.packets_rejected) + " rejected packets";
+  if (sums.values_clipped == 0) return text;
+  return text + ", " + grouped(sums.values_clipped) + " values outside secure_aggregation.range";
 }
 
 }  // namespace
@@ -159,9 +193,8 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
   std::string out = printable(result.name) + ": " + grouped(result.nodes) +
                     (result.nodes == 1 ? " node" : " nodes") + ", seed " +
                     std::to_string(result.seed) + "\n";
-  const auto line = [&](std::string label, const std::string& value) {
-    label.resize(std::max<std::size_t>(13, label.size() + 1), ' ');
-    out += "  " + label + value + "\n";
+  const auto line = [&](const std::string& label, const std::string& value) {
+    out += summary_line(label, value);
   };
   const bool told = !result.detail.empty() && diagnosis.empty();
   if (!result.host.empty()) {
@@ -174,6 +207,7 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
        grouped(result.rounds) +
            (result.best_round == 0 ? ""
                                    : "   the result is from round " + grouped(result.best_round)));
+  if (result.privacy) out += privacy_lines(*result.privacy);
   const bool particles = result.model.precision() == messages::precision::float64;
   line(particles ? "best" : "loss", summary_text(measure::real, result.loss));
   if (particles) {
@@ -205,6 +239,10 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
                         ? "   virtual " + summary_text(measure::seconds, result.virtual_seconds)
                         : ""));
   line("sent", sent_in_words(result));
+  if (const auto& sums = result.secure_aggregation) {
+    line("secure sums", secure_sums_text(*sums));
+    line("", printable(sums->protection));
+  }
   const refusal_counts counts = counts_of(result);
   line("refused", refusals(counts));
   if (late(counts) + repeated(counts) > 0) {
@@ -220,10 +258,7 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
   if (const auto who = kept_out(result); !particles && !who.empty()) line("kept out", who);
   if (result.restarts > 0) line("restarts", grouped(result.restarts));
   if (result.peak_rss_bytes > 0) line("memory", byte_size(result.peak_rss_bytes) + " at peak");
-  if (!result.model_hash.empty())
-    line(particles ? "point hash" : "model hash", printable(result.model_hash));
-  if (!result.trace_hash.empty()) line("trace hash", printable(result.trace_hash));
-  return out;
+  return out + hash_lines(result, particles);
 }
 
 }  // namespace starling::deploy

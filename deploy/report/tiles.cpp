@@ -7,6 +7,7 @@
 #include "deploy/report/figures/node_names.hpp"
 #include "deploy/report/page/markup.hpp"
 #include "deploy/report/page/search/convergence.hpp"
+#include "deploy/report/privacy/privacy_report.hpp"
 
 namespace starling::deploy {
 
@@ -144,6 +145,11 @@ std::string tiles(const report_input& input) {
   }
   std::string out = "<div class=\"tiles\">";
   out += looked_for_least(input) ? found(input) : learned(r);
+  if (r.privacy) {
+    out += tile(
+        "Epsilon", epsilon_text(r.privacy->epsilon),
+        r.privacy->seeded ? "NOT PRIVATE: seeded noise" : "for each " + printable(r.privacy->unit));
+  }
   out += tile("Rounds", grouped(r.rounds),
               r.best_round == 0 ? "closed" : "the result is from round " + grouped(r.best_round));
   out += tile("Time", describe(measure::seconds, r.seconds),

@@ -24,6 +24,9 @@ override_value harmless_override(const std::string& path, const web_json& value)
     throw http_error(403, "not_settable",
                      path + ": paths, programs and addresses are set in the file alone");
   }
+  if (one->section == "privacy") {
+    throw http_error(403, "not_settable", path + ": privacy is set in the file alone");
+  }
   return {path, value.is_string() ? value.get<std::string>() : as_text(value), "set " + path};
 }
 
@@ -47,6 +50,10 @@ swarm_file training_desk::read_file(const web_json& sets) const {
   auto& checkpoint = file->options.checkpoint;
   if (checkpoint.every > 0 && checkpoint.path.empty())
     checkpoint.path = what_.folder / "checkpoint";
+  auto& privacy = file->options.privacy;
+  if (privacy.enabled() && !privacy.danger_seeded_noise && privacy.ledger.empty()) {
+    privacy.ledger = what_.folder / "privacy.ledger";  // all trainings share one budget
+  }
   return *std::move(file);
 }
 
@@ -93,6 +100,7 @@ void training_desk::launch(const swarm_file& file, training_record record, bool 
   auto wishes = what_.wishes;
   wishes.on_model = [this](const messages::tensor& model) { site_.has_model(model); };
   wishes.report = what_.folder.string();
+  wishes.unlisted_files = {"training.json"};
   if (resumes) wishes.resume = file.options.checkpoint.path;
   std::error_code reported_below;
   std::filesystem::create_directories(what_.folder, reported_below);

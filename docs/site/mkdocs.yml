@@ -63,6 +63,9 @@ nav:
           - docs/guides/pretrained.md
           - docs/guides/tuning.md
           - docs/guides/robustness.md
+          - docs/guides/verifying-a-run.md
+          - docs/guides/privacy.md
+          - docs/guides/secure-aggregation.md
           - docs/guides/federated.md
           - docs/guides/large-models.md
           - docs/guides/optimizing.md
@@ -85,7 +88,9 @@ nav:
           - docs/reference/swarm-file.md
           - docs/reference/limits.md
           - docs/reference/metrics.md
+          - docs/reference/privacy-accounting.md
           - docs/reference/glossary.md
+          - docs/reference/formal-model.md
       - Programming:
           - Python API: docs/reference/python.md
           - docs/reference/cpp.md
@@ -103,6 +108,7 @@ nav:
           - docs/reference/commands/bench.md
       - File formats:
           - docs/reference/model-file.md
+          - docs/reference/audit-log.md
           - docs/reference/job-store.md
           - docs/reference/checkpoint.md
           - docs/reference/fleet-file.md
@@ -134,6 +140,7 @@ nav:
       - docs/benchmarks/federated.md
       - docs/benchmarks/flower.md
       - docs/benchmarks/lora.md
+      - docs/benchmarks/privacy.md
       - docs/benchmarks/aggregation.md
       - docs/benchmarks/attacks.md
       - docs/benchmarks/optimizers.md
@@ -150,13 +157,16 @@ nav:
       - docs/protocols/compression.md
       - docs/protocols/envelope.md
       - docs/protocols/sealed-file.md
+      - docs/protocols/secure-aggregation.md
       - docs/protocols/links.md
       - docs/protocols/http-channels.md
       - docs/protocols/nat.md
       - docs/protocols/hosts.md
       - docs/protocols/membership.md
       - docs/protocols/vote.md
+      - docs/protocols/cosigning.md
       - docs/protocols/shards.md
+      - docs/protocols/buckets.md
       - docs/protocols/ranges.md
       - docs/protocols/calls.md
       - docs/protocols/peers.md
@@ -165,6 +175,7 @@ nav:
   - Development:
       - docs/architecture.md
       - CONTRIBUTING.md
+      - docs/guides/fault-simulator.md
       - Design decisions:
           - docs/decisions/README.md
           - docs/decisions/0001-virtual-time-is-the-same-actors.md
@@ -188,5 +199,9 @@ nav:
           - docs/decisions/0019-a-star-pulls-ranges-and-sends-changes.md
           - docs/decisions/0020-own-matrix-kernels.md
           - docs/decisions/0021-tensors-are-not-copied.md
+          - docs/decisions/0022-privacy-noise-and-ledger.md
+          - docs/decisions/0024-private-rows-draw-their-own-place.md
+          - docs/decisions/0026-a-mesh-votes-on-bucket-means.md
+          - docs/decisions/0027-the-log-binds-the-files.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

@@ -31,6 +31,7 @@ struct dataset {
   std::vector<std::array<std::uint32_t, 2>> token_pairs{};
   /// Of a text that a given tokenizer has encoded, instead of `token_pairs`.
   std::shared_ptr<const bpe_tokenizer> tokenizer{};
+  bool stored_as_bytes = false;  ///< The file holds its inputs as unsigned 8-bit numbers.
 
   [[nodiscard]] std::size_t size() const { return targets.size(); }
   [[nodiscard]] std::span<const float> input(std::size_t i) const {

@@ -18,6 +18,7 @@ std::shared_ptr<const dataset> pick(const dataset& whole, std::vector<std::uint3
   part->feature_names = whole.feature_names;
   part->target_name = whole.target_name;
   part->shape = whole.shape;
+  part->stored_as_bytes = whole.stored_as_bytes;
   std::vector<std::uint32_t> positions(rows.size());
   std::iota(positions.begin(), positions.end(), 0U);
   // The shard only borrows `whole` for the call.

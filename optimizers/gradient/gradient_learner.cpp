@@ -40,7 +40,10 @@ gradient_learner::gradient_learner(std::unique_ptr<update_rule> rule,
       adopted_(std::move(task.start)),
       batches_(examples_.size(), work.batch,
                messages::substream(options.seed, "batches", options.node.value)),
-      steps_(work.local_epochs > 0 ? work.local_epochs * batches_.per_epoch() : work.local_steps) {
+      sampling_(task.sampling),
+      steps_(work.local_epochs > 0
+                 ? work.local_epochs * std::max(batches_.per_epoch(), sampling_.steps_per_epoch)
+                 : work.local_steps) {
   if (adopted_.size() != learned_->dimension()) {
     throw std::logic_error("the start has another number of parameters than the model");
   }
@@ -57,7 +60,7 @@ proposal gradient_learner::propose(messages::round_number round) {
   const model& stepped = steps_on_.plain() ? *learned_ : steps_on_;
   for (std::size_t i = 0; i < steps_; ++i) {
     const std::span<const std::uint32_t> positions = batches_.next();
-    if (positions.empty()) break;
+    if (positions.empty() && sampling_.steps_per_epoch == 0) break;
     gather(examples_, positions, inputs, targets);
     if (i == 0) parameters = messages::tensor::uninitialised(adopted_.size());
     const auto step = i == 0 ? &update_rule::first_step : &update_rule::step;
@@ -65,7 +68,7 @@ proposal gradient_learner::propose(messages::round_number round) {
         (*rule_.*step)(stepped, parameters.mutate(), adopted_.values(), {inputs, targets});
     steps_on_.follow(parameters.mutate());
     loss_total += loss * static_cast<double>(positions.size());
-    examples += positions.size();
+    examples += positions.size() + sampling_.expected_batch;
   }
   worked_ += messages::sample_count{examples};
   return {.parameters = std::move(parameters),

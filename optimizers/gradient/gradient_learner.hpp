@@ -14,12 +14,20 @@
 
 namespace starling::optimizers {
 
+/// The public size of the work, where the model samples its own batches and the learner has no
+/// rows.
+struct model_sampling {
+  std::size_t steps_per_epoch = 0;  ///< 0: the learner takes batches from its examples.
+  std::size_t expected_batch = 0;
+};
+
 /// What one learner learns, from what, and from where on.
 struct learning_task {
   std::shared_ptr<const model> learned;
   shard examples;
   std::shared_ptr<const dataset> test;  ///< May be null: then `evaluate` gives NaN.
   messages::tensor start;               ///< Shape: d; shared by all nodes.
+  model_sampling sampling{};
 };
 
 struct learner_options {
@@ -62,6 +70,7 @@ class gradient_learner final : public strategy {
   std::size_t test_examples_;
   messages::tensor adopted_;
   shuffled_batches batches_;
+  model_sampling sampling_;
   std::size_t steps_;  ///< Per round.
   messages::sample_count worked_;
 };

@@ -29,6 +29,10 @@ class weighted_in_loss final : public forwarding_model {
                       float learning_rate) const override {
     return forwarding_model::descend_from(from, to, weighted(examples), learning_rate);
   }
+  [[nodiscard]] bool add_clipped(std::span<const float> parameters, const batch& examples,
+                                 const clipping& how, std::span<float> sum) const override {
+    return inner().add_clipped(parameters, weighted(examples), how, sum);
+  }
 
  private:
   [[nodiscard]] batch weighted(const batch& examples) const {

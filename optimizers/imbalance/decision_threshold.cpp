@@ -26,6 +26,11 @@ class thresholded_model final : public forwarding_model {
     return predicted;
   }
 
+  [[nodiscard]] bool add_clipped(std::span<const float> parameters, const batch& examples,
+                                 const clipping& how, std::span<float> sum) const override {
+    return inner().add_clipped(parameters, examples, how, sum);
+  }
+
   [[nodiscard]] evaluation evaluate(std::span<const float> parameters,
                                     const batch& examples) const override {
     auto out = forwarding_model::evaluate(parameters, examples);

@@ -51,6 +51,10 @@ class forwarding_model : public model, public predictor {
     return answers_->probabilities(parameters, examples);
   }
 
+ protected:
+  /// `add_clipped` is not forwarded, since that would bypass a derived class's `gradient`.
+  [[nodiscard]] const model& inner() const { return *inner_; }
+
  private:
   std::shared_ptr<const model> inner_;
   const predictor* answers_;

@@ -167,6 +167,9 @@ void take_notes(const safetensors_model& file, model_notes notes, trained_model&
   out.units = std::move(notes.units);
   out.range = std::move(notes.range);
   out.threshold = notes.threshold;
+  if (const auto note = file.metadata.find("privacy"); note != file.metadata.end()) {
+    out.privacy = note->second;
+  }
   out.table_format = std::move(notes.table_format);
   out.warnings.insert(out.warnings.begin(), file.warnings.begin(), file.warnings.end());
 }

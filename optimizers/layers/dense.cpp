@@ -5,6 +5,7 @@
 
 #include "optimizers/kernels/blas.hpp"
 #include "optimizers/kernels/row_products.hpp"
+#include "optimizers/layers/example_gradients.hpp"
 
 namespace starling::optimizers {
 
@@ -35,6 +36,10 @@ void dense::backward(const step& s, const step_back& d) const {
   const dense_shape shape{s.examples, inputs_, units_};
   if (d.input_deltas != nullptr) {
     layer_input_deltas(shape, d.output_deltas, s.parameters, d.input_deltas);
+  }
+  if (d.per_example != nullptr) {
+    const float* const inputs = d.per_example->copy(s.inputs, s.examples * inputs_);
+    return d.per_example->record_dense(shape, d.output_deltas, inputs, d.gradient);
   }
   add_weight_gradient(shape, 1, d.output_deltas, s.inputs, 1, d.gradient);
   kernels::add_rows(d.output_deltas, s.examples, units_, d.gradient + units_ * inputs_);

@@ -19,6 +19,7 @@ class dense final : public layer {
   }
   /// Weights: normal with deviation sqrt(2 / inputs) (He et al. 2015). Biases: 0.
   void initialise(std::span<float> parameters, messages::random_source& random) const override;
+  [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override;
   void backward(const step& s, const step_back& d) const override;
 

@@ -15,12 +15,14 @@ class dropout final : public layer {
 
   [[nodiscard]] std::string name() const override;
   [[nodiscard]] layer_shape outputs() const override { return shape_; }
+  [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override;
   void backward(const step& s, const step_back& d) const override;
 
  private:
   /// `to` = `from` where it stays, times what that grows by.
   void keep(const float* from, const step& s, float* to) const;
+  void apply_mask(std::span<const float> from, std::uint64_t seed, float* to) const;
 
   double share_;
   layer_shape shape_;

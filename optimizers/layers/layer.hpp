@@ -27,6 +27,8 @@ struct layer_shape {
 /// "28 × 28 × 32", or "128" of plain numbers.
 std::string to_string(const layer_shape& s);
 
+class example_gradients;
+
 /// One part of a network, made for inputs of one shape. It holds no state: parameters belong to the
 /// model's owner, and what a step leaves behind for its way back to the caller.
 class layer {
@@ -44,6 +46,9 @@ class layer {
     std::uint64_t seed = 0;
     /// Applies to the weights of linear layers, attention and the tied embedding.
     kernels::product_path products = kernels::product_path::float32;
+    /// Shape: examples. Not null: an example's random draws follow from `seed` and its own entry
+    /// here, and not from its position in the batch.
+    const std::uint64_t* example_seeds = nullptr;
   };
   /// The same on its way back: the loss' derivative by the outputs is known.
   struct step_back {
@@ -52,6 +57,9 @@ class layer {
     /// it may be `output_deltas`.
     float* input_deltas = nullptr;
     float* gradient = nullptr;  ///< Shape: dimension; what is found is added.
+    /// Not null: each example's gradient is recorded here, with `gradient` as its target, and
+    /// nothing is added. Only a layer that `records_examples` receives it.
+    example_gradients* per_example = nullptr;
   };
 
   virtual ~layer() = default;
@@ -79,6 +87,9 @@ class layer {
   virtual void forward(const step& s) const = 0;
   /// `s` as it was after `forward`; where the next layer works in place, `outputs` are that one's.
   virtual void backward(const step& s, const step_back& d) const = 0;
+  /// Whether the layer keeps the examples of a batch apart, and records the gradients of any
+  /// parameters in `step_back::per_example`. If not, private training passes one example at a time.
+  [[nodiscard]] virtual bool records_examples() const { return false; }
 
   [[nodiscard]] std::size_t dimension() const;
 };

@@ -12,6 +12,7 @@ class relu final : public layer {
   [[nodiscard]] std::string name() const override { return "relu"; }
   [[nodiscard]] layer_shape outputs() const override { return shape_; }
   [[nodiscard]] bool in_place() const override { return true; }
+  [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override;
   void backward(const step& s, const step_back& d) const override;
 

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "optimizers/kernels/blas.hpp"
+#include "optimizers/layers/example_gradients.hpp"
 
 namespace starling::optimizers {
 
@@ -146,6 +147,18 @@ double mlp::gradient(std::span<const float> parameters, const batch& examples,
                     add_weight_gradient(shape, scale, deltas, input, 0, &gradient[l.weight]);
                     add_bias_gradient(shape, scale, deltas, 0, &gradient[l.bias]);
                   });
+}
+
+bool mlp::add_clipped(std::span<const float> parameters, const batch& examples, const clipping& how,
+                      std::span<float> sum) const {
+  example_gradients records(examples.size(), how, sum);
+  backward(parameters.data(), examples,
+           [&](const layer& l, const float* deltas, const float* input) {
+             const dense_shape shape{examples.size(), l.inputs, l.outputs};
+             records.record_dense(shape, deltas, input, &sum[l.weight]);
+           });
+  records.add_to_sum();
+  return true;
 }
 
 double mlp::descend(std::span<float> parameters, const batch& examples, float learning_rate) const {

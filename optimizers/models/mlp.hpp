@@ -34,6 +34,8 @@ class mlp final : public model, public predictor {
                  float learning_rate) const override;
   double descend_from(std::span<const float> from, std::span<float> to, const batch& examples,
                       float learning_rate) const override;
+  [[nodiscard]] bool add_clipped(std::span<const float> parameters, const batch& examples,
+                                 const clipping& how, std::span<float> sum) const override;
   [[nodiscard]] evaluation evaluate(std::span<const float> parameters,
                                     const batch& examples) const override;
   [[nodiscard]] std::vector<float> predict(std::span<const float> parameters,

@@ -8,6 +8,7 @@
 
 #include "messages/types/random.hpp"
 #include "optimizers/datasets/dataset.hpp"
+#include "optimizers/layers/clipping.hpp"
 #include "optimizers/layers/parameter_block.hpp"
 #include "optimizers/strategy.hpp"
 
@@ -21,6 +22,12 @@ struct batch {
   /// and `network` receive it; `with_class_weights` serves every other model.
   std::span<const float> class_weights{};
   [[nodiscard]] std::size_t size() const { return targets.size(); }
+  /// Returns `count` examples from `first` on. The batch must not be empty.
+  [[nodiscard]] batch slice(std::size_t first, std::size_t count) const {
+    const std::size_t features = inputs.size() / size();
+    return {inputs.subspan(first * features, count * features), targets.subspan(first, count),
+            class_weights};
+  }
 };
 
 /// A parametric function with a loss. Stateless: parameters are one flat vector that others own, so
@@ -50,6 +57,13 @@ class model {
                                             const batch& examples) const = 0;
   /// The blocks that cover the d parameters, in order; one block unless a model knows better.
   [[nodiscard]] virtual std::vector<parameter_block> layout() const;
+  /// Adds each example's gradient, clipped, to `sum` (d). Returns false, with `sum` unchanged, if
+  /// the model has no way of its own: `add_clipped_sum` then takes one example at a time.
+  [[nodiscard]] virtual bool add_clipped(std::span<const float> /*parameters*/,
+                                         const batch& /*examples*/, const clipping& /*how*/,
+                                         std::span<float> /*sum*/) const {
+    return false;
+  }
 };
 
 }  // namespace starling::optimizers

@@ -5,7 +5,11 @@
 #include <cmath>
 #include <cstdint>
 #include <limits>
+#include <stdexcept>
 #include <utility>
+
+#include "optimizers/layers/example_gradients.hpp"
+#include "optimizers/models/clipped_sum.hpp"
 
 namespace starling::optimizers {
 
@@ -33,6 +37,16 @@ std::uint64_t seed_of(std::span<const float> parameters, const batch& examples) 
   mix_in(examples.inputs);
   mix_in(parameters);
   return seed | 1U;
+}
+
+/// Bounds the memory for per-example gradients. Only those of convolutions, whose weights have four
+/// dimensions, are large: a dense layer records its inputs and deltas instead.
+std::size_t examples_recorded_at_once(const chain& layers) {
+  std::size_t numbers = 1;
+  for (const auto& block : layers.layout()) {
+    numbers += block.shape.size() == 2 ? block.shape[0] + block.shape[1] : block.size();
+  }
+  return std::max<std::size_t>(1, numbers_at_once / numbers);
 }
 
 arena& memory_of_this_thread() {
@@ -68,8 +82,38 @@ void network::targets_of(const batch& examples, std::vector<float>& to) const {
 double network::gradient(std::span<const float> parameters, const batch& examples,
                          std::span<float> gradient) const {
   std::ranges::fill(gradient, 0.0F);
+  if (examples.size() == 0) return 0;
+  return backpropagate(parameters, examples, {.seed = seed_of(parameters, examples)}, gradient);
+}
+
+bool network::add_clipped(std::span<const float> parameters, const batch& examples,
+                          const clipping& how, std::span<float> sum) const {
+  if (how.seeds.size() != examples.size()) throw std::logic_error("each example needs a seed");
+  if (!layers_.records_examples()) {
+    thread_local std::vector<float> gradient;
+    for (std::size_t i = 0; i < examples.size(); ++i) {
+      gradient.assign(dimension_, 0.0F);
+      backpropagate(parameters, examples.slice(i, 1), {.example_seeds = &how.seeds[i]}, gradient);
+      add_clipped_gradient(gradient, how, sum);
+    }
+    return true;
+  }
+  const std::size_t most = examples_recorded_at_once(layers_);
+  const std::size_t parts = (examples.size() + most - 1) / most;
+  for (std::size_t i = 0; i < parts; ++i) {
+    const std::size_t first = i * examples.size() / parts;
+    const std::size_t count = (i + 1) * examples.size() / parts - first;
+    example_gradients records(count, how, sum);
+    backpropagate(parameters, examples.slice(first, count),
+                  {.example_seeds = &how.seeds[first], .per_example = &records}, sum);
+    records.add_to_sum();
+  }
+  return true;
+}
+
+double network::backpropagate(std::span<const float> parameters, const batch& examples,
+                              const pass& how, std::span<float> gradient) const {
   const std::size_t n = examples.size();
-  if (n == 0) return 0;
   arena& memory = memory_of_this_thread();
   const arena::scope until_return(memory);
   const std::size_t answers = n * places_;
@@ -80,18 +124,19 @@ double network::gradient(std::span<const float> parameters, const batch& example
                       .outputs = said.data(),
                       .kept = memory.take(n * layers_.kept()),
                       .scratch = &memory,
-                      .seed = seed_of(parameters, examples),
-                      .products = layers_.storage().products};
+                      .seed = how.seed,
+                      .products = layers_.storage().products,
+                      .example_seeds = how.example_seeds};
   layers_.forward(s);
   thread_local std::vector<float> targets;
   if (reads_text()) targets_of(examples, targets);
   const loss_sums sums = turn_into_deltas(
       loss_, said, reads_text() ? std::span<const float>(targets) : examples.targets,
-      examples.class_weights, static_cast<float>(answers));
+      examples.class_weights, static_cast<float>(how.per_example == nullptr ? answers : places_));
   if (layers_.storage().halves == kernels::half_format::fp16) {
     backward_scaled(s, said, gradient);
   } else {
-    layers_.backward(s, {said.data(), nullptr, gradient.data()});
+    layers_.backward(s, {said.data(), nullptr, gradient.data(), how.per_example});
   }
   return sums.loss / static_cast<double>(answers);
 }

@@ -27,6 +27,8 @@ class network final : public model, public predictor {
   void initialise(std::span<float> parameters, messages::random_source& random) const override;
   double gradient(std::span<const float> parameters, const batch& examples,
                   std::span<float> gradient) const override;
+  [[nodiscard]] bool add_clipped(std::span<const float> parameters, const batch& examples,
+                                 const clipping& how, std::span<float> sum) const override;
   [[nodiscard]] evaluation evaluate(std::span<const float> parameters,
                                     const batch& examples) const override;
   [[nodiscard]] std::vector<float> predict(std::span<const float> parameters,
@@ -45,6 +47,15 @@ class network final : public model, public predictor {
   [[nodiscard]] const chain& layers() const { return layers_; }
 
  private:
+  /// What distinguishes a pass for clipping from a plain one.
+  struct pass {
+    std::uint64_t seed = 1;                        ///< See `layer::step`.
+    const std::uint64_t* example_seeds = nullptr;  ///< See `layer::step`.
+    example_gradients* per_example = nullptr;      ///< See `layer::step_back`.
+  };
+  /// Adds the gradient of the mean loss, or records that of each example. Returns the mean loss.
+  double backpropagate(std::span<const float> parameters, const batch& examples, const pass& how,
+                       std::span<float> gradient) const;
   /// Calls take(outputs, targets) for some examples after the others.
   template <class Take>
   void ask(std::span<const float> parameters, const batch& examples, Take take) const;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "optimizers/models/clipped_sum.hpp"
+
 namespace starling::optimizers {
 
 namespace {
@@ -84,6 +86,21 @@ double partial_model::gradient(std::span<const float> parameters, const batch& e
   const double loss = whole_->gradient(completed(parameters), examples, all);
   gather(all, gradient);
   return loss;
+}
+
+bool partial_model::add_clipped(std::span<const float> parameters, const batch& examples,
+                                const clipping& how, std::span<float> sum) const {
+  if (!how.trainable.empty() || pieces_.empty()) return false;
+  thread_local std::vector<float> all;
+  all.resize(whole_->dimension());
+  std::vector<parameter_range> trainable;
+  for (const piece& p : pieces_) {
+    trainable.push_back({p.in_whole, p.size});
+    std::ranges::copy(sum.subspan(p.in_part, p.size), std::span(all).subspan(p.in_whole).begin());
+  }
+  add_clipped_sum(*whole_, completed(parameters), examples, {how.norm, how.seeds, trainable}, all);
+  gather(all, sum);
+  return true;
 }
 
 evaluation partial_model::evaluate(std::span<const float> parameters, const batch& examples) const {

@@ -41,6 +41,8 @@ class partial_model final : public model, public predictor {
   void initialise(std::span<float> parameters, messages::random_source& random) const override;
   double gradient(std::span<const float> parameters, const batch& examples,
                   std::span<float> gradient) const override;
+  [[nodiscard]] bool add_clipped(std::span<const float> parameters, const batch& examples,
+                                 const clipping& how, std::span<float> sum) const override;
   [[nodiscard]] evaluation evaluate(std::span<const float> parameters,
                                     const batch& examples) const override;
   [[nodiscard]] std::vector<parameter_block> layout() const override;

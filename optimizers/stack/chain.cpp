@@ -72,6 +72,11 @@ bool chain::keeps_numbers() const {
          std::ranges::all_of(parts_, [](const part& p) { return p.what->keeps_numbers(); });
 }
 
+bool chain::records_examples() const {
+  return !storage_.halves &&
+         std::ranges::all_of(parts_, [](const part& p) { return p.what->records_examples(); });
+}
+
 double chain::flops() const {
   double all = 0;
   for (const part& p : parts_) all += p.what->flops();
@@ -96,7 +101,8 @@ layer::step chain::step_of(std::size_t i, const step& s, float* passing) const {
           .kept = at(p.kept),
           .scratch = s.scratch,
           .seed = s.seed == 0 ? 0 : messages::mix(s.seed + i),
-          .products = s.products};
+          .products = s.products,
+          .example_seeds = s.example_seeds};
 }
 
 float* chain::pass(const section& through, const step& s) const {
@@ -130,7 +136,8 @@ void chain::backward(const step& s, const step_back& d) const {
       float* below = i == 0 ? d.input_deltas : deltas[turn];
       const bool same = p.in_place && above == deltas[1 - turn];
       if (same) below = deltas[1 - turn];
-      p.what->backward(step_of(i, s, passing), {above, below, d.gradient + p.parameters});
+      p.what->backward(step_of(i, s, passing),
+                       {above, below, d.gradient + p.parameters, d.per_example});
       if (!same) turn = 1 - turn;
       above = below;
     }

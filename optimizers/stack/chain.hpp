@@ -35,6 +35,7 @@ class chain final : public layer {
   [[nodiscard]] bool keeps_numbers() const override;
   [[nodiscard]] double flops() const override;
   void initialise(std::span<float> parameters, messages::random_source& random) const override;
+  [[nodiscard]] bool records_examples() const override;
   void forward(const step& s) const override;
   void backward(const step& s, const step_back& d) const override;
 

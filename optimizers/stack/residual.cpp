@@ -87,7 +87,8 @@ void residual::backward(const step& s, const step_back& d) const {
   step aside = s;
   aside.parameters += body_dimension_;
   float* const deltas = d.input_deltas == nullptr ? nullptr : s.scratch->take(size);
-  shortcut_->backward(aside, {d.output_deltas, deltas, d.gradient + body_dimension_});
+  shortcut_->backward(aside,
+                      {d.output_deltas, deltas, d.gradient + body_dimension_, d.per_example});
   if (deltas != nullptr) add(deltas, size, d.input_deltas);
 }
 

@@ -25,6 +25,7 @@ class residual final : public layer {
   [[nodiscard]] bool keeps_numbers() const override { return body_->keeps_numbers(); }
   [[nodiscard]] double flops() const override;
   void initialise(std::span<float> parameters, messages::random_source& random) const override;
+  [[nodiscard]] bool records_examples() const override { return body_->records_examples(); }
   void forward(const step& s) const override;
   void backward(const step& s, const step_back& d) const override;
 

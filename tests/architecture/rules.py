@@ -62,11 +62,23 @@ TESTED_AT = {
     "actors/aggregator/aggregator_async.cpp": "tests/actors/aggregator/aggregator_test.cpp",
     **{f"actors/compatibility/{unit}.cpp": "tests/actors/compatibility/table_test.cpp"
        for unit in ("external", "rejections", "rule_limits", "swarm_facts", "warnings")},
+    **{f"actors/simulator/{unit}.cpp": "tests/simulation/fault_simulator_test.cpp"
+       for unit in ("scenario", "scenario_draw", "fault_schedule")},
+    **{f"actors/simulator/hosts/simulated_{unit}.cpp": "tests/simulation/hosts_test.cpp"
+       for unit in ("envelopes", "hosts", "members", "process")},
+    "actors/simulator/drawn_swarms.cpp": "tests/simulation/chaos_test.cpp",
+    "deploy/experiments/simulate/small_swarm_reader.cpp":
+        "tests/simulation/fault_simulator_test.cpp",
     "actors/swarm/monitor/progress_external.cpp":
         "tests/actors/external/external_members_driver_test.cpp",
     "actors/aggregator/aggregator_rewind.cpp": "tests/actors/aggregator/root_restart_test.cpp",
     **{f"actors/{unit}_checkpoint.cpp": "tests/simulation/resume_test.cpp"
        for unit in ("aggregator/aggregator", "node/node", "swarm/monitor/progress")},
+    **{f"actors/buckets/bucket_{unit}.cpp": "tests/actors/aggregator/aggregator_buckets_test.cpp"
+       for unit in ("collector", "sum", "summary")},
+    **{f"actors/buckets/bucket_{unit}.cpp": "tests/actors/buckets/bucket_member_test.cpp"
+       for unit in ("keys", "session")},
+    "actors/buckets/bucket_peer.cpp": "tests/actors/node/node_buckets_test.cpp",
     "actors/node/node_catch_up.cpp": "tests/actors/node/node_test.cpp",
     "actors/node/node_shards.cpp": "tests/actors/shards/sharded_exchange_test.cpp",
     "actors/shards/sharded_exchange_sends.cpp": "tests/actors/shards/sharded_exchange_test.cpp",
@@ -90,6 +102,11 @@ TESTED_AT = {
     "deploy/config/keys/learning.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/config/keys/operation.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/config/keys/optimizing.cpp": "tests/deploy/config/key_test.cpp",
+    "deploy/config/keys/privacy/privacy.cpp": "tests/deploy/config/key_test.cpp",
+    **dict.fromkeys(("actors/swarm/monitor/progress_privacy.cpp",
+                     "actors/compatibility/privacy_rejections.cpp",
+                     "deploy/report/privacy/privacy_forecast.cpp"),
+                    "tests/actors/privacy/private_training_test.cpp"),
     "deploy/config/keys/radio.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/config/keys/swarm.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/library/extension/extension.cpp": "tests/deploy/library/extension/extensions_test.cpp",
@@ -100,6 +117,7 @@ TESTED_AT = {
     "deploy/library/whole_run.cpp": "tests/deploy/library/training_test.cpp",
     "optimizers/datasets/picture/no_pictures.cpp":
         "tests/optimizers/datasets/picture/unpack_picture_test.cpp",
+    "messages/security/stream/no_openssl.cpp": "tests/messages/security/stream/aes_ctr_test.cpp",
     "optimizers/onnx/no_onnx.cpp": "tests/optimizers/onnx/onnx_import_test.cpp",
     "optimizers/gradient/adam.cpp": "tests/optimizers/gradient/update_rule_test.cpp",
     "optimizers/gradient/sgd.cpp": "tests/optimizers/gradient/update_rule_test.cpp",

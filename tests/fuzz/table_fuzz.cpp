@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <string>
 
+#include "optimizers/datasets/declared/declared_table.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 #include "tests/fuzz/require.hpp"
 
@@ -27,6 +28,11 @@ void check(const optimizers::dataset& data, bool regression) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string bytes(reinterpret_cast<const char*>(data), size);  // NOLINT
   for (const bool regression : {false, true}) {
+    const auto declared =
+        optimizers::read_declared_table(bytes, {.regression = regression},
+                                        {{{.name = "1", .words = {"1", "a"}}, {"2"}}, {"0", "1"}});
+    if (declared) check(*declared->train, regression);
+    require(declared || !declared.error().expected.empty());
     const auto read = optimizers::read_csv(bytes, {.regression = regression}, 1);
     if (read) {
       require(read->train->size() > 0);

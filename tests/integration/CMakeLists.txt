@@ -4,6 +4,8 @@ set(source ${PROJECT_SOURCE_DIR})
 if(TARGET starling)
   starling_script_test("integration: the command line keeps its contract"
     cli_test.py ${program} ${source})
+  starling_script_test("integration: starling privacy computes epsilon and noise, and shows ledgers"
+    privacy_command_test.py ${program} ${source})
   starling_script_test("integration: shells complete words, and mistyped ones are understood"
     words_test.py ${program} ${source} TIMEOUT 300)
   starling_script_test("integration: the troubleshooting page quotes real messages"
@@ -39,6 +41,8 @@ if(TARGET starling)
     restart_test.py ${program})
   starling_script_test("integration: hosts are killed and resumed, and their models evaluated"
     main_job_test.py ${program} ${source} ${STARLING_TEST_DATA})
+  starling_script_test("integration: a run directory verifies, and every change to it is found"
+    verify_test.py ${program} ${source})
   starling_script_test("integration: a rule applies to a matrix in a file"
     aggregate_test.py ${program} ${source} TIMEOUT 300)
   starling_script_test("integration: an attack grid gives the same bytes again"
@@ -56,6 +60,10 @@ if(TARGET starling)
     absence_test.py ${program} GROUP soak SERIAL)
   starling_script_test("integration: hosts learn from tables of their own, and no row leaves them"
     own_data_test.py ${program})
+  starling_script_test("integration: a private run reveals rows through noisy updates only"
+    privacy_test.py ${program})
+  starling_script_test("integration: the canary audit finds too little noise"
+    privacy_audit_test.py ${program})
   starling_script_test("integration: what hosts log, export and show is true, also after a ban"
     host_views_test.py ${program} ${source})
   starling_script_test("integration: sites whose tables differ in spelling and format train as one"
@@ -65,6 +73,8 @@ if(TARGET starling)
   starling_script_test(
     "integration: what a host listens with is looked at, and strangers stop nothing"
     listening_test.py ${program} GROUP network TIMEOUT 900 SERIAL)
+  starling_script_test("integration: random swarms with random faults keep all invariants"
+    simulate_test.py ${program} TIMEOUT 900)
   starling_script_test("integration: a sweep runs each combination and tells the best"
     sweep_test.py ${program} TIMEOUT 300)
   starling_script_test("integration: a fleet is started, watched and stopped on this host"
@@ -82,6 +92,16 @@ if(TARGET starling)
   add_test(NAME "integration: the quick start's first program runs a swarm"
     COMMAND starling_first_run run ${source}/examples/quickstart.yaml --set rounds.max=2
       --report ${CMAKE_CURRENT_BINARY_DIR}/first_run)
+
+  starling_script_test("integration: the privacy example learns more with a larger budget"
+    ${source}/examples/privacy/accuracy.py ${program})
+  starling_script_test("integration: hospitals learn as much with secure aggregation"
+    ${source}/examples/hospitals/secure.py ${program} TIMEOUT 60)
+  starling_script_test("integration: hosts sum masked updates, also after one is killed"
+    secure_aggregation_test.py ${program} ${source} ${STARLING_TEST_DATA} Hosts)
+  starling_script_test("integration: five noisy buckets learn MNIST despite an adversary"
+    secure_aggregation_test.py ${program} ${source} ${STARLING_TEST_DATA} Mnist
+    GROUP soak TIMEOUT 1800 SERIAL)
 
   add_test(NAME "integration: hospitals learn more together than each alone"
     COMMAND ${PROJECT_SOURCE_DIR}/examples/hospitals/compare.py $<TARGET_FILE:starling>)

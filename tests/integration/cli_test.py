@@ -37,7 +37,8 @@ RUN_KEYS = {"name", "seed", "nodes", "rounds", "stopped_by", "loss", "accuracy",
             "model_hash", "per_round"}
 ROUND_KEYS = {"round", "loss", "accuracy", "refused", "seconds", "bytes"}
 RUN_FILES = {"run.json", "rounds.csv", "audit.jsonl", "swarm.yaml", "topology.json",
-             "model.safetensors", "report.html"}
+             "model.safetensors", "report.html", "audit-log.jsonl", "tree-heads.json",
+             "manifest.dsse.json"}
 
 
 def clean_environment(**more):
@@ -139,15 +140,17 @@ class Words(Cli):
                 ([], "a subcommand is missing (accepted: run, node, invite, join, ban, up, status, "
                      "serve, worker, job, verify, standby, approve, rendezvous, keygen, provision, "
                      "enroll, evidence, aggregate, predict, evaluate, "
-                     "generate, export, describe, config, sweep, attack, bench, report, version, "
+                     "generate, export, describe, config, privacy, "
+                     "sweep, attack, simulate, bench, "
+                     "report, version, "
                      "completion, manual, help)"),
                 (["frob"], "no subcommand frob (accepted: run, "),
                 (["rendezvous"], "--listen is required"),
                 (["rendezvous", "--listen", "here"], "--listen: "),
                 (["rendezvous", "--listen", "127.0.0.1:0", "--allow", "x"], "'x' is no peer id"),
                 (["bench"], "(accepted: train, models, actors, virtual-time, gossip, fedavg, "
-                            "federated, aggregation, optimize, compress, envelope, firmware, link, "
-                            "membership, scaling)"),
+                            "federated, aggregation, optimize, compress, envelope, masking, "
+                            "firmware, link, membership, scaling)"),
                 (["bench", "frob"], "no subcommand frob"),
                 (["run"], ("FILE is required: Swarm file", "\nTry: starling run --help")),
                 (["run", "small.yaml", "--frob"], "--frob"),
@@ -523,6 +526,7 @@ class Bench(Cli):
                              (["virtual-time", "--nodes", "3", "--hours", "0.01"], 2),
                              (["gossip", "--nodes", "64", "--pull"], 1),
                              (["scaling", "--hidden", "8", "--batch", "20", "--rounds", "2"], 18),
+                             (["masking", "--elements", "5000", "--neighbours", "3"], 2),
                              (["envelope", "--envelopes", "5"], self.suites() * 2 + 1),
                              (["membership", "--nodes", "16", "--hours", "0.1", "--crashes", "2",
                                "--seeds", "2"], 12),

@@ -185,6 +185,9 @@ class Here(Fleet):
                 self.assertLessEqual({"run.json", "rounds.csv", "report.html", "node.log",
                                       "model.safetensors"}, left)
                 self.assertFalse([path for path in left if path.endswith(".part")])
+                witness, signer = (self.hosts.peers["abc".index(name) - back] for back in (1, 0))
+                self.call("verify", f"out/{name}", "--signer", signer, "--witness", witness)
+                self.call("verify", "out", "--signer", self.hosts.peers[0])
                 log = (self.folder / "out" / name / "node.log").read_text(encoding="utf-8")
                 self.assertIn("round 15/15", log)
                 self.assertTrue(up.wait_for(rf"^{name} \| round 15/15"))

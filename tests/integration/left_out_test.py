@@ -84,6 +84,8 @@ class LeftOut(unittest.TestCase):
     def check_jobs(self):
         for words in (["serve"], ["worker"], ["job", "run", "--wasm", "a.wat"], ["verify", "a"]):
             self.names("JOBS", *words)
+        self.assertEqual(self.call("run", "swarm.yaml", "--report", "run").returncode, 0)
+        self.assertEqual(self.call("verify", "run").returncode, 0)
         self.does_not_link("libsqlite3")
 
     def check_onnx(self):

@@ -1,6 +1,6 @@
 #include <stdexcept>
 
-#include "tests/simulation/drawn_swarms.hpp"
+#include "actors/simulator/drawn_swarms.hpp"
 #include "tests/simulation/one_number.hpp"
 #include "tests/simulation/swarms.hpp"
 
@@ -10,7 +10,7 @@ TEST_CASE("any swarm beside any faults ends, for a reason it names, with models 
   std::size_t finished = 0;
   constexpr std::uint64_t swarms = 500;
   for (std::uint64_t seed = 1; seed <= swarms; ++seed) {
-    const auto o = draw_swarm(seed);
+    const auto o = actors::draw_swarm(seed);
     one_numbers swarm(o.nodes);
     messages::random_source random(seed);
     for (std::size_t i = 0; i < o.nodes; ++i) {
@@ -35,7 +35,7 @@ TEST_CASE("any swarm is the same again") {
   for (std::uint64_t seed = 1000; seed < 1050; ++seed) {
     CAPTURE(seed);
     const auto run = [&] {
-      const auto o = draw_swarm(seed);
+      const auto o = actors::draw_swarm(seed);
       one_numbers swarm(o.nodes);
       return swarm_builder(o).build().train(swarm.factory()).virtual_time().run().trace_hash;
     };

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <cmath>
 
+#include "actors/simulator/drawn_swarms.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "tests/actors/adversary/eavesdropper.hpp"
-#include "tests/simulation/drawn_swarms.hpp"
 #include "tests/simulation/one_number.hpp"
 #include "tests/simulation/swarms.hpp"
 
@@ -244,7 +244,7 @@ TEST_CASE(
   std::size_t finished = 0;
   constexpr std::uint64_t swarms = 200;
   for (std::uint64_t seed = 1; seed <= swarms; ++seed) {
-    const auto o = draw_swarm(seed);
+    const auto o = actors::draw_swarm(seed);
     const auto run = [&](std::shared_ptr<const aggregation::attack> how) {
       one_numbers swarm(o.nodes);
       messages::random_source random(seed);

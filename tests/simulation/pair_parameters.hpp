@@ -42,6 +42,10 @@ inline const std::vector<parameters> all_parameters{
      "links.emulate.partitions=[{start: 0s, end: 1s, groups: [[0], [1]]}]; evaluation.samples=5; "
      "population.spawn=[{node: 1, round: 3}]",
      effect::report},
+    {"privacy.epsilon=3; privacy.danger_seeded_noise=true", "privacy.delta=1e-3; privacy.rows=14"},
+    {"topology.kind=star; privacy.epsilon=30; privacy.danger_seeded_noise=true; "
+     "privacy.unit=member",
+     "privacy.clip_quantile=0.9"},
     // Models, data and training.
     {"",
      "model.layers=[16, 5, 10]; model.hidden=relu; data.samples=150; data.test_fraction=0.3; "
@@ -95,6 +99,13 @@ inline const std::vector<parameters> all_parameters{
     {"objective.kind=tsp; objective.path=examples/tours/ring30.tsp; strategy.kind=ant_colony; "
      "strategy.particles=3; strategy.variant=rank_based; strategy.distance_weight=1",
      "strategy.ranks=2"},
+    // Secure aggregation.
+    {"topology.kind=star; swarm.nodes=8; secure_aggregation.enabled=true",
+     "secure_aggregation.bucket_size=8; secure_aggregation.threshold=4; "
+     "secure_aggregation.colluders=2; secure_aggregation.range=0.001",
+     effect::report},
+    {"topology.kind=star; secure_aggregation.enabled=true; adversaries.count=1",
+     "adversaries.in_bucket=whole_sum; adversaries.in_bucket=random_words"},
     // Defences and attacks.
     {"aggregation.rule=multi_krum", "aggregation.chosen=2"},
     {"aggregation.rule=median; aggregation.before=[bucketing]", "aggregation.bucket=3"},
@@ -145,6 +156,10 @@ inline const std::vector<other_keys> keys_not_tried{
      "data.tokenizer data.vocabulary data.colour data.inputs data.labels "
      "data.arrays data.label data.regression data.scale data.columns data.given data.separator "
      "data.decimal data.header data.encoding data.sheet"},
+    {"tests/actors/privacy and tests/integration/privacy_test.py try them with files",
+     "privacy.ledger privacy.classes privacy.columns privacy.public_test_set"},
+    {"it needs secure sums and one plain step; secure_aggregation_test.py trains with it",
+     "privacy.shared_noise"},
     {"they describe radios", "radio.region radio.megahertz radio.key radio.images"},
     {"they describe the network between hosts; pairs_on_hosts_test.cpp runs pairs there",
      "hosts.list hosts.start_within hosts.finish_within hosts.return_within hosts.heartbeat "

@@ -17,10 +17,12 @@
 #include <vector>
 
 #include "actors/compatibility/table.hpp"
+#include "actors/simulator/feature_settings.hpp"
 #include "actors/swarm/prepare.hpp"
 #include "actors/swarm/swarm_driver.hpp"
 #include "deploy/config/combinations.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "deploy/experiments/simulate/small_swarm_reader.hpp"
 #include "deploy/gateway/agent_lines_driver.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
 #include "tests/simulation/pair_client.hpp"
@@ -33,29 +35,9 @@ namespace pair_matrix {
 
 using namespace starling;
 
-/// Values by key.
-using settings = std::map<std::string, std::string>;
-
-inline std::vector<std::string> split(std::string_view text, std::string_view separator) {
-  std::vector<std::string> parts;
-  while (!text.empty()) {
-    parts.emplace_back(text.substr(0, text.find(separator)));
-    text.remove_prefix(std::min(text.size(), parts.back().size() + separator.size()));
-  }
-  return parts;
-}
-
-/// None where two of the lists give one key different values.
-inline std::optional<settings> merged(const std::vector<std::string_view>& lists) {
-  settings all;
-  for (const auto list : lists) {
-    for (const auto& one : split(list, "; ")) {
-      const auto value = one.substr(one.find('=') + 1);
-      if (all.emplace(one.substr(0, one.find('=')), value).first->second != value) return {};
-    }
-  }
-  return all;
-}
+using settings = actors::feature_settings;
+using actors::merge_settings;
+using actors::split_at;
 
 /// A topology and one or two features.
 using pair_case = std::vector<const feature*>;
@@ -73,12 +55,12 @@ inline std::optional<settings> settings_of(const pair_case& one,
     lists.push_back(f->needs);
     if (f != switched_off) lists.push_back(f->settings);
   }
-  return merged(lists);
+  return merge_settings(lists);
 }
 
 inline bool selected(const pair_case& one) {
   const char* filter = std::getenv("STARLING_PAIRS");
-  return std::ranges::all_of(split(filter != nullptr ? filter : "", ","), [&](const auto& name) {
+  return std::ranges::all_of(split_at(filter != nullptr ? filter : "", ","), [&](const auto& name) {
     return std::ranges::any_of(one, [&](const feature* f) { return f->name == name; });
   });
 }
@@ -89,21 +71,16 @@ inline std::string as_flags(const settings& all) {
   return text.str();
 }
 
-/// `base_file` with these settings; none where a key does not belong to the kind that another
-/// chose.
-inline std::optional<swarm_options> options_of(const settings& all) {
-  std::vector<deploy::override_value> overrides;
-  for (auto [key, value] : all) {
-    if (key == "clients") continue;
+/// `small_swarm_file` with these settings; none where a key does not belong to the kind that
+/// another chose.
+inline std::optional<swarm_options> options_of(settings all) {
+  all.erase("clients");
+  for (auto& [key, value] : all) {
     if (key.ends_with(".path") || key.ends_with(".folder")) {
       value = (support::source_folder() / value).string();
     }
-    overrides.push_back(deploy::parse_set(std::string(key).append("=").append(value)).value());
   }
-  auto read = deploy::read_swarm_text(base_file, "pairs", ".", overrides);
-  if (read) return std::move(read->options);
-  REQUIRE_MESSAGE(read.error().message.starts_with("belongs to"), to_string(read.error()));
-  return std::nullopt;
+  return deploy::small_swarm_reader().read(all);
 }
 
 inline void add_clients(actors::plug_ins& own, const swarm_options& o, bool supporting) {
@@ -181,7 +158,7 @@ inline outcome run_settings(const settings& all, bool with_checkpoints) {
     for (const auto& one :
          actors::find_conflicts(actors::ineffective_combinations(), {run, own, context})) {
       out.without_effect.insert(one.key);
-      for (auto& key : split(one.setting, ", ")) out.without_effect.insert(std::move(key));
+      for (auto& key : split_at(one.setting, ", ")) out.without_effect.insert(std::move(key));
     }
     out.result = run_plan(std::move(run), out.checkpoints);
     out.what = outcome::kind::ran;

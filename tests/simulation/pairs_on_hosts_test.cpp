@@ -81,7 +81,7 @@ TEST_CASE("pairs on two hosts end with the bits of one process") {
         "hierarchy,centered,fedprox", "hierarchy,supporting_python,fedprox", "star,python,yogi",
         "mesh,pretrained,nesterov"}) {
     pair_case one;
-    for (const auto& name : split(names, ",")) one.push_back(&feature_named(name));
+    for (const auto& name : split_at(names, ",")) one.push_back(&feature_named(name));
     if (!selected(one)) continue;
     INFO(name_of(one));
     const auto options = options_of(*settings_of(one)).value();

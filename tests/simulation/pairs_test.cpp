@@ -4,6 +4,7 @@
 
 #include <cmath>
 
+#include "actors/checkpoint/save_schedule.hpp"
 #include "deploy/config/key.hpp"
 #include "tests/simulation/pair_parameters.hpp"
 #include "tests/simulation/pair_runs.hpp"
@@ -40,7 +41,7 @@ std::string check_metrics(const outcome& run) {
 }
 
 bool warns_of(const outcome& run, const feature& f) {
-  return std::ranges::any_of(*merged({f.settings}), [&](const auto& setting) {
+  return std::ranges::any_of(*merge_settings({f.settings}), [&](const auto& setting) {
     return run.without_effect.contains(setting.first);
   });
 }
@@ -85,6 +86,11 @@ std::string check_resuming(const settings& all) {
   if (written.empty()) return "it ends before its first checkpoint";
   if (!run.options.radio.agents.empty()) return {};  // firmware keeps its state to itself
   const auto rest = resumed(run, run.checkpoints.front());
+  if (run.options.secure_aggregation.enabled && !actors::in_lockstep(run.options)) {
+    // A snapshot would hold keys, so there is none, and the resumed run is warned that it may
+    // differ.
+    return rest.succeeded() && rest.rounds == run.result.rounds ? "" : "the resumed run ends early";
+  }
   const bool same = rest.succeeded() && rest.rounds == run.result.rounds &&
                     final_models(rest) == final_models(run.result) &&
                     rest.metrics == run.result.metrics;
@@ -145,7 +151,7 @@ TEST_CASE("pairs: a parameter takes effect with what it tunes, and is never igno
   for (const auto& group : all_parameters) {
     const bool has_topology = group.needs.find("topology.kind") != std::string_view::npos;
     const feature place{"parameters", has_topology ? "" : topologies[1].settings};
-    for (const auto& setting : split(group.each, "; ")) {
+    for (const auto& setting : split_at(group.each, "; ")) {
       const feature tuned{setting, setting, group.needs, group.changes};
       if (!selected({&place, &tuned})) continue;
       const outcome& run = baseline(*settings_of({&place, &tuned}));
@@ -166,7 +172,7 @@ TEST_CASE("pairs: a parameter takes effect with what it tunes, and is never igno
 TEST_CASE("pairs: every key of the swarm file has an entry") {
   std::set<std::string> listed;
   const auto add = [&](std::string_view list) {
-    for (const auto& one : split(list, "; ")) listed.insert(one.substr(0, one.find('=')));
+    for (const auto& one : split_at(list, "; ")) listed.insert(one.substr(0, one.find('=')));
   };
   for (const auto* list : {&topologies, &features}) {
     for (const auto& f : *list) {
@@ -179,7 +185,7 @@ TEST_CASE("pairs: every key of the swarm file has an entry") {
     add(group.needs);
   }
   for (const auto& group : keys_not_tried) {
-    for (const auto& key : split(group.keys, " ")) {
+    for (const auto& key : split_at(group.keys, " ")) {
       CHECK_MESSAGE(listed.insert(key).second, key, " is tried after all");
     }
   }

@@ -3,13 +3,13 @@
 #include <cmath>
 #include <set>
 
+#include "actors/simulator/drawn_swarms.hpp"
 #include "actors/swarm/prepare.hpp"
 #include "actors/swarm/snapshot_driver.hpp"
 #include "actors/swarm/swarm_driver.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/state/checkpoint_file.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"
-#include "tests/simulation/drawn_swarms.hpp"
 #include "tests/support/places.hpp"
 
 using namespace simulation;
@@ -66,7 +66,7 @@ swarm_options six_at_quorum(const topology::options& who) {
 
 /// A drawn swarm with one of the features that remember something between rounds.
 swarm_options drawn_with_memory(std::uint64_t seed) {
-  auto o = with_tiny_task(draw_swarm(seed));
+  auto o = with_tiny_task(actors::draw_swarm(seed));
   const bool asynchronous = o.rounds.mode == round_mode::asynchronous;
   switch (seed % 6) {
     case 1:

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -103,6 +104,7 @@ struct host_called {
 struct posting_wanted {
   std::string topic;
   std::vector<std::uint8_t> content;
+  std::optional<std::size_t> only_to{};  ///< One host, which does not pass it on.
 };
 /// To the muster: a node there, for which nobody waits, has told what it proposes.
 struct host_proposed {

@@ -22,6 +22,8 @@ class topics;
 
 namespace starling::actors {
 
+class audit_log;
+
 /// Called with the name of another host and what is new about it: what it is held for now, which
 /// way to it was found, or where its swarm file differs.
 using news_callback = std::function<void(std::string_view host, std::string_view news)>;
@@ -63,6 +65,7 @@ struct host_settings {
   std::shared_ptr<const messages::notices> notices{};
   /// Hosts that were waited for before the run and did not come: it begins without them.
   std::vector<std::size_t> absent{};
+  std::shared_ptr<audit_log> audit{};  ///< Exchanges cosignatures with the others; null: nothing.
 
   [[nodiscard]] bool tls() const { return !certificate.empty(); }
 };

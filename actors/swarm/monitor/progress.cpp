@@ -4,6 +4,7 @@
 #include <cmath>
 #include <limits>
 
+#include "actors/buckets/bucket_summary.hpp"
 #include "actors/external/work_tracker.hpp"
 
 namespace starling::actors {
@@ -159,6 +160,7 @@ void progress::count_refusals(const member_report& report) {
 }
 
 void progress::note(audit_record record) {
+  if (plan_->on_decision) plan_->on_decision(record);
   const bool usual =
       record.what == audit_record::kind::unused ||
       (record.what == audit_record::kind::refused && record.why == messages::refusal::stale);
@@ -313,9 +315,13 @@ void progress::close_front(time_point now, std::vector<round_report>& closed) {
   }
   judge(report, r);
   if (plan_->external) add_external_metrics(report, r);
+  if (plan_->privacy) add_privacy(report);
   if (report.round <= reported_before_) {
     if (!r.verdicts.empty()) check_patience(report);
     return stopped_by_.reset();
+  }
+  if (plan_->on_round_model && !r.verdicts.empty() && !result_.model.empty()) {
+    plan_->on_round_model(report.round, result_.model);
   }
   result_.rounds = report.round;
   result_.per_round.push_back(report);
@@ -373,6 +379,7 @@ run_result progress::result(time_point now) const {
   r.restarts = c.restarts.load(std::memory_order_relaxed);
   r.seconds = seconds_between(started_, now);
   r.counted = shares_.result();
+  if (plan_->buckets) r.secure_aggregation = summarise_buckets(*plan_);
   take_best(r);
   if (!r.model.empty()) {
     messages::content_hash hash;

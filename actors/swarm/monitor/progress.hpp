@@ -102,6 +102,8 @@ class progress {
   void judge_models(round_report& report, open_round& r);
   /// Takes over what Python clients or programs have measured.
   void add_external_metrics(round_report& report, const open_round& r);
+  /// Adds epsilon, and ends the run once a member was refused a step.
+  void add_privacy(round_report& report);
   void note_positions(round_report& report, const open_round& r);
   /// The best of them, where particles look for the least value.
   void judge_points(round_report& report, const open_round& r);

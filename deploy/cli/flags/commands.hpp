@@ -31,6 +31,8 @@ void add_serve(CLI::App& program, const std::vector<std::string>& tasks, int& st
 void add_worker(CLI::App& program, const std::vector<std::string>& tasks);
 void add_job(CLI::App& program, int& status);
 void add_verify(CLI::App& program, int& status);
+/// Prints the receipts of the result in `file`. Throws: runtime_error, where it does not verify.
+void verify_job_result(const std::string& file, const std::string& trusted_signer);
 void add_ban(CLI::App& program, int& status);
 void add_evidence(CLI::App& program, int& status);
 void add_aggregate(CLI::App& program, int& status);
@@ -41,8 +43,10 @@ void add_evaluate(CLI::App& program, int& status);
 void add_generate(CLI::App& program, int& status);
 void add_export(CLI::App& program, int& status);
 void add_describe(CLI::App& program, int& status);
+void add_privacy(CLI::App& program, int& status);
 void add_config(CLI::App& program, int& status);
 void add_attack(CLI::App& program, int& status);
+void add_simulate(CLI::App& program, int& status);
 void add_bench(CLI::App& program, int& status);
 void add_report(CLI::App& program, int& status);
 void add_version(CLI::App& program, int& status);

@@ -8,6 +8,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/audit/verification_driver.hpp"
 #include "actors/system/output_directory_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
@@ -18,6 +19,7 @@
 #include "deploy/fleet/fleet_plan.hpp"
 #include "deploy/fleet/fleet_results.hpp"
 #include "deploy/fleet/schedulers/manifests.hpp"
+#include "deploy/library/state/run_recorder_driver.hpp"
 #include "deploy/report/run_directory.hpp"
 
 namespace starling::deploy {
@@ -63,6 +65,26 @@ bool write_results(const up_arguments& a, const std::vector<fleet_result>& resul
   return well && std::cout;
 }
 
+/// Each host's directory has received node.log, and is signed again with that host's key. The
+/// first host's key signs the directory that holds them all.
+bool sign_results(const fleet& f, const fs::path& output) {
+  bool well = true;
+  const auto sign = [&well](const fleet_host& host, const auto& write) {
+    auto signer = signer_of(host.key);
+    if (signer) signer->host = host.name;
+    const auto problem = signer ? write(*signer) : signer.error();
+    if (!problem.empty()) std::cerr << "starling: " << problem << '\n';
+    well = well && problem.empty();
+  };
+  for (const auto& host : f.hosts) {
+    std::error_code unknown;
+    if (!fs::exists(output / host.name / "run.json", unknown)) continue;
+    sign(host, [&](const auto& by) { return actors::extend_manifest(output / host.name, by); });
+  }
+  sign(f.hosts.front(), [&](const auto& by) { return actors::write_manifest(output, by); });
+  return well;
+}
+
 int up(const up_arguments& a) {
   const auto file = read_fleet_file(a.file);
   if (!file) return refuse(file.error());
@@ -85,14 +107,16 @@ int up(const up_arguments& a) {
     if (const auto why = folder.claim((output / host.name).string()); !why.empty()) {
       return refuse("--report: " + why);
     }
+    actors::remove_manifest(output / host.name);
   }
   fleet_settings settings{own, output, a.quiet ? nullptr : &std::cerr};
   const auto outcomes = run_fleet(*file, settings);
   const bool written = write_results(a, read_results(*file, outcomes, output));
+  const bool is_signed = sign_results(*file, output);
   for (const auto& one : outcomes) {
     if (one.now != host_outcome::state::succeeded) return exit_failed;
   }
-  return written ? exit_success : exit_failed;
+  return written && is_signed ? exit_success : exit_failed;
 }
 
 }  // namespace

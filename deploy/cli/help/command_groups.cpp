@@ -18,7 +18,9 @@ constexpr auto command_group_rows = std::to_array<command_group_row>({
     {"Training", "config", "swarm-file.md"},
     {"Training", "run", "commands/running.md"},
     {"Training", "describe", "commands/models.md#model-summary"},
+    {"Training", "privacy", "privacy-accounting.md"},
     {"Training", "report", "commands/run-directory.md"},
+    {"Training", "verify", "../guides/verifying-a-run.md"},
 
     {"Trained models", "predict", "commands/models.md#prediction"},
     {"Trained models", "evaluate", "commands/models.md#evaluation"},
@@ -27,6 +29,7 @@ constexpr auto command_group_rows = std::to_array<command_group_row>({
 
     {"Experiments", "sweep", "commands/running.md#parameter-sweeps"},
     {"Experiments", "attack", "attack-grid.md"},
+    {"Experiments", "simulate", "../guides/fault-simulator.md"},
     {"Experiments", "aggregate", "commands/aggregate.md"},
     {"Experiments", "bench", "commands/bench.md"},
 
@@ -48,7 +51,6 @@ constexpr auto command_group_rows = std::to_array<command_group_row>({
     {"Job server", "serve", "../guides/jobs.md"},
     {"Job server", "worker", "../guides/jobs.md"},
     {"Job server", "job", "../guides/jobs.md"},
-    {"Job server", "verify", "../guides/jobs.md"},
 
     {"Help and version", "help", ""},
     {"Help and version", "manual", ""},

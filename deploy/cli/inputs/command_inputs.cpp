@@ -29,9 +29,10 @@ using option_values = std::map<std::string, std::vector<std::string>>;
 std::optional<path_use> use_of_option(const CLI::Option& option) {
   using enum path_use;
   static const std::map<std::string, path_use> uses{
-      {"FILE", required},     {"MODEL", saved_model},       {"--resume", required},
-      {"--report", not_read}, {"--start-from", parameters}, {"--token-file", secret},
-      {"--page-key", secret}};
+      {"FILE", required},           {"MODEL", saved_model},
+      {"--resume", required},       {"--report", not_read},
+      {"--start-from", parameters}, {"--token-file", secret},
+      {"--page-key", secret},       {"--key", secret}};
   if (const auto known = uses.find(option.get_name()); known != uses.end()) return known->second;
   const auto type = option.get_type_name();
   if (type == "OUT" || kind_of(type) == value_kind::text) return std::nullopt;

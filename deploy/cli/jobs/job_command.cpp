@@ -3,6 +3,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/audit/verification_driver.hpp"
 #include "actors/jobs/format/job_json.hpp"
 #include "actors/jobs/format/result_check.hpp"
 #include "deploy/cli/jobs/command_files.hpp"
@@ -31,6 +32,7 @@ struct job_arguments : task_flags {
 
 /// What a command has written goes into a folder, and what it has printed is printed.
 void fetch_files(job_client& client, const web_json& files, const std::filesystem::path& folder) {
+  actors::remove_manifest(folder);
   for (const auto& [name, hash] : files.items()) {
     if (!actors::is_inner_path(name))
       throw std::runtime_error("the worker names a file outside of its folder");
@@ -40,6 +42,9 @@ void fetch_files(job_client& client, const web_json& files, const std::filesyste
     if (const auto written = write_whole(folder / name, bytes); !written)
       throw std::runtime_error(written.error());
   }
+  // The worker's manifest does not list what the command has printed.
+  if (const auto why = actors::extend_manifest(folder, actors::one_time_signer()); !why.empty())
+    throw std::runtime_error(why);
   std::cerr << "its files are in " << folder.string() << '\n';
   if (files.contains("files-left-out.txt"))
     std::cerr << "warning: some files were too large to return; see files-left-out.txt there\n";
@@ -195,32 +200,16 @@ void add_job(CLI::App& program, int& status) {
   add_job_simulate(jobs);
 }
 
-void add_verify(CLI::App& program, int& /*status*/) {
-  auto* command =
-      program.add_subcommand("verify", "Verify the signatures and receipts of a job result");
-  auto a = std::make_shared<job_arguments>();
-  command
-      ->add_option("FILE", a->subject,
-                   "File with the output of `starling job status`, or `-` for stdin")
-      ->required()
-      ->type_name("");
-  command
-      ->add_option("--signer", a->name,
-                   "Peer id of the server that must have signed the result. Without this option, "
-                   "any signer is accepted")
-      ->check(a_peer_id())
-      ->type_name("PEER");
-  command->callback([a] {
-    const auto result = parse_object(bytes_of_file(a->subject));
-    const auto signer = actors::check_result(result);
-    if (!a->name.empty() && signer != a->name)
-      throw std::runtime_error("it is signed by " + signer);
-    std::cout << printable(result.value("status", "")) << ", signed by " << signer << '\n';
-    for (const auto& shard : result["breakdown"]) {
-      for (const auto& document : shard["receipts"])
-        std::cout << as_text(verified_json("receipt", document)) << '\n';
-    }
-  });
+void verify_job_result(const std::string& file, const std::string& trusted_signer) {
+  const auto result = parse_object(bytes_of_file(file));
+  const auto signer = actors::check_result(result);
+  if (!trusted_signer.empty() && signer != trusted_signer)
+    throw std::runtime_error("it is signed by " + signer);
+  std::cout << printable(result.value("status", "")) << ", signed by " << signer << '\n';
+  for (const auto& shard : result["breakdown"]) {
+    for (const auto& document : shard["receipts"])
+      std::cout << as_text(verified_json("receipt", document)) << '\n';
+  }
 }
 
 }  // namespace starling::deploy

@@ -19,8 +19,9 @@ void add_job(CLI::App& program, int& /*status*/) {
   add_left_out_command(program, "job", "STARLING_JOBS");
 }
 
-void add_verify(CLI::App& program, int& /*status*/) {
-  add_left_out_command(program, "verify", "STARLING_JOBS");
+void verify_job_result(const std::string& file, const std::string& /*trusted_signer*/) {
+  throw std::runtime_error(file + " is not a run directory, and verifying a job result is not in " +
+                           "this build; configure it with -DSTARLING_JOBS=ON");
 }
 
 }  // namespace starling::deploy

@@ -19,6 +19,7 @@
 #include "deploy/config/value.hpp"
 #include "deploy/experiments/sweep/sweep_page.hpp"
 #include "deploy/experiments/sweep/sweep_runs_driver.hpp"
+#include "deploy/library/state/run_recorder_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "optimizers/machine/cores_driver.hpp"
@@ -34,6 +35,7 @@ struct sweep_arguments {
   std::vector<std::string> over;
   override_flags overrides;
   std::optional<std::string> report;
+  std::optional<std::string> key;
   std::optional<std::size_t> jobs;
   bool virtual_time = false;
   bool quiet = false;
@@ -85,13 +87,14 @@ std::vector<std::string> words_for_all(const sweep_arguments& a, std::size_t job
   std::vector<std::string> words{a.file};
   for (const auto& one : a.overrides.sets) words.insert(words.end(), {"--set", one});
   if (a.overrides.seed) words.insert(words.end(), {"--set", "swarm.seed=" + *a.overrides.seed});
+  if (a.key) words.insert(words.end(), {"--key", *a.key});
   if (a.virtual_time) words.emplace_back("--virtual-time");
   const auto cores = optimizers::usable_cores();
   words.insert(words.end(), {"--threads", std::to_string(std::max<std::size_t>(1, cores / jobs))});
   return words;
 }
 
-bool write_files(const sweep& s, const fs::path& folder) {
+bool write_files(const sweep& s, const fs::path& folder, const actors::directory_signer& signer) {
   for (const auto& [name, content] :
        {std::pair("sweep.csv", sweep_csv(s)), {"sweep.html", sweep_page(s)}}) {
     const auto written = write_whole(folder / name, content);
@@ -99,7 +102,9 @@ bool write_files(const sweep& s, const fs::path& folder) {
     std::cerr << "starling: " << written.error() << '\n';
     return false;
   }
-  return true;
+  const auto problem = actors::write_manifest(folder, signer);
+  if (!problem.empty()) std::cerr << "starling: " << problem << '\n';
+  return problem.empty();
 }
 
 void show(const sweep& s, const sweep_run& run, std::size_t done) {
@@ -119,6 +124,8 @@ int sweep_over(const sweep_arguments& a) {
   swarm_options first;
   auto s = plan_sweep(a, *common, first);
   if (!s) return refuse(s.error());
+  const auto signer = signer_of(a.key.value_or(""));
+  if (!signer) return refuse("--key: " + signer.error());
   std::optional<actors::passing_folder> passing;  // for runs that nobody wants to keep
   if (!a.report) passing.emplace();
   const std::string folder = a.report ? *a.report : passing->path().string();
@@ -141,7 +148,7 @@ int sweep_over(const sweep_arguments& a) {
     if (!a.quiet) show(*s, run, done);
   };
   run_sweep(*s, settings);
-  const bool written = !a.report || write_files(*s, settings.folder);
+  const bool written = !a.report || write_files(*s, settings.folder, *signer);
   std::cout << sweep_table(*s);
   if (a.report && written) std::cout << '\n' << (settings.folder / "sweep.html").string() << '\n';
   const bool all = std::ranges::all_of(s->runs, &sweep_run::succeeded);
@@ -171,6 +178,12 @@ void add_sweep(CLI::App& program, int& status) {
           "--report", a->report,
           "Write `sweep.html`, `sweep.csv` and one run directory per run to this directory")
       ->type_name("DIR");
+  command
+      ->add_option("--key", a->key,
+                   "Sign the `--report` directory and each run with this private key file. "
+                   "Default: one-time keys")
+      ->needs("--report")
+      ->type_name("FILE");
   command->add_option("--jobs", a->jobs, "Number of runs in parallel. Default: one per core")
       ->check(whole_number(1, 1024))
       ->type_name("N");

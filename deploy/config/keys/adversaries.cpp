@@ -91,6 +91,13 @@ std::vector<key> adversary_keys() {
                          "With `rounds.sample`, each round's sample has the same fraction of "
                          "adversaries as the whole swarm.",
                          [](auto& o) { return &o.adversaries.in_every_draw; }));
+  all.push_back(make_key("adversaries.in_bucket",
+                         one_of<bucket_attack>({{"own_update", bucket_attack::own_update},
+                                                {"whole_sum", bucket_attack::whole_sum},
+                                                {"random_words", bucket_attack::random_words}}),
+                         "With secure aggregation, whether the attack forges the adversary's own "
+                         "update or its bucket's whole sum, or is replaced by random words.",
+                         [](auto& o) { return &o.adversaries.in_bucket; }));
   add_strength(all);
   all.push_back(held_key("adversaries.target", whole<std::uint32_t>(0, nodes_max),
                          "The honest node to copy. If its update is missing, the lowest-numbered "

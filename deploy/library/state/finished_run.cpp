@@ -1,7 +1,9 @@
 #include "deploy/library/state/finished_run.hpp"
 
+#include <system_error>
 #include <tuple>
 
+#include "actors/audit/manifest/manifest.hpp"
 #include "actors/membership/attendance.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"
@@ -22,6 +24,8 @@ bool same_run(const swarm_options& a, const swarm_options& b) {
 
 std::optional<std::string> finished_by_report(const swarm_options& options,
                                               const std::filesystem::path& folder) {
+  std::error_code unknown;
+  if (std::filesystem::exists(folder / actors::pending_manifest_file, unknown)) return std::nullopt;
   const auto json = read_whole(folder / "run.json");
   if (!json) return std::nullopt;
   std::string diagnosis;

@@ -58,6 +58,9 @@ std::string swarm_identity(const swarm_options& options) {
     text += "host " + host.name + ' ' + std::to_string(host.nodes) + ' ' +
             std::to_string(static_cast<int>(host.role)) + ' ' + host.gateway + '\n';
   }
+  if (options.privacy.enabled() && options.privacy.noise_multiplier == 0) {
+    text += "noise planned for " + std::to_string(options.rounds.max) + " rounds\n";
+  }
   if (has_revised_reading(options)) text += "reading of data: 2\n";
   return hash_of_text(text);
 }

@@ -96,10 +96,29 @@ void notify(const object& callback, trouble& told, const MakeArgument& make_argu
   }
 }
 
+/// Also for a run that is ending with an exception, whose report is still written.
+std::string model_file_of(const object& make, trouble& told, const run_result& result) {
+  const gil_acquire gil;
+  try {
+    const auto made = make(dict_of(result));
+    const auto bytes = made.as_bytes();
+    return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
+  } catch (...) {
+    told.keep();
+    return {};
+  }
+}
+
 void set_up(training& t, const object& options, const std::shared_ptr<trouble>& told) {
   t.stop_when(told->flag()).virtual_time(options.at("virtual_time").as_bool());
   if (options.has("threads")) t.threads(options.at("threads").as_count());
   if (options.has("report")) t.report(options.at("report").as_text());
+  if (options.has("signing_key")) t.signing_key(options.at("signing_key").as_text());
+  if (options.has("model_file")) {
+    t.model_file([told, make = share(options.at("model_file"))](const run_result& result) {
+      return model_file_of(*make, *told, result);
+    });
+  }
   if (options.has("metrics")) t.metrics(options.at("metrics").as_text());
   if (options.has("resume")) t.resume(options.at("resume").as_text());
   if (options.has("start_from") && !options.at("started_from_model").as_bool()) {
@@ -147,7 +166,7 @@ object run(const object& arguments) {
     set_up(t, given.options, told);
     if (given.seat || given.options.has("host")) t.as_host(given.host.name, given.host);
     auto whole = [t = std::move(t), seat = given.seat]() mutable { return t.run(); };
-    return dict_of(run_on_thread(std::move(whole), *told, given.options.at("on_result")));
+    return dict_of(run_on_thread(std::move(whole), *told));
   } catch (const invalid_swarm& error) {
     given.reject(error);
   }

@@ -6,8 +6,6 @@
 #include <thread>
 #include <utility>
 
-#include "deploy/python/results_driver.hpp"
-
 namespace starling::python {
 
 namespace {
@@ -55,18 +53,9 @@ bool wait_for_end(const pending_run& run, trouble& errors) {
   return true;
 }
 
-void pass_on_result(const pending_run& run, const object& on_result, trouble& errors) {
-  try {
-    if (!on_result.is_none()) on_result(dict_of(run.get()));
-  } catch (...) {
-    errors.keep();  // the first exception is the one that is raised
-  }
-}
-
 }  // namespace
 
-run_result run_on_thread(std::function<run_result()> run, trouble& errors,
-                         const object& on_result) {
+run_result run_on_thread(std::function<run_result()> run, trouble& errors) {
   std::packaged_task<run_result()> task([run = std::move(run)]() mutable {
     return std::exchange(run, nullptr)();  // releases what it owns before the result is ready
   });
@@ -74,7 +63,6 @@ run_result run_on_thread(std::function<run_result()> run, trouble& errors,
   std::thread worker(std::move(task));
   if (wait_for_end(pending, errors)) {
     worker.join();
-    if (errors.flag()) pass_on_result(pending, on_result, errors);
   } else {
     worker.detach();
     leave_in_background(pending);

@@ -12,9 +12,8 @@ namespace starling::python {
 ///
 /// After an exception or Ctrl-C, the calls that are under way are interrupted. If one is blocked
 /// outside Python code, the run is left to end in the background, so `run` must own what it uses.
-/// `on_result`, unless None, gets the result of a run that ends with an exception.
 ///
 /// Throws: what `errors` has kept, else what `run` throws.
-run_result run_on_thread(std::function<run_result()> run, trouble& errors, const object& on_result);
+run_result run_on_thread(std::function<run_result()> run, trouble& errors);
 
 }  // namespace starling::python

@@ -4,6 +4,7 @@
 >>> swarm = starling.Swarm(nodes=10, aggregation={"rule": "median"})
 >>> result = swarm.train(lambda node: MyClient(node), rounds=5)   # doctest: +SKIP
 """
+from starling import privacy
 from starling.aggregation import aggregate
 from starling.client import Client, NumPyClient
 from starling.data import Examples, load_data
@@ -12,7 +13,8 @@ from starling.model import Model, load
 from starling.peers import Peer, PeerEvent, PeerHost
 from starling.result import Result, RunFailed
 from starling.swarm import Swarm, join
+from starling.verification import Verification, verify
 
 __all__ = ["Client", "Examples", "JobClient", "JobFailed", "Model", "NumPyClient",
-           "Peer", "PeerEvent", "PeerHost", "Result", "RunFailed", "Swarm",
-           "aggregate", "join", "load", "load_data"]
+           "Peer", "PeerEvent", "PeerHost", "Result", "RunFailed", "Swarm", "Verification",
+           "aggregate", "join", "load", "load_data", "privacy", "verify"]

@@ -21,7 +21,7 @@ __all__ = ["ProgressBar", "wanted"]
 _BAR_CELLS = 20
 _REDRAW_SECONDS = 0.1
 _LOG_LINE_SECONDS = 5.0
-_FIRST = ("loss", "accuracy", "train_loss")
+_FIRST = ("loss", "accuracy", "epsilon", "seeded_noise", "train_loss")
 _HIDDEN = frozenset(("accuracy_min", "accuracy_max", "accepted", "refused", "nodes", "seconds",
                      "bytes"))
 

@@ -26,7 +26,7 @@ class Result:
         history: A dict for each round: "round", "loss", "accuracy", "train_loss", the clients' own
             metrics, and more.
         figures: Everything else by name, such as "rounds", "stopped_by", "metrics", "adversaries"
-            and "model_hash".
+            and "model_hash". A private run has "privacy", with "epsilon" and "delta".
     """
 
     loss: float
@@ -76,13 +76,17 @@ class Result:
         if not self._dtypes:
             raise ValueError("only a model of Python members can be saved from its result; "
                              "for other runs pass report=FOLDER to train")
+        tensor_file.write(pathlib.Path(path).expanduser(), *self._file_content())
+
+    def _file_content(self) -> tuple[dict[str, Tensor], dict[str, str]]:
         tensors = self._tensors()
         for name in [name for name, one in tensors.items() if one.dtype not in tensor_format.CODES]:
             warnings.warn(f"{name!r} is not saved: safetensors has no {tensors.pop(name).dtype}",
-                          stacklevel=2)
+                          stacklevel=3)
         metadata = {"format": "pt", "members": "python", "name": str(self.figures["name"]),
-                    "model_hash": str(self.figures["model_hash"])}
-        tensor_file.write(pathlib.Path(path).expanduser(), tensors, metadata)
+                    "model_hash": str(self.figures["model_hash"]),
+                    **self.figures.get("privacy_metadata", {})}
+        return tensors, metadata
 
     def frame(self) -> Any:
         """Returns the history as a pandas DataFrame, indexed by round."""

@@ -66,7 +66,8 @@ class Swarm:
               callbacks: Sequence[_callbacks.Callback] = (), progress: bool | None = None,
               initial_parameters: Parameters | None = None,
               config: Config | Callable[[int], Config] | None = None,
-              run_config: Config | None = None, **as_host: Path) -> Result:
+              run_config: Config | None = None, signing_key: Path | None = None,
+              **as_host: Path) -> Result:
         """Trains until the rounds are done.
 
         An exception in a client or a callback ends the run and is raised here; so is Ctrl-C.
@@ -97,8 +98,10 @@ class Swarm:
             config: Entries for the `config` of `fit` and `evaluate`: a dict, or a function of the
                 round that returns one.
             run_config: What a `client_fn` finds in `context.run_config`.
-            **as_host: With `host`: `key`, `listen`, `data`, `certificate`, `tls_key` and
-                `authority`, as for `starling node`.
+            signing_key: A key file that signs `report`, for `starling.verify`. Default: the key of
+                the host, or a one-time key.
+            **as_host: With `host`: `key`, `listen`, `data`, `certificate`, `tls_key`,
+                `authority` and `ledger`, as for `starling node`.
 
         Returns:
             The model, the last evaluation and the history.
@@ -117,7 +120,8 @@ class Swarm:
             on_round=on_round, on_news=on_news, virtual_time=virtual_time, threads=threads,
             report=report, metrics=metrics, resume=resume, start_from=start_from, host=host,
             callbacks=callbacks, progress=progress, initial_parameters=initial_parameters,
-            config=config, run_config=run_config, **as_host), client is not None)
+            config=config, run_config=run_config, signing_key=signing_key, **as_host),
+            client is not None)
         return Run(self._text(rounds), self._file or "", options).execute(client)
 
     def minimise(self, objective: Callable[[Array], Any], low: Sequence[float],

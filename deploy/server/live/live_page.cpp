@@ -5,6 +5,7 @@
 #include "deploy/report/page/markup.hpp"
 #include "deploy/report/page/plots.hpp"
 #include "deploy/report/page/round_plots.hpp"
+#include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/report/tiles.hpp"
 
 namespace starling::deploy {
@@ -92,11 +93,16 @@ std::string training_tiles(const swarm_view& view, const std::string& states) {
   if (states.find('b') != std::string::npos) absent += ", " + with('b') + " banned";
   if (seats > 0) absent += "; " + with('f') + (seats == 1 ? " free seat" : " free seats");
   const std::string here = all.host.empty() ? "" : "on " + printable(all.host);
+  const auto* last = all.per_round.empty() ? nullptr : &all.per_round.back();
+  const auto privacy = last == nullptr || std::isnan(last->epsilon)
+                           ? std::string()
+                           : tile("Epsilon", epsilon_text(last->epsilon),
+                                  last->seeded_noise ? "NOT PRIVATE: seeded noise" : "so far");
   return tile("Round", grouped(all.rounds),
               "of " + grouped(view.rounds_max) + ", " +
                   fixed(view.summary()["rounds_per_second"], 1) + " a second") +
          tile("Loss", describe(measure::real, all.loss), here) +
-         tile("Accuracy", describe(measure::fraction, all.accuracy), here) +
+         tile("Accuracy", describe(measure::fraction, all.accuracy), here) + privacy +
          tile("Members", grouped(all.nodes - seats), absent) +
          tile("Sent", describe(measure::bytes, static_cast<double>(all.bytes_sent)),
               grouped(total(view.refused)) + " proposals refused");

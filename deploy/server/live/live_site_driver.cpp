@@ -112,7 +112,10 @@ void live_site::begun(const swarm_options& options, const report_input& describe
   fresh.drawing = draw_topology(described.topology, {});
   fresh.known.layout = described.layout;
   fresh.known.inputs = described.inputs;
-  if (options.nodes <= counted_nodes_max) fresh.known.examples = described.examples;
+  fresh.hides_local_figures = options.privacy.hides_test_set();
+  if (options.nodes <= counted_nodes_max && !options.privacy.enabled()) {
+    fresh.known.examples = described.examples;
+  }
   auto& all = fresh.known.result;
   all.name = options.name;
   all.nodes = options.nodes;

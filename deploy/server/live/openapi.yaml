@@ -797,6 +797,8 @@ components:
         accuracy: {type: number, nullable: true}
         bytes_sent: {type: integer}
         refused: {type: object, additionalProperties: {type: integer}}
+        epsilon: {type: number, description: "In a private run, the privacy loss so far."}
+        private: {type: boolean, description: With epsilon; false if the noise is seeded.}
     Rounds:
       type: object
       properties:

@@ -3,6 +3,7 @@
 #include <array>
 #include <utility>
 
+#include "actors/privacy/public_figures.hpp"
 #include "deploy/report/figures/node_names.hpp"
 
 namespace starling::deploy {
@@ -21,6 +22,7 @@ web_json by_reason(const refusal_counts& counts) {
 }  // namespace
 
 void swarm_view::closed(round_report round) {
+  if (hides_local_figures) round = actors::without_local_figures(std::move(round));
   auto& all = known.result;
   all.rounds = round.round;
   all.bytes_sent += round.bytes;
@@ -73,18 +75,23 @@ web_json swarm_view::summary() const {
   double seconds = 0, count = 0;
   for (auto one = all.per_round.rbegin(); one != all.per_round.rend() && count < 20; ++one, ++count)
     seconds += one->seconds;
-  return {{"state", state},
-          {"detail", all.detail},
-          {"name", all.name},
-          {"host", all.host},
-          {"nodes", all.nodes},
-          {"round", all.rounds},
-          {"rounds_max", rounds_max},
-          {"loss", all.loss},
-          {"accuracy", all.accuracy},
-          {"rounds_per_second", seconds > 0 ? count / seconds : 0},
-          {"bytes_sent", all.bytes_sent},
-          {"refused", by_reason(refused)}};
+  web_json out = {{"state", state},
+                  {"detail", all.detail},
+                  {"name", all.name},
+                  {"host", all.host},
+                  {"nodes", all.nodes},
+                  {"round", all.rounds},
+                  {"rounds_max", rounds_max},
+                  {"loss", all.loss},
+                  {"accuracy", all.accuracy},
+                  {"rounds_per_second", seconds > 0 ? count / seconds : 0},
+                  {"bytes_sent", all.bytes_sent},
+                  {"refused", by_reason(refused)}};
+  if (!all.per_round.empty() && !std::isnan(all.per_round.back().epsilon)) {
+    out["epsilon"] = all.per_round.back().epsilon;
+    out["private"] = !all.per_round.back().seeded_noise;
+  }
+  return out;
 }
 
 web_json swarm_view::members() const {

@@ -23,6 +23,8 @@ struct swarm_view {
   /// How many of the first `known.result.groups` are hosts.
   std::size_t host_count = 0;
   std::vector<host_state> hosts{};  ///< When the last round closed; empty in one process.
+  /// A private run: held-out figures and row counts have no noise, so they are not kept.
+  bool hides_local_figures = false;
 
   void closed(round_report round);
   /// "there", "kept_out", or "gone": not heard in three rounds. On a host, "gone" is a node of a

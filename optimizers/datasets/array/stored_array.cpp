@@ -111,6 +111,7 @@ result<dataset, data_error> examples_of(stored_array inputs, stored_array labels
   dataset out;
   out.features = inputs.values.size() / count;
   out.classes = regression ? 0 : 1;
+  out.stored_as_bytes = inputs.type.kind == 'u' && inputs.type.bytes == 1;
   out.inputs = std::move(inputs.values);
   out.targets = std::move(labels.values);
   out.class_names = std::move(labels.words);

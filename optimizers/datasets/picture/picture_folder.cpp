@@ -126,6 +126,7 @@ class picture_reader {
     out.name = options_.path.filename().string();
     out.features = options_.side * options_.side * (options_.colour ? 3 : 1);
     out.shape = {options_.side, options_.side};
+    out.stored_as_bytes = true;
     if (options_.colour) out.shape.push_back(3);
     if (auto wrong = reserve_inputs(classes, out)) return failure{*std::move(wrong)};
     for (const auto& one : classes) {
@@ -216,9 +217,11 @@ result<picture_folder, data_error> find_pictures(const path& place, std::size_t 
   if (const auto first = half(folders, train)) {
     out.train = classes_in(*first);
     if (const auto second = half(folders, test)) out.test = classes_in(*second);
+    folders = folders_in(*first);
   } else if (!folders.empty()) {
     out.train = classes_in(folders[0].parent_path());
   }
+  for (const path& folder : folders) out.folders.push_back(folder.filename().string());
   if (out.train.size() >= classes_min) return out;
   std::error_code failed;
   const bool there = std::filesystem::is_directory(place, failed);

@@ -18,7 +18,8 @@ struct picture_class {
 };
 struct picture_folder {
   std::vector<picture_class> train;
-  std::vector<picture_class> test;  ///< Empty where no folder is for that.
+  std::vector<picture_class> test;     ///< Empty where no folder is for that.
+  std::vector<std::string> folders{};  ///< The names of the training folders, empty ones too.
 };
 
 /// Looks for a folder for each class, below `place` itself or its folders train and test; one more

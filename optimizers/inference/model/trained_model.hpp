@@ -35,6 +35,7 @@ struct trained_model {
   std::filesystem::path folder{};                 ///< Where its safetensors file is, if it has one.
   /// How the training table was written, as far as its swarm file had to say it.
   starling::dataset::csv table_format{};
+  std::string privacy{};  ///< What its file says of differential privacy; empty: nothing.
 };
 
 }  // namespace starling::optimizers

@@ -16,6 +16,7 @@ class graph_pooling final : public layer {
 
   [[nodiscard]] std::string name() const override { return "graph_pool"; }
   [[nodiscard]] layer_shape outputs() const override { return {1, 1, row_ - n_}; }
+  [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override {
     std::fill_n(s.outputs, s.examples * (row_ - n_), 0.0F);
     each_feature(s, [&](std::size_t in, std::size_t out, float share) {

@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "optimizers/layers/example_gradients.hpp"
 #include "optimizers/layers/picture/padded_image.hpp"
 #include "optimizers/layers/picture/sparse_backward.hpp"
 
@@ -57,6 +58,7 @@ void convolution::forward(const step& s) const {
 }
 
 void convolution::backward(const step& s, const step_back& d) const {
+  if (d.per_example != nullptr) return record_examples(s, d);
   if (options_.groups > 1) return backward_in_groups(s, d);
   const auto out = outputs();
   float* const bias = d.gradient + weights();
@@ -79,6 +81,38 @@ void convolution::backward(const step& s, const step_back& d) const {
     kernels::add_window_gradient(image.windows(), deltas, out.channels, d.gradient);
     kernels::add_rows(deltas, out.pixels(), out.channels, bias);
   }
+}
+
+void convolution::record_examples(const step& s, const step_back& d) const {
+  example_gradients& records = *d.per_example;
+  if (options_.groups > 1) return records.record_each(*this, inputs_.size(), s, d);
+  const auto out = outputs();
+  const std::size_t size = weights() + out.channels;
+  float* const gradients = records.allocate(s.examples * size);
+  const sparse_backward sparse{options_, inputs_, out};
+  const bool is_sparse = s.examples > 0 && sparse.pays(d.output_deltas);
+  if (d.input_deltas != nullptr && (is_sparse || sparse.pays_for_inputs())) {
+    sparse.run(s, {d.output_deltas, d.input_deltas, nullptr});
+  } else if (d.input_deltas != nullptr) {
+    find_inputs(s, d);
+  }
+  const arena::scope until_return(*s.scratch);
+  padded_image image(inputs_, options_.margin(), 1, options_.kernel, options_.stride, out,
+                     *s.scratch);
+  for (std::size_t i = 0; i < s.examples; ++i) {
+    float* const gradient = gradients + i * size;
+    const float* const deltas = d.output_deltas + i * out.size();
+    std::fill_n(gradient, size, 0.0F);
+    image.load(s.inputs + i * inputs_.size());
+    if (is_sparse) {
+      sparse.add_transposed_gradient(image.windows(), deltas, gradient);
+    } else {
+      kernels::add_window_gradient(image.windows(), deltas, out.channels, gradient);
+    }
+    kernels::add_rows(deltas, out.pixels(), out.channels, gradient + weights());
+  }
+  records.record({gradients, weights(), size, d.gradient, is_sparse ? out.channels : 0});
+  records.record({gradients + weights(), out.channels, size, d.gradient + weights()});
 }
 
 /// A convolution, too: of the deltas, as far apart as the stride is, with the weights turned round.

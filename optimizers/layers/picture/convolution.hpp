@@ -32,6 +32,7 @@ class convolution final : public layer {
   [[nodiscard]] double flops() const override;
   /// Weights: normal with deviation sqrt(2 / inputs of a pixel) (He et al. 2015). Biases: 0.
   void initialise(std::span<float> parameters, messages::random_source& random) const override;
+  [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override;
   void backward(const step& s, const step_back& d) const override;
 
@@ -46,6 +47,7 @@ class convolution final : public layer {
   [[nodiscard]] step step_of_group(std::size_t g, const step& s) const;
   void forward_in_groups(const step& s) const;
   void backward_in_groups(const step& s, const step_back& d) const;
+  void record_examples(const step& s, const step_back& d) const;
   void find_inputs(const step& s, const step_back& d) const;
 
   options options_;

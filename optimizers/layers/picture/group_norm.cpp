@@ -5,6 +5,7 @@
 
 #include "messages/instruction_sets.hpp"
 #include "optimizers/kernels/row_products.hpp"
+#include "optimizers/layers/example_gradients.hpp"
 
 namespace starling::optimizers {
 
@@ -106,6 +107,7 @@ void group_norm::forward(const step& s) const {
 /// With z the normalised input and e the delta times the scale, over a group:
 /// dx = factor (e - mean(e) - z mean(e z)).
 void group_norm::backward(const step& s, const step_back& d) const {
+  if (d.per_example != nullptr) return d.per_example->record_each(*this, shape_.size(), s, d);
   const arena::scope until_return(*s.scratch);
   const std::size_t n = shape_.channels;
   const auto numbers = static_cast<float>(shape_.size()) / static_cast<float>(groups_);

@@ -12,6 +12,7 @@ class planes final : public layer {
 
   [[nodiscard]] std::string name() const override { return "planes"; }
   [[nodiscard]] layer_shape outputs() const override { return shape_; }
+  [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override {
     const std::size_t pixels = shape_.pixels();
     for (std::size_t i = 0; i < s.examples; ++i) {

@@ -18,6 +18,7 @@ class max_pooling final : public layer {
   }
   [[nodiscard]] std::size_t side() const { return side_; }
   [[nodiscard]] bool wants_outputs() const override { return true; }
+  [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override;
   void backward(const step& s, const step_back& d) const override;
 
@@ -35,6 +36,7 @@ class mean_pooling final : public layer {
 
   [[nodiscard]] std::string name() const override { return "mean_pool"; }
   [[nodiscard]] layer_shape outputs() const override { return {1, 1, inputs_.channels}; }
+  [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override;
   void backward(const step& s, const step_back& d) const override;
 

@@ -84,4 +84,18 @@ void sparse_backward::run(const layer::step& s, const layer::step_back& d) const
   if (d.gradient != nullptr) kernels::transpose({gradient, filters, window, window}, d.gradient);
 }
 
+void sparse_backward::add_transposed_gradient(const kernels::windows& image,
+                                              const float* output_deltas, float* gradient) const {
+  const std::size_t filters = outputs.channels;
+  const std::size_t row = options.kernel * inputs.channels;
+  thread_local kernels::sparse_rows by_pixel;
+  thread_local kernels::sparse_rows by_filter;
+  compress({output_deltas, outputs.pixels(), filters, filters}, by_pixel);
+  transpose(by_pixel, filters, by_filter);
+  const auto gradient_rows = row_starts(gradient, filters, options.kernel * row);
+  for (std::size_t y = 0; y < options.kernel; ++y) {
+    add_sparse_product(by_filter, {image.first, y * image.stride}, row, {gradient_rows, y * row});
+  }
+}
+
 }  // namespace starling::optimizers

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "optimizers/kernels/row_products.hpp"
 #include "optimizers/layers/picture/convolution.hpp"
 
 // The backward pass of a convolution without groups, skipping deltas that are zero. Below a max
@@ -18,6 +19,9 @@ struct sparse_backward {
   [[nodiscard]] bool pays_for_inputs() const;
   /// Sets the input deltas and adds to the weights' gradient, each unless it is null.
   void run(const layer::step& s, const layer::step_back& d) const;
+  /// Adds one example's gradient of the weights, with one row for each filter.
+  void add_transposed_gradient(const kernels::windows& image, const float* output_deltas,
+                               float* gradient) const;
 };
 
 }  // namespace starling::optimizers

@@ -12,6 +12,7 @@ class gelu final : public layer {
 
   [[nodiscard]] std::string name() const override { return "gelu"; }
   [[nodiscard]] layer_shape outputs() const override { return shape_; }
+  [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override {
     kernels::gelu(s.inputs, s.examples * shape_.size(), s.outputs);
   }

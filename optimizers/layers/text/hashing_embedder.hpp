@@ -16,6 +16,7 @@ class hashing_embedder final : public layer {
 
   [[nodiscard]] std::string name() const override { return "embed_text " + std::to_string(width_); }
   [[nodiscard]] layer_shape outputs() const override { return {1, 1, width_}; }
+  [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override;
   /// It comes first: nobody needs its deltas.
   void backward(const step& /*s*/, const step_back& /*d*/) const override {}

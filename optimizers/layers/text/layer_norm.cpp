@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "optimizers/kernels/curves.hpp"
+#include "optimizers/layers/example_gradients.hpp"
 
 namespace starling::optimizers {
 
@@ -22,6 +23,7 @@ void layer_norm::forward(const step& s) const {
 }
 
 void layer_norm::backward(const step& s, const step_back& d) const {
+  if (d.per_example != nullptr) return d.per_example->record_each(*this, shape_.size(), s, d);
   kernels::normalise_rows_back(s.inputs, s.examples * shape_.pixels(), shape_.channels,
                                s.parameters, s.kept, d.output_deltas, d.gradient, d.input_deltas);
 }

@@ -18,6 +18,7 @@ class layer_norm final : public layer {
   [[nodiscard]] std::vector<parameter_block> layout() const override;
   [[nodiscard]] std::size_t kept() const override { return 2 * shape_.pixels(); }
   void initialise(std::span<float> parameters, messages::random_source& random) const override;
+  [[nodiscard]] bool records_examples() const override { return true; }
   void forward(const step& s) const override;
   void backward(const step& s, const step_back& d) const override;
 

@@ -141,6 +141,7 @@ TEST_CASE("swarm_builder: each setting arrives where it belongs") {
                      .evaluation({.every = 2, .samples = 9})
                      .supervision({.restarts_max = 1})
                      .heartbeat({.interval = std::chrono::seconds(1)})
+                     .privacy({.epsilon = 3})
                      .coordination({.byzantine = 0})
                      .build();
   const auto& o = s.options();
@@ -158,6 +159,7 @@ TEST_CASE("swarm_builder: each setting arrives where it belongs") {
   CHECK(o.evaluation.samples == 9);
   CHECK(o.supervision.restarts_max == 1);
   CHECK(o.heartbeat.interval == std::chrono::seconds(1));
+  CHECK(o.privacy.epsilon == 3);
   CHECK(o.coordination.byzantine == 0);
 }
 

@@ -150,7 +150,7 @@ TEST_CASE("training: a report that cannot be written leaves the result") {
   const support::scratch_folder folder;
   const auto& here = folder.path();
   const auto lose = [&](const round_report&) {
-    fs::remove_all(here / "out");
+    fs::rename(here / "out", here / "gone");
     fs::create_symlink("/dev/null", here / "out");
   };
   try {

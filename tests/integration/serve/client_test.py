@@ -87,6 +87,7 @@ class Client(standing.Standing):
         self.write("rows.csv", ROWS)
         self.write("s.yaml", SWARM % "rows.csv" + "checkpoint: {every: 1, path: c.ckpt}\n")
         self.job("submit", "--wait", "--report=out", "--", "run", "s.yaml", "--json=result.json")
+        self.call("starling", "verify", "out")
         returned = {file.name for file in (self.folder / "out/files").iterdir()}
         self.assertLessEqual({"c.ckpt", "result.json"}, returned)
         self.assertFalse({"rows.csv", "s.yaml"} & returned)

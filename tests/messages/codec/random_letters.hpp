@@ -95,6 +95,10 @@ inline content random_content(random_source& random, std::size_t size_max) {
     case 18:
       return shard_request{round, static_cast<std::uint32_t>(any_magnitude(random)),
                            static_cast<shard_part>(random.below(enumerators(shard_part{})))};
+    case 19:
+      return bucket_packet{round, static_cast<std::uint8_t>(random()),
+                           std::vector<std::uint8_t>(random.below(size_max + 1), 7),
+                           random_tensor(random, size_max)};
     default: {
       std::vector<std::uint8_t> state(random.below(size_max + 1));
       for (auto& b : state) b = static_cast<std::uint8_t>(random());

@@ -45,6 +45,8 @@ class Descent(starling.NumPyClient):
     {"exchange": {"shards": True}, "aggregation": {"rule": "median", "byzantine": 1},
      "adversaries": {"count": 1, "attack": "nan"}},
     {"rounds": {"patience": 3}}, {"coordination": {"mode": "vote"}},
+    {"topology": {"kind": "star"}, "secure_aggregation": {"enabled": True}},
+    {"coordination": {"mode": "vote"}, "secure_aggregation": {"enabled": True}},
     {"faults": {"crashes": [{"node": 1, "round": 3}]}, "rounds": {"quorum": 0.5}},
 ], ids=str)
 def test_members_converge_with(sections):

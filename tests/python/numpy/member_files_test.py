@@ -52,7 +52,9 @@ def test_the_program_accepts_the_hashes_and_the_folder_agrees_with_the_model(tmp
     saved = tensor_file.read(tmp_path)
     assert saved.metadata["model_hash"] in (tmp_path / "run.json").read_text()
     assert list(saved.tensors) == list(START) and not saved.warnings
+    assert starling.verify(tmp_path).intact
     subprocess.run([os.environ["STARLING_PROGRAM"], "report", tmp_path], check=True)
+    assert starling.verify(tmp_path).intact
 
 
 def test_the_hashes_of_the_programs_own_models_are_checked_too(tmp_path):

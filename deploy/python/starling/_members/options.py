@@ -9,10 +9,12 @@ from typing import Any, Callable, Mapping
 
 from starling.callbacks import Callback
 
-HOST_KEYWORDS = ("key", "listen", "data", "certificate", "tls_key", "authority")
+HOST_KEYWORDS = ("key", "listen", "data", "certificate", "tls_key", "authority", "ledger")
 RUN_KEYWORDS = ("on_round", "on_news", "virtual_time", "threads", "report", "metrics", "resume",
-                "start_from", "callbacks", "progress", "initial_parameters", "config", "run_config")
-_PATHS = ("report", "resume", "start_from", "key", "data", "certificate", "tls_key", "authority")
+                "start_from", "callbacks", "progress", "initial_parameters", "config", "run_config",
+                "signing_key")
+_PATHS = ("report", "resume", "start_from", "key", "data", "certificate", "tls_key", "authority",
+          "ledger", "signing_key")
 _TEXTS = ("metrics", "host", "listen", "ticket")
 _NEED_CLIENT = ("initial_parameters", "config", "run_config")
 
@@ -84,6 +86,10 @@ def _check_combinations(given: Mapping[str, Any], has_client: bool) -> None:
             raise ValueError(f"{name} is for one of a swarm's hosts: pass host=NAME too{hint}")
         if name in _NEED_CLIENT and not has_client:
             raise ValueError(f"{name} is for Python members: pass a client too")
+    if "signing_key" in given and ("host" in given or "ticket" in given):
+        raise ValueError("signing_key is for a single process: a host signs with its own key")
+    if "signing_key" in given and "report" not in given:
+        raise ValueError("signing_key signs the report: pass report=FOLDER too")
     if "initial_parameters" in given and "start_from" in given:
         raise ValueError("initial_parameters and start_from both name the first model: pass one")
 

@@ -3,7 +3,6 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import pathlib
 import sys
 import warnings
 from typing import Any, Callable, Mapping
@@ -11,11 +10,12 @@ from typing import Any, Callable, Mapping
 import numpy as np
 
 from starling import _native, calls, progress
+from starling._members import tensor_file
 from starling._members.factory import Factory
 from starling._members.local_members import LocalMembers, Plan
 from starling._members.options import Options
 from starling._members.start import source_of
-from starling._members.tensor_file import MODEL_NAME
+from starling._members.tensors import Tensor
 from starling.callbacks import Callback
 from starling.result import Result, RunFailed
 
@@ -119,29 +119,26 @@ class Run:
         return self._run(native, members)
 
     def _run(self, native: Mapping[str, Any], members: LocalMembers | None) -> Result:
-        partial: list[dict[str, Any]] = []
-        try:
-            figures = _native.run(self.text, self.file, {**native, "on_result": partial.append})
-        except BaseException:
-            if partial and members and "report" in native:
-                with contextlib.suppress(OSError, ValueError):  # the first fault is the one to show
-                    self._finish(partial[0], members)
-            raise
-        return self._finish(figures, members)
+        model: dict[str, Tensor] = {}
 
-    def _finish(self, figures: dict[str, Any], members: LocalMembers | None) -> Result:
-        vector, history = figures.pop("model"), figures.pop("history")
-        if members is None or not vector.size:
-            return Result(figures["loss"], figures["accuracy"], [np.array(vector)], history,
-                          figures)
-        model = members.final_model(vector)
-        result = Result(figures["loss"], figures["accuracy"],
-                        [one.array for one in model.values()], history, figures,
-                        {name: one.dtype for name, one in model.items()})
-        report = self.options.native.get("report")
-        if report and not members.shares_model and (history or figures["succeeded"]):
-            result.save(pathlib.Path(report, MODEL_NAME))
-        return result
+        def finish(figures: dict[str, Any]) -> Result:
+            vector, history = figures.pop("model"), figures.pop("history")
+            if members is None or not vector.size:
+                return Result(figures["loss"], figures["accuracy"], [np.array(vector)], history,
+                              figures)
+            model.update(model or members.final_model(vector))
+            return Result(figures["loss"], figures["accuracy"],
+                          [one.array for one in model.values()], history, figures,
+                          {name: one.dtype for name, one in model.items()})
+
+        def model_file(figures: dict[str, Any]) -> bytes:
+            """The runtime writes it into the report, before it signs that."""
+            result = finish(figures)
+            return b"".join(tensor_file.pieces(*result._file_content())) if model else b""
+
+        has_own_file = members is not None and not members.shares_model
+        return finish(_native.run(self.text, self.file,
+                                  {**native, "model_file": model_file if has_own_file else None}))
 
     def _checked(self, result: Result, has_members: bool) -> Result:
         figures = result.figures

@@ -11,7 +11,8 @@ import numpy as np
 SHORTCUTS = ("nodes", "seed", "name")  # keys of the section `swarm`
 SECTIONS = ("swarm", "topology", "rounds", "coordination", "objective", "model", "strategy", "data",
             "aggregation", "server", "exchange", "adversaries", "links", "population",
-            "checkpoint", "faults", "evaluation", "supervision", "heartbeat", "radio", "hosts")
+            "checkpoint", "faults", "evaluation", "supervision", "heartbeat", "radio", "hosts",
+            "privacy", "secure_aggregation")
 
 
 def plain(value: Any, key: str = "a setting") -> Any:

@@ -40,13 +40,19 @@ def hash_of_tensors(tensors: Mapping[str, Tensor]) -> str:
 
 def write(path: pathlib.Path, tensors: Mapping[str, Tensor], metadata: Mapping[str, str]) -> None:
     """Writes the file with its hashes. An earlier file stays whole until the new one is."""
+    _replace(path, pieces(tensors, metadata))
+
+
+def pieces(tensors: Mapping[str, Tensor], metadata: Mapping[str, str]
+           ) -> Iterable[bytes | memoryview]:
+    """Returns the bytes of the file, with its hashes."""
     singles, others = _by_hash(tensors)
     notes = {**metadata, "metadata_version": _VERSION, "content_hash": hash_of_tensors(singles),
              "tensor_order": json.dumps(list(tensors), separators=(",", ":"))}
     if others:
         notes["typed_hash"] = hash_of_tensors(others)
     notes["metadata_hash"] = _hash_of_metadata(notes)
-    _replace(path, tensor_format.pieces(tensors, notes))
+    return tensor_format.pieces(tensors, notes)
 
 
 def read(path: str | os.PathLike[str]) -> TensorFile:

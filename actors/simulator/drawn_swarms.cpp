@@ -1,37 +1,43 @@
-#pragma once
+#include "actors/simulator/drawn_swarms.hpp"
 
 #include <algorithm>
+#include <chrono>
 
-#include "tests/simulation/swarms.hpp"
+namespace starling::actors {
 
-/// Swarms and faults drawn from a seed.
-namespace simulation {
+using namespace std::chrono_literals;
+using messages::node_id;
+using messages::round_number;
 
-inline topology::options draw_topology(messages::random_source& random, std::size_t& nodes) {
+namespace {
+
+starling::topology::options draw_topology(messages::random_source& random, std::size_t& nodes) {
   nodes = 4 + random.below(13);
   switch (random.below(8)) {
     case 0:
-      return topology::gossip{.fanout = 1 + random.below(3)};
+      return starling::topology::gossip{.fanout = 1 + random.below(3)};
     case 1:
-      return topology::gossip{.fanout = 2, .pull = true};
+      return starling::topology::gossip{.fanout = 2, .pull = true};
     case 2:
-      return topology::ring{};
+      return starling::topology::ring{};
     case 3:
-      return topology::mesh{};
+      return starling::topology::mesh{};
     case 4:
       nodes = 12;
-      return topology::torus{.rows = 3, .columns = 4};
+      return starling::topology::torus{.rows = 3, .columns = 4};
     case 5:
       nodes = 8;
-      return topology::hypercube{};
+      return starling::topology::hypercube{};
     case 6:
-      return topology::hierarchical{.layers = 2 + random.below(2)};
+      return starling::topology::hierarchical{.layers = 2 + random.below(2)};
     default:
-      return topology::star{};
+      return starling::topology::star{};
   }
 }
 
-inline link::emulation draw_links(messages::random_source& random) {
+}  // namespace
+
+link::emulation draw_links(messages::random_source& random) {
   link::emulation e;
   e.loss = std::max(0.0, random.uniform(-0.3, 0.3));
   e.duplicate = std::max(0.0, random.uniform(-0.2, 0.2));
@@ -42,8 +48,8 @@ inline link::emulation draw_links(messages::random_source& random) {
   return e;
 }
 
-inline fault_options draw_faults(messages::random_source& random, std::size_t nodes,
-                                 std::uint64_t rounds) {
+fault_options draw_faults(messages::random_source& random, std::size_t nodes,
+                          std::uint64_t rounds) {
   fault_options f;
   const auto somebody = [&] { return node_id{static_cast<std::uint32_t>(random.below(nodes))}; };
   f.work = std::chrono::milliseconds(random.below(100));
@@ -60,13 +66,12 @@ inline fault_options draw_faults(messages::random_source& random, std::size_t no
   return f;
 }
 
-/// Any swarm beside any faults.
-inline swarm_options draw_swarm(std::uint64_t seed) {
+swarm_options draw_swarm(std::uint64_t seed) {
   messages::random_source random(seed);
   swarm_options o;
   o.seed = seed;
   o.topology = draw_topology(random, o.nodes);
-  const bool layers = std::holds_alternative<topology::hierarchical>(o.topology);
+  const bool layers = std::holds_alternative<starling::topology::hierarchical>(o.topology);
   o.rounds.max = 25;
   o.rounds.mode = static_cast<round_mode>(random.below(layers ? 2 : 3));
   o.rounds.quorum = random.uniform(0.3, 1.0);
@@ -80,4 +85,4 @@ inline swarm_options draw_swarm(std::uint64_t seed) {
   return o;
 }
 
-}  // namespace simulation
+}  // namespace starling::actors

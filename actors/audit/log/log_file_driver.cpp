@@ -1,0 +1,105 @@
+#include "actors/audit/log/log_file_driver.hpp"
+
+#include <cerrno>
+#include <system_error>
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include "actors/audit/log/log_reader.hpp"
+#include "actors/audit/log/log_records.hpp"
+#include "actors/audit/manifest/directory_driver.hpp"
+#include "actors/system/pending_file_driver.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+std::string replace_file(const std::filesystem::path& path, std::string_view content) {
+  pending_file next(path, pending_file::reader::expected);
+  auto problem = next.write(content);
+  return problem.empty() ? next.publish(true) : problem;
+}
+
+}  // namespace
+
+messages::result<earlier_log, std::string> read_earlier_log(
+    const std::filesystem::path& directory,
+    const std::function<void(const messages::merkle_hash&)>& on_leaf) {
+  const auto text = read_bounded(directory / tree_heads_file, tree_heads_bytes_max);
+  if (!text) return messages::failure{std::string(tree_heads_file) + ": " + text.error()};
+  auto heads = parse_tree_heads(*text);
+  if (!heads) return messages::failure{std::string(tree_heads_file) + ": " + heads.error()};
+  const auto signed_head = heads->own.note.head;
+  messages::merkle_frontier prefix;
+  log_reader reader([&](const messages::merkle_hash& leaf) {
+    if (prefix.size() < signed_head.size) prefix.append(leaf);
+    on_leaf(leaf);
+  });
+  auto problem =
+      read_pieces(directory / audit_log_file, [&](std::string_view piece) { reader.read(piece); });
+  if (!problem.empty()) return messages::failure{std::move(problem)};
+  if (reader.too_long() || prefix.head() != signed_head) {
+    return messages::failure{"it does not match its signed tree head"};
+  }
+  const auto result = parse_result_line(reader.last_record());
+  return earlier_log{*std::move(heads), reader.bytes(), result && result->succeeded};
+}
+
+std::string log_file::mark_unfinished() const {
+  const auto marker = directory_ / pending_manifest_file;
+  if (::rename((directory_ / manifest_file).c_str(), marker.c_str()) != 0 && errno != ENOENT) {
+    return why(marker, "cannot be written");
+  }
+  return replace_file(marker, "The run in this directory has not finished.\n");
+}
+
+std::string log_file::open(std::uint64_t kept_bytes, const std::string& backup_id) {
+  const auto path = directory_ / audit_log_file;
+  const auto heads = directory_ / tree_heads_file;
+  constexpr mode_t usual = 0666;
+  log_ = descriptor(
+      ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_NONBLOCK | O_CLOEXEC, usual));
+  if (!log_.open()) return why(path, "cannot be written");
+  if (::flock(log_.number(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+    return path.string() + ": another run is writing it";
+  }
+  if (auto problem = mark_unfinished(); !problem.empty()) return problem;
+  std::error_code error;
+  if (!backup_id.empty()) {
+    std::filesystem::copy_file(path, directory_ / ("audit-log.before-" + backup_id + ".jsonl"),
+                               error);
+    if (error) return path.string() + ": cannot be copied: " + error.message();
+    std::filesystem::rename(heads, directory_ / ("tree-heads.before-" + backup_id + ".json"),
+                            error);
+  }
+  remove_abandoned_parts(heads);
+  if (kept_bytes == 0) std::filesystem::remove(heads, error);
+  const bool cut = ::ftruncate(log_.number(), static_cast<off_t>(kept_bytes)) == 0;
+  return cut ? std::string() : why(path, "cannot be written");
+}
+
+std::string log_file::append(std::string_view lines) {
+  while (!lines.empty()) {
+    const auto written = ::write(log_.number(), lines.data(), lines.size());
+    if (written < 0 && errno == EINTR) continue;
+    if (written <= 0) return why(directory_ / audit_log_file, "cannot be written");
+    lines.remove_prefix(static_cast<std::size_t>(written));
+  }
+  return {};
+}
+
+std::string log_file::sync(std::string_view heads) const {
+  if (::fdatasync(log_.number()) != 0 && errno != EINVAL && errno != ENOTSUP) {
+    return why(directory_ / audit_log_file, "cannot be written");
+  }
+  return replace_file(directory_ / tree_heads_file, heads);
+}
+
+void log_file::close() {
+  if (log_.open()) ::flock(log_.number(), LOCK_UN);  // a forked child may share the descriptor
+  log_.close();
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,62 @@
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <filesystem>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace starling {
+
+/// Whom a verifier trusts. It must not come from the directory that is being verified.
+struct run_trust {
+  std::string signer{};  ///< A peer id; empty: any key is accepted, which shows integrity only.
+  std::vector<std::string> witnesses{};  ///< Peer ids that must each have cosigned the whole log.
+  /// Run directories of other hosts: the log must be the one that each of them has cosigned.
+  std::vector<std::filesystem::path> witness_directories{};
+};
+
+enum class run_status : unsigned char {
+  intact,
+  altered,      ///< A file was changed, added or removed.
+  untrusted,    ///< The files agree with the manifest, but a trusted signature is missing.
+  unfinished,   ///< The run is still going, or has crashed; its log is intact as far as signed.
+  no_manifest,  ///< Nothing can be checked, as in a directory of an earlier release.
+};
+constexpr std::string_view to_string(run_status status) {
+  constexpr std::array<std::string_view, 5> names = {"intact", "altered", "untrusted", "unfinished",
+                                                     "no_manifest"};
+  return names[static_cast<std::size_t>(status)];
+}
+
+struct file_problem {
+  enum class kind : unsigned char { changed, added, missing, untrusted };
+  kind what = kind::changed;
+  std::string file;  ///< From the directory; unusual bytes are percent-encoded.
+  std::string detail;
+};
+
+struct log_cosignature {
+  std::string witness;        ///< Its peer id.
+  std::uint64_t records = 0;  ///< How many of the first records it covers.
+  std::uint64_t time = 0;     ///< By the witness's clock, in seconds since 1970.
+};
+
+struct run_verification {
+  run_status status = run_status::no_manifest;
+  std::string signer{};  ///< The peer id that has signed; empty where nobody has.
+  std::string host{};    ///< What the signer calls itself; empty for a single process.
+  bool one_time_key = false;
+  bool signer_trusted = false;  ///< False: integrity was checked, but not who has signed.
+  std::uint64_t files = 0;      ///< Those that were checked.
+  std::uint64_t records = 0;    ///< Of the log, under a signed head.
+  std::vector<log_cosignature> cosignatures{};
+  std::vector<file_problem> problems{};
+  std::vector<std::string> notes{};  ///< What is not covered, and forks of other hosts' logs.
+
+  [[nodiscard]] bool intact() const { return status == run_status::intact; }
+};
+
+}  // namespace starling

@@ -1,0 +1,45 @@
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "messages/security/hkdf.hpp"
+#include "messages/security/keys.hpp"
+#include "messages/types/strong.hpp"
+
+namespace starling::actors {
+
+/// The secrets with which the nodes of one process take part in secure sums. None is ever saved.
+///
+/// Thread safety: after `use_host_identity` any thread may call it, each node for itself alone.
+class bucket_keys {
+ public:
+  /// Fills its argument with secret random bytes, on any thread.
+  using entropy_source = std::function<void(std::span<std::byte>)>;
+
+  /// Draws an identity that all nodes share, which is right where one process holds them all.
+  bucket_keys(std::size_t nodes, entropy_source entropy);
+
+  /// From now on the nodes sign as this host, and expect the peer ids of the swarm file.
+  /// Must be called before any node starts.
+  void use_host_identity(std::shared_ptr<const messages::identity> host);
+  [[nodiscard]] bool on_host() const { return on_host_; }
+  [[nodiscard]] const messages::identity& identity() const { return *identity_; }
+
+  [[nodiscard]] messages::key_material fresh_entropy() const;
+  /// The last round in which `node` began a sum. It outlives a restart of the node's actor.
+  [[nodiscard]] messages::round_number& last_round(messages::node_id node) {
+    return last_rounds_[node.value];
+  }
+
+ private:
+  entropy_source entropy_;
+  std::shared_ptr<const messages::identity> identity_;
+  bool on_host_ = false;
+  std::vector<messages::round_number> last_rounds_;
+};
+
+}  // namespace starling::actors

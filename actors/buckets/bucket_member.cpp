@@ -1,0 +1,48 @@
+#include "actors/buckets/bucket_member.hpp"
+
+#include <utility>
+
+#include "actors/buckets/bucket_keys.hpp"
+#include "actors/buckets/bucket_layout.hpp"
+#include "actors/buckets/bucket_session.hpp"
+
+namespace starling::actors {
+
+bucket_member::bucket_member(messages::node_id id, std::shared_ptr<const plan> shared)
+    : id_(id), plan_(std::move(shared)) {}
+
+bool bucket_member::begin(const local_update& update) {
+  sum_.reset();
+  const auto& layout = *plan_->buckets;
+  if (!layout.contains(id_)) return false;
+  const auto words = update_words(*plan_, id_, update);
+  if (words.empty()) return false;
+  auto& keys = *plan_->secure_keys;
+  auto begun = aggregation::secure_member::begin(
+      bucket_session(*plan_, layout.bucket_of(id_), update.round, update.base),
+      layout.position_of(id_), keys.identity().signing(), keys.fresh_entropy(),
+      keys.last_round(id_));
+  if (!begun) return false;
+  keys.last_round(id_) = update.round;
+  sum_.emplace(*std::move(begun));
+  static_cast<void>(sum_->contribute(words));  // nothing is due before the shares have arrived
+  return true;
+}
+
+std::optional<messages::bucket_packet> bucket_member::answer(const messages::bucket_packet& asked) {
+  if (!sum_ || asked.round != sum_->session().round) return std::nullopt;
+  if (asked.step >= sum_->sent().size() && !asked.control.empty()) {
+    const auto taken = sum_->receive(to_secure_packet(asked));
+    if (!taken) count_rejection(*plan_, taken.error());
+  }
+  if (asked.step >= sum_->sent().size()) return std::nullopt;
+  const auto& sent = sum_->sent()[asked.step];
+  return to_bucket_packet(asked.round, sent.step, sent.packet);
+}
+
+void bucket_member::rewind() {
+  sum_.reset();
+  plan_->secure_keys->last_round(id_) = {};
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,41 @@
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "actors/buckets/bucket_words.hpp"
+#include "actors/plan/plan.hpp"
+#include "aggregation/secure/secure_member.hpp"
+#include "messages/vocabulary/bucket_messages.hpp"
+
+namespace starling::actors {
+
+/// A node's side of its bucket's secure sums, one round at a time.
+///
+/// Each update enters one sum at most, and a repeated request gets the same bytes again.
+class bucket_member {
+ public:
+  bucket_member(messages::node_id id, std::shared_ptr<const plan> shared);
+
+  /// Draws fresh keys for `update`. False: the node sits this round out, because it has already
+  /// begun a sum in it, or the update has the wrong shape.
+  bool begin(const local_update& update);
+  /// Answers a combiner's packet or request; none if it is of another round, or is rejected.
+  [[nodiscard]] std::optional<messages::bucket_packet> answer(const messages::bucket_packet& asked);
+  /// Erases the keys of the current sum.
+  void end() { sum_.reset(); }
+  /// Allows earlier rounds again, after the root has restarted from a checkpoint.
+  void rewind();
+
+ private:
+  messages::node_id id_;
+  std::shared_ptr<const plan> plan_;
+  std::optional<aggregation::secure_member> sum_;
+};
+
+/// Returns the request for a member's first packet of `round`.
+[[nodiscard]] inline messages::bucket_packet keys_request(messages::round_number round) {
+  return {round, 0, {}, {}};
+}
+
+}  // namespace starling::actors

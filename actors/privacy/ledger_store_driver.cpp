@@ -1,0 +1,60 @@
+#include "actors/privacy/ledger_store_driver.hpp"
+
+#include <variant>
+
+#include "actors/ledger/ledger_file_driver.hpp"
+#include "optimizers/datasets/catalogue/load.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+class file_ledger_store final : public ledger_store {
+ public:
+  explicit file_ledger_store(const std::filesystem::path& path) : file_(path) {}
+
+  [[nodiscard]] outcome read() const override { return file_.read(); }
+  outcome charge(const optimizers::ledger_charge& charge) override { return file_.charge(charge); }
+  [[nodiscard]] std::string location() const override { return file_.path().string(); }
+
+ private:
+  ledger_file file_;
+};
+
+/// The last part of the data's path; "data" where the program or a client brings them.
+std::string data_file_name(const swarm_options& options, std::filesystem::path path) {
+  if (const auto* arrays = std::get_if<dataset::npy>(&options.data); arrays && path.empty()) {
+    path = arrays->inputs;
+  }
+  if (const auto* named = optimizers::path_of(options.data); named && path.empty()) path = *named;
+  if (!path.has_filename()) path = path.parent_path();
+  return path.has_filename() ? path.filename().string() : "data";
+}
+
+}  // namespace
+
+ledger_store::outcome memory_ledger::charge(const optimizers::ledger_charge& charge) {
+  auto charged = guard_.charge(ledger_, charge);
+  if (charged) ledger_ = *charged;
+  return charged;
+}
+
+std::shared_ptr<ledger_store> open_ledger_store(const std::filesystem::path& path) {
+  if (path.empty()) return std::make_shared<memory_ledger>();
+  return std::make_shared<file_ledger_store>(path);
+}
+
+std::filesystem::path ledger_path(const swarm_options& options,
+                                  const std::filesystem::path& host_key,
+                                  const std::filesystem::path& host_data) {
+  const auto& privacy = options.privacy;
+  if (!privacy.ledger.empty() || privacy.danger_seeded_noise) return privacy.ledger;
+  if (!host_key.empty()) {
+    auto path = host_key;
+    return path.replace_extension('.' + data_file_name(options, host_data) + ".ledger");
+  }
+  if (options.checkpoint.every == 0 || options.checkpoint.path.empty()) return {};
+  return options.checkpoint.path.string() + ".ledger";
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,51 @@
+#pragma once
+
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "actors/plan/swarm_options.hpp"
+#include "messages/types/result.hpp"
+#include "optimizers/privacy/ledger/privacy_ledger.hpp"
+
+namespace starling::actors {
+
+/// Where a run records the privacy that it spends. One run uses it at a time.
+class ledger_store {
+ public:
+  using outcome = messages::result<optimizers::privacy_ledger, optimizers::ledger_error>;
+
+  virtual ~ledger_store() = default;
+  [[nodiscard]] virtual outcome read() const = 0;
+  /// Returns the ledger once the charge is as durable as the store can make it.
+  virtual outcome charge(const optimizers::ledger_charge& charge) = 0;
+  /// The file, for messages; empty: there is none.
+  [[nodiscard]] virtual std::string location() const = 0;
+};
+
+/// A ledger that lasts as long as the object. Runs that share it share one budget.
+class memory_ledger final : public ledger_store {
+ public:
+  explicit memory_ledger(optimizers::privacy_ledger start = {}) : ledger_(std::move(start)) {}
+
+  [[nodiscard]] outcome read() const override { return ledger_; }
+  outcome charge(const optimizers::ledger_charge& charge) override;
+  [[nodiscard]] std::string location() const override { return {}; }
+
+ private:
+  optimizers::privacy_ledger ledger_;
+  optimizers::ledger_guard guard_;
+};
+
+/// Returns the ledger in this file, or a new one in memory if the path is empty.
+[[nodiscard]] std::shared_ptr<ledger_store> open_ledger_store(const std::filesystem::path& path);
+
+/// Returns `privacy.ledger` or, where that is empty, the default: for a host a file beside its key,
+/// named after its data; for one process a file beside the checkpoint, if there is one. Seeded
+/// noise has no default. `host_key` is empty in one process; `host_data` may be.
+[[nodiscard]] std::filesystem::path ledger_path(const swarm_options& options,
+                                                const std::filesystem::path& host_key,
+                                                const std::filesystem::path& host_data);
+
+}  // namespace starling::actors

@@ -1,0 +1,52 @@
+#include "actors/privacy/noise_plan.hpp"
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <variant>
+
+#include "actors/plan/plug_ins.hpp"
+#include "optimizers/gradient/update_rule.hpp"
+#include "optimizers/privacy/accounting/calibration.hpp"
+#include "optimizers/privacy/training/private_learner.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+/// The standard deviation of a row count, in rows. All planned counts together then raise the
+/// noise of training by less than one per cent.
+double row_count_deviation(double epsilon) {
+  return std::clamp(60 / epsilon, 10.0, 100'000.0);
+}
+
+}  // namespace
+
+noise_plan plan_noise(const swarm_options& options) {
+  const auto& privacy = options.privacy;
+  noise_plan planned{.round = {privacy.noise_multiplier, 1, 1}, .row_count = {}};
+  const auto how = optimizers::local_optimizer(options.strategy);
+  if (privacy.protects_rows() && how) {
+    planned.round.sample_rate = privacy.sample_rate;
+    planned.round.steps =
+        optimizers::private_steps_per_round(optimizers::work_of(*how), privacy.sample_rate);
+    if (privacy.rows == 0) planned.row_count = {row_count_deviation(privacy.epsilon), 1, 1};
+  }
+  if (planned.round.steps >
+      optimizers::privacy_steps_max / std::max<std::uint64_t>(options.rounds.max, 1)) {
+    throw invalid_swarm("rounds.max", "a private run takes at most " +
+                                          std::to_string(optimizers::privacy_steps_max) + " steps");
+  }
+  if (privacy.noise_multiplier > 0) return planned;
+  std::array counts{planned.row_count};
+  counts[0].steps *= planned_row_counts;
+  const auto noise = optimizers::noise_for_budget(
+      {privacy.epsilon, privacy.delta},
+      {planned.round.sample_rate, planned.round.steps * options.rounds.max},
+      optimizers::merge_steps(counts));
+  if (!noise) throw invalid_swarm("privacy.epsilon", noise.error());
+  planned.round.noise = *noise;
+  return planned;
+}
+
+}  // namespace starling::actors

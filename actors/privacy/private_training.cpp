@@ -1,0 +1,138 @@
+#include "actors/privacy/private_training.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "actors/buckets/bucket_layout.hpp"
+#include "actors/privacy/member_noise.hpp"
+#include "actors/privacy/privacy_account_driver.hpp"
+#include "optimizers/federated/wrapping_strategy.hpp"
+#include "optimizers/privacy/training/private_learner.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+/// A learner that answers with the unchanged model once its budget is spent. That uses no data,
+/// and lets the round close, after which the monitor ends the run.
+class budgeted_learner final : public optimizers::wrapping_strategy<> {
+ public:
+  /// `charge` is asked before each round; empty: the inner learner withholds what is not covered.
+  budgeted_learner(std::unique_ptr<optimizers::strategy> inner, std::function<bool()> charge)
+      : wrapping_strategy(std::move(inner)), charge_(std::move(charge)) {}
+
+  optimizers::proposal propose(messages::round_number round) override {
+    if (charge_ && !charge_()) return unchanged();
+    auto proposed = inner_->propose(round);
+    if (!charge_) return proposed.withheld ? unchanged() : proposed;
+    proposed.samples = {1};
+    proposed.score = 0;
+    return proposed;
+  }
+
+ private:
+  [[nodiscard]] optimizers::proposal unchanged() const { return {parameters(), parameters(), {1}}; }
+
+  std::function<bool()> charge_;
+};
+
+/// A bound on the noisy counts, for checks that must not fail once the run has begun.
+std::uint64_t largest_row_count(const prepared& out) {
+  const double margin = 10 * out.run.privacy->planned().row_count.noise;
+  return std::ranges::max(out.shares) + static_cast<std::uint64_t>(margin);
+}
+
+void require_accepted(const std::optional<optimizers::private_rejection>& rejection) {
+  if (rejection) throw invalid_swarm(rejection->key, rejection->reason);
+}
+
+}  // namespace
+
+void open_privacy_account(plan& run, const plug_ins& own) {
+  run.privacy = std::make_shared<privacy_account>(
+      run.options, own.ledger ? own.ledger : open_ledger_store(run.options.privacy.ledger),
+      own.resumed ? own.resumed->round.value : 0);
+}
+
+learner_factory with_row_privacy(prepared& out, const optimizers::model& learned,
+                                 const strategy::gradient& how, learner_factory learner) {
+  auto& run = out.run;
+  const auto& options = run.options.privacy;
+  const optimizers::private_options common{
+      .clip = options.clip,
+      .noise_multiplier = run.privacy->planned().round.noise,
+      .sample_rate = options.sample_rate,
+      .samples = {options.rows > 0 ? options.rows : largest_row_count(out)},
+      .variance_share = noise_variance_share(run.options)};
+  require_accepted(optimizers::check_private_training(learned, how, common));
+  const bool shared = options.shared_noise;
+  if (shared) {
+    require_accepted(optimizers::check_shared_noise(run.options.strategy));
+    run.shared_noise_unit = [how, common](messages::round_number round) {
+      return optimizers::shared_noise_unit(how, common, round);
+    };
+  }
+  return [account = run.privacy, common, how, shared, learner = std::move(learner)](
+             optimizers::learning_task task,
+             const optimizers::learner_options& o) -> std::unique_ptr<optimizers::strategy> {
+    auto own = common;
+    own.samples = {account->public_rows(o.node, task.examples.size())};
+    const auto key = account->key_for(o.node);
+    std::ranges::copy(key.bytes(), own.key.begin());
+    own.charge = [account, node = o.node](std::size_t steps) {
+      return account->charge(node, steps);
+    };
+    auto made = optimizers::make_private_learner(learner, how, std::move(task), o, std::move(own));
+    // An update without its share of the noise would weaken its bucket's, so it stays withheld.
+    if (shared) return made;
+    return std::make_unique<budgeted_learner>(std::move(made), nullptr);
+  };
+}
+
+void add_member_privacy(plan& run) {
+  const auto& o = run.options;
+  if (run.initial.empty()) {
+    throw invalid_swarm("privacy.unit",
+                        "member-level privacy clips changes of a common first model, and these "
+                        "nodes have none: give them initial parameters");
+  }
+  const auto account = run.privacy;
+  const messages::node_id root{static_cast<std::uint32_t>(run.graph->members() - 1)};
+  const auto contributors = static_cast<double>(o.nodes - run.roster().observers());
+  const member_noise::options how{
+      .noise_multiplier = account->planned().round.noise,
+      .clip = o.privacy.clip,
+      .quantile = o.privacy.clip_quantile,
+      .members = std::max(1.0, contributors * o.rounds.sample),
+      .begin_step = [account, root](std::uint64_t round) -> std::optional<messages::stream_key> {
+        if (!account->charge(root, 1)) return std::nullopt;
+        return account->key_for(root, round);
+      }};
+  run.live.rules = std::make_shared<rule_schedule>(
+      rule_in_force{"private mean", [how] { return std::make_unique<member_noise>(how); },
+                    [](std::size_t) { return std::size_t{0}; }});
+  run.live.terms.fixed_by = "privacy.unit";
+  run.strategies = [account, make = std::move(run.strategies)](messages::node_id node) {
+    return std::make_unique<budgeted_learner>(make(node),
+                                              [account, node] { return account->charge(node, 1); });
+  };
+}
+
+void complete_private_result(privacy_account& account, run_result& result) {
+  result.privacy = account.summary();
+  const auto refusal = account.refusal();
+  if (refusal && refusal->cause != optimizers::ledger_error::kind::over_budget) {
+    result.stopped_by = stop_reason::node_failed;
+    result.detail = "the privacy ledger cannot be written: " + refusal->message;
+    return;
+  }
+  const bool at_last_round = account.ends_early() && result.stopped_by == stop_reason::rounds_done;
+  if (!at_last_round && (!refusal || result.stopped_by == stop_reason::interrupted)) return;
+  result.stopped_by = stop_reason::privacy_budget;
+  result.detail = "another round would exceed the privacy budget";
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,96 @@
+#include "actors/simulator/fault_schedule.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include "actors/simulator/drawn_swarms.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+using std::chrono::milliseconds;
+
+/// Below `limit`; short times are as likely as long ones in each power of two.
+milliseconds draw_span(messages::random_source& random, std::uint64_t limit_ms) {
+  return milliseconds(1 + random.below(std::max<std::uint64_t>(1, limit_ms >> random.below(7))));
+}
+
+void add_link_faults(swarm_options& o, messages::random_source& random) {
+  const auto links = draw_links(random);
+  if (random.below(2) == 0) {
+    o.emulate.latency = links.latency;
+    o.emulate.jitter = links.jitter;
+  }
+  if (random.below(2) == 0) {
+    o.emulate.loss = std::max(o.emulate.loss, links.loss);
+    o.emulate.duplicate = links.duplicate;
+    o.emulate.reorder = links.reorder;
+  }
+  if (random.below(5) != 0) return;
+  link::partition cut{.start = draw_span(random, 1000) - milliseconds(1), .groups = {{}, {}}};
+  cut.end = cut.start + draw_span(random, 4000);
+  // In a tree, member `nodes` is the first aggregator.
+  const bool tree = std::holds_alternative<starling::topology::star>(o.topology) ||
+                    std::holds_alternative<starling::topology::hierarchical>(o.topology);
+  for (std::uint32_t i = 0; i < o.nodes + (tree ? 1 : 0); ++i) {
+    cut.groups[i < 2 ? i : random.below(2)].push_back({i});
+  }
+  o.emulate.partitions.push_back(std::move(cut));
+}
+
+void add_node_faults(swarm_options& o, messages::random_source& random) {
+  const auto drawn = draw_faults(random, o.nodes, o.rounds.max);
+  auto& faults = o.faults;
+  // Hosts run on a real clock, on which work always takes time.
+  if (!o.hosts.list.empty() || random.below(4) != 0) faults.work = drawn.work + milliseconds(1);
+  if (random.below(4) == 0) faults.slow = drawn.slow;
+  if (random.below(8) == 0) faults.absent = drawn.absent;
+  if (random.below(4) == 0) {
+    faults.absences.insert(faults.absences.end(), drawn.absences.begin(), drawn.absences.end());
+  }
+  if (random.below(3) == 0) {
+    faults.crashes.insert(faults.crashes.end(), drawn.crashes.begin(), drawn.crashes.end());
+  }
+  if (random.below(8) == 0) o.heartbeat.interval = milliseconds(100);
+}
+
+void add_message_crashes(scenario& drawn, messages::random_source& random) {
+  for (auto n = 1 + random.below(3); n > 0; --n) {
+    const auto node = static_cast<std::uint32_t>(random.below(drawn.options.nodes));
+    drawn.message_crashes.push_back(
+        {{node}, 1 + random.below(std::uint64_t{4} << random.below(5))});
+  }
+}
+
+void add_host_faults(scenario& drawn, messages::random_source& random) {
+  constexpr auto kinds = static_cast<std::uint64_t>(host_fault::kind::partition) + 1;
+  if (random.below(2) == 0) drawn.replay_rate = 0.25;
+  for (auto n = random.below(4); n > 0; --n) {
+    drawn.host_faults.push_back({static_cast<host_fault::kind>(random.below(kinds)),
+                                 random.below(drawn.options.hosts.list.size()),
+                                 draw_span(random, 2000), draw_span(random, 16'000)});
+  }
+}
+
+}  // namespace
+
+void draw_fault_schedule(scenario& drawn, messages::random_source& random) {
+  auto& o = drawn.options;
+  add_link_faults(o, random);
+  add_node_faults(o, random);
+  if (drawn.on_hosts()) add_host_faults(drawn, random);
+  // A checkpoint does not hold how many messages a node has received, so in one process a run with
+  // crashes on messages cannot be resumed exactly.
+  const bool resumes =
+      drawn.on_hosts()
+          ? std::ranges::count(drawn.host_faults, host_fault::kind::resume, &host_fault::what) > 0
+          : random.below(3) == 0;
+  if (resumes) {
+    o.checkpoint.every = 1 + random.below(3);
+    o.checkpoint.path = "simulated.checkpoint";  // the simulator keeps checkpoints in memory
+  }
+  if ((drawn.on_hosts() || !resumes) && random.below(3) == 0) add_message_crashes(drawn, random);
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,14 @@
+#pragma once
+
+#include "actors/simulator/scenario.hpp"
+#include "messages/types/random.hpp"
+
+namespace starling::actors {
+
+/// Adds faults to a scenario that has its swarm. Each kind is left out of most scenarios: with all
+/// of them at once, few runs would get past their first rounds.
+///
+/// No node crashes more often than `supervision.restarts_max` allows.
+void draw_fault_schedule(scenario& drawn, messages::random_source& random);
+
+}  // namespace starling::actors

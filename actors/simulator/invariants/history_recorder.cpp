@@ -1,0 +1,132 @@
+#include "actors/simulator/invariants/history_recorder.hpp"
+
+#include <algorithm>
+#include <span>
+#include <stdexcept>
+#include <string_view>
+#include <utility>
+
+#include "messages/types/content_hash.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+/// How the text of an injected crash ends, here and for `faults.crashes`.
+constexpr std::string_view injected_crash_note = "as its faults ask";
+
+bool is_heartbeat(const messages::letter& message) {
+  return std::holds_alternative<messages::heartbeat>(message.what);
+}
+
+void add_to_trace(messages::content_hash& hash, const messages::letter& message) {
+  hash.add(message.from.value);
+  hash.add(message.to.value);
+  hash.add(message.what.index());
+}
+
+class watched_strategy final : public optimizers::strategy {
+ public:
+  watched_strategy(std::unique_ptr<optimizers::strategy> inner, messages::node_id id,
+                   run_history& history)
+      : inner_(std::move(inner)), id_(id), history_(&history) {}
+
+  optimizers::proposal propose(messages::round_number round) override {
+    auto proposed = inner_->propose(round);
+    history_->plain_updates.push_back({id_, round, proposed.parameters});
+    return proposed;
+  }
+  void adopt(const messages::combination& heard, messages::round_number round) override {
+    inner_->adopt(heard, round);
+  }
+  void work_ahead() override { inner_->work_ahead(); }
+  [[nodiscard]] optimizers::evaluation evaluate() const override { return inner_->evaluate(); }
+  [[nodiscard]] messages::tensor parameters() const override { return inner_->parameters(); }
+  [[nodiscard]] messages::sample_count worked() const override { return inner_->worked(); }
+  [[nodiscard]] std::size_t positions(std::span<double> points) const override {
+    return inner_->positions(points);
+  }
+  bool exchange(optimizers::state& s) override { return inner_->exchange(s); }
+
+ private:
+  std::unique_ptr<optimizers::strategy> inner_;
+  messages::node_id id_;
+  run_history* history_;
+};
+
+/// Whether the root's model shows the secure sums, with nothing applied but their mean.
+bool model_is_mean_of_sums(const plan& run) {
+  const auto& o = run.options;
+  const auto& how = o.aggregation;
+  const bool mean = std::holds_alternative<rule::mean>(how.rule) && how.before.empty() &&
+                    how.changes.empty() && how.weights.samples && !how.keeps_reputations();
+  return run.buckets && run.graph->aggregators() == 1 && mean && !run.server && !run.validation &&
+         !run.has_variate && !run.downlink && o.adversaries.count == 0 &&
+         !o.secure_aggregation.range && !o.privacy.protects_members();
+}
+
+}  // namespace
+
+void history_recorder::watch_strategies(plan& run) {
+  if (!model_is_mean_of_sums(run)) return;
+  run.strategies = [this, make = std::move(run.strategies)](messages::node_id id) {
+    return std::make_unique<watched_strategy>(make(id), id, history_);
+  };
+}
+
+history_recorder::history_recorder(const plan& run, std::vector<message_crash> crashes)
+    : history_{run.options, run.graph, run.buckets},
+      crashes_(std::move(crashes)),
+      received_(run.graph->members()) {}
+
+void history_recorder::on_receive(const messages::letter& message) {
+  if (is_heartbeat(message)) return;
+  const auto count = ++received_[message.to.value];
+  const auto due = [&](const message_crash& c) {
+    return c.node == message.to && c.message == count;
+  };
+  if (std::ranges::any_of(crashes_, due)) {
+    throw std::runtime_error("the node crashes, " + std::string(injected_crash_note));
+  }
+  record(run_history::received{message});
+}
+
+void history_recorder::on_step(messages::node_id /*member*/, const effects& done,
+                               messages::duration since_start) {
+  now_ = since_start;
+  if (++steps_ > steps_max || history_.events.size() > events_max) exhausted_ = true;
+  for (const auto& report : done.reports) record(report);
+  for (const auto& outgoing : done.letters) {
+    if (!is_heartbeat(outgoing.what)) record(run_history::sent{outgoing.what});
+  }
+}
+
+void history_recorder::on_crash(messages::node_id member, const std::exception& problem) {
+  record(run_history::restarted{member});
+  if (std::string_view(problem.what()).ends_with(injected_crash_note)) return;
+  history_.exceptions.push_back("member " + std::to_string(member.value) + ": " + problem.what());
+}
+
+std::string trace_of(const run_history& history) {
+  messages::content_hash hash;
+  for (const auto& event : history.events) {
+    if (std::holds_alternative<run_history::envelope>(event.what)) continue;
+    hash.add(static_cast<std::uint64_t>(event.at.count()));
+    hash.add(event.what.index());
+    if (const auto* in = std::get_if<run_history::received>(&event.what)) {
+      add_to_trace(hash, in->message);
+    } else if (const auto* out = std::get_if<run_history::sent>(&event.what)) {
+      add_to_trace(hash, out->message);
+      const auto* update = std::get_if<messages::model_update>(&out->message.what);
+      if (update != nullptr) hash.add(update->parameters.bytes());
+    } else if (const auto* report = std::get_if<member_report>(&event.what)) {
+      hash.add(report->member.value);
+      hash.add(report->round.value);
+      hash.add(report->accepted);
+    }
+  }
+  for (const auto& result : history.results) hash.add(result.model.bytes());
+  return hash.hex();
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,197 @@
+#include "actors/simulator/invariants/privacy_invariants.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "actors/buckets/bucket_layout.hpp"
+#include "actors/buckets/bucket_session.hpp"
+#include "aggregation/secure/secure_messages.hpp"
+
+namespace starling::actors {
+
+using messages::node_id;
+using messages::round_number;
+
+namespace {
+
+/// Fixed point and float32 each round to about 1e-7 of a parameter of size 1; a missing or repeated
+/// update changes the mean by 1e-3 or more.
+constexpr double secure_mean_tolerance = 1e-5;
+
+class unmasking_checker {
+ public:
+  unmasking_checker(const run_history& history, invariant_checks& checks)
+      : history_(&history), layout_(history.buckets.get()), checks_(&checks) {}
+
+  void step(const run_history::event& event) {
+    if (const auto* in = std::get_if<run_history::received>(&event.what)) {
+      inspect(in->message, [&](round_number round, const aggregation::secure_body& body) {
+        note_confirmations(confirmed_[{in->message.to, round}], body);
+      });
+    } else if (const auto* out = std::get_if<run_history::sent>(&event.what)) {
+      inspect(out->message, [&](round_number round, const aggregation::secure_body& body) {
+        const node_id sender = out->message.from;
+        const auto* shares = std::get_if<aggregation::revealed_shares>(&body);
+        if (shares != nullptr && history_->is_honest(sender)) check_reveal(sender, round, *shares);
+      });
+    } else if (std::holds_alternative<run_history::restarted>(event.what)) {
+      rounds_may_repeat_ = !history_->options.hosts.list.empty();
+    } else if (const auto* report = std::get_if<member_report>(&event.what)) {
+      if (!history_->plain_updates.empty() && !rounds_may_repeat_) check_mean(*report);
+    }
+  }
+
+ private:
+  using member_set = std::set<aggregation::member_index>;
+  struct reveal {
+    node_id sender;
+    aggregation::revealed_shares lists;
+  };
+
+  template <class Use>
+  static void inspect(const messages::letter& message, const Use& use) {
+    const auto* packet = std::get_if<messages::bucket_packet>(&message.what);
+    if (packet == nullptr) return;
+    if (const auto body = aggregation::inspect_packet(to_secure_packet(*packet))) {
+      use(packet->round, *body);
+    }
+  }
+
+  static void note_confirmations(member_set& signers, const aggregation::secure_body& body) {
+    if (const auto* one = std::get_if<aggregation::confirmation>(&body))
+      signers.insert(one->member);
+    const auto* list = std::get_if<aggregation::confirmation_list>(&body);
+    if (list == nullptr) return;
+    for (const auto& one : list->confirmations) signers.insert(one.member);
+  }
+
+  static bool survives(const aggregation::revealed_shares& in, aggregation::member_index member) {
+    return std::ranges::count(in.survivors, member) > 0;
+  }
+
+  void check_reveal(node_id sender, round_number round, const aggregation::revealed_shares& now) {
+    const auto revealing = [&] {
+      return "node " + std::to_string(sender.value) + " revealed shares in round " +
+             std::to_string(round.value);
+    };
+    const auto bucket = layout_->bucket_of(sender);
+    const auto threshold = layout_->terms(bucket).threshold;
+    auto signers = confirmed_[{sender, round}];
+    signers.insert(layout_->position_of(sender));
+    checks_->check(invariant::threshold_to_unmask,
+                   signers.size() >= threshold && now.survivors.size() >= threshold, [&] {
+                     return revealing() + " with " + std::to_string(signers.size()) +
+                            " signatures for " + std::to_string(now.survivors.size()) +
+                            " survivors";
+                   });
+    auto& earlier = reveals_[{round, bucket}];
+    bool both = false;
+    bool other_list = false;
+    for (const auto& one : earlier) {
+      const auto& before = one.lists;
+      const auto in_both = [&](const aggregation::signed_keys& keys) {
+        return std::ranges::count(now.masked_against, keys) > 0;
+      };
+      if (rounds_may_repeat_ && std::ranges::none_of(before.masked_against, in_both)) continue;
+      other_list |=
+          before.survivors != now.survivors || before.masked_against != now.masked_against;
+      both |= one.sender == sender && reveals_both(before, now);
+    }
+    checks_->check(invariant::never_both_shares, !both,
+                   [&] { return revealing() + " of both the seed and the key of one member"; });
+    if (!earlier.empty()) {
+      checks_->check(invariant::one_survivor_list, !other_list,
+                     [&] { return revealing() + " for a second list of survivors"; });
+    }
+    earlier.push_back({sender, now});
+  }
+
+  static bool reveals_both(const aggregation::revealed_shares& a,
+                           const aggregation::revealed_shares& b) {
+    return std::ranges::any_of(a.masked_against, [&](const aggregation::signed_keys& keys) {
+      const auto member = keys.member;
+      return std::ranges::count(b.masked_against, member, &aggregation::signed_keys::member) > 0 &&
+             survives(a, member) != survives(b, member);
+    });
+  }
+
+  /// A round is left out if it closed without one of the buckets that had begun to unmask.
+  void check_mean(const member_report& report) {
+    if (report.member.value < history_->graph->nodes() || report.model.empty()) return;
+    std::vector<node_id> survivors;
+    for (std::uint32_t bucket = 0; bucket < layout_->count(); ++bucket) {
+      const auto& revealed = reveals_[{report.round, bucket}];
+      if (revealed.empty()) continue;
+      for (const auto index : revealed.front().lists.survivors) {
+        survivors.push_back(layout_->members(bucket)[index]);
+      }
+    }
+    if (report.accepted == 0 || report.accepted != survivors.size()) return;
+    const auto model = report.model.values();
+    std::vector<double> mean(model.size());
+    for (const node_id node : survivors) {
+      const auto& all = history_->plain_updates;
+      const auto update = std::ranges::find_if(
+          all, [&](const auto& one) { return one.node == node && one.round == report.round; });
+      if (update == all.end() || update->parameters.size() != model.size()) return;
+      for (std::size_t i = 0; i < mean.size(); ++i) {
+        mean[i] += static_cast<double>(update->parameters.values()[i]) /
+                   static_cast<double>(survivors.size());
+      }
+    }
+    const auto close = [](double expected, float found) {
+      return std::abs(expected - static_cast<double>(found)) <=
+             secure_mean_tolerance * std::max(1.0, std::abs(expected));
+    };
+    checks_->check(invariant::sum_is_exact, std::ranges::equal(mean, model, close), [&] {
+      return "the model of round " + std::to_string(report.round.value) +
+             " is not the mean of its survivors' updates";
+    });
+  }
+
+  const run_history* history_;
+  const bucket_layout* layout_;
+  invariant_checks* checks_;
+  std::map<std::pair<node_id, round_number>, member_set> confirmed_;               ///< By receiver.
+  std::map<std::pair<round_number, std::uint32_t>, std::vector<reveal>> reveals_;  ///< By bucket.
+  /// A host that restarts may sum an earlier round again. Two reveals then belong to one sum only
+  /// if they have keys in common.
+  bool rounds_may_repeat_ = false;
+};
+
+}  // namespace
+
+void check_unmasking(const run_history& history, invariant_checks& checks) {
+  if (!history.buckets) return;
+  unmasking_checker checker(history, checks);
+  for (const auto& event : history.events) checker.step(event);
+}
+
+void check_epsilon(const run_history& history, invariant_checks& checks) {
+  if (!history.options.privacy.enabled()) return;
+  const double budget = history.options.privacy.epsilon;
+  const auto check_budget = [&](double epsilon, std::uint64_t round) {
+    checks.check(invariant::epsilon_within_budget, epsilon <= budget, [&] {
+      return "epsilon is " + std::to_string(epsilon) + " after round " + std::to_string(round) +
+             ", and the budget " + std::to_string(budget);
+    });
+  };
+  std::map<std::size_t, double> spent;  // by host
+  for (const auto& closed : history.rounds) {
+    const auto& report = closed.report;
+    check_budget(report.epsilon, report.round);
+    const double before = std::exchange(spent[closed.host], report.epsilon);
+    checks.check(invariant::epsilon_never_falls, report.epsilon >= before, [&] {
+      return "epsilon fell from " + std::to_string(before) + " to " +
+             std::to_string(report.epsilon) + " in round " + std::to_string(report.round);
+    });
+  }
+  for (const auto& result : history.results) {
+    if (result.privacy) check_budget(result.privacy->epsilon, result.rounds);
+  }
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,15 @@
+#pragma once
+
+#include "actors/simulator/invariants/invariant.hpp"
+#include "actors/simulator/invariants/run_history.hpp"
+
+namespace starling::actors {
+
+/// Reads the shares that honest members reveal: NeverBothShares, OneSurvivorList and
+/// ThresholdToUnmask. With `plain_updates` also SumIsExact, up to the rounding to fixed point.
+void check_unmasking(const run_history& history, invariant_checks& checks);
+
+/// EpsilonNeverFalls and EpsilonWithinBudget, for each host across its restarts.
+void check_epsilon(const run_history& history, invariant_checks& checks);
+
+}  // namespace starling::actors

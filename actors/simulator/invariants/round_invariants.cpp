@@ -1,0 +1,191 @@
+#include "actors/simulator/invariants/round_invariants.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "actors/host/muster.hpp"
+#include "actors/plan/round_roster.hpp"
+
+namespace starling::actors {
+
+using messages::node_id;
+using messages::round_number;
+
+namespace {
+
+class round_checker {
+ public:
+  round_checker(const run_history& history, invariant_checks& checks)
+      : history_(&history), rounds_(&history.options.rounds), checks_(&checks) {}
+
+  void step(const run_history::event& event) {
+    if (const auto* in = std::get_if<run_history::received>(&event.what)) {
+      receive(in->message);
+    } else if (const auto* out = std::get_if<run_history::sent>(&event.what)) {
+      send(out->message);
+    } else if (const auto* report = std::get_if<member_report>(&event.what)) {
+      check_report(*report, event.at);
+    } else if (const auto* restart = std::get_if<run_history::restarted>(&event.what)) {
+      members_[restart->member] = {.last_report_at = event.at};
+    } else if (std::holds_alternative<run_history::connection_lost>(event.what)) {
+      all_hosts_present_ = false;
+    }
+  }
+
+ private:
+  /// Of one member, since it last started.
+  struct member_state {
+    round_number closed{};
+    round_number quorum_lost{};
+    round_number requested{};  ///< The last round in which it asked for a missing update.
+    messages::duration last_report_at{};
+    std::map<node_id, std::set<round_number>> received{};  ///< The rounds of each sender's updates.
+    std::map<node_id, std::int64_t> unused{};  ///< Updates of each sender that have not counted.
+    std::map<round_number, messages::tensor> sent{};
+  };
+
+  [[nodiscard]] bool asynchronous() const { return rounds_->mode == round_mode::asynchronous; }
+  [[nodiscard]] bool tree() const { return history_->graph->aggregators() > 0; }
+
+  static std::string closing(const member_report& r) {
+    return "member " + std::to_string(r.member.value) + " closed round " +
+           std::to_string(r.round.value);
+  }
+
+  void receive(const messages::letter& message) {
+    auto& state = members_[message.to];
+    if (const auto round = proposed_round(message.what)) {
+      // An asynchronous peer does not remember which updates it has used, so a copy counts again.
+      const bool is_new = state.received[message.from].insert(*round).second;
+      if (is_new || !tree()) ++state.unused[message.from];
+    }
+    // This is how a root that has restarted takes its children back to an earlier round.
+    if (std::holds_alternative<messages::request_update>(message.what) &&
+        history_->graph->parent(message.to) == message.from) {
+      state.closed = {};
+      state.sent.clear();
+    }
+  }
+
+  void send(const messages::letter& message) {
+    auto& state = members_[message.from];
+    if (const auto* request = std::get_if<messages::request_update>(&message.what)) {
+      state.requested = request->round;
+    } else if (const auto* part = std::get_if<messages::shard_request>(&message.what)) {
+      state.requested = std::max(state.requested, part->round);
+    }
+    const auto* update = std::get_if<messages::model_update>(&message.what);
+    if (update == nullptr || !history_->is_honest(message.from)) return;
+    const auto [first, is_new] = state.sent.emplace(update->round, update->parameters);
+    if (is_new) return;
+    const bool same = std::ranges::equal(first->second.bytes(), update->parameters.bytes());
+    checks_->check(invariant::no_equivocation, same, [&] {
+      return "member " + std::to_string(message.from.value) +
+             " sent two different updates for round " + std::to_string(update->round.value);
+    });
+  }
+
+  void check_report(const member_report& report, messages::duration at) {
+    auto& state = members_[report.member];
+    if (report.what == member_report::kind::quorum_lost) state.quorum_lost = report.round;
+    if (report.what != member_report::kind::closed || !history_->is_honest(report.member)) return;
+    checks_->check(invariant::rounds_increase, report.round > state.closed, [&] {
+      return closing(report) + " after round " + std::to_string(state.closed.value);
+    });
+    // A secure sum has other members than senders, and its quorum counts buckets.
+    if (report.accepted > 0 && !history_->buckets) {
+      const auto expected = expected_senders(report.member, report.round);
+      check_senders(report, expected, state);
+      if (!asynchronous() && all_hosts_present_) check_quorum(report, expected.size(), state, at);
+    }
+    state.closed = report.round;
+    state.last_report_at = at;
+  }
+
+  void check_senders(const member_report& report, const std::vector<node_id>& expected,
+                     member_state& state) {
+    std::set<node_id> seen;
+    for (const auto& counted : report.counted) {
+      const node_id peer = counted.peer;
+      const auto with = [&](const char* what) {
+        return [&report, peer, what] {
+          return closing(report) + " with an update of member " + std::to_string(peer.value) + what;
+        };
+      };
+      checks_->check(invariant::one_update_per_sender, seen.insert(peer).second,
+                     with(" that counted twice"));
+      if (tree() || !asynchronous()) {
+        checks_->check(invariant::only_expected_senders, std::ranges::count(expected, peer) > 0,
+                       with(", which does not send to it in that round"));
+      }
+      if (peer == report.member) continue;
+      const auto& received = state.received[peer];
+      checks_->check(invariant::no_stale_update, has_usable(received, report.round, state),
+                     with(", from which it had received none for that round"));
+      if (!asynchronous()) continue;
+      checks_->check(invariant::one_update_per_sender, --state.unused[peer] >= 0,
+                     with(" that had counted in an earlier round"));
+    }
+    const auto senders = state.received.size() + 1;
+    checks_->check(invariant::one_update_per_sender, report.accepted <= senders,
+                   [&] { return closing(report) + " with more updates than it had senders"; });
+  }
+
+  /// A peer that has asked for a missing update may use a later one of the same sender instead.
+  [[nodiscard]] bool has_usable(const std::set<round_number>& received, round_number round,
+                                const member_state& state) const {
+    if (received.empty()) return false;
+    const auto latest = *received.rbegin();
+    if (rounds_->fedbuff) return true;  // it counts staleness in server steps, which no report has
+    if (asynchronous()) return latest.value + rounds_->staleness_max >= round.value;
+    return received.contains(round) || (!tree() && state.requested >= round && latest > round);
+  }
+
+  /// A peer may do without its quorum once a deadline has passed; an aggregator must report that.
+  void check_quorum(const member_report& report, std::size_t expected, const member_state& state,
+                    messages::duration at) {
+    std::set<node_id> unusable;
+    for (const auto& one : report.refused) {
+      if (one.why == messages::refusal::non_finite || one.why == messages::refusal::wrong_shape) {
+        unusable.insert(one.peer);
+      }
+    }
+    const auto possible = static_cast<double>(expected - std::min(expected, unusable.size()));
+    const bool quorum = static_cast<double>(report.accepted) >= rounds_->quorum * possible - 1e-9;
+    const bool excused =
+        tree() ? state.quorum_lost == report.round : at - state.last_report_at >= rounds_->deadline;
+    checks_->check(invariant::quorum_to_close, quorum || excused, [&] {
+      return closing(report) + " with " + std::to_string(report.accepted) + " of " +
+             std::to_string(expected) + " updates, below its quorum";
+    });
+  }
+
+  [[nodiscard]] std::vector<node_id> expected_senders(node_id member, round_number round) const {
+    const round_roster roster(history_->options);
+    std::vector<node_id> senders;
+    history_->graph->sources(member, round, senders);
+    std::erase_if(senders, [&](node_id sender) {
+      if (sender == history_->graph->parent(member)) return true;
+      if (sender.value >= history_->graph->nodes()) return expected_senders(sender, round).empty();
+      return !asynchronous() && !roster.drawn(sender, round);
+    });
+    if (!tree() && roster.active(member, round)) senders.push_back(member);
+    return senders;
+  }
+
+  const run_history* history_;
+  const round_options* rounds_;
+  invariant_checks* checks_;
+  std::map<node_id, member_state> members_;
+  bool all_hosts_present_ = true;
+};
+
+}  // namespace
+
+void check_rounds(const run_history& history, invariant_checks& checks) {
+  round_checker checker(history, checks);
+  for (const auto& event : history.events) checker.step(event);
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,72 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "actors/plan/swarm_options.hpp"
+#include "actors/reports/member_report.hpp"
+#include "actors/reports/run_result.hpp"
+#include "messages/types/time.hpp"
+#include "messages/vocabulary/round_messages.hpp"
+
+namespace starling::actors {
+
+class bucket_layout;
+
+/// What happened in one run, in order. The invariants are checked against it.
+struct run_history {
+  struct sent {
+    messages::letter message;
+  };
+  struct received {
+    messages::letter message;
+  };
+  /// The member has lost its state, alone or with its host.
+  struct restarted {
+    messages::node_id member;
+  };
+  /// An envelope has reached a host, as the original or as a replayed copy.
+  struct envelope {
+    std::uint64_t number = 0;     ///< Copies have the number of their original.
+    bool same_connection = true;  ///< It was made for the connection on which it arrived.
+    bool accepted = false;
+  };
+  /// From here on, a round may close without the nodes of some host.
+  struct connection_lost {};
+  struct event {
+    std::variant<sent, received, member_report, restarted, envelope, connection_lost> what;
+    messages::duration at{};  ///< Since the start. Exact for reports, a lower bound for the rest.
+  };
+  /// What a node's strategy computed, before any mask.
+  struct plain_update {
+    messages::node_id node;
+    messages::round_number round;
+    messages::tensor parameters;
+  };
+  struct closed_round {
+    std::size_t host = 0;  ///< 0 in one process.
+    round_report report;
+  };
+
+  swarm_options options;
+  std::shared_ptr<const topology> graph;
+  std::shared_ptr<const bucket_layout> buckets{};  ///< Null without secure aggregation.
+  std::vector<event> events{};                     ///< Without heartbeats.
+  std::vector<closed_round> rounds{};
+  /// Only where the model after a round must be the plain mean of the updates in its secure sums.
+  std::vector<plain_update> plain_updates{};
+  std::vector<run_result> results{};      ///< Of each process that reached its end.
+  std::vector<std::string> exceptions{};  ///< Those that no injected fault explains.
+  std::string resume_warning{};  ///< Why Starling does not promise that it resumes exactly.
+  bool ended = true;             ///< False: the run had to be stopped.
+
+  [[nodiscard]] bool is_honest(messages::node_id id) const {
+    return id.value >= options.nodes || id.value + options.adversaries.count < options.nodes;
+  }
+};
+
+}  // namespace starling::actors

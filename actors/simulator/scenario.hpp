@@ -1,0 +1,57 @@
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/plan/swarm_options.hpp"
+#include "actors/simulator/invariants/history_recorder.hpp"
+
+namespace starling::actors {
+
+/// Something that happens to a whole host, and ends after `length`.
+struct host_fault {
+  enum class kind : unsigned char {
+    restart,    ///< It is killed, and starts again without its state.
+    resume,     ///< It is killed, and starts again from its last checkpoint.
+    kill,       ///< It is killed for good.
+    leave,      ///< It is stopped, tells the others, and starts again without its state.
+    suspend,    ///< It stops running, as a laptop does that sleeps.
+    partition,  ///< Nothing passes between it and the others.
+  };
+  kind what = kind::restart;
+  std::size_t host = 0;
+  std::chrono::milliseconds at{};
+  std::chrono::milliseconds length{};
+};
+
+[[nodiscard]] std::string_view to_string(host_fault::kind what);
+
+/// A swarm and its faults: all that one seed stands for.
+struct scenario {
+  std::uint64_t seed = 0;
+  swarm_options options{};  ///< With `hosts.list`, it runs on simulated hosts.
+  std::string topology{};
+  std::vector<std::string> features{};
+  // The faults that no swarm file can express.
+  std::vector<message_crash> message_crashes{};
+  std::vector<host_fault> host_faults{};
+  /// See `simulated_hosts::network_options`. With 0, hosts do without envelopes.
+  double replay_rate = 0;
+  /// How many earlier draws of this seed were rejected, by reason.
+  std::map<std::string, std::uint64_t> redraws{};
+
+  [[nodiscard]] bool on_hosts() const { return !options.hosts.list.empty(); }
+};
+
+/// The kinds of faults that it has, by name.
+[[nodiscard]] std::vector<std::string> faults_of(const scenario& drawn);
+
+/// One sentence for each fault that its swarm file lacks.
+[[nodiscard]] std::vector<std::string> faults_outside_file(const scenario& drawn);
+
+}  // namespace starling::actors

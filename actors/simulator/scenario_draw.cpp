@@ -1,0 +1,176 @@
+#include "actors/simulator/scenario_draw.hpp"
+
+#include <algorithm>
+#include <array>
+#include <stdexcept>
+#include <utility>
+
+#include "actors/compatibility/table.hpp"
+#include "actors/simulator/fault_schedule.hpp"
+#include "actors/simulator/hosts/simulated_envelopes.hpp"
+#include "actors/simulator/swarm_features.hpp"
+#include "actors/swarm/prepare.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+constexpr std::size_t features_per_scenario_max = 4;
+
+/// Besides `swarm_topologies`. The star and the mesh come again, because most features need them.
+const std::vector<swarm_feature> more_topologies{
+    {"torus", "topology.kind=torus; swarm.nodes=9"},
+    {"hypercube", "topology.kind=hypercube; swarm.nodes=8"},
+    {"regular", "topology.kind=regular; topology.degree=4"},
+    {"star", "topology.kind=star"},
+    {"mesh", "topology.kind=mesh"},
+};
+
+/// It needs too many other settings to be drawn by chance.
+constexpr swarm_feature shared_noise_feature{
+    "shared_noise",
+    "privacy.shared_noise=true; privacy.epsilon=1000; privacy.noise_multiplier=1; "
+    "privacy.sample_rate=0.3; privacy.rows=14; privacy.danger_seeded_noise=true",
+    "secure_aggregation.enabled=true; strategy.local_steps=1"};
+
+constexpr auto drawn_attacks = std::to_array<std::string_view>(
+    {"sign_flip", "gaussian", "infinity", "nan", "model_replacement", "free_rider", "drop",
+     "inner_product", "a_little_is_enough", "mimic", "min_max", "colluding_cluster"});
+
+/// Features with a protocol of their own, by the beginning of a setting. Each is added to one
+/// scenario in six, so that a few hundred seeds test its invariants.
+constexpr auto protocol_settings =
+    std::to_array<std::string_view>({"coordination.mode=", "privacy.", "secure_aggregation."});
+
+template <class List>
+const auto& draw_from(const List& list, messages::random_source& random) {
+  return list[random.below(list.size())];
+}
+
+/// What a seed keeps when the rest is drawn again, so that rejections do not make it rare.
+struct scenario_theme {
+  bool on_hosts = false;
+  const swarm_feature* protocol = nullptr;  ///< It is among its features; null: none must be.
+};
+
+scenario_theme draw_theme(std::uint64_t seed) {
+  messages::random_source random(messages::substream(seed, "theme"));
+  scenario_theme theme{.on_hosts = random.below(4) == 0};
+  const auto choice = random.below(2 * protocol_settings.size());
+  if (choice >= protocol_settings.size()) return theme;
+  std::vector<const swarm_feature*> variants;
+  if (protocol_settings[choice] == "privacy.") variants.push_back(&shared_noise_feature);
+  for (const auto& one : swarm_features) {
+    if (one.settings.starts_with(protocol_settings[choice])) variants.push_back(&one);
+  }
+  theme.protocol = draw_from(variants, random);
+  return theme;
+}
+
+/// The topology comes first.
+std::vector<const swarm_feature*> draw_features(const scenario_theme& theme,
+                                                messages::random_source& random) {
+  const auto place = random.below(swarm_topologies.size() + more_topologies.size());
+  std::vector chosen{place < swarm_topologies.size()
+                         ? &swarm_topologies[place]
+                         : &more_topologies[place - swarm_topologies.size()]};
+  if (theme.protocol != nullptr) chosen.push_back(theme.protocol);
+  for (auto n = random.below(features_per_scenario_max + 1); n > 0; --n) {
+    const auto* next = &draw_from(swarm_features, random);
+    if (std::ranges::count(chosen, next) == 0) chosen.push_back(next);
+  }
+  return chosen;
+}
+
+/// Keeps what a feature has set, but for the size of a swarm with secure aggregation. Runs with
+/// public-key cryptography are shorter, because it takes most of their time.
+void draw_parameters(feature_settings& settings, bool on_hosts, messages::random_source& random) {
+  const auto between = [&](std::uint64_t low, std::uint64_t high) {
+    return std::to_string(low + random.below(high - low + 1));
+  };
+  settings.emplace("swarm.seed", between(0, UINT32_MAX));
+  const bool secure = settings.contains("secure_aggregation.enabled");
+  if (secure && random.below(8) != 0) settings.erase("swarm.nodes");
+  settings.emplace("swarm.nodes", secure ? between(4, 8) : between(5, 9));
+  settings.emplace("rounds.max", secure ? between(2, 4) : between(5, on_hosts ? 8 : 12));
+  settings.emplace("rounds.deadline", between(100, 1100) + "ms");
+  settings.emplace("rounds.deadlines_missed_max", between(1, 6));
+  if (random.below(2) == 0) settings.emplace("rounds.quorum", "0." + between(30, 99));
+  if (random.below(8) == 0) settings.emplace("rounds.mode", "semi_synchronous");
+  if (random.below(8) == 0) settings.emplace("rounds.mode", "asynchronous");
+  if (random.below(4) == 0 && settings.emplace("adversaries.count", between(1, 2)).second) {
+    settings.emplace("adversaries.attack", draw_from(drawn_attacks, random));
+  }
+}
+
+/// From two hosts to one for each node. The root of a tree lives on the first.
+void draw_hosts(swarm_options& options, messages::random_source& random) {
+  const auto count = random.below(3) == 0 ? options.nodes : 2 + random.below(3);
+  for (std::size_t i = 0; i < count; ++i) {
+    options.hosts.list.push_back(
+        {.name = std::string(1, static_cast<char>('a' + i)),
+         .address = "127.0.0.1:" + std::to_string(7600 + i),
+         .nodes = (options.nodes + i) / count,
+         .peer = messages::to_hex(simulated_identity(options.seed, i).id().bytes())});
+  }
+}
+
+/// Throws: invalid_swarm, as `starling run --virtual-time` or `starling node` would.
+void check_scenario(const scenario& drawn, const settings_reader& reader) {
+  const plug_ins none;
+  run_context context;
+  context.known = run_context::stage::run;
+  context.virtual_time = !drawn.on_hosts();
+  context.keys_set = [&](std::string_view keys) { return reader.keys_set(drawn.options, keys); };
+  if (drawn.on_hosts()) context.host = drawn.options.hosts.list.front().name;
+  const auto ready = prepare(drawn.options);
+  check_compatibility({ready.run, none, context});
+}
+
+/// Returns why the draw is rejected; empty: `drawn` is complete.
+std::string draw_once(scenario& drawn, const scenario_theme& theme, const settings_reader& reader,
+                      messages::random_source& random) {
+  const auto chosen = draw_features(theme, random);
+  std::vector<std::string_view> lists;
+  for (const auto* one : chosen) lists.insert(lists.end(), {one->settings, one->needs});
+  auto settings = merge_settings(lists);
+  if (!settings) return "conflicting_values";
+  draw_parameters(*settings, theme.on_hosts, random);
+  auto options = reader.read(*settings);
+  if (!options) return "key_of_another_kind";
+  drawn.options = *std::move(options);
+  drawn.topology = chosen.front()->name;
+  for (std::size_t i = 1; i < chosen.size(); ++i) drawn.features.emplace_back(chosen[i]->name);
+  // The features' budgets are ample; a run that uses up its own tests more.
+  if (drawn.options.privacy.enabled()) drawn.options.privacy.epsilon /= 1U << random.below(8);
+  if (theme.on_hosts) draw_hosts(drawn.options, random);
+  draw_fault_schedule(drawn, random);
+  try {
+    check_scenario(drawn, reader);
+  } catch (const incompatible_settings&) {
+    return "compatibility_table";
+  } catch (const invalid_swarm&) {
+    return "other_check";
+  }
+  return {};
+}
+
+}  // namespace
+
+scenario draw_scenario(std::uint64_t seed, const settings_reader& reader) {
+  constexpr std::uint64_t draws_per_theme = 200;
+  constexpr std::uint64_t draws_max = 1000;
+  auto theme = draw_theme(seed);
+  std::map<std::string, std::uint64_t> redraws;
+  for (std::uint64_t draw = 0; draw < draws_max; ++draw) {
+    if (draw == draws_per_theme) theme = {};
+    messages::random_source random(messages::substream(seed, "scenario", draw));
+    scenario drawn{.seed = seed, .redraws = redraws};
+    const auto rejection = draw_once(drawn, theme, reader, random);
+    if (rejection.empty()) return drawn;
+    ++redraws[rejection];
+  }
+  throw std::logic_error("none of " + std::to_string(draws_max) + " drawn swarms was accepted");
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,188 @@
+#include "actors/simulator/scenario_driver.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <exception>
+#include <map>
+#include <utility>
+
+#include "actors/buckets/bucket_keys.hpp"
+#include "actors/privacy/ledger_store_driver.hpp"
+#include "actors/simulator/hosts/simulated_hosts.hpp"
+#include "actors/simulator/invariants/run_invariants.hpp"
+#include "actors/swarm/prepare.hpp"
+#include "actors/swarm/swarm_driver.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+/// What a process would find on its disk.
+struct saved_run {
+  std::shared_ptr<const checkpoint> last{};  ///< Null: it starts afresh.
+  optimizers::privacy_ledger ledger{};
+};
+using checkpoint_list = std::vector<saved_run>;
+
+/// On hosts, which never fall silent by themselves. The longest waits of a drawn swarm are minutes.
+constexpr auto hosts_virtual_time_max = std::chrono::hours(1);
+
+run_history run_in_one_process(const scenario& drawn, const saved_run& from,
+                               checkpoint_list& written) {
+  const auto ledger = std::make_shared<memory_ledger>(from.ledger);
+  plug_ins own;
+  own.resumed = from.last;
+  own.ledger = ledger;
+  auto run = prepare(drawn.options, std::move(own)).run;
+  const auto recorder = std::make_shared<history_recorder>(run, drawn.message_crashes);
+  auto& history = recorder->history();
+  run.observer = recorder;
+  recorder->watch_strategies(run);
+  run_settings settings;
+  settings.virtual_time = true;
+  settings.threads = 1;
+  settings.interrupt = &recorder->exhausted();
+  settings.on_round = [&](const round_report& r) { history.rounds.push_back({0, r}); };
+  settings.on_checkpoint = [&](const checkpoint& c) {
+    written.push_back({std::make_shared<const checkpoint>(c), ledger->read().value()});
+  };
+  history.resume_warning = resume_warning(run, settings);
+  try {
+    history.results.push_back(run_in_process(std::move(run), settings));
+    // Virtual time also interrupts a run in which no message and no timer is left.
+    history.ended = history.results.front().stopped_by != stop_reason::interrupted;
+  } catch (const std::exception& e) {
+    history.exceptions.emplace_back(e.what());
+  }
+  return std::move(history);
+}
+
+/// A process does not start where its ledger has no room for a round.
+bool is_budget_spent(const invalid_swarm& problem) {
+  return problem.key() == "privacy.epsilon";
+}
+
+void begin_host_fault(simulated_hosts& hosts, const host_fault& fault) {
+  switch (fault.what) {
+    case host_fault::kind::suspend:
+      return hosts.suspend(fault.host);
+    case host_fault::kind::partition:
+      return hosts.cut(fault.host);
+    case host_fault::kind::leave:
+      return hosts.schedule(fault.host, hosts.now(),
+                            [&hosts, host = fault.host] { hosts.process(host).interrupt(); });
+    default:
+      return hosts.kill(fault.host);
+  }
+}
+
+void end_host_fault(simulated_hosts& hosts, const host_fault& fault) {
+  switch (fault.what) {
+    case host_fault::kind::suspend:
+      return hosts.wake(fault.host);
+    case host_fault::kind::partition:
+      return hosts.heal(fault.host);
+    case host_fault::kind::kill:
+      return;
+    default:
+      break;
+  }
+  try {
+    hosts.restart(fault.host, fault.what == host_fault::kind::resume);
+  } catch (const invalid_swarm& e) {
+    if (!is_budget_spent(e)) throw;
+  }
+}
+
+/// Returns whether all processes have ended.
+bool run_with_faults(simulated_hosts& hosts, const scenario& drawn, history_recorder& recorder) {
+  std::multimap<messages::duration, std::function<void()>> schedule;
+  for (const auto& fault : drawn.host_faults) {
+    schedule.emplace(fault.at, [&] { begin_host_fault(hosts, fault); });
+    schedule.emplace(fault.at + fault.length, [&] { end_host_fault(hosts, fault); });
+  }
+  const auto over = [&] { return !hosts.any_running() || recorder.exhausted(); };
+  for (const auto& [when, happen] : schedule) {
+    if (hosts.run_until(over, when - hosts.now().time_since_epoch())) break;
+    happen();
+  }
+  hosts.run_until(over, hosts_virtual_time_max);
+  return !hosts.any_running();
+}
+
+run_history run_on_simulated_hosts(const scenario& drawn) {
+  const auto layout = prepare(drawn.options).run;
+  history_recorder recorder(layout, drawn.message_crashes);
+  std::map<std::size_t, std::shared_ptr<memory_ledger>> ledgers;  // they outlive the processes
+  const auto plans = [&](std::size_t host, std::shared_ptr<const checkpoint> resumed) {
+    plug_ins own;
+    own.resumed = std::move(resumed);
+    own.ledger = ledgers.try_emplace(host, std::make_shared<memory_ledger>()).first->second;
+    auto run = prepare(drawn.options, std::move(own)).run;
+    run.home = std::make_shared<const residence>(drawn.options.hosts.list, host, run.graph->nodes(),
+                                                 run.graph->aggregators());
+    if (run.secure_keys) {
+      run.secure_keys->use_host_identity(
+          std::make_shared<const messages::identity>(simulated_identity(drawn.options.seed, host)));
+    }
+    recorder.watch_strategies(run);
+    return run;
+  };
+  try {
+    simulated_hosts hosts(plans, {drawn.replay_rate > 0, drawn.replay_rate}, recorder);
+    recorder.history().ended = run_with_faults(hosts, drawn, recorder);
+  } catch (const std::exception& e) {
+    recorder.history().exceptions.emplace_back(e.what());
+  }
+  return std::move(recorder.history());
+}
+
+run_history run_keeping_checkpoints(const scenario& drawn, checkpoint_list& written) {
+  if (drawn.on_hosts()) return run_on_simulated_hosts(drawn);
+  return run_in_one_process(drawn, {}, written);
+}
+
+void check_resuming(const scenario& drawn, const run_history& whole, checkpoint_list written,
+                    invariant_checks& checks) {
+  if (whole.results.empty() || !whole.ended) return;
+  const auto last = whole.results.front().rounds;
+  std::erase_if(written, [last](const auto& one) { return one.last->round.value >= last; });
+  if (written.empty()) return;
+  messages::random_source random(messages::substream(drawn.seed, "resume"));
+  const auto from = written[random.below(written.size())];
+  try {
+    auto resumed = run_in_one_process(drawn, from, written);
+    // Its epsilon goes on from that of the checkpoint's round.
+    const auto saved = std::ranges::find(whole.rounds, from.last->round.value,
+                                         [](const auto& one) { return one.report.round; });
+    if (saved != whole.rounds.end()) resumed.rounds.insert(resumed.rounds.begin(), *saved);
+    check_resumed(whole, resumed, checks);
+  } catch (const invalid_swarm& e) {
+    checks.check(invariant::resume_is_exact, is_budget_spent(e),
+                 [&] { return std::string("the checkpoint is rejected: ") + e.what(); });
+  }
+}
+
+}  // namespace
+
+run_history run_scenario(const scenario& drawn) {
+  checkpoint_list written;
+  return run_keeping_checkpoints(drawn, written);
+}
+
+seed_report simulate_scenario(const scenario& drawn) {
+  seed_report report{drawn.seed, drawn.topology, drawn.features, faults_of(drawn), drawn.redraws};
+  if (drawn.on_hosts()) report.features.emplace_back("hosts");
+  checkpoint_list written;
+  const auto history = run_keeping_checkpoints(drawn, written);
+  report.outcome = history.results.empty() ? "no_result" : to_string(history.results[0].stopped_by);
+  report.trace = trace_of(history);
+  check_history(history, report.checks);
+  auto without_envelopes = drawn;
+  without_envelopes.replay_rate = 0;
+  check_repeated(history, run_scenario(without_envelopes), report.checks);
+  check_resuming(drawn, history, std::move(written), report.checks);
+  return report;
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,95 @@
+#include <filesystem>
+#include <iostream>
+#include <memory>
+#include <stdexcept>
+#include <system_error>
+
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+
+#include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/flags/service_flags.hpp"
+#include "deploy/report/verify_run.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+struct verify_arguments {
+  std::string path;
+  std::string signer;
+  std::vector<std::string> witnesses;
+  std::vector<std::string> witness_directories;
+  bool json = false;
+};
+
+int verify_run_directory(const verify_arguments& a) {
+  run_verification found;
+  try {
+    found = verify_run(
+        a.path,
+        {a.signer, a.witnesses, {a.witness_directories.begin(), a.witness_directories.end()}});
+  } catch (const std::invalid_argument& e) {
+    return refuse(e.what());
+  }
+  std::cout << (a.json ? to_json(found) : to_text(found)) << std::flush;
+  if (found.intact()) return std::cout ? exit_success : exit_failed;
+  auto why =
+      found.status == run_status::unfinished ? "is unfinished" : std::string("has no manifest");
+  if (!found.problems.empty()) {
+    why = "does not verify: " + found.problems[0].file + ": " + found.problems[0].detail;
+  }
+  return refuse(a.path + ' ' + why, exit_failed);
+}
+
+int verify_path(const verify_arguments& a) {
+  std::error_code unknown;
+  if (a.path != "-" && std::filesystem::is_directory(a.path, unknown)) {
+    return verify_run_directory(a);
+  }
+  if (a.json || !a.witnesses.empty() || !a.witness_directories.empty()) {
+    return refuse(a.path +
+                  " is not a directory; --json, --witness and --witness-dir need a run directory");
+  }
+  verify_job_result(a.path, a.signer);
+  return exit_success;
+}
+
+}  // namespace
+
+void add_verify(CLI::App& program, int& status) {
+  auto* command =
+      program.add_subcommand("verify", "Verify a run directory or a job result offline");
+  auto a = std::make_shared<verify_arguments>();
+  command
+      ->add_option("FILE", a->path,
+                   "A directory written by `--report`, a file with the output of `starling job "
+                   "status`, or `-` for such a file on stdin")
+      ->required()
+      ->type_name("");
+  command
+      ->add_option("--signer", a->signer,
+                   "Peer id of the host or server that must have signed. Without this option, any "
+                   "signer is accepted, and only integrity is checked")
+      ->check(a_peer_id())
+      ->type_name("PEER");
+  command
+      ->add_option("--witness", a->witnesses,
+                   "Peer id of another host that must have cosigned the whole audit log")
+      ->check(a_peer_id())
+      ->allow_extra_args(false)
+      ->type_name("PEER");
+  command
+      ->add_option("--witness-dir", a->witness_directories,
+                   "Run directory of another host that you trust. The audit log must be the one "
+                   "that this host has cosigned")
+      ->allow_extra_args(false)
+      ->type_name("DIR");
+  command->add_flag("--json", a->json, "Print the findings about a run directory as JSON");
+  command->footer(
+      "The exit status is 0 for an intact run. It is 1 if a file was changed, added or removed, a "
+      "required signature is missing, the run is unfinished, or the directory has no manifest.");
+  command->callback([a, &status] { status = verify_path(*a); });
+}
+
+}  // namespace starling::deploy

@@ -1,0 +1,31 @@
+#include "deploy/library/run_wishes.hpp"
+
+#include <utility>
+
+#include "deploy/library/state/run_recorder_driver.hpp"
+
+namespace starling::deploy {
+
+recorder_options recorder_options_of(const run_wishes& wishes) {
+  if (wishes.signing_key) {
+    if (wishes.host) throw invalid_swarm("--key", "a host signs with its own key");
+    if (!wishes.report) throw invalid_swarm("--key", "there is no report to sign");
+    if (wishes.signing_key->empty()) throw invalid_swarm("--key", "names no file");
+  }
+  recorder_options options;
+  options.on_problem = [tell = wishes.on_news](const std::string& text) {
+    if (tell) tell({run_news::kind::problem, text});
+  };
+  if (!wishes.report) return options;
+  auto signer = signer_of(wishes.signing_key.value_or(""));
+  if (!signer) throw invalid_swarm("--key", signer.error());
+  options.directory = *wishes.report;
+  options.signer = *std::move(signer);
+  options.resumed_from = wishes.resume.value_or("").string();
+  options.started_from = wishes.start_from.value_or("").string();
+  if (wishes.host) options.data_source = wishes.host->data;
+  options.unlisted = wishes.unlisted_files;
+  return options;
+}
+
+}  // namespace starling::deploy

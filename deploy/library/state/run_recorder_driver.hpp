@@ -1,0 +1,70 @@
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/audit/manifest/directory_driver.hpp"
+#include "actors/plan/plug_ins.hpp"
+#include "actors/plan/prepared.hpp"
+#include "actors/plan/run_settings.hpp"
+#include "deploy/report/figures/report_input.hpp"
+
+namespace starling::actors {
+class audit_log;
+}
+
+namespace starling::deploy {
+
+/// The effective configuration as swarm.yaml has it, without the sections that `own` replaces.
+std::string recorded_configuration(const actors::plug_ins& own, const swarm_options& options);
+
+/// The signer with the key in this file; without a file, one with a one-time key.
+messages::result<actors::directory_signer, std::string> signer_of(
+    const std::filesystem::path& key_file);
+
+struct recorder_options {
+  std::optional<std::filesystem::path> directory{};
+  actors::directory_signer signer{};  ///< A host signs with its own key instead.
+  std::string resumed_from{};
+  std::string started_from{};
+  std::string data_source{};            ///< Empty: as the swarm's options say.
+  std::vector<std::string> unlisted{};  ///< Files in the directory that change after the run.
+  std::function<void(const std::string&)> on_problem{};
+};
+
+/// Keeps the audit log of one run, and signs its directory. On a host without a directory it still
+/// witnesses the logs of the others.
+class run_recorder {
+ public:
+  /// Logs the start, and hooks into the run. It must outlive the run.
+  run_recorder(recorder_options options, const report_input& described, actors::prepared& ready,
+               actors::run_settings& settings);
+  ~run_recorder();
+  run_recorder(const run_recorder&) = delete;
+  run_recorder& operator=(const run_recorder&) = delete;
+
+  /// Logs the result, with the hashes of the files that `write_run_directory` will make of it.
+  void conclude(const report_input& input);
+  /// Whether the run has failed before its first round, and must leave an earlier report alone.
+  [[nodiscard]] bool keeps_earlier_report() const { return keeps_earlier_; }
+  /// After all files have been written. Errors: one sentence with the path; else empty.
+  std::string sign_directory();
+
+ private:
+  void log_start(const report_input& described, const actors::prepared& ready);
+  void follow_rounds(actors::plan& run, actors::run_settings& settings);
+  [[nodiscard]] bool has_earlier_report() const;
+
+  recorder_options options_;
+  std::shared_ptr<actors::audit_log> log_;
+  std::map<std::uint64_t, std::string> model_hashes_;  ///< Of rounds that are about to be reported.
+  bool keeps_earlier_ = false;
+};
+
+}  // namespace starling::deploy

@@ -1,0 +1,76 @@
+"""Checks a run directory against its signed manifest and its audit log."""
+from __future__ import annotations
+
+import dataclasses
+import json
+import os
+from typing import Any, Sequence
+
+from starling import _native
+
+
+@dataclasses.dataclass(frozen=True)
+class Verification:
+    """What `verify` has found. It is true only for an intact run.
+
+    Attributes:
+        status: "intact", "altered", "untrusted", "unfinished" or "no_manifest".
+        signer: The peer id that has signed the directory, or "".
+        signer_trusted: Whether that is the signer that was asked for. If not, only integrity was
+            checked.
+        one_time_key: Whether the signer's key was discarded after the run.
+        host: The signer's name in the swarm file, or "".
+        files: The number of files that were checked.
+        records: The number of signed records in the audit log.
+        cosignatures: For each witness its peer id (`witness`), the `records` that it covers, and
+            the `time` in seconds since 1970.
+        problems: For each finding the `file` and a `detail`.
+        notes: What no signature covers, and forks of other hosts' logs.
+    """
+
+    status: str
+    signer: str
+    signer_trusted: bool
+    one_time_key: bool
+    host: str
+    files: int
+    records: int
+    cosignatures: list[dict[str, Any]]
+    problems: list[dict[str, str]]
+    notes: list[str]
+
+    @property
+    def intact(self) -> bool:
+        """Whether every check has passed."""
+        return self.status == "intact"
+
+    def __bool__(self) -> bool:
+        return self.intact
+
+
+def verify(directory: str | os.PathLike[str], signer: str | None = None, *,
+           witnesses: Sequence[str] = (),
+           witness_dirs: Sequence[str | os.PathLike[str]] = ()) -> Verification:
+    """Checks a run directory offline, as `starling verify` does.
+
+    Args:
+        directory: What `train(report=...)` or `--report` has written.
+        signer: The peer id that must have signed it. Without it, only integrity is checked.
+        witnesses: Peer ids of other hosts that must have cosigned the whole audit log.
+        witness_dirs: Run directories of other hosts, which must have seen this very log.
+
+    Returns:
+        The findings. An altered directory raises nothing.
+
+    Raises:
+        TypeError: `witnesses` or `witness_dirs` is not a list.
+        ValueError: A directory cannot be read, or a peer id is malformed.
+    """
+    for name, given in ("witnesses", witnesses), ("witness_dirs", witness_dirs):
+        if isinstance(given, (str, bytes, os.PathLike)):
+            raise TypeError(f"{name}: expected a list, found {given!r:.60}")
+    if signer == "":
+        raise ValueError("signer: expected a peer id or None, found ''")
+    paths = [os.path.expanduser(os.fsdecode(one)) for one in (directory, *witness_dirs)]
+    found = _native.verify(paths[0], signer or "", list(witnesses), paths[1:])
+    return Verification(**json.loads(found))

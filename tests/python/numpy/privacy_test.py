@@ -1,0 +1,39 @@
+"""Differential privacy from Python: for rows with Starling's learners, for members with clients."""
+import numpy as np
+import pytest
+import starling
+
+from from_flower import Client
+
+
+def test_rows_are_private_with_the_files_model_and_not_with_clients():
+    swarm = starling.Swarm(nodes=2, model={"layers": [16, 10]}, data={"samples": 400, "side": 4},
+                           topology={"kind": "star"}, privacy={"epsilon": 3, "delta": 1e-5})
+    result = swarm.train(rounds=3, virtual_time=True)
+    assert result.figures["privacy"]["private"]
+    assert 2.9 < result.figures["privacy"]["epsilon"] == result.history[-1]["epsilon"] <= 3
+    with pytest.raises(ValueError, match="privacy.unit: member"):
+        swarm.train(Client, rounds=3)
+
+
+def test_flower_clients_learn_with_member_level_privacy(tmp_path):
+    swarm = starling.Swarm(nodes=200, topology={"kind": "star"},
+                           privacy={"epsilon": 8, "unit": "member", "danger_seeded_noise": True})
+    with pytest.warns(UserWarning, match="NOT PRIVATE"):
+        result = swarm.train(Client, rounds=20, virtual_time=True, report=tmp_path)
+    assert np.concatenate(result.parameters) == pytest.approx([2, 1], abs=0.2)
+    assert result.figures["privacy"]["epsilon"] <= 8
+    assert not result.figures["privacy"]["private"]
+    assert b"NOT PRIVATE" in (tmp_path / "model.safetensors").read_bytes()
+
+
+def test_a_clients_own_epsilon_does_not_replace_the_runs():
+    class Claiming(Client):
+        def evaluate(self, parameters, config):
+            return 1.0, 1, {"epsilon": 0.0}
+
+    swarm = starling.Swarm(nodes=2, topology={"kind": "star"},
+                           privacy={"epsilon": 8, "unit": "member"})
+    last = swarm.train(Claiming, rounds=2, virtual_time=True).history[-1]
+    assert last["epsilon"] > 7.9
+    assert last["metric_epsilon"] == 0

@@ -1,0 +1,92 @@
+// What seeds stand for. tests/integration/simulate_test.py runs a few hundred of them.
+
+#include <doctest/doctest.h>
+
+#include <chrono>
+#include <string>
+#include <vector>
+
+#include "actors/compatibility/table.hpp"
+#include "actors/simulator/invariants/run_invariants.hpp"
+#include "actors/simulator/scenario_driver.hpp"
+#include "actors/swarm/prepare.hpp"
+#include "deploy/config/swarm_file.hpp"
+#include "deploy/experiments/simulate/small_swarm_reader.hpp"
+
+using namespace starling;
+using namespace std::chrono_literals;
+
+namespace {
+
+actors::scenario scenario_with(std::string_view settings) {
+  return {
+      .options =
+          deploy::small_swarm_reader().read(actors::merge_settings({settings}).value()).value()};
+}
+
+}  // namespace
+
+TEST_CASE("simulator: the swarm file of a seed gives the trace of that seed") {
+  int compared = 0;
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    CAPTURE(seed);
+    const auto drawn = actors::draw_scenario(seed, deploy::small_swarm_reader());
+    auto from_file = drawn;
+    const auto read = deploy::read_swarm_text(deploy::swarm_file_of(drawn), "seed", ".");
+    REQUIRE_MESSAGE(read, to_string(read.error()));
+    from_file.options = read->options;
+    if (drawn.on_hosts() || drawn.options.secure_aggregation.enabled) continue;  // slow
+    CHECK(trace_of(actors::run_scenario(from_file)) == trace_of(actors::run_scenario(drawn)));
+    ++compared;
+  }
+  CHECK(compared >= 5);
+}
+
+TEST_CASE("simulator: a swarm file names the faults that it cannot express") {
+  auto drawn = scenario_with("topology.kind=star");
+  drawn.seed = 9;
+  drawn.options.hosts.list = {{"a", "", 3}, {"b", "", 4}};
+  drawn.message_crashes = {{{2}, 5}};
+  drawn.host_faults = {{actors::host_fault::kind::suspend, 1, 30ms, 400ms}};
+  CHECK(faults_of(drawn) == std::vector<std::string>{"crash_on_message", "host_suspend"});
+  CHECK(deploy::swarm_file_of(drawn).find(
+            "# Not in this file: crash_on_message: node 2 at its message 5\n"
+            "# Not in this file: host_suspend: host b at 30ms for 400ms\n") != std::string::npos);
+}
+
+TEST_CASE("simulator: both kinds of injected crash restart a node, and are no failure") {
+  auto drawn = scenario_with("topology.kind=mesh; faults.crashes=[{node: 2, round: 2}]");
+  drawn.message_crashes = {{{4}, 20}};
+  const auto history = actors::run_scenario(drawn);
+  REQUIRE(history.results.size() == 1);
+  CHECK(history.results[0].restarts == 2);
+  CHECK_FALSE(actors::simulate_scenario(drawn).failed());
+}
+
+TEST_CASE("simulator: a real run that waits for ever violates Termination") {
+  const auto report = actors::simulate_scenario(
+      scenario_with("topology.kind=star; rounds.deadline=0s; links.emulate.loss=0.5"));
+  CHECK(report.checks.violated(actors::invariant::termination));
+}
+
+TEST_CASE("simulator: a real run violates the invariants of a stricter swarm") {
+  auto history = actors::run_scenario(
+      scenario_with("topology.kind=star; rounds.quorum=0.5; faults.work=10ms; faults.slow=2"));
+  actors::invariant_checks checks;
+  actors::check_history(history, checks);
+  CHECK(checks.violations.empty());
+  history.options.rounds.quorum = 1;
+  actors::check_history(history, checks);
+  CHECK(checks.violated(actors::invariant::quorum_to_close));
+}
+
+TEST_CASE("simulator: member-level privacy passes the check that precedes a run, and is charged") {
+  const auto drawn = scenario_with(
+      "topology.kind=star; privacy.epsilon=1000; privacy.noise_multiplier=0.5; "
+      "privacy.danger_seeded_noise=true; privacy.unit=member");
+  const auto ready = actors::prepare(drawn.options);
+  CHECK_NOTHROW(actors::check_compatibility({ready.run, {}, {}}));
+  const auto report = actors::simulate_scenario(drawn);
+  CHECK_FALSE(report.failed());
+  CHECK(report.checks.count(actors::invariant::epsilon_never_falls) == drawn.options.rounds.max);
+}
