@@ -254,6 +254,15 @@ struct privacy_options {
   [[nodiscard]] bool hides_test_set() const { return enabled() && !public_test_set; }
 };
 
+/// Tooling for regulated data; see docs/guides/compliance.md.
+struct compliance_options {
+  bool encrypt = false;                ///< Every file that the run writes is a sealed file.
+  std::filesystem::path key{};         ///< The key file that `encrypt` uses.
+  std::filesystem::path passphrase{};  ///< Instead of `key`: a file with a passphrase.
+  bool log_access = false;             ///< The audit log records each use of the data.
+  std::size_t retention_days = 0;      ///< The run's files expire after this; 0: never.
+};
+
 /// A kind that the program has added, in the place of the library's; see `extensions`.
 struct own_choice {
   std::string name;
@@ -292,6 +301,7 @@ struct swarm_options {
   bool split_by_file_name = false;
   secure_aggregation_options secure_aggregation{};
   privacy_options privacy{};
+  compliance_options compliance{};
 };
 
 }  // namespace starling
