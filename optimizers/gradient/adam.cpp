@@ -2,8 +2,8 @@
 
 #include <cmath>
 
-#include "optimizers/gradient/gradient_scratch.hpp"
 #include "optimizers/gradient/learning_rate.hpp"
+#include "optimizers/machine/workspace.hpp"
 
 namespace starling::optimizers {
 
@@ -32,7 +32,8 @@ void adam::begin(messages::round_number round) {
 
 double adam::step(const model& learned, std::span<float> parameters,
                   std::span<const float> /*adopted*/, const batch& examples) {
-  const std::span<float> g = gradient_scratch(parameters.size());
+  const gradient_workspace memory(parameters.size());
+  const std::span<float> g = memory.values();
   const double loss = learned.gradient(parameters, examples, g);
   first_.resize(g.size());
   second_.resize(g.size());

@@ -1,6 +1,6 @@
 #include "optimizers/gradient/sgd.hpp"
 
-#include "optimizers/gradient/gradient_scratch.hpp"
+#include "optimizers/machine/workspace.hpp"
 
 namespace starling::optimizers {
 
@@ -9,7 +9,8 @@ double sgd::step(const model& learned, std::span<float> parameters, std::span<co
   const float rate = rate_, momentum = options_.momentum;
   const float decay = options_.weight_decay, mu = options_.proximal;
   if (plain()) return learned.descend(parameters, examples, rate);
-  const std::span<float> g = gradient_scratch(parameters.size());
+  const gradient_workspace memory(parameters.size());
+  const std::span<float> g = memory.values();
   const double loss = learned.gradient(parameters, examples, g);
   if (decay != 0 || mu != 0) {
     for (std::size_t i = 0; i < g.size(); ++i) {

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <utility>
 
-#include "optimizers/gradient/gradient_scratch.hpp"
+#include "optimizers/machine/workspace.hpp"
 
 namespace starling::optimizers {
 
@@ -46,8 +46,7 @@ double stepping_model::accumulate(std::span<const float> parameters, const batch
     then({0, d});
     return loss;
   }
-  thread_local std::vector<float> others;
-  others.resize((o_.threads ? parts - 1 : 1) * d);
+  const float_workspace<stepping_model> others((o_.threads ? parts - 1 : 1) * d);
   std::vector<double> losses(parts);
   const auto begin = [&](std::size_t i) { return i * n / parts; };
   const auto work = [&](std::size_t i, std::span<float> to) {
@@ -57,7 +56,7 @@ double stepping_model::accumulate(std::span<const float> parameters, const batch
                                   examples.targets.subspan(begin(i), size)},
                                  to);
   };
-  const auto of = [&, mine = std::span(others)](std::size_t i) {
+  const auto of = [&, mine = others.values()](std::size_t i) {
     return i == 0 ? gradient : mine.subspan(o_.threads ? (i - 1) * d : 0, d);
   };
   const auto share = [&](std::size_t i) {
@@ -112,7 +111,8 @@ double stepping_model::descend(std::span<float> parameters, const batch& example
   const bool needs_whole_gradient = o_.clip != 0 || !observed_.empty();
   if (needs_whole_gradient) return model::descend(parameters, examples, learning_rate);
   const device_scope until_return(o_.device.get());
-  const std::span<float> sum = gradient_scratch(parameters.size());
+  const gradient_workspace memory(parameters.size());
+  const std::span<float> sum = memory.values();
   return accumulate(parameters, examples, sum, [=](range r) {
     const float rate = learning_rate;  // a store to a parameter cannot change a local
     for (std::size_t k = r.first; k < r.first + r.count; ++k) parameters[k] -= rate * sum[k];

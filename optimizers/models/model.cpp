@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <vector>
 
+#include "optimizers/machine/workspace.hpp"
+
 namespace starling::optimizers {
 
 double model::descend(std::span<float> parameters, const batch& examples,
                       float learning_rate) const {
-  thread_local std::vector<float> scratch;
-  scratch.resize(parameters.size());
+  const gradient_workspace memory(parameters.size());
+  const std::span<float> scratch = memory.values();
   const double loss = gradient(parameters, examples, scratch);
   for (std::size_t i = 0; i < parameters.size(); ++i) parameters[i] -= learning_rate * scratch[i];
   return loss;

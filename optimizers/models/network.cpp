@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "optimizers/layers/example_gradients.hpp"
+#include "optimizers/machine/workspace.hpp"
 #include "optimizers/models/clipped_sum.hpp"
 
 namespace starling::optimizers {
@@ -49,11 +50,6 @@ std::size_t examples_recorded_at_once(const chain& layers) {
   return std::max<std::size_t>(1, numbers_at_once / numbers);
 }
 
-arena& memory_of_this_thread() {
-  thread_local arena a;
-  return a;
-}
-
 }  // namespace
 
 network::network(layer_shape inputs, std::vector<std::unique_ptr<const layer>> layers,
@@ -90,9 +86,10 @@ bool network::add_clipped(std::span<const float> parameters, const batch& exampl
                           const clipping& how, std::span<float> sum) const {
   if (how.seeds.size() != examples.size()) throw std::logic_error("each example needs a seed");
   if (!layers_.records_examples()) {
-    thread_local std::vector<float> gradient;
+    const float_workspace<network> memory(dimension_);
+    const std::span<float> gradient = memory.values();
     for (std::size_t i = 0; i < examples.size(); ++i) {
-      gradient.assign(dimension_, 0.0F);
+      std::ranges::fill(gradient, 0.0F);
       backpropagate(parameters, examples.slice(i, 1), {.example_seeds = &how.seeds[i]}, gradient);
       add_clipped_gradient(gradient, how, sum);
     }
@@ -114,9 +111,10 @@ bool network::add_clipped(std::span<const float> parameters, const batch& exampl
 double network::backpropagate(std::span<const float> parameters, const batch& examples,
                               const pass& how, std::span<float> gradient) const {
   const std::size_t n = examples.size();
-  arena& memory = memory_of_this_thread();
-  const arena::scope until_return(memory);
   const std::size_t answers = n * places_;
+  const workspace<arena> activations(n * layers_.kept() + answers * outputs_);
+  arena& memory = *activations;
+  const arena::scope until_return(memory);
   const std::span<float> said(memory.take(answers * outputs_), answers * outputs_);
   const layer::step s{.examples = n,
                       .parameters = parameters.data(),
@@ -168,9 +166,10 @@ void network::backward_scaled(const layer::step& s, std::span<float> deltas,
 
 template <class Take>
 void network::ask(std::span<const float> parameters, const batch& examples, Take take) const {
-  arena& memory = memory_of_this_thread();
   const std::size_t numbers = std::max<std::size_t>(1, layers_.kept() + places_ * outputs_);
   const std::size_t most = std::clamp<std::size_t>(numbers_at_once / numbers, 1, 256);
+  const workspace<arena> activations(most * numbers);
+  arena& memory = *activations;
   for (std::size_t at = 0; at < examples.size(); at += most) {
     const std::size_t n = std::min(most, examples.size() - at);
     const arena::scope until_next(memory);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "optimizers/machine/workspace.hpp"
 #include "optimizers/models/clipped_sum.hpp"
 
 namespace starling::optimizers {
@@ -60,19 +61,40 @@ messages::tensor partial_model::with_part(messages::tensor whole,
   return whole;
 }
 
-std::span<const float> partial_model::completed(std::span<const float> part) const {
-  // Whoever asked last on this thread: most of it is there already.
-  thread_local std::vector<float> all;
-  thread_local messages::tensor held;
-  if (held.size() != start_.size() || held.values().data() != start_.values().data()) {
-    held = start_;
-    all.assign(start_.values().begin(), start_.values().end());
+/// The parameters of the whole model, with `part` in its places.
+class partial_model::completed {
+ public:
+  completed(const partial_model& model, std::span<const float> part)
+      : buffer_(model.start_.size()) {
+    // If the buffer's last user had the same start, only the pieces differ.
+    const auto start = model.start_.values();
+    auto& held = buffer_->start;
+    if (held.size() != start.size() || held.values().data() != start.data() ||
+        !std::ranges::equal(buffer_->pieces, model.pieces_, same_place)) {
+      held = model.start_;
+      buffer_->pieces = model.pieces_;
+      buffer_->all.assign(start.begin(), start.end());
+    }
+    for (const piece& p : model.pieces_) {
+      std::ranges::copy(part.subspan(p.in_part, p.size), buffer_->all.data() + p.in_whole);
+    }
   }
-  for (const piece& p : pieces_) {
-    std::ranges::copy(part.subspan(p.in_part, p.size), std::span(all).subspan(p.in_whole).begin());
+
+  [[nodiscard]] std::span<const float> values() const { return buffer_->all; }
+
+ private:
+  struct contents {
+    messages::tensor start;
+    std::vector<piece> pieces;
+    std::vector<float> all;
+  };
+
+  static bool same_place(const piece& a, const piece& b) {
+    return a.in_whole == b.in_whole && a.size == b.size;
   }
-  return all;
-}
+
+  workspace<contents> buffer_;
+};
 
 void partial_model::initialise(std::span<float> parameters,
                                messages::random_source& /*random*/) const {
@@ -81,9 +103,9 @@ void partial_model::initialise(std::span<float> parameters,
 
 double partial_model::gradient(std::span<const float> parameters, const batch& examples,
                                std::span<float> gradient) const {
-  thread_local std::vector<float> all;
-  all.resize(whole_->dimension());
-  const double loss = whole_->gradient(completed(parameters), examples, all);
+  const float_workspace<partial_model> memory(whole_->dimension());
+  const std::span<float> all = memory.values();
+  const double loss = whole_->gradient(completed(*this, parameters).values(), examples, all);
   gather(all, gradient);
   return loss;
 }
@@ -91,20 +113,21 @@ double partial_model::gradient(std::span<const float> parameters, const batch& e
 bool partial_model::add_clipped(std::span<const float> parameters, const batch& examples,
                                 const clipping& how, std::span<float> sum) const {
   if (!how.trainable.empty() || pieces_.empty()) return false;
-  thread_local std::vector<float> all;
-  all.resize(whole_->dimension());
+  const float_workspace<partial_model> memory(whole_->dimension());
+  const std::span<float> all = memory.values();
   std::vector<parameter_range> trainable;
   for (const piece& p : pieces_) {
     trainable.push_back({p.in_whole, p.size});
-    std::ranges::copy(sum.subspan(p.in_part, p.size), std::span(all).subspan(p.in_whole).begin());
+    std::ranges::copy(sum.subspan(p.in_part, p.size), all.subspan(p.in_whole).begin());
   }
-  add_clipped_sum(*whole_, completed(parameters), examples, {how.norm, how.seeds, trainable}, all);
+  add_clipped_sum(*whole_, completed(*this, parameters).values(), examples,
+                  {how.norm, how.seeds, trainable}, all);
   gather(all, sum);
   return true;
 }
 
 evaluation partial_model::evaluate(std::span<const float> parameters, const batch& examples) const {
-  return whole_->evaluate(completed(parameters), examples);
+  return whole_->evaluate(completed(*this, parameters).values(), examples);
 }
 
 std::vector<parameter_block> partial_model::layout() const {
@@ -121,13 +144,13 @@ std::vector<parameter_block> partial_model::layout() const {
 std::vector<float> partial_model::predict(std::span<const float> parameters,
                                           const batch& examples) const {
   if (answers_ == nullptr) return {};
-  return answers_->predict(completed(parameters), examples);
+  return answers_->predict(completed(*this, parameters).values(), examples);
 }
 
 std::vector<float> partial_model::probabilities(std::span<const float> parameters,
                                                 const batch& examples) const {
   if (answers_ == nullptr) return {};
-  return answers_->probabilities(completed(parameters), examples);
+  return answers_->probabilities(completed(*this, parameters).values(), examples);
 }
 
 }  // namespace starling::optimizers

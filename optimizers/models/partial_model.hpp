@@ -59,8 +59,7 @@ class partial_model final : public model, public predictor {
     std::size_t size = 0;
   };
   void gather(std::span<const float> whole, std::span<float> part) const;
-  /// All parameters, in memory of the calling thread.
-  [[nodiscard]] std::span<const float> completed(std::span<const float> part) const;
+  class completed;
 
   std::shared_ptr<const model> whole_;
   const predictor* answers_;  ///< The same object; null where it cannot say.

@@ -5,6 +5,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "optimizers/machine/workspace.hpp"
 #include "optimizers/models/clipped_sum.hpp"
 #include "optimizers/privacy/training/poisson_sampling.hpp"
 
@@ -90,9 +91,8 @@ void private_model::add_micro_batches(std::span<const float> parameters, const s
   const std::size_t parts = std::min(o_.micro_batches, sample.positions.size());
   if (parts <= 1) return add_rows(parameters, sample, sum);
   const std::size_t d = sum.size();
-  thread_local std::vector<float> memory;
-  memory.resize((o_.threads ? parts : 1) * d);
-  const auto sum_of = [this, d, all = std::span(memory)](std::size_t i) {
+  const float_workspace<private_model> memory((o_.threads ? parts : 1) * d);
+  const auto sum_of = [this, d, all = memory.values()](std::size_t i) {
     return all.subspan(o_.threads ? i * d : 0, d);
   };
   const auto work = [&](std::size_t i) {
