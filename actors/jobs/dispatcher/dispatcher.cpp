@@ -168,7 +168,10 @@ std::vector<peer_command> dispatcher::flush(messages::time_point now) {
   clients_.schedule_due();
   if (is_due_at(state_.scheduler.next_deadline(), now)) state_.step(job_event::deadline_passed{});
   carry_out_effects();
-  while (is_due_at(state_.commits.next_deadline(), now)) commit();
+  while (is_due_at(state_.commits.next_deadline(), now)) {
+    state_.commits.commit_due(now);
+    after_commit();
+  }
   if (is_due_at(clients_.next_deadline(), now)) {
     commit_before_reading();
     clients_.answer_until(now);
@@ -180,8 +183,7 @@ std::vector<peer_command> dispatcher::flush(messages::time_point now) {
   return std::exchange(state_.commands, {});
 }
 
-void dispatcher::commit() {
-  state_.commits.commit(state_.now);
+void dispatcher::after_commit() {
   for (const auto& id : std::exchange(state_.closed_jobs, {})) {
     clients_.job_closed(id);
     results_.job_closed(id);
@@ -191,7 +193,9 @@ void dispatcher::commit() {
 
 void dispatcher::commit_before_reading() {
   carry_out_effects();
-  if (!state_.commits.problem()) commit();
+  if (state_.commits.problem()) return;
+  state_.commits.commit(state_.now);
+  after_commit();
 }
 
 void dispatcher::carry_out_effects() {
@@ -257,7 +261,8 @@ messages::time_point dispatcher::next_deadline() const {
 void dispatcher::close(messages::time_point now) {
   state_.now = now;
   carry_out_effects();
-  commit();
+  state_.commits.commit(state_.now);
+  after_commit();
   state_.commits.close(now);
   clients_.answer_until(messages::time_point::max());
   pollers_.end_polls_until(messages::time_point::max());

@@ -59,7 +59,7 @@ class dispatcher {
 
   void carry_out_effects();
   void send(worker_orders orders);
-  void commit();
+  void after_commit();
   /// So that a client sees all that has happened before its request, if the store can be written.
   void commit_before_reading();
   void maintain();

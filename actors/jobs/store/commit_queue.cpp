@@ -27,11 +27,13 @@ void commit_queue::push(store_write write, messages::time_point now) {
 
 void commit_queue::hurry(messages::time_point now) {
   if (due_) due_ = std::min(*due_, now);
+  for (auto& one : entries_) one.due = std::min(one.due, now);
 }
 
 void commit_queue::keep(entry one, messages::time_point due) {
   bytes_ += one.write.bytes;
   due_ = std::min(due_.value_or(due), due);
+  one.due = due;
   entries_.push_back(std::move(one));
 }
 
@@ -88,6 +90,45 @@ void commit_queue::commit(messages::time_point now) {
       one.write.committed();
     }
   }
+}
+
+void commit_queue::commit_due(messages::time_point now) {
+  if (!commit_admissions_alone(now)) commit(now);
+}
+
+/// Returns false, and changes nothing, if other writes are due or the admissions fail. What waits
+/// may make room for them.
+bool commit_queue::commit_admissions_alone(messages::time_point now) {
+  const auto is_due = [now](const entry& one) { return one.due <= now; };
+  if (problem_ || std::ranges::all_of(entries_, is_due)) return false;
+  std::uint64_t bytes = 0;
+  for (const auto& one : entries_) {
+    if (!is_due(one)) continue;
+    if (one.write.kind != write_kind::admission || one.write.order_key != 0) return false;
+    bytes += one.write.bytes;
+  }
+  const auto error = error_of_write(store_, write_kind::admission, bytes, [&] {
+    for (const auto& one : entries_) {
+      if (is_due(one)) one.write.apply();
+    }
+  });
+  if (error) return false;
+
+  std::vector<entry> admitted;
+  bytes_ = 0;
+  due_.reset();
+  for (auto& one : std::exchange(entries_, {})) {
+    const auto due = one.due;
+    if (due <= now) {
+      admitted.push_back(std::move(one));
+    } else {
+      keep(std::move(one), due);
+    }
+  }
+  for (const auto& one : admitted) {
+    if (one.write.committed) one.write.committed();
+  }
+  return true;
 }
 
 void commit_queue::close(messages::time_point now) {

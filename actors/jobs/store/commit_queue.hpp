@@ -42,6 +42,9 @@ class commit_queue {
   void hurry(messages::time_point now);
   /// Tries all writes now, and calls back. Callbacks may push.
   void commit(messages::time_point now);
+  /// The same, but if only admissions are due, the other writes go on waiting: clients wait for
+  /// admissions, and the others get a larger group.
+  void commit_due(messages::time_point now);
   /// Commits once more, and gives up the writes that can fail.
   void close(messages::time_point now);
 
@@ -60,9 +63,11 @@ class commit_queue {
   struct entry {
     store_write write;
     messages::time_point queued;
+    messages::time_point due{};
     std::optional<job_error> error{};
   };
 
+  bool commit_admissions_alone(messages::time_point now);
   void attempt(std::vector<entry>& batch);
   void keep(entry one, messages::time_point due);
 

@@ -19,7 +19,7 @@ inline constexpr std::chrono::seconds worker_stop_grace{5};
 /// How long an idle worker stays after connecting, so that the server can assign it work.
 inline constexpr std::chrono::seconds worker_connect_grace{1};
 /// How long a result waits for those of the shards behind it, to share a message with them.
-inline constexpr std::chrono::milliseconds worker_result_delay{5};
+inline constexpr std::chrono::milliseconds worker_result_delay{20};
 
 struct worker_options {
   std::shared_ptr<const messages::identity> identity{};  ///< That of its peer; signs the receipts.

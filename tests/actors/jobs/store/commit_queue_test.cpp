@@ -53,6 +53,35 @@ TEST_CASE_FIXTURE(queue_of_writes,
   CHECK_FALSE(queue.next_deadline());
 }
 
+TEST_CASE_FIXTURE(queue_of_writes, "an admission does not take along writes that are not due") {
+  auto lazy = putting("a");
+  lazy.is_urgent = false;
+  auto admission = request("b");
+  admission.kind = write_kind::admission;
+  queue.push(lazy, start);
+  queue.push(admission, start + 1ms);
+
+  SUBCASE("they keep their deadline") {
+    queue.commit_due(start + 1ms);
+    CHECK(trace == "b");
+    CHECK_FALSE(store.content().contains("a"));
+    CHECK(queue.next_deadline() == start + 20ms);
+    queue.commit_due(start + 20ms);
+    CHECK(trace == "ba");
+  }
+  SUBCASE("unless they are hurried") {
+    queue.hurry(start + 1ms);
+    queue.commit_due(start + 1ms);
+    CHECK(trace == "ab");
+  }
+  SUBCASE("unless it fails alone") {
+    broken = {"b"};
+    queue.commit_due(start + 1ms);
+    CHECK(trace == "a(failed)");
+  }
+  CHECK_FALSE(queue.next_deadline());
+}
+
 TEST_CASE_FIXTURE(queue_of_writes, "a request that fails spoils no other in its group") {
   broken = {"b"};
   for (const char* name : {"a", "b", "c"}) queue.push(request(name), start);
