@@ -49,6 +49,7 @@ FILE_READERS = {
 EXCEPTIONS = {
     ("messages/types/tensor.cpp", "#include <mutex>"): "all threads share the hashes of a storage",
     ("messages/types/storage/block_pool.hpp", "#include <mutex>"): "all threads share the pool",
+    ("optimizers/machine/workspace.hpp", "#include <mutex>"): "all threads share large buffers",
     ("actors/plan/round_gate.hpp", "#include <mutex>"): "what all threads hold while it changes",
     ("aggregation/catalogue/rules.cpp", "#include <mutex>"): "all threads share the rules by name",
     ("messages/compression/own_codec.cpp", "#include <mutex>"): "all threads share them by name",
