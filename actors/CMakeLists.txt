@@ -30,11 +30,14 @@ starling_library(actors
     buckets/bucket_words.cpp
     audit/cosigning/cosign_message.cpp
     audit/cosigning/cosigning.cpp
+    audit/log/access_trail.cpp
     audit/log/log_reader.cpp
     audit/log/log_records.cpp
     audit/log/tree_heads.cpp
     audit/log_check.cpp
     audit/manifest/manifest.cpp
+    audit/retention/expiry_record.cpp
+    audit/retention/retention_record.cpp
     calls/call_coordinator.cpp
     calls/call_endpoint.cpp
     calls/call_server.cpp
@@ -220,6 +223,10 @@ starling_library(actors
     vote/motion.cpp
   SHELLS
     audit/audit_log_driver.cpp
+    audit/decryption_driver.cpp
+    audit/encryption/file_cipher_driver.cpp
+    audit/encryption/sealed_records.cpp
+    audit/expiry_driver.cpp
     audit/log/log_file_driver.cpp
     audit/manifest/directory_driver.cpp
     audit/verification_driver.cpp

@@ -132,6 +132,8 @@ starling_library(deploy
     fleet/status/scrape_driver.cpp
     fleet/provision/certificate_driver.cpp
     fleet/provision/provision_driver.cpp
+    fleet/provision/site_keys_driver.cpp
+    fleet/provision/site_requests_driver.cpp
     library/state/checkpoint_store_driver.cpp
     library/described_swarm.cpp
     library/guest_seat_driver.cpp
@@ -141,7 +143,9 @@ starling_library(deploy
     library/swarm_builder.cpp
     library/training.cpp
     library/whole_run.cpp
+    library/compliance/whole_run_compliance.cpp
     library/start_exchange_driver.cpp
+    library/state/compliance_driver.cpp
     library/state/key_file_driver.cpp
     library/state/run_recorder_driver.cpp
     experiments/sweep/sweep_runs_driver.cpp
@@ -193,12 +197,14 @@ add_library(starling_program STATIC
   cli/identity/evidence_command.cpp
   cli/identity/keygen_command.cpp
   cli/identity/provision_command.cpp
+  cli/identity/request_command.cpp
   cli/identity/verify_command.cpp
   cli/inputs/command_inputs.cpp
   cli/model_commands.cpp
   cli/node_command.cpp
   cli/other_commands.cpp
   cli/privacy/audit_command.cpp
+  cli/privacy/compliance_commands.cpp
   cli/privacy/privacy_command.cpp
   cli/process/end_signals.cpp
   cli/flags/log_lines.cpp

@@ -48,7 +48,11 @@ starling_library(messages
 target_link_libraries(starling_messages
   PRIVATE PkgConfig::LZ4 PkgConfig::ZSTD hwy::hwy $<BUILD_INTERFACE:BLAKE3::blake3>)
 starling_optional_part(starling_messages STARLING_SHELLS
-  SHELLS security/stream/fresh_key_driver.cpp security/stream/openssl_driver.cpp
+  SHELLS
+    security/certificates/certificate_check_driver.cpp
+    security/certificates/request_driver.cpp
+    security/stream/fresh_key_driver.cpp
+    security/stream/openssl_driver.cpp
   SHELL_DEPENDS OpenSSL::Crypto
   OTHERWISE security/stream/no_openssl.cpp)
 # A fused multiply-add rounds once where two instructions round twice: without it the kernels

@@ -21,6 +21,9 @@ target_compile_definitions(starling_test_main PRIVATE
 
 foreach(folder messages transports aggregation optimizers actors deploy)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*_test.cpp)
+  if(NOT STARLING_SHELLS)  # then messages is built without OpenSSL
+    list(FILTER sources EXCLUDE REGEX "/security/certificates/")
+  endif()
   if(sources AND TARGET starling::${folder})
     starling_test(${folder}_tests SOURCES ${sources} DEPENDS starling::${folder})
   endif()

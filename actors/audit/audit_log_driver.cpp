@@ -97,7 +97,8 @@ void audit_log::add_leaf(const messages::merkle_hash& leaf) {
 
 void audit_log::append_locked(const log_record& record) {
   if (origin_.empty() || finished_ || !problem_.empty()) return;
-  const auto line = log_line(record, frontier_.size(), log_time(), fresh_log_salt());
+  const auto line = log_line(options_.seal ? options_.seal(record) : record, frontier_.size(),
+                             log_time(), fresh_log_salt());
   add_leaf(messages::leaf_hash(messages::text_bytes(line)));
   unwritten_ += line;
   unwritten_ += '\n';
@@ -124,9 +125,11 @@ void audit_log::flush() {
   write_locked();
 }
 
-void audit_log::finish(const std::optional<log_record>& last) {
+void audit_log::finish(const std::optional<log_record>& last,
+                       const std::optional<log_record>& before_last) {
   if (last) flush();
   const lock held(mutex_);
+  if (before_last) append_locked(*before_last);
   if (last) append_locked(*last);
   finished_ = true;
   if (cosigning_) cosigning_->finish();

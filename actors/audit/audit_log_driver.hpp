@@ -25,6 +25,7 @@ struct audit_log_options {
   std::vector<std::string> hosts{};   ///< All names of the swarm file; empty in a single process.
   bool resumes = false;
   std::function<void(const std::string&)> on_problem{};  ///< On any thread.
+  std::function<log_record(const log_record&)> seal{};   ///< Encrypts a record; empty: nothing.
 };
 
 /// The audit log of one process. Safe to use from any thread. Appending never waits for the disk
@@ -50,7 +51,9 @@ class audit_log {
   /// Writes what has been appended. The first call replaces the manifest of an earlier run.
   void flush();
   /// Appends and writes the last record. Without one, the log stays as it is.
-  void finish(const std::optional<log_record>& last = std::nullopt);
+  /// No other record comes between `before_last` and it.
+  void finish(const std::optional<log_record>& last = std::nullopt,
+              const std::optional<log_record>& before_last = std::nullopt);
   /// Signs the last head and ends the thread. Returns why the log is incomplete, or nothing.
   std::string close();
 

@@ -26,17 +26,32 @@ void log_untrusted(run_verification& out, std::string detail) {
 log_check::log_check(tree_heads heads, std::vector<witness_view> views)
     : heads_(std::move(heads)),
       views_(std::move(views)),
-      reader_([this](const messages::merkle_hash& leaf) {
-        tree_.append(leaf);
-        const auto wanted = roots_.find(tree_.size());
-        if (wanted != roots_.end()) wanted->second = tree_.head().root;
-      }) {
+      reader_([this](const messages::merkle_hash& leaf) { add_leaf(leaf); },
+              [this](std::string_view line) { take_record(line); }) {
   roots_[heads_.own.note.head.size] = {};
   for (const auto& one : heads_.cosigned) roots_[one.note.head.size] = {};
   for (const auto& view : views_) {
     for (const auto& one : view.heads.witnessed) roots_[one.note.head.size] = {};
   }
   roots_[0] = tree_.head().root;
+}
+
+void log_check::add_leaf(const messages::merkle_hash& leaf) {
+  tree_.append(leaf);
+  const auto wanted = roots_.find(tree_.size());
+  if (wanted != roots_.end()) wanted->second = tree_.head().root;
+}
+
+void log_check::take_record(std::string_view line) {
+  const auto head = parse_line_head(line);
+  if (head && (head->type == "start" || head->type == "retention")) {
+    retention_ = parse_retention_line(line);
+  }
+}
+
+void log_check::read_leaves(const std::vector<messages::merkle_hash>& leaves) {
+  expired_ = true;
+  for (const auto& leaf : leaves) add_leaf(leaf);
 }
 
 bool log_check::extends(const messages::tree_head& head) const {
@@ -52,7 +67,7 @@ void log_check::check_heads(bool finished, run_verification& out) const {
                                 " records that were signed");
   }
   if (!extends(head)) return log_differs(out, "its " + size + " signed records have been changed");
-  if (finished && (tree_.size() > head.size || reader_.torn())) {
+  if ((finished || expired_) && (tree_.size() > head.size || reader_.torn())) {
     return log_differs(out, "it goes on after its " + size + " signed records");
   }
   out.records = head.size;
@@ -68,6 +83,10 @@ void log_check::check_heads(bool finished, run_verification& out) const {
 
 /// The last record ties the files to the log, and so to the witnesses.
 void log_check::check_result(const manifest& files, bool witnessed, run_verification& out) const {
+  if (witnessed && heads_.own.key != files.signer) {
+    log_untrusted(out, "it is not the log of the signer");
+  }
+  if (expired_) return;
   const auto result = parse_result_line(reader_.last_record());
   if (!result) return log_differs(out, "it does not end with the result of a run");
   for (const auto& [name, sha256] : result->files) {
@@ -77,7 +96,6 @@ void log_check::check_result(const manifest& files, bool witnessed, run_verifica
                             "the manifest does not list the file that the audit log records"});
   }
   if (!witnessed) return;
-  if (heads_.own.key != files.signer) log_untrusted(out, "it is not the log of the signer");
   for (const auto& entry : files.files) {
     const auto& name = entry.first;
     if (result->files.contains(name) || name == audit_log_file || name == tree_heads_file) continue;

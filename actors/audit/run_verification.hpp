@@ -4,11 +4,22 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "messages/types/time.hpp"
+
+namespace starling::actors {
+class file_cipher;
+}
+
 namespace starling {
+
+/// What a run's files are encrypted with; see `read_run_key`.
+using run_key = std::shared_ptr<const actors::file_cipher>;
 
 /// Whom a verifier trusts. It must not come from the directory that is being verified.
 struct run_trust {
@@ -16,6 +27,8 @@ struct run_trust {
   std::vector<std::string> witnesses{};  ///< Peer ids that must each have cosigned the whole log.
   /// Run directories of other hosts: the log must be the one that each of them has cosigned.
   std::vector<std::filesystem::path> witness_directories{};
+  run_key key{};  ///< With it, the files of an encrypted run must also decrypt.
+  std::optional<messages::wall_time> now{};  ///< For a run's retention; none: the system's clock.
 };
 
 enum class run_status : unsigned char {
@@ -24,10 +37,11 @@ enum class run_status : unsigned char {
   untrusted,    ///< The files agree with the manifest, but a trusted signature is missing.
   unfinished,   ///< The run is still going, or has crashed; its log is intact as far as signed.
   no_manifest,  ///< Nothing can be checked, as in a directory of an earlier release.
+  expired,      ///< Its files were deleted when their retention had passed; the rest is intact.
 };
 constexpr std::string_view to_string(run_status status) {
-  constexpr std::array<std::string_view, 5> names = {"intact", "altered", "untrusted", "unfinished",
-                                                     "no_manifest"};
+  constexpr std::array<std::string_view, 6> names = {"intact",     "altered",     "untrusted",
+                                                     "unfinished", "no_manifest", "expired"};
   return names[static_cast<std::size_t>(status)];
 }
 

@@ -1,12 +1,14 @@
 #include "actors/audit/verification_driver.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <optional>
 #include <stdexcept>
 #include <system_error>
 #include <utility>
 
 #include "actors/audit/log_check.hpp"
+#include "actors/audit/retention/expiry_record.hpp"
 #include "messages/text/printable.hpp"
 
 namespace starling::actors {
@@ -57,6 +59,7 @@ class directory_check {
       check_finished();
     } else if (is_present(directory_ / pending_manifest_file)) {
       out_.status = run_status::unfinished;
+      read_expiry(false);
       if (is_present(directory_ / tree_heads_file)) check_log(nullptr);
     } else if (is_present(directory_ / audit_log_file) ||
                is_present(directory_ / tree_heads_file)) {
@@ -83,6 +86,31 @@ class directory_check {
     add(problem_kind::untrusted, file, "signed by " + out_.signer + ", not by " + trust_.signer);
   }
 
+  [[nodiscard]] messages::wall_time now() const {
+    return trust_.now.value_or(
+        std::chrono::time_point_cast<std::chrono::microseconds>(std::chrono::system_clock::now()));
+  }
+
+  /// Sets `expiry_` where there is a valid record of one. `check_log` ties it to the signed head.
+  void read_expiry(bool finished) {
+    if (!is_present(directory_ / expiry_file)) return;
+    const auto text = read_bounded(directory_ / expiry_file, expiry_bytes_max);
+    if (!text) return add(problem_kind::changed, expiry_file, text.error());
+    auto record = parse_expiry(*text);
+    if (!record) return add(problem_kind::changed, expiry_file, record.error());
+    auto retention = check_expiry(*record, finished, now());
+    if (!retention) return add(problem_kind::changed, expiry_file, retention.error());
+    out_.notes.push_back("its retention ended at " + utc_text(retention->due()) +
+                         ", and its files were deleted at " + utc_text(record->time));
+    if (is_present(directory_ / audit_log_file)) {
+      out_.notes.emplace_back("the deletion is incomplete: run `starling expire` again");
+    }
+    expiry_ = *std::move(record);
+    expired_files_ = std::move(retention->policy);
+    expired_files_.files.insert(audit_log_file);
+    if (finished) out_.status = run_status::expired;
+  }
+
   void check_finished() {
     const auto text = read_bounded(directory_ / manifest_file, manifest_bytes_max);
     if (!text) return add(problem_kind::changed, manifest_file, text.error());
@@ -92,6 +120,7 @@ class directory_check {
     out_.host = messages::printable(listed->host);
     out_.one_time_key = listed->one_time_key;
     check_signer(listed->signer, manifest_file);
+    if (listed->files.contains(audit_log_file)) read_expiry(true);
     check_files(*listed);
     if (listed->files.contains(audit_log_file)) {
       if (!has_problem(audit_log_file) && !has_problem(tree_heads_file)) check_log(&*listed);
@@ -119,10 +148,12 @@ class directory_check {
         check_file(name, nested ? entry.path / manifest_file : entry.path, expected.mapped());
         if (nested && !has_problem(name)) check_nested(entry);
       } else if (name != manifest_file && !listed.excluded.contains(name)) {
-        add(problem_kind::added, name, "added");
+        const bool checked = name == expiry_file && (expiry_ || has_problem(name));
+        if (!checked) add(problem_kind::added, name, "added");
       }
     }
     for (const auto& entry : unseen) {
+      if (expired_files_.covers(entry.first)) continue;
       add(problem_kind::missing, messages::printable(entry.first), "missing");
     }
   }
@@ -145,9 +176,10 @@ class directory_check {
   /// The hash of its manifest is signed here, so its own signer needs no trust.
   void check_nested(const directory_entry& entry) {
     if (depth_ == nesting_max) return add(problem_kind::changed, entry.name, "nested too deeply");
-    const run_trust anyone;
+    const run_trust anyone{.now = trust_.now};
     auto inner = directory_check(entry.path, anyone, derived_, depth_ + 1).run();
     out_.files += inner.files;
+    if (inner.status == run_status::expired) out_.status = inner.status;
     for (auto& one : inner.problems) add(one.what, entry.name + one.file, std::move(one.detail));
     for (const auto& note : inner.notes) out_.notes.push_back(entry.name + ": " + note);
   }
@@ -157,12 +189,21 @@ class directory_check {
     if (!heads) return add(problem_kind::changed, tree_heads_file, heads.error());
     if (listed == nullptr) check_signer(heads->own.key, tree_heads_file);
     log_check log(*std::move(heads), read_views(trust_));
+    if (expiry_) {
+      log.read_leaves(expiry_->leaves);
+      return log.conclude(listed, trust_.witnesses, out_);
+    }
     const auto problem = read_pieces(directory_ / audit_log_file,
                                      [&log](std::string_view piece) { log.read(piece); });
     if (!problem.empty()) {
       return add(problem_kind::missing, audit_log_file, "cannot be read: " + problem);
     }
     log.conclude(listed, trust_.witnesses, out_);
+    if (listed == nullptr || !log.retention()) return;
+    const auto due = log.retention()->due();
+    out_.notes.push_back(now() < due ? "its files expire at " + utc_text(due)
+                                     : "its files are overdue since " + utc_text(due) +
+                                           ": `starling expire` deletes them");
   }
 
   std::filesystem::path directory_;
@@ -170,6 +211,8 @@ class directory_check {
   const derived_files_check& derived_;
   std::size_t depth_;
   run_verification out_;
+  std::optional<expiry_record> expiry_;
+  retention_policy expired_files_;  ///< Covers nothing without `expiry_`.
 };
 
 }  // namespace
@@ -191,7 +234,7 @@ std::string extend_manifest(const std::filesystem::path& directory,
     trust.signer = messages::to_hex(messages::peer_id_of(signer.key->public_key()).bytes());
   }
   const auto found = verify_directory(directory, trust);
-  if (found.status == run_status::unfinished) return {};
+  if (found.status == run_status::unfinished || found.status == run_status::expired) return {};
   for (const auto& one : found.problems) {
     if (one.what != problem_kind::added) return (directory / one.file).string() + ": " + one.detail;
   }
@@ -200,7 +243,8 @@ std::string extend_manifest(const std::filesystem::path& directory,
 
 void remove_manifest(const std::filesystem::path& directory) {
   std::error_code absent;
-  for (const char* name : {manifest_file, pending_manifest_file, audit_log_file, tree_heads_file}) {
+  for (const char* name :
+       {manifest_file, pending_manifest_file, audit_log_file, tree_heads_file, expiry_file}) {
     std::filesystem::remove(directory / name, absent);
   }
 }

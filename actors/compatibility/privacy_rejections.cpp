@@ -174,7 +174,7 @@ void reject_for_members(std::vector<incompatibility>& rows) {
                    [](facts f) {
                      const auto& c = f.options.checkpoint;
                      return c.every > 0 && c.key.empty() && c.passphrase.empty() &&
-                            !f.options.privacy.danger_seeded_noise;
+                            !f.options.compliance.encrypt && !f.options.privacy.danger_seeded_noise;
                    }},
                   "a checkpoint holds the nodes' state without noise",
                   "seal it with a key or a passphrase"});

@@ -12,6 +12,7 @@
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/help/complaint.hpp"
 #include "deploy/cli/help/program_tree.hpp"
+#include "deploy/cli/privacy/compliance_commands.hpp"
 #include "deploy/cli/process/own_process.hpp"
 #include "deploy/cli/process/terminal_text.hpp"
 #include "deploy/library/extension/extensions.hpp"
@@ -50,11 +51,14 @@ int run_program(int count, char** arguments, const extensions& own) {
   deploy::add_worker(app, tasks);
   deploy::add_job(app, status);
   deploy::add_verify(app, status);
+  deploy::add_decrypt(app, status);
+  deploy::add_expire(app, status);
   deploy::add_standby(app, status);
   deploy::add_approve(app, status);
   deploy::add_rendezvous(app, status);
   deploy::add_keygen(app, status);
   deploy::add_provision(app, status);
+  deploy::add_request(app, status);
   deploy::add_enroll(app, status);
   deploy::add_evidence(app, status);
   deploy::add_aggregate(app, status);

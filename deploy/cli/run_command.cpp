@@ -23,7 +23,6 @@
 #include "deploy/library/state/finished_run.hpp"
 #include "deploy/library/whole_run.hpp"
 #include "deploy/report/progress.hpp"
-#include "deploy/report/run_directory.hpp"
 #include "deploy/report/run_json.hpp"
 #include "deploy/report/run_summary.hpp"
 #include "deploy/server/live/live_site_driver.hpp"
@@ -48,7 +47,8 @@ progress_options terminal_options(std::size_t line_seconds_min) {
 }
 
 /// Files first: whoever reads stdout may be gone. With the JSON on stdout, nothing else is there;
-/// it also goes there where its file has no room, for it is all that is left of the run.
+/// it also goes there where its file has no room, for it is all that is left of the run, unless
+/// the run encrypts.
 bool write_results(const run_arguments& a, const whole_run& done, const report_input& input) {
   bool well = true;
   const auto check = [&well](const messages::result<std::filesystem::path, std::string>& written) {
@@ -57,8 +57,7 @@ bool write_results(const run_arguments& a, const whole_run& done, const report_i
     return static_cast<bool>(written);
   };
   const bool json_out =
-      a.json &&
-      (a.json == "-" || !check(write_whole(*a.json, to_json(input.result, input.diagnosis))));
+      a.json && (a.json == "-" || (!check(done.write_json()) && !done.encrypts()));
   const auto written = done.write_report();
   const std::string page =
       check(written) && !written->empty() ? std::filesystem::absolute(*written).string() : "";
@@ -180,6 +179,7 @@ int run(const run_arguments& a) {
     if (a.signing_key) wishes.signing_key = *a.signing_key;
     others.gather(a, wishes);
     all.emplace(file->options, actors::plug_ins(), std::move(wishes));
+    if (a.json && a.json != "-") all->expect_json(*a.json);
   } catch (const invalid_swarm& e) {
     if (e.key().starts_with("--")) return refuse_flag(e.key(), e.what());
     return refuse(error_at(*file, e.key(), e.what()));

@@ -124,6 +124,7 @@ std::span<const section> sections() {
               "Network emulation: loss, latency, limited bandwidth and partitions."},
       section{"population", "Particles that start, stop or migrate during the run."},
       section{"checkpoint", "Checkpoints, from which a run can resume."},
+      section{"compliance", "Encryption of a run's files, a log of data access, and retention."},
       section{"faults", "Fault injection. Nodes are numbered from 0, and rounds from 1."},
       section{"evaluation", "How often and on how much data the model is evaluated."},
       section{"supervision", "Restarts of crashed nodes. Other nodes keep running."},

@@ -165,6 +165,11 @@ class fleet_reader {
     }
     auto file = read_swarm_file(into_.swarm_path);
     if (!file) return file.error();
+    if (const auto& asked = file->options.compliance; asked.encrypt || asked.retention_days > 0) {
+      return error_at(*file, asked.encrypt ? "compliance.encrypt" : "compliance.retention_days",
+                      "a fleet's logs and copies would not be covered; start each host with "
+                      "`starling node`");
+    }
     into_.swarm = std::move(file->options);
     auto whole_text = read_whole(into_.swarm_path);
     if (!whole_text) return error(document, "swarm", whole_text.error());

@@ -10,6 +10,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "actors/audit/encryption/sealed_records.hpp"
 #include "actors/host/bulk/protocol_version.hpp"
 #include "actors/host/caf/tls_files_driver.hpp"
 #include "actors/host/evidence/list_witness.hpp"
@@ -19,6 +20,7 @@
 #include "actors/system/output_directory_driver.hpp"
 #include "actors/task/learning.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
@@ -65,10 +67,10 @@ messages::registration introduction(const messages::identity& self, const host_o
 }
 
 /// Writes each update that was refused here into a file of its own.
-actors::evidence_callback evidence_writer(const std::string& directory,
+actors::evidence_callback evidence_writer(const std::string& directory, const run_key& key,
                                           const news_listener& on_news) {
-  return [folder = fs::path(directory), on_news](const actors::update_refused& what,
-                                                 const actors::signed_update& shown) {
+  return [folder = fs::path(directory), key, on_news](const actors::update_refused& what,
+                                                      const actors::signed_update& shown) {
     const auto bytes = messages::encode(shown);
     if (!bytes) return;  // longer than msgpack can say
     // Two shard lists may have the same sender, recipient and round.
@@ -78,19 +80,27 @@ actors::evidence_callback evidence_writer(const std::string& directory,
     const auto name = "node-" + std::to_string(what.from.value) + "-to-" +
                       std::to_string(what.to.value) + "-round-" + std::to_string(what.round.value) +
                       list + ".evidence";
-    const auto* text = reinterpret_cast<const char*>(bytes->data());
-    const auto written = write_whole(folder / name, {text, bytes->size()});
+    const std::string_view text(reinterpret_cast<const char*>(bytes->data()), bytes->size());
+    const auto written =
+        key ? write_whole(folder / name, key->seal(text)) : write_whole(folder / name, text);
     if (!written && on_news) on_news({run_news::kind::problem, "--evidence: " + written.error()});
   };
 }
 
 /// Appends each message to one file; a host has several couriers.
-actors::outgoing_callback outgoing_writer(const std::shared_ptr<std::ofstream>& file) {
+actors::outgoing_callback outgoing_writer(const std::shared_ptr<std::ofstream>& file,
+                                          const run_key& key) {
   auto turn = std::make_shared<std::mutex>();
-  return [file, turn](std::string_view, std::span<const std::byte> message) {
+  auto count = std::make_shared<std::uint64_t>(0);
+  if (key) *file << actors::sealed_stream_begin << std::flush;
+  return [file, key, turn, count](std::string_view, std::span<const std::byte> message) {
+    const std::string_view bytes(reinterpret_cast<const char*>(message.data()), message.size());
     const std::scoped_lock lock(*turn);
-    file->write(reinterpret_cast<const char*>(message.data()),
-                static_cast<std::streamsize>(message.size()));
+    if (key) {
+      *file << actors::sealed_stream_entry((*count)++, bytes, *key);
+    } else {
+      *file << bytes;
+    }
     file->flush();  // it may lie in the run directory, which is signed before it is closed
   };
 }
@@ -117,17 +127,24 @@ std::optional<host_error> refuse_place(const host_flags& flags, const actors::pl
 }
 
 /// Opens the files for what others have signed and for what goes to them, where they are wanted.
-std::optional<host_error> keep_letters(const host_flags& flags, actors::host_settings& settings,
+std::optional<host_error> keep_letters(const host_flags& flags,
+                                       const compliance_options& compliance,
+                                       actors::host_settings& settings,
                                        const news_listener& on_news) {
+  if (flags.evidence.empty() && flags.outgoing.empty()) return std::nullopt;
+  const auto key = key_of_run(compliance);
+  if (compliance.encrypt && !key) {
+    return host_error{{}, "compliance.encrypt", "it needs compliance.key or compliance.passphrase"};
+  }
   if (!flags.evidence.empty()) {
     auto why = actors::output_directory().claim(flags.evidence);
     if (!why.empty()) return host_error{"--evidence", {}, std::move(why)};
-    settings.on_evidence = evidence_writer(flags.evidence, on_news);
+    settings.on_evidence = evidence_writer(flags.evidence, key, on_news);
   }
   if (!flags.outgoing.empty()) {
     const auto file = std::make_shared<std::ofstream>(flags.outgoing, std::ios::binary);
     if (!*file) return host_error{"--outgoing", {}, flags.outgoing + " cannot be written"};
-    settings.on_outgoing = outgoing_writer(file);
+    settings.on_outgoing = outgoing_writer(file, key);
   }
   return std::nullopt;
 }
@@ -225,7 +242,7 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
     if (path->empty()) continue;
     if (const auto there = read_whole(*path); !there) return flag(name, there.error());
   }
-  if (auto wrong = keep_letters(flags, *settings, on_news))
+  if (auto wrong = keep_letters(flags, run.options.compliance, *settings, on_news))
     return messages::failure{*std::move(wrong)};
   const auto here = static_cast<std::size_t>(mine - hosts.list.begin());
   try {

@@ -19,6 +19,7 @@
 #include "deploy/library/described_swarm.hpp"
 #include "deploy/library/program.hpp"
 #include "deploy/library/saved_model.hpp"
+#include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/swarm_builder.hpp"
 #include "deploy/report/verify_run.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"

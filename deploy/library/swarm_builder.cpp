@@ -148,6 +148,9 @@ swarm_builder swarm_builder::heartbeat(heartbeat_options value) && {
 swarm_builder swarm_builder::privacy(privacy_options value) && {
   return std::move(privacy(std::move(value)));
 }
+swarm_builder swarm_builder::compliance(compliance_options value) && {
+  return std::move(compliance(std::move(value)));
+}
 swarm_builder swarm_builder::hosts(hosts_options value) && {
   return std::move(hosts(std::move(value)));
 }
@@ -254,6 +257,10 @@ swarm_builder& swarm_builder::heartbeat(heartbeat_options value) & {
 }
 swarm_builder& swarm_builder::privacy(privacy_options value) & {
   options_.privacy = std::move(value);
+  return *this;
+}
+swarm_builder& swarm_builder::compliance(compliance_options value) & {
+  options_.compliance = std::move(value);
   return *this;
 }
 swarm_builder& swarm_builder::hosts(hosts_options value) & {

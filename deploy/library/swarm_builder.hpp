@@ -97,6 +97,8 @@ class swarm_builder {
   swarm_builder& hosts(hosts_options value) &;
   /// Differential privacy: `privacy({.epsilon = 3, .delta = 1e-5})`.
   swarm_builder& privacy(privacy_options value) &;
+  /// Compliance tooling: `compliance({.encrypt = true, .key = "files.key"})`.
+  swarm_builder& compliance(compliance_options value) &;
 
   swarm_builder name(std::string value) &&;
   swarm_builder nodes(std::size_t count) &&;
@@ -123,6 +125,7 @@ class swarm_builder {
   swarm_builder heartbeat(heartbeat_options value) &&;
   swarm_builder hosts(hosts_options value) &&;
   swarm_builder privacy(privacy_options value) &&;
+  swarm_builder compliance(compliance_options value) &&;
 
   /// Throws: invalid_swarm when topology, rule and numbers do not fit each other.
   [[nodiscard]] swarm build() const;

@@ -30,6 +30,7 @@
 #include "deploy/library/extension/start_model.hpp"
 #include "deploy/library/model_record.hpp"
 #include "deploy/library/own_host_driver.hpp"
+#include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/reputation_file.hpp"
 #include "deploy/report/diagnosis/diagnosis.hpp"
@@ -49,15 +50,13 @@ namespace starling::deploy {
 
 namespace {
 
-/// Where checkpoints go, once it is known that they can.
+/// Where checkpoints go, once their key has been read.
 checkpoint_store usable_store(const swarm_options& options) {
   auto store = checkpoint_store::of(options);
   const bool by_passphrase = options.checkpoint.key.empty();
   if (!store) {
     throw invalid_swarm(by_passphrase ? "checkpoint.passphrase" : "checkpoint.key", store.error());
   }
-  const auto why = store->writes() ? store->try_out() : std::string();
-  if (!why.empty()) throw invalid_swarm("checkpoint.path", why);
   return *std::move(store);
 }
 
@@ -110,6 +109,7 @@ void whole_run::check_combinations(const actors::plug_ins& own) {
 whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wishes)
     : options_(with_start_model(std::move(options), wishes.start_from)),
       wishes_(std::move(wishes)),
+      key_(checked_key_of(options_, wishes_.report.has_value())),
       checkpoints_(usable_store(options_)) {
   check_bounds(options_);
   listen();
@@ -120,6 +120,9 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
     }
   }
   try {
+    // After the report's folder has been made, for the checkpoint may lie in it.
+    const auto why = checkpoints_.writes() ? checkpoints_.try_out() : std::string();
+    if (!why.empty()) throw invalid_swarm("checkpoint.path", why);
     own = plug_ins_for(options_, std::move(own));
     choose_ledger(options_, wishes_.host, own);
     if (own.strategies && (checkpoints_.writes() || wishes_.resume)) {
@@ -329,6 +332,7 @@ const report_input& whole_run::run(actors::run_settings settings) {
       if (told) told(r);
     };
   }
+  announce_compliance();
   recorder_ = std::make_unique<run_recorder>(recording_, input_, ready_, settings);
   if (host_) settings.on_round = deployment_->completing(std::move(settings.on_round));
   if (wishes_.on_model) {
@@ -380,8 +384,9 @@ messages::result<std::filesystem::path, std::string> whole_run::write_report() c
          "no round has closed, so the earlier report in " + *wishes_.report + " is kept");
     return std::filesystem::path();
   }
-  auto page = write_run_directory(*wishes_.report, input_);
-  auto problem = page && recorder_ ? recorder_->sign_directory() : std::string();
+  if (!recorder_) return messages::failure{"there is no report before the run"};
+  auto page = recorder_->write_files(input_);
+  auto problem = page ? recorder_->sign_directory() : std::string();
   if (!problem.empty()) return messages::failure{std::move(problem)};
   return page;
 }

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "actors/resources/memory_check.hpp"
 #include "actors/swarm/prepare.hpp"
@@ -48,6 +49,9 @@ class whole_run {
   /// What is known before it runs.
   [[nodiscard]] const report_input& described() const { return input_; }
 
+  /// Before `run`: names the file that `write_json` will write, so that it expires with the others.
+  void expect_json(std::filesystem::path file) { json_file_ = std::move(file); }
+
   /// Runs to the end, once, and returns all that is known of it. Throws: what a callback throws.
   const report_input& run(actors::run_settings settings);
 
@@ -57,10 +61,14 @@ class whole_run {
   /// Returns the path of report.html, or of nothing where no report is wanted, or where a run
   /// without a round has left the earlier one as it was.
   messages::result<std::filesystem::path, std::string> write_report() const;
+  /// Writes the result as JSON, encrypted where the run's files are.
+  messages::result<std::filesystem::path, std::string> write_json() const;
+  [[nodiscard]] bool encrypts() const { return key_ != nullptr; }
 
  private:
   void check_combinations(const actors::plug_ins& own);
   void listen();
+  void announce_compliance();
   /// Returns the names that the checkpoint holds.
   data_names resume(actors::plug_ins& own);
   void check_and_record_names(const data_names& recorded);
@@ -76,6 +84,8 @@ class whole_run {
   swarm_options options_;
   actors::plug_ins own_;
   run_wishes wishes_;
+  run_key key_;
+  std::filesystem::path json_file_;
   checkpoint_store checkpoints_;
   checkpoint_news news_;
   std::unique_ptr<actors::swarm_metrics> metrics_;

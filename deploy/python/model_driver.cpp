@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "deploy/library/saved_model.hpp"
+#include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/python/arrays_driver.hpp"
 #include "deploy/python/module_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
@@ -110,7 +111,8 @@ object generate_text(const object& arguments) {
   return to_bytes(std::as_bytes(std::span(text)));
 }
 
-/// Arguments: directory, signer, witnesses, witnesses' directories. Returns JSON.
+/// Arguments: directory, signer, witnesses, witnesses' directories, key file, passphrase file.
+/// Returns JSON.
 object verify_directory(const object& arguments) {
   const auto directory = arguments[0].as_text();
   run_trust trust{arguments[1].as_text()};
@@ -118,6 +120,7 @@ object verify_directory(const object& arguments) {
   for (const auto& one : arguments[3].as_vector()) {
     trust.witness_directories.emplace_back(one.as_text());
   }
+  trust.key = read_run_key(arguments[4].as_text(), arguments[5].as_text());
   const auto json = [&] {
     const gil_release unlocked;
     return deploy::to_json(verify_run(directory, trust));

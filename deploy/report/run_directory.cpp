@@ -11,6 +11,7 @@
 #include "deploy/report/rounds_csv.hpp"
 #include "deploy/report/run_json.hpp"
 #include "deploy/report/verify_run.hpp"
+#include "messages/security/files/encrypted_input.hpp"
 #include "optimizers/inference/model/safetensors.hpp"
 
 namespace starling::deploy {
@@ -94,6 +95,12 @@ void for_each_run_file(const report_input& input, const run_file_visitor& visit)
 }
 
 write_result write_run_directory(const fs::path& directory, const report_input& input) {
+  return write_encoded_run_directory(directory, input, {});
+}
+
+write_result write_encoded_run_directory(
+    const fs::path& directory, const report_input& input,
+    const std::function<std::string(const std::string& name, std::string_view content)>& encode) {
   std::error_code error;
   fs::create_directories(directory, error);
   if (!error && !fs::is_directory(directory, error) && !error) {
@@ -106,7 +113,8 @@ write_result write_run_directory(const fs::path& directory, const report_input& 
   fs::remove(directory / compared_runs_file, error);
   for_each_run_file(input, [&](const std::string& name, std::string_view content) {
     actors::remove_abandoned_parts(directory / name);
-    const auto done = write_whole(directory / name, content);
+    const auto done = encode ? write_whole(directory / name, encode(name, content))
+                             : write_whole(directory / name, content);
     if (!done && problem.empty()) problem = done.error();
   });
   if (!problem.empty()) return failure{std::move(problem)};
@@ -115,7 +123,13 @@ write_result write_run_directory(const fs::path& directory, const report_input& 
 
 messages::result<report_input, std::string> read_run_directory(const fs::path& directory) {
   const auto run = read_whole(directory / "run.json");
+  if (std::error_code unknown; !run && fs::exists(directory / actors::expiry_file, unknown)) {
+    return failure{directory.string() + " has expired: its files have been deleted"};
+  }
   if (!run) return failure{run.error()};
+  if (messages::is_sealed_file(*run)) {
+    return failure{messages::decrypt_advice(directory.string(), *run)};
+  }
   report_input out;
   auto result = from_json(*run, &out.diagnosis);
   if (!result) return failure{(directory / "run.json").string() + ": " + result.error()};

@@ -27,6 +27,11 @@ void for_each_run_file(const report_input& input, const run_file_visitor& visit)
 messages::result<std::filesystem::path, std::string> write_run_directory(
     const std::filesystem::path& directory, const report_input& input);
 
+/// The same, with each file as `encode` returns it. An empty function leaves them as they are.
+messages::result<std::filesystem::path, std::string> write_encoded_run_directory(
+    const std::filesystem::path& directory, const report_input& input,
+    const std::function<std::string(const std::string& name, std::string_view content)>& encode);
+
 /// Reads a run directory back. run.json must be there; other files may be missing, not malformed.
 messages::result<report_input, std::string> read_run_directory(
     const std::filesystem::path& directory);

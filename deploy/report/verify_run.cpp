@@ -2,12 +2,13 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <optional>
 #include <system_error>
 
 #include <nlohmann/json.hpp>
 
+#include "actors/audit/decryption_driver.hpp"
+#include "actors/audit/retention/retention_record.hpp"
 #include "actors/audit/verification_driver.hpp"
 #include "deploy/report/html_report.hpp"
 #include "deploy/report/page/search/comparison.hpp"
@@ -66,18 +67,6 @@ void accept_redrawn_page(const std::filesystem::path& directory, run_verificatio
   std::erase_if(found.problems, is_about_page);
 }
 
-std::string utc_text(std::uint64_t seconds) {
-  constexpr std::uint64_t year_10000 = 253'402'300'800;
-  if (seconds >= year_10000) return std::to_string(seconds);
-  const std::chrono::year_month_day day{
-      std::chrono::sys_days(std::chrono::days(static_cast<std::int64_t>(seconds / 86'400)))};
-  const auto two = [](std::uint64_t n) { return (n < 10 ? "0" : "") + std::to_string(n); };
-  return std::to_string(static_cast<int>(day.year())) + '-' +
-         two(static_cast<unsigned>(day.month())) + '-' + two(static_cast<unsigned>(day.day())) +
-         ' ' + two(seconds / 3600 % 24) + ':' + two(seconds / 60 % 60) + ':' + two(seconds % 60) +
-         " UTC";
-}
-
 std::string verdict_text(const run_verification& found) {
   const auto records = std::to_string(found.records);
   switch (found.status) {
@@ -91,6 +80,9 @@ std::string verdict_text(const run_verification& found) {
     case run_status::unfinished:
       return "unfinished: the run is still going or has crashed; the first " + records +
              " log records are intact, and nothing else was checked";
+    case run_status::expired:
+      return "expired: its content has been deleted; the hashes of " + records +
+             " log records and the remaining files are intact";
     case run_status::no_manifest:
       break;
   }
@@ -171,10 +163,11 @@ std::string to_text(const run_verification& found) {
   }
   for (const auto& one : found.cosignatures) {
     text += "cosigned by " + one.witness + ": " + std::to_string(one.records) + " records, at " +
-            utc_text(one.time) + '\n';
+            actors::utc_text(one.time) + '\n';
   }
   for (const auto& note : found.notes) text += "note: " + note + '\n';
-  const bool passed = found.intact() || found.status == run_status::unfinished;
+  const bool passed = found.intact() || found.status == run_status::unfinished ||
+                      found.status == run_status::expired;
   if (passed && !found.signer_trusted) {
     text +=
         "Checked integrity only: anyone can sign a directory. Name the signer that you trust "
@@ -209,5 +202,12 @@ std::string to_json(const run_verification& found) {
 
 starling::run_verification starling::verify_run(const std::filesystem::path& directory,
                                                 const run_trust& trust) {
-  return actors::verify_directory(directory, trust, deploy::accept_redrawn_page);
+  auto found = actors::verify_directory(directory, trust, deploy::accept_redrawn_page);
+  actors::check_encryption(directory, trust.key.get(), found);
+  return found;
+}
+
+starling::actors::expiry_outcome starling::expire_run(const std::filesystem::path& directory,
+                                                      messages::wall_time now, bool dry_run) {
+  return actors::expire_directory(directory, {now, dry_run, deploy::accept_redrawn_page});
 }

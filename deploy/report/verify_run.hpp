@@ -4,6 +4,7 @@
 #include <span>
 #include <string>
 
+#include "actors/audit/expiry_driver.hpp"
 #include "actors/audit/run_verification.hpp"
 #include "deploy/report/figures/report_input.hpp"
 #include "messages/types/result.hpp"
@@ -12,8 +13,13 @@ namespace starling {
 
 /// Checks a run directory offline, as `starling verify` does.
 ///
-/// Throws: invalid_argument where the directory cannot be read, or `trust` is malformed.
+/// Throws: invalid_argument where the directory cannot be read, `trust` is malformed, or its key is
+///         not that of the run.
 run_verification verify_run(const std::filesystem::path& directory, const run_trust& trust = {});
+
+/// Deletes the files of a run whose retention has passed by `now`, as `starling expire` does.
+actors::expiry_outcome expire_run(const std::filesystem::path& directory, messages::wall_time now,
+                                  bool dry_run = false);
 
 }  // namespace starling
 

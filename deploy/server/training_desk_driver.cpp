@@ -24,8 +24,8 @@ override_value harmless_override(const std::string& path, const web_json& value)
     throw http_error(403, "not_settable",
                      path + ": paths, programs and addresses are set in the file alone");
   }
-  if (one->section == "privacy") {
-    throw http_error(403, "not_settable", path + ": privacy is set in the file alone");
+  if (one->section == "privacy" || one->section == "compliance") {
+    throw http_error(403, "not_settable", path + ": " + one->section + " is set in the file alone");
   }
   return {path, value.is_string() ? value.get<std::string>() : as_text(value), "set " + path};
 }
@@ -47,6 +47,13 @@ swarm_file training_desk::read_file(const web_json& sets) const {
     overrides.push_back(harmless_override(path, value));
   auto file = read_swarm_file(what_.file, overrides);
   if (!file) throw http_error(400, "invalid", to_string(file.error()));
+  if (const auto& asked = file->options.compliance; asked.encrypt || asked.retention_days > 0) {
+    const auto* name = asked.encrypt ? "compliance.encrypt" : "compliance.retention_days";
+    const auto why = error_at(*file, name,
+                              "a server keeps and serves the results of its training; "
+                              "use `starling run`");
+    throw http_error(400, "invalid", to_string(why));
+  }
   auto& checkpoint = file->options.checkpoint;
   if (checkpoint.every > 0 && checkpoint.path.empty())
     checkpoint.path = what_.folder / "checkpoint";

@@ -66,6 +66,7 @@ nav:
           - docs/guides/verifying-a-run.md
           - docs/guides/privacy.md
           - docs/guides/secure-aggregation.md
+          - docs/guides/compliance.md
           - docs/guides/federated.md
           - docs/guides/large-models.md
           - docs/guides/optimizing.md
@@ -109,6 +110,7 @@ nav:
       - File formats:
           - docs/reference/model-file.md
           - docs/reference/audit-log.md
+          - docs/reference/compliance-files.md
           - docs/reference/job-store.md
           - docs/reference/checkpoint.md
           - docs/reference/fleet-file.md

@@ -9,6 +9,7 @@
 #include <system_error>
 #include <utility>
 
+#include "messages/security/files/encrypted_input.hpp"
 #include "optimizers/datasets/text/tokenizer_files.hpp"
 #include "optimizers/datasets/whole_file.hpp"
 #include "optimizers/gradient/gradient_learner.hpp"
@@ -111,6 +112,9 @@ result<safetensors_model, std::string> read_model_file(const std::filesystem::pa
   }
   const auto bytes = read_whole(file_name);
   if (!bytes) return failure{bytes.error()};
+  if (messages::is_sealed_file(*bytes)) {
+    return failure{messages::decrypt_advice(path.string(), *bytes)};
+  }
   auto file = from_safetensors(*bytes);
   if (!file && is_of_python_members(*bytes)) return failure{name + ": " + of_python_members};
   if (!file) {

@@ -115,6 +115,8 @@ TESTED_AT = {
        for unit in ("server/api/posted_job", "server/live/live_page", "server/api/web_json")},
     "actors/jobs/format/result_check.cpp": "tests/integration/serve/jobs_test.py",
     "deploy/fleet/schedulers/manifests.cpp": "tests/integration/serve/services_test.py",
+    "deploy/library/compliance/whole_run_compliance.cpp":
+        "tests/deploy/library/state/compliance_driver_test.cpp",
     "deploy/library/whole_run.cpp": "tests/deploy/library/training_test.cpp",
     "optimizers/datasets/picture/no_pictures.cpp":
         "tests/optimizers/datasets/picture/unpack_picture_test.cpp",

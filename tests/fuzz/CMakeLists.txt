@@ -62,6 +62,13 @@ starling_fuzz(peer_ticket starling::actors)
 starling_fuzz(edge_list starling::actors)
 starling_fuzz(evidence starling::actors)
 starling_fuzz(audit_files starling::actors)
+starling_fuzz(compliance_files starling::actors)
+if(NOT STARLING_SHELLS)  # then the library leaves the cipher out
+  target_sources(compliance_files_fuzz PRIVATE
+    ${PROJECT_SOURCE_DIR}/actors/audit/encryption/file_cipher_driver.cpp
+    ${PROJECT_SOURCE_DIR}/actors/audit/encryption/sealed_records.cpp)
+  target_link_libraries(compliance_files_fuzz PRIVATE nlohmann_json::nlohmann_json)
+endif()
 starling_fuzz(cosigning starling::actors)
 starling_fuzz(member_datagram starling::actors)
 starling_fuzz(council starling::actors)
@@ -73,6 +80,12 @@ if(STARLING_JOBS)
   starling_fuzz(receipt starling::actors)
 endif()
 if(TARGET starling::deploy)  # not where the cores alone are built
+  starling_fuzz(certificate_request starling::messages)
+  if(NOT STARLING_SHELLS)  # then the library leaves the reader out
+    target_sources(certificate_request_fuzz PRIVATE
+      ${PROJECT_SOURCE_DIR}/messages/security/certificates/request_driver.cpp)
+    target_link_libraries(certificate_request_fuzz PRIVATE crypto)
+  endif()
   starling_fuzz(http starling::transports)
   starling_fuzz(polling starling::transports)
   starling_fuzz(compared_runs starling::deploy)

@@ -43,6 +43,8 @@ if(TARGET starling)
     main_job_test.py ${program} ${source} ${STARLING_TEST_DATA})
   starling_script_test("integration: a run directory verifies, and every change to it is found"
     verify_test.py ${program} ${source})
+  starling_script_test("integration: a run's files are encrypted, its data use logged, and expire"
+    compliance_test.py ${program} ${source})
   starling_script_test("integration: a rule applies to a matrix in a file"
     aggregate_test.py ${program} ${source} TIMEOUT 300)
   starling_script_test("integration: an attack grid gives the same bytes again"
@@ -84,6 +86,8 @@ if(TARGET starling)
   starling_script_test(
     "integration: hosts learn with what provision has made for them, and nothing else"
     provision_test.py ${program})
+  starling_script_test("integration: sites keep their keys, send requests and train together"
+    request_test.py ${program})
   starling_script_test("integration: hosts behind gateways find a way to each other"
     nat_test.py ${program} GROUP network)
   starling_script_test("integration: five hosts over a network that loses, delays and breaks"

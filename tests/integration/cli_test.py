@@ -123,7 +123,7 @@ class Words(Cli):
         commands = [[], ["run"], ["node"], ["up"], ["status"], ["rendezvous"],
                     ["keygen"], ["aggregate"], ["serve"], ["worker"], ["job", "submit"], ["enroll"],
                     ["predict"], ["evaluate"], ["config"], ["attack"], ["bench"], ["report"],
-                    ["version"],
+                    ["version"], ["request"], ["decrypt"], ["expire"],
                     *(["bench", name] for name in ("train", "actors", "virtual-time", "gossip",
                                                    "fedavg", "aggregation", "optimize",
                                                    "compress", "envelope", "link", "membership"))]
@@ -138,8 +138,9 @@ class Words(Cli):
     def test_wrong_words_are_refused_with_the_right_ones(self):
         for words, says in (
                 ([], "a subcommand is missing (accepted: run, node, invite, join, ban, up, status, "
-                     "serve, worker, job, verify, standby, approve, rendezvous, keygen, provision, "
-                     "enroll, evidence, aggregate, predict, evaluate, "
+                     "serve, worker, job, verify, decrypt, expire, standby, approve, rendezvous, "
+                     "keygen, provision, "
+                     "request, enroll, evidence, aggregate, predict, evaluate, "
                      "generate, export, describe, config, privacy, "
                      "sweep, attack, simulate, bench, "
                      "report, version, "

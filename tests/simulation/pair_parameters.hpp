@@ -158,6 +158,9 @@ inline const std::vector<other_keys> keys_not_tried{
      "data.decimal data.header data.encoding data.sheet"},
     {"tests/actors/privacy and tests/integration/privacy_test.py try them with files",
      "privacy.ledger privacy.classes privacy.columns privacy.public_test_set"},
+    {"they decide how a run's files are kept; tests/integration/compliance_test.py tries them",
+     "compliance.encrypt compliance.key compliance.passphrase compliance.log_access "
+     "compliance.retention_days"},
     {"it needs secure sums and one plain step; secure_aggregation_test.py trains with it",
      "privacy.shared_noise"},
     {"they describe radios", "radio.region radio.megahertz radio.key radio.images"},

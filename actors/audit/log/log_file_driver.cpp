@@ -75,6 +75,7 @@ std::string log_file::open(std::uint64_t kept_bytes, const std::string& backup_i
                             error);
   }
   remove_abandoned_parts(heads);
+  std::filesystem::remove(directory_ / expiry_file, error);
   if (kept_bytes == 0) std::filesystem::remove(heads, error);
   const bool cut = ::ftruncate(log_.number(), static_cast<off_t>(kept_bytes)) == 0;
   return cut ? std::string() : why(path, "cannot be written");

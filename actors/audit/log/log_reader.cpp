@@ -14,6 +14,7 @@ void log_reader::read(std::string_view piece) {
     if (end == std::string_view::npos) return;
     piece.remove_prefix(end + 1);
     on_leaf_(messages::leaf_hash(messages::text_bytes(line_)));
+    if (on_record_) on_record_(line_);
     bytes_ += line_.size() + 1;
     last_.swap(line_);
     line_.clear();

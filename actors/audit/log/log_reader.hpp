@@ -16,8 +16,10 @@ inline constexpr std::size_t log_record_bytes_max = std::size_t{32} << 20U;
 /// Splits a log into its records, a line each, from pieces of any size. Memory: two records.
 class log_reader {
  public:
-  explicit log_reader(std::function<void(const messages::merkle_hash&)> on_leaf)
-      : on_leaf_(std::move(on_leaf)) {}
+  /// `on_record` gets each record without its line feed, after its leaf.
+  explicit log_reader(std::function<void(const messages::merkle_hash&)> on_leaf,
+                      std::function<void(std::string_view)> on_record = {})
+      : on_leaf_(std::move(on_leaf)), on_record_(std::move(on_record)) {}
 
   /// Does nothing after a record that is too long.
   void read(std::string_view piece);
@@ -31,6 +33,7 @@ class log_reader {
 
  private:
   std::function<void(const messages::merkle_hash&)> on_leaf_;
+  std::function<void(std::string_view)> on_record_;
   std::string line_;
   std::string last_;
   std::uint64_t bytes_ = 0;

@@ -57,6 +57,16 @@ log_record data_record(std::string_view use, std::string_view source, std::strin
   return record_of("data", {{"use", use}, {"source", source}, {"commitment", commitment}});
 }
 
+log_record access_record(const data_access& access) {
+  record_json out = {{"user", access.user}, {"process", access.process}};
+  if (!access.host.empty()) out["host"] = access.host;
+  out["source"] = access.source;
+  out["use"] = access.use;
+  out["purpose"] = access.purpose;
+  if (access.round > 0) out["round"] = access.round;
+  return record_of("access", out);
+}
+
 log_record decision_record(const audit_record& decision) {
   using kind = audit_record::kind;
   record_json out = {{"what", to_string(decision.what)}, {"round", decision.round}};

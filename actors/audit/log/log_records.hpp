@@ -43,6 +43,19 @@ log_record start_record(const run_start& start);
 
 /// `use`: "train" or "test". `commitment`: a salted hash of the examples.
 log_record data_record(std::string_view use, std::string_view source, std::string_view commitment);
+
+/// One use of the data. It has no count of rows, which a private run must not reveal.
+struct data_access {
+  std::string user{};  ///< The account that the process runs under.
+  std::uint64_t process = 0;
+  std::string host{};
+  std::string source{};
+  std::string_view use{};      ///< "train" or "test": which examples.
+  std::string_view purpose{};  ///< "load", "train", "filter" or "evaluate".
+  std::uint64_t round = 0;     ///< 0: outside a round.
+};
+log_record access_record(const data_access& access);
+
 /// Its content is also a line of audit.jsonl.
 log_record decision_record(const audit_record& decision);
 /// `hosts`: the names for `round.hosts`. `model_hash`: empty where the round has no model.

@@ -19,6 +19,8 @@ inline constexpr const char* manifest_file = "manifest.dsse.json";
 inline constexpr const char* pending_manifest_file = "manifest.pending";
 inline constexpr const char* audit_log_file = "audit-log.jsonl";
 inline constexpr const char* tree_heads_file = "tree-heads.json";
+/// Stands in the log's place once that has expired.
+inline constexpr const char* expiry_file = "audit-log.expired.json";
 
 inline constexpr std::size_t manifest_bytes_max = std::size_t{64} << 20U;
 inline constexpr std::size_t manifest_files_max = 200'000;

@@ -19,6 +19,7 @@ void add_run(CLI::App& program, int& status);
 void add_rendezvous(CLI::App& program, int& status);
 void add_keygen(CLI::App& program, int& status);
 void add_provision(CLI::App& program, int& status);
+void add_request(CLI::App& program, int& status);
 void add_enroll(CLI::App& program, int& status);
 void add_sweep(CLI::App& program, int& status);
 void add_node(CLI::App& program, int& status);

@@ -21,6 +21,8 @@ constexpr auto command_group_rows = std::to_array<command_group_row>({
     {"Training", "privacy", "privacy-accounting.md"},
     {"Training", "report", "commands/run-directory.md"},
     {"Training", "verify", "../guides/verifying-a-run.md"},
+    {"Training", "decrypt", "../guides/compliance.md#encryption"},
+    {"Training", "expire", "../guides/compliance.md#retention"},
 
     {"Trained models", "predict", "commands/models.md#prediction"},
     {"Trained models", "evaluate", "commands/models.md#evaluation"},
@@ -42,6 +44,7 @@ constexpr auto command_group_rows = std::to_array<command_group_row>({
     {"Deployment", "approve", "../guides/services.md#standby-machines"},
 
     {"Keys and access control", "keygen", "commands/access.md#generating-keys"},
+    {"Keys and access control", "request", "commands/access.md#certificate-requests"},
     {"Keys and access control", "invite", "commands/access.md#inviting-guests"},
     {"Keys and access control", "join", "commands/access.md#inviting-guests"},
     {"Keys and access control", "enroll", "../guides/firmware.md"},

@@ -18,6 +18,7 @@
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "messages/codec/decode.hpp"
+#include "messages/security/files/encrypted_input.hpp"
 #include "messages/security/octets.hpp"
 #include "optimizers/inference/npy.hpp"
 
@@ -82,6 +83,9 @@ void show(const actors::proven_update& said) {
 messages::result<actors::signed_update, std::string> read_evidence(const std::string& file) {
   const auto bytes = read_whole(file);
   if (!bytes) return messages::failure{bytes.error()};
+  if (messages::is_sealed_file(*bytes)) {
+    return messages::failure{messages::decrypt_advice(file, *bytes)};
+  }
   auto shown = messages::decode<actors::signed_update>(std::as_bytes(std::span(*bytes)));
   if (!shown) return messages::failure{file + ": this is no evidence of Starling's"};
   return *std::move(shown);

@@ -52,8 +52,9 @@ void add_keygen(CLI::App& program, int& status) {
       ->type_name("FILE");
   command->add_flag("--force", a->force,
                     "Overwrite existing key files. The previous identity is lost");
-  command->add_flag("--checkpoint", a->checkpoint,
-                    "Generate a key for encrypting checkpoints instead. Nothing is printed");
+  command->add_flag(
+      "--checkpoint", a->checkpoint,
+      "Generate a key for `checkpoint.key` or `compliance.key` instead. Nothing is printed");
   command->footer(
       "The command prints the new peer id. The private key file is readable only by its owner, "
       "because anyone who has it can act as this peer.");

@@ -28,6 +28,7 @@ struct provision_arguments {
   std::string file;
   std::string output = "hosts";
   std::optional<std::string> added;
+  std::vector<std::string> requests;
   std::string address;
   std::size_t nodes = 1;
   std::size_t days = 365;
@@ -126,6 +127,27 @@ void tell_places(const swarm_options& options) {
   }
 }
 
+/// If any host has sent a request: whose keys are where.
+void print_key_origins(const std::vector<provisioned_host>& hosts) {
+  std::string requested;
+  std::string central;
+  for (const auto& host : hosts) {
+    if (!host.fingerprint.empty()) {
+      requested += "  " + host.name + "\n    peer id      " + host.peer + "\n    fingerprint  " +
+                   host.fingerprint + '\n';
+    } else if (!host.lacks_key || host.until) {
+      central.append(central.empty() ? "" : ", ").append(host.name);
+      if (host.lacks_key) central += " (TLS key only)";
+    }
+  }
+  if (requested.empty()) return;
+  std::cout << "These hosts keep their own keys. Confirm each fingerprint by another channel:\n"
+            << requested
+            << (central.empty() ? "No host's private key was created on this machine."
+                                : "Keys created on this machine, which can act as these hosts: ")
+            << central << "\nA site with its own keys puts the files of its folder next to them.\n";
+}
+
 void tell(const fleet& f, const provision_wishes& wishes,
           const std::vector<provisioned_host>& hosts) {
   constexpr auto soon = std::chrono::days(30);
@@ -137,6 +159,7 @@ void tell(const fleet& f, const provision_wishes& wishes,
     ends_soon = ends_soon || (host.until && *host.until < wishes.now + soon);
   }
   std::cout << text_table(rows) << '\n';
+  print_key_origins(hosts);
   for (const auto& host : hosts) {
     if (!host.lacks_key) continue;
     std::cout << host.name << " has a peer id already: its key belongs into "
@@ -177,6 +200,7 @@ int provision_hosts(const provision_arguments& a) {
   provision_wishes wishes{a.output, a.tls, a.renew, a.force, a.archive};
   wishes.valid_for = std::chrono::days(a.days);
   wishes.now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
+  wishes.requests.assign(a.requests.begin(), a.requests.end());
   wishes.fleet = is_fleet_file(*document);
   if (wishes.fleet && a.added) {
     return refuse("--add takes a swarm file; of a fleet, write the host into both files");
@@ -216,6 +240,11 @@ void add_provision(CLI::App& program, int& status) {
                    "Output directory, which gets one subdirectory per host")
       ->capture_default_str()
       ->type_name("DIR");
+  command
+      ->add_option("--request", a->requests,
+                   "Certificate requests from `starling request`. Their hosts keep their own keys, "
+                   "and none are created for them, now or in later calls")
+      ->type_name("FILE");
   command->add_flag("--archive", a->archive,
                     "Also write each host's directory as a `.tar.gz` archive");
   command->add_flag("--tls", a->tls,
@@ -244,7 +273,8 @@ void add_provision(CLI::App& program, int& status) {
   added->needs(address);
   command->add_flag(
       "--force", a->force,
-      "Regenerate all keys, including the CA key. The old keys of every host stop working");
+      "Regenerate all keys, including the CA key. The old keys of every host stop working, except "
+      "those of hosts that sent a request, which get new certificates");
   command->footer(
       "Existing files are kept. Running the command again creates only what is missing, for "
       "example for a host that was added or whose address changed.");

@@ -9,6 +9,8 @@
 
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
+#include "deploy/cli/privacy/compliance_commands.hpp"
+#include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/report/verify_run.hpp"
 
 namespace starling::deploy {
@@ -20,15 +22,18 @@ struct verify_arguments {
   std::string signer;
   std::vector<std::string> witnesses;
   std::vector<std::string> witness_directories;
+  std::string key;
+  std::string passphrase;
   bool json = false;
 };
 
 int verify_run_directory(const verify_arguments& a) {
   run_verification found;
   try {
-    found = verify_run(
-        a.path,
-        {a.signer, a.witnesses, {a.witness_directories.begin(), a.witness_directories.end()}});
+    found = verify_run(a.path, {a.signer,
+                                a.witnesses,
+                                {a.witness_directories.begin(), a.witness_directories.end()},
+                                read_run_key(a.key, a.passphrase)});
   } catch (const std::invalid_argument& e) {
     return refuse(e.what());
   }
@@ -36,6 +41,7 @@ int verify_run_directory(const verify_arguments& a) {
   if (found.intact()) return std::cout ? exit_success : exit_failed;
   auto why =
       found.status == run_status::unfinished ? "is unfinished" : std::string("has no manifest");
+  if (found.status == run_status::expired) why = "has expired";
   if (!found.problems.empty()) {
     why = "does not verify: " + found.problems[0].file + ": " + found.problems[0].detail;
   }
@@ -50,6 +56,9 @@ int verify_path(const verify_arguments& a) {
   if (a.json || !a.witnesses.empty() || !a.witness_directories.empty()) {
     return refuse(a.path +
                   " is not a directory; --json, --witness and --witness-dir need a run directory");
+  }
+  if (!a.key.empty() || !a.passphrase.empty()) {
+    return refuse(a.path + " is not a directory; --key and --passphrase need a run directory");
   }
   verify_job_result(a.path, a.signer);
   return exit_success;
@@ -85,10 +94,12 @@ void add_verify(CLI::App& program, int& status) {
                    "that this host has cosigned")
       ->allow_extra_args(false)
       ->type_name("DIR");
+  add_decryption_flags(*command, a->key, a->passphrase);
   command->add_flag("--json", a->json, "Print the findings about a run directory as JSON");
   command->footer(
       "The exit status is 0 for an intact run. It is 1 if a file was changed, added or removed, a "
-      "required signature is missing, the run is unfinished, or the directory has no manifest.");
+      "required signature is missing, the run is unfinished or has expired, or the directory has "
+      "no manifest.");
   command->callback([a, &status] { status = verify_path(*a); });
 }
 

@@ -168,6 +168,8 @@ std::optional<path_use> use_of_path_key(std::string_view name) {
       {"checkpoint.key", secret},
       {"checkpoint.passphrase", secret},
       {"checkpoint.path", not_read},
+      {"compliance.key", secret},
+      {"compliance.passphrase", secret},
       {"data.inputs", required},
       {"data.labels", required},
       {"data.path", required},

@@ -86,6 +86,11 @@ std::vector<std::string> files_to_upload(const std::vector<std::string>& command
   }
   std::set<std::string> keys_on_worker;
   for (const auto& input : inputs_or_named_files(command)) {
+    if (input.named_by.starts_with("compliance.")) {
+      throw CLI::ValidationError(input.named_by,
+                                 "a job cannot be encrypted: the server and the worker keep its "
+                                 "inputs and what it prints; use `starling run`");
+    }
     if (names.contains(upload_name(input))) continue;
     if (input.path.is_absolute()) {
       if (keys_on_worker.insert(input.named_by).second)

@@ -64,6 +64,16 @@ messages::result<sweep, config_error> plan_sweep(const sweep_arguments& a,
     for (auto& one : overrides_of(s.over, values)) overrides.push_back(std::move(one));
     const auto file = read_swarm_file(a.file, overrides);
     if (!file) return messages::failure{file.error()};
+    if (const auto& asked = file->options.compliance; asked.encrypt || asked.retention_days > 0) {
+      return messages::failure{
+          error_at(*file, asked.encrypt ? "compliance.encrypt" : "compliance.retention_days",
+                   "a sweep's table and page would not be covered; start each run with `starling "
+                   "run`")};
+    }
+    if (file->options.compliance.log_access && !a.report) {
+      return messages::failure{error_at(*file, "compliance.log_access",
+                                        "the audit logs would not be kept: add --report DIR")};
+    }
     if (s.runs.empty()) first = file->options;
     const auto number = s.runs.size() + 1;
     s.runs.push_back({std::move(values), folder_name(number, all->size())});

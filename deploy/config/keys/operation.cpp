@@ -1,3 +1,4 @@
+#include "actors/audit/retention/retention_record.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/keys/bounds.hpp"
 
@@ -81,6 +82,29 @@ void add_population(std::vector<key>& all) {
                          [](auto& o) { return &o.checkpoint.passphrase; }));
 }
 
+void add_compliance(std::vector<key>& all) {
+  all.push_back(make_key("compliance.encrypt", flag(),
+                         "Encrypt the report directory, checkpoints, `--json`, `--evidence` and "
+                         "`--outgoing`. It needs `key` or `passphrase`.",
+                         [](auto& o) { return &o.compliance.encrypt; }));
+  all.push_back(make_key("compliance.key", path(true),
+                         "The key file for `encrypt`, created by `starling keygen --checkpoint`. "
+                         "Each host has its own.",
+                         [](auto& o) { return &o.compliance.key; }));
+  all.push_back(make_key("compliance.passphrase", path(true),
+                         "An alternative to `key`: a file whose first line is the passphrase. Only "
+                         "its owner may have access to it.",
+                         [](auto& o) { return &o.compliance.passphrase; }));
+  all.push_back(make_key("compliance.log_access", flag(),
+                         "Record each use of the data in the audit log. It needs `--report`.",
+                         [](auto& o) { return &o.compliance.log_access; }));
+  all.push_back(make_key("compliance.retention_days",
+                         whole<std::size_t>(0, actors::retention_days_max),
+                         "The days after the end of a run from which `starling expire` deletes "
+                         "the files in its `--report` directory. With 0, they never expire.",
+                         [](auto& o) { return &o.compliance.retention_days; }));
+}
+
 void add_faults(std::vector<key>& all) {
   all.push_back(make_key("faults.absent", fraction<double>(),
                          "The fraction of the nodes that drops out, sampled in each round.",
@@ -107,6 +131,7 @@ void add_faults(std::vector<key>& all) {
 std::vector<key> operation_keys() {
   std::vector<key> all;
   add_population(all);
+  add_compliance(all);
   add_faults(all);
   all.push_back(
       make_key("evaluation.every", whole<std::uint64_t>(0, count_max),

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "deploy/config/combinations.hpp"
 #include "deploy/config/document.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/suggestions/nearest.hpp"
@@ -266,6 +267,9 @@ class grid_reader {
           for (cell.attack = 0; cell.attack < into_.attacks.size(); ++cell.attack) {
             auto file = read_swarm_document(base_, base_name_, base_folder_, overrides_of(cell));
             if (!file) return file.error();
+            if (const auto asked = keys_set(file->options, "compliance.*"); !asked.empty()) {
+              return error_at(*file, asked.front(), "an attack grid has no compliance mode");
+            }
             cell.options = std::move(file->options);
             into_.cells.push_back(cell);
           }

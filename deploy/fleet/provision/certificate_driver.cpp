@@ -127,6 +127,29 @@ messages::failure<std::string> unnamed(const std::string& common_name) {
   return {"'" + common_name + "' is no name for a certificate: 1 … 64 characters of UTF-8"};
 }
 
+made_text issue_certificate(const key_pair& own, const certificate_terms& terms,
+                            const certificate_authority& by) {
+  const auto issuer = read_card(by.certificate);
+  const auto signer = read_key(by.key);
+  if (!own || !signer) return messages::failure<std::string>{"there is no private key in PEM"};
+  if (!issuer) return messages::failure<std::string>{"there is no certificate in PEM"};
+  if (X509_check_private_key(issuer.get(), signer.get()) != 1) {
+    ERR_clear_error();
+    return messages::failure<std::string>{"the key is not that of the authority's certificate"};
+  }
+  const auto made = begin(terms, own.get());
+  if (!name(made.get(), terms.name)) return unnamed(terms.name);
+  require(X509_set_issuer_name(made.get(), X509_get_subject_name(issuer.get())) == 1);
+  extend(made.get(), issuer.get(),
+         {{NID_basic_constraints, "critical,CA:FALSE"},
+          {NID_key_usage, "critical,digitalSignature"},
+          {NID_ext_key_usage, "serverAuth,clientAuth"},
+          {NID_subject_key_identifier, "hash"},
+          {NID_authority_key_identifier, "keyid:always"}});
+  add_addresses(made.get(), terms.addresses);
+  return sign(made.get(), signer.get());
+}
+
 }  // namespace
 
 std::string fresh_tls_key() {
@@ -153,26 +176,17 @@ made_text authority_certificate(const std::string& key, const certificate_terms&
 
 made_text host_certificate(const std::string& key, const certificate_terms& terms,
                            const certificate_authority& by) {
-  const auto own = read_key(key);
-  const auto issuer = read_card(by.certificate);
-  const auto signer = read_key(by.key);
-  if (!own || !signer) return messages::failure<std::string>{"there is no private key in PEM"};
-  if (!issuer) return messages::failure<std::string>{"there is no certificate in PEM"};
-  if (X509_check_private_key(issuer.get(), signer.get()) != 1) {
-    ERR_clear_error();
-    return messages::failure<std::string>{"the key is not that of the authority's certificate"};
-  }
-  const auto made = begin(terms, own.get());
-  if (!name(made.get(), terms.name)) return unnamed(terms.name);
-  require(X509_set_issuer_name(made.get(), X509_get_subject_name(issuer.get())) == 1);
-  extend(made.get(), issuer.get(),
-         {{NID_basic_constraints, "critical,CA:FALSE"},
-          {NID_key_usage, "critical,digitalSignature"},
-          {NID_ext_key_usage, "serverAuth,clientAuth"},
-          {NID_subject_key_identifier, "hash"},
-          {NID_authority_key_identifier, "keyid:always"}});
-  add_addresses(made.get(), terms.addresses);
-  return sign(made.get(), signer.get());
+  return issue_certificate(read_key(key), terms, by);
+}
+
+made_text requested_certificate(const std::string& public_key, const certificate_terms& terms,
+                                const certificate_authority& by) {
+  const auto* next = reinterpret_cast<const unsigned char*>(public_key.data());
+  const key_pair own(d2i_PUBKEY(nullptr, &next, static_cast<long>(public_key.size())),
+                     EVP_PKEY_free);
+  ERR_clear_error();
+  if (!own) return messages::failure<std::string>{"there is no public key in DER"};
+  return issue_certificate(own, terms, by);
 }
 
 messages::result<std::chrono::sys_seconds, std::string> expiry(const std::string& certificate) {

@@ -37,6 +37,11 @@ messages::result<std::string, std::string> host_certificate(const std::string& k
                                                             const certificate_terms& terms,
                                                             const certificate_authority& by);
 
+/// The same for an owner of whom only the public key is known, as a SubjectPublicKeyInfo in DER.
+messages::result<std::string, std::string> requested_certificate(const std::string& public_key,
+                                                                 const certificate_terms& terms,
+                                                                 const certificate_authority& by);
+
 /// When a certificate expires. Errors: a sentence where the text holds none.
 messages::result<std::chrono::sys_seconds, std::string> expiry(const std::string& certificate);
 

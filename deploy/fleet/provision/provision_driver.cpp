@@ -15,10 +15,12 @@
 #include "deploy/fleet/provision/certificate_driver.hpp"
 #include "deploy/fleet/provision/host_names.hpp"
 #include "deploy/fleet/provision/hosts_text.hpp"
+#include "deploy/fleet/provision/site_requests_driver.hpp"
 #include "deploy/fleet/provision/start_script.hpp"
 #include "deploy/fleet/provision/tar_archive.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/report/run_directory.hpp"
+#include "messages/security/certificates/certificate_check_driver.hpp"
 #include "messages/security/octets.hpp"
 #include "transports/http/gzip.hpp"
 
@@ -93,14 +95,22 @@ class provisioner {
 
   std::vector<provisioned_host> work() {
     look_at_names();
+    auto requests = read_site_requests(f_.swarm.hosts.list, wishes_);
+    if (!requests) refuse_file(requests.error());
+    requests_ = *std::move(requests);
     for (const auto& host : f_.swarm.hosts.list) identify(host);
     fill_in_peers();
     look_at_hosts();
     tls_ = wishes_.tls || is_there(authority_file()) || need_certificates(f_.swarm.hosts.list);
+    if (tls_) prepare_authority();
+    for (std::size_t i = 0; tls_ && i < members_.size(); ++i) sign_request(i);
     std::error_code error;
     fs::create_directories(wishes_.output, error);
     if (error) fail(wishes_.output.string() + ": cannot be made a folder: " + error.message());
-    if (tls_) prepare_authority();
+    if (!authority_.key.empty()) {
+      put(authority_key(), authority_.key, owner_only);
+      put(authority_file(), authority_.certificate, everybody_reads);
+    }
     put(wishes_.output / "swarm.yaml", f_.swarm_text, everybody_reads);
     for (std::size_t i = 0; i < members_.size(); ++i) {
       if (!f_.swarm.hosts.list[i].is_seat()) equip(i);
@@ -115,6 +125,8 @@ class provisioner {
     std::optional<messages::identity_seeds> seeds{};
     bool fresh = false;
     std::string peer{};
+    const messages::certificate_request* request = nullptr;  ///< If its site has the keys.
+    std::string certificate{};                               ///< For that request.
   };
 
   [[nodiscard]] fs::path folder(const host_options& host) const {
@@ -148,6 +160,12 @@ class provisioner {
 
   void identify(const host_options& host) {
     member one;
+    if (const auto found = requests_.find(host.name); found != requests_.end()) {
+      one.request = &found->second.content;
+      one.peer = messages::to_hex(one.request->peer.bytes());
+      members_.push_back(std::move(one));
+      return;
+    }
     if (host.is_seat()) {  // a guest brings its key with its ticket
       one.peer = host.peer;
       members_.push_back(std::move(one));
@@ -240,8 +258,30 @@ class provisioner {
           must(authority_certificate(authority_.key, terms("authority of a swarm", longer)),
                "authority");
     }
-    put(authority_key(), authority_.key, owner_only);
-    put(authority_file(), authority_.certificate, everybody_reads);
+  }
+
+  void require_authority_key() const {
+    if (!authority_.key.empty()) return;
+    fail(authority_key().string() +
+         " is missing: it signs certificates; put it back, or --force begins anew");
+  }
+
+  /// Only the public key comes from the request; the name and the addresses are the swarm file's.
+  void sign_request(std::size_t number) {
+    member& own = members_[number];
+    if (own.request == nullptr) return;
+    const auto& host = f_.swarm.hosts.list[number];
+    const auto& key = own.request->tls_public_key;
+    const auto file = folder(host) / "certificate.pem";
+    auto terms = this->terms(host.name);
+    terms.addresses = must(names_of(host), "hosts.list");
+    if (is_there(file) && !wishes_.renew) own.certificate = text_of(file);
+    if (messages::certificate_meets(own.certificate,
+                                    {authority_.certificate, key, terms.addresses, wishes_.now})) {
+      return;
+    }
+    require_authority_key();
+    own.certificate = must(requested_certificate(key, terms, authority_), authority_key().string());
   }
 
   void equip(std::size_t number) {
@@ -249,7 +289,8 @@ class provisioner {
     const member& own = members_[number];
     provisioned_host made{host.name, folder(host)};
     made.first = !is_there(made.folder / "swarm.yaml");
-    made.lacks_key = !own.seeds;
+    made.lacks_key = !own.seeds && own.request == nullptr;
+    made.peer = own.peer;
     std::error_code error;
     fs::create_directories(made.folder, error);
     if (error) fail(made.folder.string() + ": cannot be made a folder: " + error.message());
@@ -260,7 +301,11 @@ class provisioner {
       if (!why.empty()) fail(why);
       made.changed.emplace_back("node.key");
     }
-    if (tls_) certify(host, made);
+    if (own.request != nullptr) {
+      answer_request(own, made);
+    } else if (tls_) {
+      certify(host, made);
+    }
     known.certificate = tls_ ? made.folder / "certificate.pem" : fs::path();
     known.tls_key = tls_ ? made.folder / "tls.key.pem" : fs::path();
     known.authority = tls_ ? made.folder / "authority.pem" : fs::path();
@@ -276,6 +321,15 @@ class provisioner {
     if (put(to.folder / name, content, file->rights)) to.changed.emplace_back(name);
   }
 
+  void answer_request(const member& own, provisioned_host& made) const {
+    made.fingerprint = own.request->fingerprint;
+    put(made.folder / stored_request_name, own.request->pem, everybody_reads);
+    if (!tls_) return;
+    give(made, "certificate.pem", own.certificate);
+    give(made, "authority.pem", authority_.certificate);
+    made.until = must(expiry(own.certificate), made.name);
+  }
+
   void certify(const host_options& host, provisioned_host& made) {
     const auto file = made.folder / "certificate.pem";
     const auto key_file = made.folder / "tls.key.pem";
@@ -287,10 +341,7 @@ class provisioner {
         has_key && is_there(file) &&
         !actors::find_tls_fault({file, key_file, authority_file()}, {true, true, terms.addresses});
     if (!holds || wishes_.renew) {
-      if (authority_.key.empty()) {
-        fail(authority_key().string() +
-             " is missing: it signs certificates; put it back, or --force begins anew");
-      }
+      require_authority_key();
       const auto signed_one =
           must(host_certificate(key, terms, authority_), authority_key().string());
       give(made, "tls.key.pem", key);
@@ -322,6 +373,7 @@ class provisioner {
 
   fleet f_;
   const provision_wishes& wishes_;
+  site_requests requests_{};
   std::vector<member> members_{};  // by the order of hosts.list
   bool tls_ = false;
   certificate_authority authority_{};  // without its key where that is elsewhere

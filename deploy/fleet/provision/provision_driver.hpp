@@ -20,6 +20,8 @@ struct provision_wishes {
   std::chrono::days valid_for{365};  ///< Of certificates.
   std::chrono::sys_seconds now{};    ///< By the clock on the wall.
   bool fleet = false;                ///< Also a fleet file that names what was made.
+  /// Certificate requests. No key is created for their hosts, in this call or a later one.
+  std::vector<std::filesystem::path> requests{};
 };
 
 /// What a host has been given.
@@ -30,11 +32,13 @@ struct provisioned_host {
   bool first = false;                               ///< Its folder was not there before.
   bool lacks_key = false;              ///< Its peer id was given, and its key is elsewhere.
   std::vector<std::string> changed{};  ///< Files that it needs anew.
+  std::string peer{};
+  std::string fingerprint{};  ///< Of its request; empty if it has sent none.
 };
 
 /// Why nothing, or not all, was written.
 struct provision_fault {
-  bool in_file = false;  ///< The swarm file is wrong: nothing was written.
+  bool in_file = false;  ///< The swarm file or a request is wrong: nothing was written.
   std::string why;
 };
 

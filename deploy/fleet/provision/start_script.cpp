@@ -30,7 +30,8 @@ for word do
     --data=* | --resume=* | --start-from=* | --replicate=* | \
     --token-file=* | --page-certificate=* | --page-key=*)
       locate "$word"; set -- "$@" "$path" ;;
-    *=--data=* | *=--resume=* | *=--start-from=* | --set=data.path=* | --set=checkpoint.key=*)
+    *=--data=* | *=--resume=* | *=--start-from=* | --set=data.path=* | --set=checkpoint.key=* | \
+    --set=compliance.key=* | --set=compliance.passphrase=*)
       locate "${word#*=}"; set -- "$@" "${word%%=*}=$path" ;;
     *) set -- "$@" "$word" ;;
   esac

@@ -16,11 +16,12 @@ struct rejected_setting {
   std::string_view because;
 };
 
-constexpr std::array<rejected_setting, 8> rejected_settings = {{
+constexpr std::array<rejected_setting, 9> rejected_settings = {{
     {"aggregation.*", "no rule would apply"},
     {"adversaries.*", "no node would attack"},
     {"coordination.*", "the nodes would not vote"},
     {"checkpoint.*", "no checkpoint would be written"},
+    {"compliance.*", "no file would be encrypted, logged or deleted"},
     {"links.*", "no link would be emulated"},
     {"faults.*", "no fault would be injected"},
     {"radio.*", "no radio would be used"},

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "deploy/report/run_directory.hpp"
+#include "messages/security/files/encrypted_input.hpp"
 #include "optimizers/federated/wrapping_strategy.hpp"
 #include "optimizers/inference/model/safetensors.hpp"
 #include "optimizers/inference/model_loader.hpp"
@@ -26,6 +27,9 @@ messages::result<messages::tensor, std::string> read_flat_parameters(std::filesy
   if (std::filesystem::is_directory(path, unknown)) path /= "model.safetensors";
   const auto bytes = read_whole(path);
   if (!bytes) return messages::failure{bytes.error()};
+  if (messages::is_sealed_file(*bytes)) {
+    return messages::failure{messages::decrypt_advice(path.string(), *bytes)};
+  }
   auto file = optimizers::from_safetensors(*bytes);
   if (!file) return messages::failure{path.string() + ": " + file.error()};
   if (!file->parameters.all_finite()) {

@@ -17,12 +17,13 @@ namespace {
 namespace fs = std::filesystem;
 using messages::failure;
 
-std::string sentence(messages::sealed_file_refusal why, const char* with) {
+std::string sentence(messages::sealed_file_refusal why, const std::string& section,
+                     const std::string& with) {
   switch (why) {
     case messages::sealed_file_refusal::unsealed:
-      return std::string("it is not sealed, and checkpoint.") + with + " names a " + with;
+      return "it is not sealed, and " + section + '.' + with + " names a " + with;
     case messages::sealed_file_refusal::wrong_key:
-      return std::string("it is sealed with another ") + with + " than that of checkpoint." + with;
+      return "it is sealed with another " + with + " than that of " + section + '.' + with;
     case messages::sealed_file_refusal::damaged:
       break;
   }
@@ -36,12 +37,18 @@ messages::result<checkpoint_store, std::string> checkpoint_store::of(const swarm
   store.path_ = options.checkpoint.path;
   store.swarm_ = {swarm_identity(options), first_swarm_identity(options)};
   store.writes_ = options.checkpoint.every > 0 && !store.path_.empty();
-  if (!options.checkpoint.key.empty()) {
-    auto key = read_file_key(options.checkpoint.key);
+  auto secret = options.checkpoint;
+  if (options.compliance.encrypt && secret.key.empty() && secret.passphrase.empty()) {
+    store.section_ = "compliance";
+    secret.key = options.compliance.key;
+    secret.passphrase = options.compliance.passphrase;
+  }
+  if (!secret.key.empty()) {
+    auto key = read_file_key(secret.key);
     if (!key) return failure{key.error()};
     store.key_ = std::make_shared<const messages::file_key>(*std::move(key));
   }
-  if (const auto& file = options.checkpoint.passphrase; !file.empty()) {
+  if (const auto& file = secret.passphrase; !file.empty()) {
     if (store.key_) return failure{std::string("checkpoint.passphrase is there, too: one of them")};
     auto phrase = read_passphrase(file);
     if (!phrase) return failure{phrase.error()};
@@ -115,8 +122,7 @@ messages::result<std::string, std::string> checkpoint_store::unsealed(std::strin
   std::string_view bytes = file;
   const auto salt = messages::take_salt(bytes);
   if (salt && passphrase_.empty()) {
-    return failure{
-        std::string("it is sealed with a passphrase, and checkpoint.passphrase names none")};
+    return failure{"it is sealed with a passphrase, and " + section_ + ".passphrase names none"};
   }
   if (!key_) {
     if (!bytes.starts_with(messages::sealed_file_begin)) return file;
@@ -124,11 +130,11 @@ messages::result<std::string, std::string> checkpoint_store::unsealed(std::strin
   }
   const char* const with = passphrase_.empty() ? "key" : "passphrase";
   if (!passphrase_.empty() && !salt) {
-    return failure{sentence(messages::sealed_file_refusal::unsealed, with)};
+    return failure{sentence(messages::sealed_file_refusal::unsealed, section_, with)};
   }
   auto opened = salt ? messages::open_file(bytes, messages::key_of(passphrase_, *salt))
                      : messages::open_file(bytes, *key_);
-  if (!opened) return failure{sentence(opened.error(), with)};
+  if (!opened) return failure{sentence(opened.error(), section_, with)};
   return *std::move(opened);
 }
 

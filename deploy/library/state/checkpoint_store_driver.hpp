@@ -13,7 +13,8 @@
 namespace starling::deploy {
 
 /// Where the checkpoints of one swarm are written and read; sealed, where its file names a key or a
-/// passphrase. Whoever has one believes nothing that is not sealed with it.
+/// passphrase, in `checkpoint` or else in `compliance`. Whoever has one believes nothing that is
+/// not sealed with it.
 class checkpoint_store {
  public:
   /// Errors: a sentence where the file of the key or of the passphrase cannot be used.
@@ -50,6 +51,7 @@ class checkpoint_store {
   swarm_names swarm_;
   data_names names_;
   bool writes_ = false;
+  std::string section_ = "checkpoint";             ///< The one that names the key, for messages.
   std::shared_ptr<const messages::file_key> key_;  ///< Null: in the clear.
   std::string passphrase_;                         ///< From which `key_` is made with `salt_`.
   messages::passphrase_salt salt_;

@@ -2,11 +2,15 @@
 
 #include <system_error>
 #include <tuple>
+#include <utility>
 
+#include "actors/audit/encryption/file_cipher_driver.hpp"
 #include "actors/audit/manifest/manifest.hpp"
 #include "actors/membership/attendance.hpp"
+#include "actors/plan/plug_ins.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"
+#include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/report/run_json.hpp"
@@ -22,11 +26,26 @@ bool same_run(const swarm_options& a, const swarm_options& b) {
   return swarm_identity(a) == swarm_identity(b) && ends(a.rounds) == ends(b.rounds);
 }
 
+/// None where it cannot be read, or is not encrypted as this run would encrypt it.
+std::optional<std::string> read_report_file(const std::filesystem::path& file, const run_key& key) {
+  auto bytes = read_whole(file);
+  if (!bytes) return std::nullopt;
+  if (!key) return *std::move(bytes);
+  auto opened = key->open(*bytes);
+  return opened ? std::optional(*std::move(opened)) : std::nullopt;
+}
+
 std::optional<std::string> finished_by_report(const swarm_options& options,
                                               const std::filesystem::path& folder) {
   std::error_code unknown;
   if (std::filesystem::exists(folder / actors::pending_manifest_file, unknown)) return std::nullopt;
-  const auto json = read_whole(folder / "run.json");
+  run_key key;
+  try {
+    key = key_of_run(options.compliance);
+  } catch (const invalid_swarm&) {
+    return std::nullopt;  // the run reports it
+  }
+  const auto json = read_report_file(folder / "run.json", key);
   if (!json) return std::nullopt;
   std::string diagnosis;
   const auto result = from_json(*json, &diagnosis);
@@ -34,7 +53,9 @@ std::optional<std::string> finished_by_report(const swarm_options& options,
   const bool others_may_return = result->stopped_by == stop_reason::hosts_gone &&
                                  !result->detail.ends_with(actors::attendance::finished_note);
   if (others_may_return) return std::nullopt;
-  const auto then = read_swarm_file(folder / "swarm.yaml", {});
+  const auto configuration = read_report_file(folder / "swarm.yaml", key);
+  if (!configuration) return std::nullopt;
+  const auto then = read_swarm_text(*configuration, "swarm.yaml", folder);
   if (!then || !same_run(then->options, options)) return std::nullopt;
   return "the run is over: " + std::string(to_string(result->stopped_by)) + " after round " +
          std::to_string(result->rounds) + "; its report is in " + folder.string();

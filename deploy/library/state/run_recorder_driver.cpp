@@ -5,10 +5,15 @@
 #include <utility>
 #include <vector>
 
+#include <unistd.h>
+
 #include "actors/audit/audit_log_driver.hpp"
+#include "actors/audit/encryption/sealed_records.hpp"
 #include "actors/host/settings/host_settings.hpp"
+#include "actors/task/learning.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "messages/audit/base64.hpp"
@@ -54,6 +59,20 @@ std::vector<std::string> listed_host_names(const actors::plan& run) {
   return names;
 }
 
+/// Null where this process holds all nodes.
+const host_options* host_entry_of(const actors::plan& run) {
+  return run.home ? &run.options.hosts.list[run.home->here()] : nullptr;
+}
+
+std::string accessed_source(const actors::prepared& ready, const std::string& named) {
+  if (!ready.data.train) return "the nodes' own data, which Starling does not load";
+  if (!named.empty()) return std::filesystem::absolute(named).lexically_normal().string();
+  const auto* path = optimizers::path_of(ready.run.options.data);
+  if (path == nullptr || path->empty()) return ready.data.train->name;
+  const auto* host = host_entry_of(ready.run);
+  return (host != nullptr ? actors::data_of(*host, *path) : *path).string();
+}
+
 }  // namespace
 
 std::string recorded_configuration(const actors::plug_ins& own, const swarm_options& options) {
@@ -89,6 +108,11 @@ run_recorder::run_recorder(recorder_options options, const report_input& describ
   log.directory = options_.directory.value_or("");
   log.resumes = !options_.resumed_from.empty();
   log.on_problem = options_.on_problem;
+  if (options_.key) {
+    log.seal = [key = options_.key](const actors::log_record& record) {
+      return actors::seal_record(record, *key);
+    };
+  }
   log_ = std::make_shared<actors::audit_log>(std::move(log));
   if (settings.host) {
     auto host = std::make_shared<actors::host_settings>(*settings.host);
@@ -97,6 +121,7 @@ run_recorder::run_recorder(recorder_options options, const report_input& describ
   }
   if (!options_.directory) return;
   log_start(described, ready);
+  if (ready.run.options.compliance.log_access) log_access(ready);
   follow_rounds(ready.run, settings);
   if (!has_earlier_report()) log_->flush();
 }
@@ -116,6 +141,7 @@ void run_recorder::log_start(const report_input& described, const actors::prepar
       {swarm.name, options_.signer.host, described.configuration, ready.run.rounds_before() + 1,
        options_.resumed_from, options_.started_from,
        swarm.privacy.enabled() && swarm.privacy.danger_seeded_noise}));
+  if (options_.retention) log_->append(actors::retention_record(*options_.retention));
   auto source = options_.data_source;
   if (const auto* path = optimizers::path_of(swarm.data); source.empty() && path != nullptr) {
     source = path->string();
@@ -127,6 +153,29 @@ void run_recorder::log_start(const report_input& described, const actors::prepar
         actors::data_record(use, source.empty() ? examples->name : source,
                             data_commitment(*examples, *options_.signer.key, log_->origin())));
   }
+}
+
+void run_recorder::log_access(const actors::prepared& ready) {
+  const auto& swarm = ready.run.options;
+  const auto* host = host_entry_of(ready.run);
+  const bool has_nodes = host == nullptr || (host->nodes > 0 && host->role != host_role::observer);
+  const bool has_test = ready.data.test && ready.data.test->size() > 0;
+  const bool nodes_load = has_nodes && !ready.data.train && !ready.run.objective;
+  access_.emplace(
+      actors::data_access{process_user(), static_cast<std::uint64_t>(::getpid()),
+                          options_.signer.host, accessed_source(ready, options_.data_source)},
+      actors::data_uses{.loads_train = ready.data.train && ready.data.train->size() > 0,
+                        .loads_test = has_test,
+                        .trains = nodes_load || (has_nodes && ready.data.train),
+                        .evaluates = nodes_load || has_test,
+                        .filters = has_test && swarm.aggregation.by_loss.drop > 0,
+                        .evaluation_every = swarm.evaluation.every,
+                        .rounds_max = swarm.rounds.max});
+  append_all(access_->started());
+}
+
+void run_recorder::append_all(const std::vector<actors::log_record>& records) {
+  for (const auto& record : records) log_->append(record);
 }
 
 void run_recorder::follow_rounds(actors::plan& run, actors::run_settings& settings) {
@@ -141,6 +190,7 @@ void run_recorder::follow_rounds(actors::plan& run, actors::run_settings& settin
   settings.on_round = [this, hosts = listed_host_names(run),
                        next = std::move(settings.on_round)](const round_report& round) {
     const auto hash = model_hashes_.extract(round.round);
+    if (access_) append_all(access_->round_closed(round.round));
     log_->append(actors::round_record(round, hosts, hash ? hash.mapped() : std::string()));
     log_->flush();
     if (next) next(round);
@@ -154,10 +204,25 @@ void run_recorder::conclude(const report_input& input) {
       options_.directory && result.per_round.empty() && !result.succeeded() && has_earlier_report();
   if (!options_.directory || keeps_earlier_) return log_->finish();
   actors::file_digests files;
-  for_each_run_file(input, [&files](const std::string& name, std::string_view content) {
-    files[name] = actors::digest_of(content).sha256;
+  for_each_run_file(input, [&](const std::string& name, std::string_view content) {
+    const auto& key = options_.key;
+    files[name] = key ? actors::digest_of(key->seal_repeatably(name, content)).sha256
+                      : actors::digest_of(content).sha256;
+    if (options_.retention) options_.retention->files.insert(actors::manifest_name(name));
   });
-  log_->finish(actors::result_record(result, files));
+  if (access_) append_all(access_->ended(result));
+  std::optional<actors::log_record> retention;
+  if (options_.retention) retention = actors::retention_record(*options_.retention);
+  log_->finish(actors::result_record(result, files), retention);
+}
+
+messages::result<std::filesystem::path, std::string> run_recorder::write_files(
+    const report_input& input) const {
+  if (!options_.key) return write_run_directory(*options_.directory, input);
+  return write_encoded_run_directory(*options_.directory, input,
+                                     [this](const std::string& name, std::string_view content) {
+                                       return options_.key->seal_repeatably(name, content);
+                                     });
 }
 
 std::string run_recorder::sign_directory() {

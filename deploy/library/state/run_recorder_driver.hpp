@@ -9,7 +9,10 @@
 #include <string>
 #include <vector>
 
+#include "actors/audit/log/access_trail.hpp"
 #include "actors/audit/manifest/directory_driver.hpp"
+#include "actors/audit/retention/retention_record.hpp"
+#include "actors/audit/run_verification.hpp"
 #include "actors/plan/plug_ins.hpp"
 #include "actors/plan/prepared.hpp"
 #include "actors/plan/run_settings.hpp"
@@ -36,6 +39,8 @@ struct recorder_options {
   std::string data_source{};            ///< Empty: as the swarm's options say.
   std::vector<std::string> unlisted{};  ///< Files in the directory that change after the run.
   std::function<void(const std::string&)> on_problem{};
+  run_key key{};  ///< Encrypts the log and the files; null: nothing does.
+  std::optional<actors::retention_policy> retention{};
 };
 
 /// Keeps the audit log of one run, and signs its directory. On a host without a directory it still
@@ -49,21 +54,27 @@ class run_recorder {
   run_recorder(const run_recorder&) = delete;
   run_recorder& operator=(const run_recorder&) = delete;
 
-  /// Logs the result, with the hashes of the files that `write_run_directory` will make of it.
+  /// Logs the result, with the hashes of the files that `write_files` will make of it.
   void conclude(const report_input& input);
   /// Whether the run has failed before its first round, and must leave an earlier report alone.
   [[nodiscard]] bool keeps_earlier_report() const { return keeps_earlier_; }
+  /// Writes the files of the result, encrypted where the log is. As `write_run_directory`.
+  [[nodiscard]] messages::result<std::filesystem::path, std::string> write_files(
+      const report_input& input) const;
   /// After all files have been written. Errors: one sentence with the path; else empty.
   std::string sign_directory();
 
  private:
   void log_start(const report_input& described, const actors::prepared& ready);
+  void log_access(const actors::prepared& ready);
+  void append_all(const std::vector<actors::log_record>& records);
   void follow_rounds(actors::plan& run, actors::run_settings& settings);
   [[nodiscard]] bool has_earlier_report() const;
 
   recorder_options options_;
   std::shared_ptr<actors::audit_log> log_;
   std::map<std::uint64_t, std::string> model_hashes_;  ///< Of rounds that are about to be reported.
+  std::optional<actors::access_trail> access_;
   bool keeps_earlier_ = false;
 };
 

@@ -27,8 +27,8 @@ std::string indented(std::string_view path) {
 
 /// How long, where and how fast, not what.
 bool leaves_trajectory(const key& one) {
-  constexpr std::array<std::string_view, 5> sections = {"radio", "checkpoint", "evaluation",
-                                                        "hosts", "supervision"};
+  constexpr std::array<std::string_view, 6> sections = {"radio",      "checkpoint", "compliance",
+                                                        "evaluation", "hosts",      "supervision"};
   constexpr std::array<std::string_view, 8> names = {
       "strategy.device",         "rounds.max",
       "rounds.until_loss_below", "rounds.until_accuracy",
@@ -72,6 +72,7 @@ std::string first_swarm_identity(const swarm_options& options) {
   what.rounds.patience = 0;
   what.rounds.min_delta = 0;
   what.checkpoint = {};
+  what.compliance = {};
   what.evaluation = {};
   if (auto* flies = std::get_if<strategy::firefly>(&what.strategy);
       flies != nullptr && flies->randomness_decay == strategy::firefly().randomness_decay) {

@@ -14,7 +14,7 @@ class Verification:
     """What `verify` has found. It is true only for an intact run.
 
     Attributes:
-        status: "intact", "altered", "untrusted", "unfinished" or "no_manifest".
+        status: "intact", "altered", "untrusted", "unfinished", "expired" or "no_manifest".
         signer: The peer id that has signed the directory, or "".
         signer_trusted: Whether that is the signer that was asked for. If not, only integrity was
             checked.
@@ -50,7 +50,9 @@ class Verification:
 
 def verify(directory: str | os.PathLike[str], signer: str | None = None, *,
            witnesses: Sequence[str] = (),
-           witness_dirs: Sequence[str | os.PathLike[str]] = ()) -> Verification:
+           witness_dirs: Sequence[str | os.PathLike[str]] = (),
+           key: str | os.PathLike[str] | None = None,
+           passphrase: str | os.PathLike[str] | None = None) -> Verification:
     """Checks a run directory offline, as `starling verify` does.
 
     Args:
@@ -58,13 +60,16 @@ def verify(directory: str | os.PathLike[str], signer: str | None = None, *,
         signer: The peer id that must have signed it. Without it, only integrity is checked.
         witnesses: Peer ids of other hosts that must have cosigned the whole audit log.
         witness_dirs: Run directories of other hosts, which must have seen this very log.
+        key: The key file of an encrypted run. With it, each file must also decrypt.
+        passphrase: Instead of `key`, the file that holds the passphrase.
 
     Returns:
         The findings. An altered directory raises nothing.
 
     Raises:
         TypeError: `witnesses` or `witness_dirs` is not a list.
-        ValueError: A directory cannot be read, or a peer id is malformed.
+        ValueError: A directory cannot be read, a peer id is malformed, or the key is not that
+            of the run.
     """
     for name, given in ("witnesses", witnesses), ("witness_dirs", witness_dirs):
         if isinstance(given, (str, bytes, os.PathLike)):
@@ -72,5 +77,7 @@ def verify(directory: str | os.PathLike[str], signer: str | None = None, *,
     if signer == "":
         raise ValueError("signer: expected a peer id or None, found ''")
     paths = [os.path.expanduser(os.fsdecode(one)) for one in (directory, *witness_dirs)]
-    found = _native.verify(paths[0], signer or "", list(witnesses), paths[1:])
+    secrets = [os.path.expanduser(os.fsdecode(one or "")) for one in (key, passphrase)]
+    found = _native.verify(paths[0], signer or "", list(witnesses), paths[1:], secrets[0],
+                           secrets[1])
     return Verification(**json.loads(found))

@@ -12,7 +12,7 @@ SHORTCUTS = ("nodes", "seed", "name")  # keys of the section `swarm`
 SECTIONS = ("swarm", "topology", "rounds", "coordination", "objective", "model", "strategy", "data",
             "aggregation", "server", "exchange", "adversaries", "links", "population",
             "checkpoint", "faults", "evaluation", "supervision", "heartbeat", "radio", "hosts",
-            "privacy", "secure_aggregation")
+            "privacy", "secure_aggregation", "compliance")
 
 
 def plain(value: Any, key: str = "a setting") -> Any:

@@ -82,6 +82,10 @@ def _read_bytes(file: pathlib.Path) -> bytes:
     if size > os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE"):
         raise ValueError("it is larger than this machine's memory")
     data = file.read_bytes()
+    if data.startswith((b"starling sealed file ", b"starling passphrase ")):
+        flag = "--key" if data.startswith(b"starling sealed") else "--passphrase"
+        raise ValueError(f"it is encrypted: run `starling decrypt {file} {flag} FILE -o OUT`, "
+                         "and name OUT instead")
     if data[8:9] != b"{" and data.startswith((b"PK\x03\x04", b"\x80", b"\x93NUMPY")):
         raise ValueError("it is a file of torch.save, pickle or NumPy (accepted: safetensors); "
                          "load it yourself and pass the result as initial_parameters")
