@@ -202,8 +202,8 @@ nav:
           - docs/decisions/0020-own-matrix-kernels.md
           - docs/decisions/0021-tensors-are-not-copied.md
           - docs/decisions/0022-privacy-noise-and-ledger.md
-          - docs/decisions/0024-private-rows-draw-their-own-place.md
-          - docs/decisions/0026-a-mesh-votes-on-bucket-means.md
-          - docs/decisions/0027-the-log-binds-the-files.md
+          - docs/decisions/0023-private-rows-draw-their-own-place.md
+          - docs/decisions/0024-a-mesh-votes-on-bucket-means.md
+          - docs/decisions/0025-the-log-binds-the-files.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md
