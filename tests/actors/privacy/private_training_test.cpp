@@ -12,7 +12,6 @@
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "actors/swarm/prepare.hpp"
 #include "actors/swarm/swarm_driver.hpp"
-#include "deploy/report/privacy/privacy_forecast.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
 
 using namespace starling;
@@ -103,8 +102,6 @@ TEST_CASE("secret noise differs in every run, and seeded noise repeats and says 
     CHECK(result.model_hash == run_privately(options).model_hash);
     CHECK(result.privacy.value().seeded);
     CHECK(result.per_round.back().seeded_noise);
-    const auto told = deploy::forecast_privacy(actors::prepare(options).run);
-    CHECK(told.warnings.at(0).find("NOT PRIVATE") != std::string::npos);
   }
 }
 

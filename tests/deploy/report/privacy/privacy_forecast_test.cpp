@@ -1,0 +1,23 @@
+#include "deploy/report/privacy/privacy_forecast.hpp"
+
+#include <doctest/doctest.h>
+
+#include <string>
+
+#include "actors/swarm/prepare.hpp"
+
+using namespace starling;
+
+TEST_CASE("the forecast of a run with seeded noise warns that it is not private") {
+  swarm_options options;
+  options.nodes = 2;
+  options.topology = topology::star{};
+  options.rounds.max = 2;
+  options.privacy = {.epsilon = 3, .rows = 100};
+  const auto secret = deploy::forecast_privacy(actors::prepare(options).run);
+  CHECK(secret.plan.starts_with("privacy at the end: "));
+  CHECK(secret.warnings.empty());
+  options.privacy.danger_seeded_noise = true;
+  const auto seeded = deploy::forecast_privacy(actors::prepare(options).run);
+  CHECK(seeded.warnings.at(0).find("NOT PRIVATE") != std::string::npos);
+}
