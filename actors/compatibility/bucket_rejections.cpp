@@ -29,6 +29,18 @@ std::string terms_text(const aggregation::bucket_terms& terms) {
          (terms.colluders_max == 1 ? " colluder" : " colluders");
 }
 
+bool names_an_attack(facts f) {
+  const auto* flip = std::get_if<attack::sign_flip>(&f.options.adversaries.how);
+  return flip == nullptr || flip->scale != attack::sign_flip{}.scale;
+}
+
+bool quorum_is_all_buckets(facts f) {
+  const auto& groups = f.run.groups;
+  if (!groups || f.run.graph->aggregators() != 1) return false;
+  const auto drawn = static_cast<double>(groups->drawn(f.options.rounds.sample));
+  return drawn * (1 - f.options.rounds.quorum) < 1 - 1e-9;
+}
+
 bool terms_are_insecure(facts f, conflict& found) {
   const auto terms = bucket_terms_of(f.options);
   const auto problem = aggregation::terms_problem(terms);
@@ -204,7 +216,7 @@ void reject_bucket_defences(std::vector<incompatibility>& rows) {
   rows.push_back(
       {{"adversaries.in_bucket: random_words",
         [](facts f) { return f.options.adversaries.in_bucket == bucket_attack::random_words; }},
-       {"adversaries.attack, adversaries.scale"},
+       {"adversaries.attack, adversaries.scale", names_an_attack},
        "the random words replace the attack",
        "remove either"});
 }
@@ -266,6 +278,9 @@ void warn_with_buckets(std::vector<incompatibility>& rows) {
                      return groups && groups->drawn(f.options.rounds.sample) == groups->count;
                    }},
                   "it draws whole buckets, and this share rounds to all of them"});
+  rows.push_back({{"rounds.quorum"},
+                  {"secure_aggregation.enabled in a star with few buckets", quorum_is_all_buckets},
+                  "it counts buckets, and this share rounds up to all of them"});
 }
 
 void reject_buckets(std::vector<incompatibility>& rows) {

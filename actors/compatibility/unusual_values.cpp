@@ -128,6 +128,10 @@ std::vector<std::string> unusual_value_warnings(const swarm_facts& facts) {
   if (!facts.searches && !facts.own.server) {
     std::visit([&](const auto& step) { check_server_step(step, checks); }, options.server.step);
   }
+  if (options.privacy.enabled()) {
+    checks.push_back({"privacy.delta", options.privacy.delta, options.privacy.delta >= 0.01,
+                      "the guarantee may fail with that probability", "0.0000001 to 0.0001"});
+  }
   if (!facts.own.graph) check_links(options, checks);
   if (facts.learns) std::visit([&](const auto& data) { check_split(data, checks); }, options.data);
   std::vector<std::string> warnings;

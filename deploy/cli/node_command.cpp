@@ -48,6 +48,7 @@ void add_node(CLI::App& program, int& status) {
       ->add_option("--ledger", host.ledger,
                    "This host's privacy ledger, instead of `privacy.ledger`. With it, the host "
                    "refuses a swarm file whose run is not private")
+      ->check([](const std::string& path) { return path.empty() ? "the name is empty" : ""; })
       ->type_name("FILE");
   command
       ->add_option("--certificate", host.certificate,

@@ -36,6 +36,7 @@
 #include "deploy/report/diagnosis/diagnosis.hpp"
 #include "deploy/report/members/deployment_view.hpp"
 #include "deploy/report/privacy/privacy_forecast.hpp"
+#include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "messages/types/content_hash.hpp"
 #include "optimizers/datasets/text/bpe_tokenizer.hpp"
@@ -299,7 +300,7 @@ const report_input& whole_run::run(actors::run_settings settings) {
   std::ranges::for_each(actors::unusual_value_warnings({ready_.run, own_, context}), warn);
   const auto threads = settings.threads > 0 ? settings.threads : optimizers::usable_cores();
   warn(memory_.warning(ready_.run, settings.virtual_time ? 1 : threads));
-  const auto privacy = forecast_privacy(ready_.run);
+  const auto privacy = forecast_privacy(ready_.run, wishes_.start_from.has_value());
   tell(run_news::kind::remark, privacy.plan);
   std::ranges::for_each(privacy.warnings, warn);
   const auto external = ready_.run.external;
@@ -363,6 +364,7 @@ void whole_run::complete(run_result outcome, bool external) {
     result.model_hash = hash.hex();
   }
   if (result.privacy) record_privacy(*result.privacy, input_);
+  tell(run_news::kind::warning, clipping_warning(result));
   const auto found = diagnose(input_.result, options_, guessing_of(ready_.data, options_));
   input_.diagnosis = to_string(external ? for_external_members(found) : found);
   if (wishes_.report && wishes_.model_file) {

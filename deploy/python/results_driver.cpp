@@ -30,6 +30,22 @@ object dict_of(const round_report& r) {
   return out;
 }
 
+namespace {
+
+object dict_of_sums(const secure_aggregation_summary& sums) {
+  auto out = object::dict();
+  out.set("protection", sums.protection);
+  out.set("buckets", sums.buckets);
+  out.set("sums", sums.sums);
+  out.set("missing", sums.missing);
+  out.set("dropouts", sums.dropouts);
+  out.set("values_clipped", sums.values_clipped);
+  out.set("packets_rejected", sums.packets_rejected);
+  return out;
+}
+
+}  // namespace
+
 object dict_of(const run_result& r) {
   auto out = object::dict();
   out.set("name", r.name);
@@ -65,6 +81,7 @@ object dict_of(const run_result& r) {
     out.set("privacy_metadata", notes);
     out.set("privacy", object::import("json").attribute("loads")(deploy::privacy_json(*r.privacy)));
   }
+  if (r.secure_aggregation) out.set("secure_aggregation", dict_of_sums(*r.secure_aggregation));
   out.set("model", view_of(r.model));
   return out;
 }

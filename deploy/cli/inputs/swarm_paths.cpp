@@ -180,6 +180,7 @@ std::optional<path_use> use_of_path_key(std::string_view name) {
       {"model.folder", parameters},
       {"model.path", required},
       {"objective.path", required},
+      {"privacy.ledger", secret},  // a copy would let the budget be spent twice
       {"radio.agents.public_key", required},
       {"radio.images", if_present},
       {"radio.key", secret},

@@ -27,10 +27,11 @@ flag=
 for word do
   shift
   case $flag=$word in
-    --data=* | --resume=* | --start-from=* | --replicate=* | \
+    --data=* | --resume=* | --start-from=* | --replicate=* | --ledger=* | \
     --token-file=* | --page-certificate=* | --page-key=*)
       locate "$word"; set -- "$@" "$path" ;;
     *=--data=* | *=--resume=* | *=--start-from=* | --set=data.path=* | --set=checkpoint.key=* | \
+    *=--ledger=* | --set=privacy.ledger=* | \
     --set=compliance.key=* | --set=compliance.passphrase=*)
       locate "${word#*=}"; set -- "$@" "${word%%=*}=$path" ;;
     *) set -- "$@" "$word" ;;

@@ -135,7 +135,9 @@ read_outcome read_parts(std::string_view bytes, unsigned version, const std::str
     return refused(
         "it is of another swarm, or its file has been changed since; resume with the model, data "
         "and settings of the run that wrote it, and with its --start-from if that named a "
-        "pretrained model");
+        "pretrained model. In a private run, privacy.epsilon and rounds.max decide the noise, "
+        "unless "
+        "privacy.noise_multiplier is set");
   }
   if (first && json_member(head, "hash") != hash_of(body)) return damaged();
   data_names names;

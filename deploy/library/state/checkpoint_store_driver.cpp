@@ -134,6 +134,10 @@ messages::result<std::string, std::string> checkpoint_store::unsealed(std::strin
   }
   auto opened = salt ? messages::open_file(bytes, messages::key_of(passphrase_, *salt))
                      : messages::open_file(bytes, *key_);
+  if (!opened && salt && opened.error() == messages::sealed_file_refusal::wrong_key) {
+    // Release 0.1 took a byte order mark for a part of the passphrase.
+    opened = messages::open_file(bytes, messages::key_of("\xEF\xBB\xBF" + passphrase_, *salt));
+  }
   if (!opened) return failure{sentence(opened.error(), section_, with)};
   return *std::move(opened);
 }

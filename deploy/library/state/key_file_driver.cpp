@@ -22,6 +22,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
+constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
 constexpr fs::perms owner_only = fs::perms::owner_read | fs::perms::owner_write;
 constexpr fs::perms everybody_reads = owner_only | fs::perms::group_read | fs::perms::others_read;
 
@@ -65,7 +66,11 @@ auto read_keys(const fs::path& key_file, Parse parse)
     -> messages::result<std::remove_cvref_t<decltype(*parse({}))>, std::string> {
   auto text = read_secret(key_file);
   if (!text) return messages::failure{text.error()};
-  auto keys = parse(std::string_view(*text));
+  // Editors on Windows add both.
+  const auto end = std::remove(text->begin(), text->end(), '\r');
+  std::string_view lines(text->data(), static_cast<std::size_t>(end - text->begin()));
+  if (lines.starts_with(byte_order_mark)) lines.remove_prefix(byte_order_mark.size());
+  auto keys = parse(lines);
   sodium_memzero(text->data(), text->size());
   if (keys) return *std::move(keys);
   return messages::failure{key_file.string() +
@@ -147,7 +152,10 @@ messages::result<std::string, std::string> read_passphrase(const fs::path& file)
   auto text = read_secret(file);
   if (!text) return text;
   text->resize(std::min(text->find_first_of("\r\n"), text->size()));
-  if (text->size() >= messages::passphrase_min) return text;
+  if (text->size() >= messages::passphrase_min) {
+    if (text->starts_with(byte_order_mark)) text->erase(0, byte_order_mark.size());
+    return text;
+  }
   return messages::failure{file.string() + ": its first line is no passphrase: at least " +
                            std::to_string(messages::passphrase_min) + " characters"};
 }

@@ -81,6 +81,7 @@ object description_of(const deploy::swarm_file& file, const std::string& host) {
   out.set("strategy", value_of_key(options, "strategy.kind"));
   out.set("mu", fedprox != nullptr ? static_cast<double>(fedprox->mu) : 0.0);
   out.set("attack", value_of_key(options, "adversaries.attack"));
+  out.set("private", options.privacy.enabled());
   out.set("checkpoints", options.checkpoint.every > 0);
   out.set("keys_set", keys_set);
   out.set("hosts", hosts);

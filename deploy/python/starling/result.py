@@ -26,7 +26,8 @@ class Result:
         history: A dict for each round: "round", "loss", "accuracy", "train_loss", the clients' own
             metrics, and more.
         figures: Everything else by name, such as "rounds", "stopped_by", "metrics", "adversaries"
-            and "model_hash". A private run has "privacy", with "epsilon" and "delta".
+            and "model_hash". A private run has "privacy", with "epsilon" and "delta". A run with
+            secure aggregation has its counts in "secure_aggregation".
     """
 
     loss: float

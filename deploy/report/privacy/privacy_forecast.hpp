@@ -14,6 +14,7 @@ struct privacy_forecast {
 };
 
 /// Both are empty where the run is not private.
-[[nodiscard]] privacy_forecast forecast_privacy(const actors::plan& run);
+/// `from_model`: the run starts from a trained model.
+[[nodiscard]] privacy_forecast forecast_privacy(const actors::plan& run, bool from_model = false);
 
 }  // namespace starling::deploy

@@ -138,7 +138,7 @@ TEST_CASE("a million random letters are as msgpack-c packs them, and as long as 
     different += same ? 0 : 1;
   }
   CHECK(different == 0);
-  CHECK(*std::ranges::min_element(of_kind) > 50'000);
+  CHECK(*std::ranges::min_element(of_kind) > 900'000 / of_kind.size());
 }
 
 TEST_CASE("a message that does not fit is refused") {

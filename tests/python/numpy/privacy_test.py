@@ -1,6 +1,7 @@
 """Differential privacy from Python: for rows with Starling's learners, for members with clients."""
 import numpy as np
 import pytest
+import members  # noqa: F401  (puts the examples on the path)
 import starling
 
 from from_flower import Client
@@ -25,6 +26,34 @@ def test_flower_clients_learn_with_member_level_privacy(tmp_path):
     assert result.figures["privacy"]["epsilon"] <= 8
     assert not result.figures["privacy"]["private"]
     assert b"NOT PRIVATE" in (tmp_path / "model.safetensors").read_bytes()
+
+
+def test_values_that_stay_local_do_not_reach_a_private_model():
+    class Counting:
+        def get_parameters(self, config):
+            return {"w": np.zeros(3, "f4"), "rows": np.array(0), "least": np.full(1, np.inf, "f4")}
+
+        def fit(self, parameters, config):
+            return {"w": parameters["w"] + 1, "rows": np.array(1234), "least": np.ones(1)}, 1, {}
+
+    swarm = starling.Swarm(nodes=2, topology={"kind": "star"},
+                           privacy={"epsilon": 8, "unit": "member"})
+    arrays = swarm.train(lambda node: Counting(), rounds=2, virtual_time=True).arrays()
+    assert (arrays["rows"], arrays["least"][0]) == (0, np.inf)
+
+
+def test_secure_aggregation_warns_of_clipped_updates():
+    class Leaping:
+        def get_parameters(self, config):
+            return [np.zeros(1, "f4")]
+
+        def fit(self, parameters, config):
+            return [parameters[0] + 1000], 1, {}
+
+    swarm = starling.Swarm(nodes=4, topology={"kind": "star"}, secure_aggregation={"enabled": True})
+    with pytest.warns(UserWarning, match="raise secure_aggregation.range"):
+        result = swarm.train(lambda node: Leaping(), rounds=1, virtual_time=True)
+    assert result.figures["secure_aggregation"]["values_clipped"] == 4
 
 
 def test_a_clients_own_epsilon_does_not_replace_the_runs():

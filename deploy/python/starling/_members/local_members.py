@@ -59,6 +59,7 @@ class LocalMembers:
         self._first = min(self._clients, default=-1)
         self._members: dict[int, FlatMember] = {}
         self._resumes = False
+        self._public_local: dict[str, Tensor] = {}  # local buffers, before any training
         self._check_that_nothing_is_shared()
 
     def agree_on_start(self, source: Source | None,
@@ -78,6 +79,8 @@ class LocalMembers:
         for node, other in self._hooks.items():
             if node != self._first:
                 self._align(other, node)
+        if hooks and self._plan.info["private"]:
+            self._public_local = {name: one.copy() for name, one in hooks.read(hooks.local).items()}
         layout = Layout(self._start.shared, warn)
         if layout.size == 0:
             raise ValueError("the members have no parameters to train: all are empty or frozen")
@@ -110,13 +113,17 @@ class LocalMembers:
                             dataclasses.replace(self._plan, share_all=True))
 
     def final_model(self, vector: Array) -> dict[str, Tensor]:
-        """Returns the whole model. What does not travel is that of the first member."""
+        """Returns the whole model. What does not travel is that of the first member.
+
+        In a private run that has no noise, so it keeps its initial value instead.
+        """
         # Only members that the runtime has used have loaded their state from a checkpoint.
         start, hooks = self._start, self._hooks.get(min(self._members, default=self._first))
         self._warn_if_frozen_differ()
         tensors = self._shared.layout.decode(vector, self._final_memory(vector))
         unshared = hooks.read(hooks.frozen + hooks.local) if hooks else start.unshared
         tensors.update({name: one.copy() for name, one in unshared.items()})
+        tensors.update(self._public_local)
         sources = {name: start.aliases.get(name, name) for name in start.names or tensors}
         missing = [name for name, source in sources.items() if source not in tensors]
         if missing:
@@ -133,7 +140,8 @@ class LocalMembers:
 
     def _final_memory(self, vector: Array) -> Memory:
         members = [self._members[node] for node in sorted(self._members)]
-        memory = Memory(members[0].memory.kept if members else {})
+        memory = Memory(members[0].memory.kept if members and not self._plan.info["private"]
+                        else {})
         for member in members:
             memory.changed |= member.memory.changed
         memory.floats = set(self._shared.floats_since)

@@ -10,9 +10,9 @@ import numpy as np
 
 SHORTCUTS = ("nodes", "seed", "name")  # keys of the section `swarm`
 SECTIONS = ("swarm", "topology", "rounds", "coordination", "objective", "model", "strategy", "data",
-            "aggregation", "server", "exchange", "adversaries", "links", "population",
-            "checkpoint", "faults", "evaluation", "supervision", "heartbeat", "radio", "hosts",
-            "privacy", "secure_aggregation", "compliance")
+            "aggregation", "server", "exchange", "secure_aggregation", "privacy", "adversaries",
+            "links", "population", "checkpoint", "compliance", "faults", "evaluation",
+            "supervision", "heartbeat", "radio", "hosts")
 
 
 def plain(value: Any, key: str = "a setting") -> Any:

@@ -118,12 +118,25 @@ TEST_CASE("a checkpoint that a passphrase seals is read back with it, and with n
   const auto read = with("again", "correct horse battery\r\n")->read(here.path() / "state");
   REQUIRE_MESSAGE(read, read.error());
   CHECK(read->states == twelve.states);
+  const auto marked = with("marked",
+                           "\xEF\xBB\xBF"
+                           "correct horse battery\n");
+  CHECK(marked->read(here.path() / "state"));
   const auto other = with("other", "correct horse\n")->read(here.path() / "state");
   REQUIRE_FALSE(other);
   CHECK(says(other.error(), "sealed with another passphrase"));
   CHECK(says(here.refused(""), "sealed with a passphrase"));
   CHECK(says(here.refused("own.key"), "sealed with a passphrase"));
+  // As release 0.1 sealed it, with the byte order mark in the passphrase.
   REQUIRE(here.store("").write(twelve).empty());
+  const auto salt = deploy::fresh_passphrase_salt();
+  const auto key = messages::key_of(
+      "\xEF\xBB\xBF"
+      "correct horse battery",
+      salt);
+  std::ofstream(here.path() / "old")
+      << messages::with_salt(messages::seal_file(here.written(), key, deploy::fresh_salt()), salt);
+  CHECK(marked->read(here.path() / "old"));
   CHECK(says(ours->read(here.path() / "state").error(), "it is not sealed"));
   CHECK(says(with("short", "1234567\n").error(), "at least 8 characters"));
 }

@@ -32,6 +32,19 @@ std::string problem_with(const fs::path& file) {
 
 }  // namespace
 
+TEST_CASE("a key file that was saved on Windows holds the same keys") {
+  const support::scratch_folder here;
+  const auto file = here.path() / "a.key";
+  const auto seeds = fresh_seeds();
+  REQUIRE(write_key_files(file, seeds, false).empty());
+  std::string saved = "\xEF\xBB\xBF";
+  for (const char letter : text_of(file)) saved += letter == '\n' ? "\r\n" : std::string{letter};
+  std::ofstream(file) << saved;
+  const auto read = read_key_file(file);
+  REQUIRE(read);
+  CHECK(messages::secret_text(*read) == messages::secret_text(seeds));
+}
+
 TEST_CASE("keys come back from their file, which its owner alone may read") {
   const support::scratch_folder here;
   const auto file = here.path() / "a.key";

@@ -8,7 +8,7 @@
 
 using namespace starling;
 
-TEST_CASE("the forecast of a run with seeded noise warns that it is not private") {
+TEST_CASE("the forecast warns of a trained first model, and of seeded noise") {
   swarm_options options;
   options.nodes = 2;
   options.topology = topology::star{};
@@ -17,6 +17,8 @@ TEST_CASE("the forecast of a run with seeded noise warns that it is not private"
   const auto secret = deploy::forecast_privacy(actors::prepare(options).run);
   CHECK(secret.plan.starts_with("privacy at the end: "));
   CHECK(secret.warnings.empty());
+  const auto continued = deploy::forecast_privacy(actors::prepare(options).run, true);
+  CHECK(continued.warnings.at(0).starts_with("epsilon does not include what the first model"));
   options.privacy.danger_seeded_noise = true;
   const auto seeded = deploy::forecast_privacy(actors::prepare(options).run);
   CHECK(seeded.warnings.at(0).find("NOT PRIVATE") != std::string::npos);
