@@ -114,7 +114,8 @@ model_copies copies_among_peers(const plan& run, const process_load& load) {
   copies.models += models_in_reports(options, load);
   if (is_streamed(options)) copies.models += 2 * load.nodes;
   if (run.votes()) copies.models += load.nodes;
-  if (!mesh || asynchronous) copies.models += 0.4 * load.nodes;  // some are a round ahead
+  // Some are a round ahead.
+  if (!mesh || asynchronous) copies.models += (asynchronous ? 0.4 : 0.2) * load.nodes;
   copies.server_state = load.nodes * moments;
   if (moments > 0 && mesh && !asynchronous && load.nodes > 1) {
     // One step serves all nodes: they share its model, and its moments before and after.
@@ -136,7 +137,10 @@ model_copies copies_with_shards(const plan& run, const process_load& load,
   model_copies copies;
   // The initial model; each node's own, its update, and the result that it assembles.
   copies.models = 1 + load.nodes + (load.trainers + load.nodes) * fragment_share(options);
-  copies.models += (load.remote_inputs * owned + load.busy) * fragment_share(options);
+  // Within a process, shards are views of the updates.
+  if (load.on_host) {
+    copies.models += (load.remote_inputs * owned + load.busy) * fragment_share(options);
+  }
   copies.models += models_in_reports(options, load);
   if (is_streamed(options)) copies.models += 2 * load.nodes;
   copies.server_state = owners * owned * server_moments(options);
@@ -148,7 +152,8 @@ model_copies copies_with_shards(const plan& run, const process_load& load,
 double copies_from_hosts(const swarm_options& options, const process_load& load) {
   if (load.remote_inputs == 0) return 0;
   const auto& compression = options.hosts.compression;
-  double copies = (load.tree ? 1 : 1.15) * load.remote_inputs;
+  const double ahead = load.tree ? 0 : 0.15 * std::max(0.0, load.remote_inputs - 2);
+  double copies = load.remote_inputs + ahead;
   if (compression != "none" && compression != "auto") copies += 1 + load.remote_inputs;
   if (compression.find("delta") != std::string::npos) copies += 2 * load.remote_inputs;
   return copies * fragment_share(options);

@@ -63,8 +63,9 @@ training_memory training_memory_of(const swarm_options& options, const workload&
     memory.node_state += 2 * trained;
     per_step += trained;
   }
-  if (sizes.trained < sizes.parameters) {  // the whole model and its gradient
-    memory.frozen += float_bytes(sizes.parameters);
+  if (sizes.trained < sizes.parameters) {
+    // The first and the final model, and for each step the whole model and its gradient.
+    memory.frozen += 2 * float_bytes(sizes.parameters);
     per_thread += 2 * float_bytes(sizes.parameters);
   }
   const auto parts = static_cast<double>(std::min(work.micro_batches, work.batch));
