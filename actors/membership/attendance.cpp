@@ -178,7 +178,6 @@ bool attendance::is_there(std::size_t host) const {
 }
 
 bool attendance::enough(bool hopeful) const {
-  if (!options_.waits) return true;
   const auto counts = [&](std::size_t i) {
     return i == options_.here || (hopeful ? !peers_[i].left : is_there(i));
   };
@@ -188,6 +187,7 @@ bool attendance::enough(bool hopeful) const {
     }
     return false;
   }
+  if (!options_.waits) return true;
   std::size_t all = 0;
   std::size_t there = 0;
   std::optional<bool> first;  // whether the first that has not left is there

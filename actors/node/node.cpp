@@ -177,6 +177,7 @@ void node::progress(time_point now, effects& out) {
     case round::verdict::overdue:
       return overdue(now, out);
     case round::verdict::wait:
+      if (asynchronous() && has_waited_in_vain(now)) close(now, out);
       break;
   }
 }

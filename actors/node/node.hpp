@@ -139,6 +139,7 @@ class node final : public participant {
   void request_update(messages::node_id peer, effects& out);
   void overdue(messages::time_point now, effects& out);
   void catch_up(messages::time_point now, effects& out);
+  bool has_waited_in_vain(messages::time_point now);
   /// Whether it has listened long enough; then it begins to listen anew.
   bool has_listened(messages::time_point now);
   void adopt_early(messages::round_number r);

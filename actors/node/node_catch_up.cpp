@@ -108,6 +108,24 @@ std::optional<round_number> node::present_round() const {
   return latest_with(number_.value + 2, [&](auto) { return (lost + 1) / 2; });
 }
 
+/// An asynchronous round without a usable update of the node's own closes with the next one that
+/// arrives. None does once the neighbours have finished, so the wait has a limit. An observer has
+/// nothing else to do, and waits for as long as the host of any neighbour is there.
+bool node::has_waited_in_vain(time_point now) {
+  if (timers_.due(timer::give_up, now)) {
+    timers_.stop(timer::give_up);
+    const auto may_send = [this](node_id peer) { return !plan_->gone(peer); };
+    const bool expects_more = plan_->presence && plan_->roster().observes(id_) &&
+                              std::ranges::any_of(expected(number_), may_send);
+    if (!expects_more && !any_working(*plan_)) return true;
+  }
+  if (!timers_.runs(timer::give_up)) {
+    const auto deadlines = static_cast<int>(plan_->deadlines_missed_max());
+    timers_.set(timer::give_up, now + patience() * deadlines);
+  }
+  return false;
+}
+
 bool node::has_listened(time_point now) {
   if (!timers_.due(timer::listen, now)) return false;
   timers_.set(timer::listen, now + patience());

@@ -90,7 +90,8 @@ void end_host_fault(simulated_hosts& hosts, const host_fault& fault) {
   try {
     hosts.restart(fault.host, fault.what == host_fault::kind::resume);
   } catch (const invalid_swarm& e) {
-    if (!is_budget_spent(e)) throw;
+    const bool had_finished = e.key() == "rounds.max";  // its checkpoint is of the last round
+    if (!is_budget_spent(e) && !had_finished) throw;
   }
 }
 
@@ -155,6 +156,9 @@ void check_resuming(const scenario& drawn, const run_history& whole, checkpoint_
     // Its epsilon goes on from that of the checkpoint's round.
     const auto saved = std::ranges::find(whole.rounds, from.last->round.value,
                                          [](const auto& one) { return one.report.round; });
+    for (auto& result : resumed.results) {
+      if (result.rounds == 0) result.rounds = last;  // it had no further round to report
+    }
     if (saved != whole.rounds.end()) resumed.rounds.insert(resumed.rounds.begin(), *saved);
     check_resumed(whole, resumed, checks);
   } catch (const invalid_swarm& e) {

@@ -90,3 +90,21 @@ TEST_CASE("simulator: member-level privacy passes the check that precedes a run,
   CHECK_FALSE(report.failed());
   CHECK(report.checks.count(actors::invariant::epsilon_never_falls) == drawn.options.rounds.max);
 }
+
+TEST_CASE("an asynchronous peer with nothing of its own to combine ends when nobody sends more") {
+  auto drawn = scenario_with(
+      "topology.kind=ring; rounds.mode=asynchronous; population.retire=[{node: 0, round: 2}]");
+  drawn.options.emulate.partitions = {{0s, 1h, {{messages::node_id{0}}}}};
+  const auto report = actors::simulate_scenario(drawn);
+  CHECK_FALSE(report.failed());
+  CHECK(report.outcome == "rounds_done");
+}
+
+TEST_CASE("a vote that loses its quorum to absences in the last round ends the run") {
+  const auto report = actors::simulate_scenario(
+      scenario_with("topology.kind=mesh; coordination.mode=vote; swarm.nodes=4; rounds.max=2; "
+                    "faults.absences=[{node: 0, from: 2, until: 8}, {node: 2, from: 2, until: 8}, "
+                    "{node: 3, from: 1, until: 2}]"));
+  CHECK_FALSE(report.failed());
+  CHECK(report.outcome == "quorum_lost");
+}

@@ -70,7 +70,8 @@ class agreement_checker {
     const bool searches = !std::holds_alternative<objective::none>(o.objective);
     if (!restarted_.empty() || searches || o.rounds.mode == round_mode::asynchronous) return false;
     if (history_->graph->aggregators() > 0) return true;
-    if (history_->graph->kind() != "mesh") return false;
+    // Each peer weighs the others by reputations of its own.
+    if (history_->graph->kind() != "mesh" || o.aggregation.weights.reputation) return false;
     auto& peer = peers_[report.member];
     const bool may_have_substituted =
         peer.requested >= report.round && peer.latest_update > report.round;

@@ -134,9 +134,13 @@ class unmasking_checker {
     std::vector<double> mean(model.size());
     for (const node_id node : survivors) {
       const auto& all = history_->plain_updates;
-      const auto update = std::ranges::find_if(
-          all, [&](const auto& one) { return one.node == node && one.round == report.round; });
-      if (update == all.end() || update->parameters.size() != model.size()) return;
+      const auto is_own = [&](const auto& one) {
+        return one.node == node && one.round == report.round;
+      };
+      // A node that has restarted computes another update, and either may be in the sum.
+      if (std::ranges::count_if(all, is_own) != 1) return;
+      const auto update = std::ranges::find_if(all, is_own);
+      if (update->parameters.size() != model.size()) return;
       for (std::size_t i = 0; i < mean.size(); ++i) {
         mean[i] += static_cast<double>(update->parameters.values()[i]) /
                    static_cast<double>(survivors.size());

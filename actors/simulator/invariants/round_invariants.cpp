@@ -43,6 +43,9 @@ class round_checker {
     std::map<node_id, std::set<round_number>> received{};  ///< The rounds of each sender's updates.
     std::map<node_id, std::int64_t> unused{};  ///< Updates of each sender that have not counted.
     std::map<round_number, messages::tensor> sent{};
+    /// Senders of a non-finite update. It may stand in for one that was requested, without a
+    /// record.
+    std::set<node_id> non_finite{};
   };
 
   [[nodiscard]] bool asynchronous() const { return rounds_->mode == round_mode::asynchronous; }
@@ -59,6 +62,10 @@ class round_checker {
       // An asynchronous peer does not remember which updates it has used, so a copy counts again.
       const bool is_new = state.received[message.from].insert(*round).second;
       if (is_new || !tree()) ++state.unused[message.from];
+    }
+    const auto* update = std::get_if<messages::model_update>(&message.what);
+    if (update != nullptr && !tree() && !update->parameters.all_finite()) {
+      state.non_finite.insert(message.from);
     }
     // This is how a root that has restarted takes its children back to an earlier round.
     if (std::holds_alternative<messages::request_update>(message.what) &&
@@ -145,7 +152,11 @@ class round_checker {
   /// A peer may do without its quorum once a deadline has passed; an aggregator must report that.
   void check_quorum(const member_report& report, std::size_t expected, const member_state& state,
                     messages::duration at) {
-    std::set<node_id> unusable;
+    auto unusable = state.requested >= report.round ? state.non_finite : std::set<node_id>();
+    // With shards, the model of a node that is not sampled does not count.
+    if (!tree() && !round_roster(history_->options).drawn(report.member, report.round)) {
+      unusable.insert(report.member);
+    }
     for (const auto& one : report.refused) {
       if (one.why == messages::refusal::non_finite || one.why == messages::refusal::wrong_shape) {
         unusable.insert(one.peer);

@@ -353,8 +353,9 @@ void progress::lose_quorum(const member_report& report) {
   const double spare = plan_->votes()
                            ? static_cast<double>(std::min(plan_->voting_liars(), here - 1))
                            : static_cast<double>(here) * (1 - plan_->options.rounds.quorum);
-  const bool fatal =
-      tree() ? is_root(report.member) : r != nullptr && static_cast<double>(r->lost) > spare + 1e-9;
+  // Nodes that are away do not vote either.
+  const auto lost = r == nullptr ? 0 : r->lost + (plan_->votes() ? r->away : 0);
+  const bool fatal = tree() ? is_root(report.member) : static_cast<double>(lost) > spare + 1e-9;
   if (!fatal) return;
   stopped_by_ = stop_reason::quorum_lost;
   if (!report.failure.empty()) {

@@ -193,6 +193,17 @@ TEST_CASE("a small quorum and asynchronous rounds let parts go on by themselves"
   CHECK_FALSE(async.held());
 }
 
+TEST_CASE("a leaf of an asynchronous star gives up when the root stays away") {
+  auto o = four_hosts(3);
+  o.waits = false;
+  o.above[0] = true;
+  auto leaf = begun(o);
+  lose(leaf, {0}, start);
+  CHECK(leaf.given_up().empty());
+  (void)leaf.wake(start + 2500ms + 60s);
+  CHECK(leaf.given_up() == "cannot go on without a, gone for 60 s");
+}
+
 TEST_CASE("a host that is done goes without a word, and nobody is told after the end") {
   auto a = begun(four_hosts(0));
   (void)a.heard(1, {host_phase::finished, false, {10}}, start);
