@@ -165,8 +165,8 @@ void node::progress(time_point now, effects& out) {
   }
   if (pace_ == pace::behind) {
     const bool held = plan_->presence && plan_->presence->held();
-    const auto all = round_.answered() + round_.missing().size();
-    if (round_.answered() >= round_.needed(all) && !held) return close(now, out);
+    const auto usable = round_.arrived() + round_.missing().size();
+    if (round_.arrived() >= round_.needed(usable) && !held) return close(now, out);
     pace_ = round_.answered() <= 1 ? pace::in_step : pace::waits;
   }
   switch (round_.judge(now)) {
