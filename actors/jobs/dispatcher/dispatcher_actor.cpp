@@ -9,6 +9,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/jobs/dispatcher/dispatcher.hpp"
+#include "actors/system/scheduling_driver.hpp"
 
 namespace starling::actors {
 
@@ -55,6 +56,7 @@ peer_application_handle::behavior_type verifier_behavior(
     peer_application_handle::pointer self, const whole_dispatcher_handle& owner,
     const std::shared_ptr<verifier_slots>& slots) {
   self->set_exception_handler(terminate_on_bug);
+  schedule_as_batch_work();  // or each batch of receipts would preempt the dispatcher that sent it
   return {[self, owner, slots](from_peer& message) {
     if (const auto* received = std::get_if<message_received>(&message.event)) {
       self->send(owner, verified_event{check_message(*received)});

@@ -1,9 +1,8 @@
-#include <sched.h>
-
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
 #include "actors/jobs/worker/runtime/remote_worker_driver.hpp"
+#include "actors/system/scheduling_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
@@ -57,17 +56,9 @@ actors::remote_worker_options worker_options_of(const worker_flags& flags,
   return options;
 }
 
-/// The worker's threads and sandboxes then do not preempt each other whenever one wakes another,
-/// which saves a twentieth of the time of short shards. Their share of the processor stays the
-/// same.
-void schedule_as_batch_work() {
-  const sched_param no_priority{};
-  if (::sched_getscheduler(0) == SCHED_OTHER) ::sched_setscheduler(0, SCHED_BATCH, &no_priority);
-}
-
 void run_worker(const worker_flags& flags, const std::vector<std::string>& tasks) {
   const auto options = worker_options_of(flags, tasks);
-  schedule_as_batch_work();
+  actors::schedule_as_batch_work();
   heed_end_signals();
   work_has_begun();
   try {
