@@ -57,7 +57,7 @@ group docs 3 \
 group options 10 \
   'CMakeLists\.txt$|^cmake/Starling(Library|Units)|/no_[a-z_]+\.cpp$|/left_out' \
   ''
-group soak 10 \
+group soak 15 \
   '^(actors|aggregation|optimizers|transports|messages|deploy/library|tests)/' \
   ''
 group install 28 \

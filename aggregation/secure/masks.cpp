@@ -4,9 +4,9 @@
 #include <bit>
 #include <cstdint>
 #include <cstring>
-#include <functional>
 #include <vector>
 
+#include "messages/instruction_sets.hpp"
 #include "messages/security/stream/key_stream.hpp"
 
 namespace starling::aggregation {
@@ -18,9 +18,8 @@ static_assert(std::endian::native == std::endian::little, "words are read in pla
 /// A block of the words and one of a mask fit the first-level cache together.
 constexpr std::size_t mask_block_bytes = std::size_t{16} << 10U;
 
-template <class Operation>
-void combine_words(std::span<const std::byte> from, std::span<std::byte> into,
-                   Operation operation) {
+STARLING_EACH_SET
+void combine_words(std::span<const std::byte> from, std::span<std::byte> into, bool subtract) {
   constexpr std::size_t width = sizeof(std::uint32_t);
   const std::size_t count = std::min(from.size(), into.size()) / width;
   const std::byte* const source = from.data();
@@ -30,7 +29,7 @@ void combine_words(std::span<const std::byte> from, std::span<std::byte> into,
     std::uint32_t operand = 0;
     std::memcpy(&word, target + i * width, width);
     std::memcpy(&operand, source + i * width, width);
-    word = operation(word, operand);
+    word = subtract ? word - operand : word + operand;
     std::memcpy(target + i * width, &word, width);
   }
 }
@@ -47,18 +46,14 @@ void apply_masks(std::span<const word_mask> masks, std::span<std::byte> words) {
     const auto mask = buffer.mutate().first(block.size());
     for (std::size_t i = 0; i < masks.size(); ++i) {
       streams[i].fill(mask);
-      if (masks[i].subtract) {
-        combine_words(mask, block, std::minus<>());
-      } else {
-        combine_words(mask, block, std::plus<>());
-      }
+      combine_words(mask, block, masks[i].subtract);
     }
     words = words.subspan(block.size());
   }
 }
 
 void add_words(std::span<const std::byte> words, std::span<std::byte> sum) {
-  combine_words(words, sum, std::plus<>());
+  combine_words(words, sum, false);
 }
 
 }  // namespace starling::aggregation
