@@ -10,6 +10,7 @@
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/state/checkpoint_file.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"
+#include "tests/simulation/swarms.hpp"
 #include "tests/support/places.hpp"
 
 using namespace simulation;

@@ -78,7 +78,8 @@ TEST_CASE("random words ruin the mean, and the median of the buckets withstands 
     const auto robust = on_virtual_time(o);
     CHECK(robust.accuracy > calm.accuracy - 0.05);
     for (const auto& [peer, counts] : robust.refused_by_peer) {
-      CHECK_MESSAGE((peer.value == 11 || total(counts) == 0), "node ", peer.value, " is blamed");
+      const auto node = peer.value;
+      CHECK_MESSAGE((node == 11 || total(counts) == 0), "node ", node, " is blamed");
     }
   }
 }

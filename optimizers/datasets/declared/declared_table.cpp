@@ -35,7 +35,8 @@ result<table_dialect, table_fault> dialect_of_first_line(const table_text& table
   if (how.separator == '\0' && how.header) {
     const auto line = std::string_view(table.text).substr(0, table.text.find_first_of("\r\n"));
     const auto times = [line](char sign) { return std::ranges::count(line, sign); };
-    how.separator = std::ranges::max({',', ';', '\t', '|'}, {}, times);
+    constexpr std::string_view separators = ",;\t|";
+    how.separator = *std::ranges::max_element(separators, {}, times);
   }
   if (how.separator == '\0') how.separator = ',';
   table_records records(table.text, how.separator);
