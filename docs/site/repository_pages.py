@@ -56,7 +56,10 @@ def site_path(path: Path) -> Path:
 
 
 def is_copied(path: Path) -> bool:
-    return path.suffix in COPIED_SUFFIXES or b"\0" in path.read_bytes()
+    try:
+        return path.suffix in COPIED_SUFFIXES or "\0" in path.read_text("utf-8")
+    except UnicodeDecodeError:
+        return True
 
 
 def convert(path: Path) -> tuple[str | bytes, list[Path]]:
