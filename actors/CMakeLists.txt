@@ -387,6 +387,11 @@ endif()
 # The headers of wabt are not valid C++20 for g++ 12.
 set_source_files_properties(${wabt_sources} PROPERTIES COMPILE_OPTIONS -std=c++17)
 
+starling_optional_part(starling_actors STARLING_KNOWLEDGE
+  CORES
+  SHELLS
+  SHELL_DEPENDS sqlite3)
+
 starling_first_run_part(starling_actors audit/audit_log_driver audit/log audit/manifest
   adversary agent aggregator checkpoint compatibility control
   external gateway jury link metrics node plan ranges resources round shards supervisor swarm
