@@ -85,6 +85,7 @@ class external_members;
 struct host_counters;
 class member_observer;
 class privacy_account;
+class program_run;
 struct shard_owners;
 class stand_in;
 class work_tracker;
@@ -164,6 +165,8 @@ struct plan {
   /// and the model of each round that has one, before the round is reported.
   std::function<void(const audit_record&)> on_decision{};
   std::function<void(std::uint64_t round, const messages::tensor&)> on_round_model{};
+  /// The federated program whose parts are the members; null where they train or search.
+  std::shared_ptr<program_run> program{};
 
   [[nodiscard]] optimizers::fragments fragments() const {
     return {options.exchange.fragments, dimension};

@@ -45,6 +45,7 @@ namespace starling::actors {
 struct checkpoint;
 class ledger_store;
 struct prepared;
+struct program_inputs;
 
 /// Makes a learner of the user's own from a node's share of the data.
 using learner_factory = std::function<std::unique_ptr<optimizers::strategy>(
@@ -106,6 +107,8 @@ struct plug_ins {
   std::function<void(const prepared&)> check_size{};
   /// Records what a private run spends. Null: the file `privacy.ledger`, or else memory.
   std::shared_ptr<ledger_store> ledger{};
+  /// A federated program or its tables in memory, instead of the files that the options name.
+  std::shared_ptr<const program_inputs> program{};
 };
 
 }  // namespace starling::actors

@@ -263,6 +263,19 @@ struct compliance_options {
   std::size_t retention_days = 0;      ///< The run's files expire after this; 0: never.
 };
 
+/// A federated program that runs instead of training; see docs/guides/program-sites.md. Its tables
+/// are those of `data` and of the hosts. Paths are each machine's own.
+struct program_options {
+  std::filesystem::path file{};       ///< The compiled program.
+  std::string hash{};                 ///< Of the file, in hexadecimal; empty: that of `file`.
+  std::filesystem::path policy{};     ///< Of the sites in this process; empty: the default policy.
+  std::filesystem::path approvals{};  ///< A host's folder of approvals; empty: beside its key.
+  std::filesystem::path log{};        ///< Where sites log what they send; empty: the default.
+  double noise = 0;  ///< Standard deviation that each site adds to each number of a sum.
+
+  [[nodiscard]] bool enabled() const { return !file.empty() || !hash.empty(); }
+};
+
 /// A kind that the program has added, in the place of the library's; see `extensions`.
 struct own_choice {
   std::string name;
@@ -302,6 +315,7 @@ struct swarm_options {
   secure_aggregation_options secure_aggregation{};
   privacy_options privacy{};
   compliance_options compliance{};
+  program_options program{};
 };
 
 }  // namespace starling

@@ -47,6 +47,8 @@ struct member_report {
     away,         ///< An injected fault kept the member out of it.
     quorum_lost,  ///< Deadline after deadline passed without a quorum.
     written,      ///< The state after its proposal, in a tree, or what it refused; nothing else.
+    finished,     ///< Its part of a federated program has ended, and so have all others.
+    stopped,      ///< The federated program cannot go on; `failure` says why.
   };
 
   messages::node_id member;

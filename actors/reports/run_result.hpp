@@ -79,20 +79,21 @@ struct counted_run {
 };
 
 enum class stop_reason : unsigned char {
-  rounds_done,     ///< All rounds ran.
-  loss_reached,    ///< `until_loss_below` (or `until_accuracy`) held.
-  interrupted,     ///< Ctrl-C or `stop()`.
-  quorum_lost,     ///< Too few nodes answered, deadline after deadline.
-  node_failed,     ///< A node crashed more often than supervision allows.
-  hosts_gone,      ///< Too few hosts were left to go on; the result is that of the rounds before.
-  no_improvement,  ///< The loss has not improved for `patience` evaluations.
-  banned,          ///< Other hosts have banned this one, and too few remain.
-  privacy_budget,  ///< Another round would have exceeded the privacy budget.
+  rounds_done,      ///< All rounds ran.
+  loss_reached,     ///< `until_loss_below` (or `until_accuracy`) held.
+  interrupted,      ///< Ctrl-C or `stop()`.
+  quorum_lost,      ///< Too few nodes answered, deadline after deadline.
+  node_failed,      ///< A node crashed more often than supervision allows.
+  hosts_gone,       ///< Too few hosts were left to go on; the result is that of the rounds before.
+  no_improvement,   ///< The loss has not improved for `patience` evaluations.
+  banned,           ///< Other hosts have banned this one, and too few remain.
+  privacy_budget,   ///< Another round would have exceeded the privacy budget.
+  program_stopped,  ///< A part of a federated program has failed, or a site has stopped it.
 };
 constexpr std::string_view to_string(stop_reason r) {
-  constexpr std::array<std::string_view, 9> names = {
-      "rounds_done", "loss_reached",   "interrupted", "quorum_lost",   "node_failed",
-      "hosts_gone",  "no_improvement", "banned",      "privacy_budget"};
+  constexpr std::array<std::string_view, 10> names = {
+      "rounds_done", "loss_reached",   "interrupted", "quorum_lost",    "node_failed",
+      "hosts_gone",  "no_improvement", "banned",      "privacy_budget", "program_stopped"};
   return names[static_cast<std::size_t>(r)];
 }
 
@@ -179,6 +180,8 @@ struct round_report {
   std::vector<host_state> hosts{};   ///< In the order of `hosts.list`.
 };
 
+struct program_outcome;
+
 struct run_result {
   std::string name;
   std::uint64_t seed = 0;
@@ -234,6 +237,8 @@ struct run_result {
   std::uint64_t bytes_encoded = 0;
   std::optional<privacy_summary> privacy{};  ///< None where the run is not private.
   std::optional<secure_aggregation_summary> secure_aggregation{};  ///< None where it is off.
+  /// Of a federated program, see actors/reports/program_outcome.hpp; null for other runs.
+  std::shared_ptr<const program_outcome> program{};
 
   [[nodiscard]] bool succeeded() const {
     return stopped_by == stop_reason::rounds_done || stopped_by == stop_reason::loss_reached ||

@@ -199,7 +199,7 @@ void read_stop_reason(object_reader& in, stop_reason& out) {
   std::string name;
   in.require("stopped_by");
   in.read("stopped_by", name);
-  for (unsigned char i = 0; i <= static_cast<unsigned char>(stop_reason::privacy_budget); ++i) {
+  for (unsigned char i = 0; i <= static_cast<unsigned char>(stop_reason::program_stopped); ++i) {
     if (name != to_string(static_cast<stop_reason>(i))) continue;
     out = static_cast<stop_reason>(i);
     return;
@@ -207,7 +207,7 @@ void read_stop_reason(object_reader& in, stop_reason& out) {
   in.complain(
       "stopped_by",
       "one of rounds_done, loss_reached, interrupted, quorum_lost, node_failed, hosts_gone, "
-      "no_improvement, banned, privacy_budget");
+      "no_improvement, banned, privacy_budget, program_stopped");
 }
 
 void read_adversaries(object_reader& in, std::vector<node_id>& out) {

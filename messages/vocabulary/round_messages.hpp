@@ -6,6 +6,7 @@
 
 #include "messages/vocabulary/bucket_messages.hpp"
 #include "messages/vocabulary/fields.hpp"
+#include "messages/vocabulary/program_messages.hpp"
 #include "messages/vocabulary/range_messages.hpp"
 #include "messages/vocabulary/shard_messages.hpp"
 #include "messages/vocabulary/vote_messages.hpp"
@@ -73,7 +74,7 @@ struct hand_over {
 using content = std::variant<heartbeat, model_update, start_round, request_update, model_snapshot,
                              hand_over, candidacy, vote, commit, pledge, model_request, range_list,
                              range_request, update_range, shard_list, update_shard, shard_result,
-                             shard_result_hash, shard_request, bucket_packet>;
+                             shard_result_hash, shard_request, bucket_packet, program_packet>;
 
 /// What a link carries.
 struct letter {

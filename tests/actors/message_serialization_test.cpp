@@ -165,7 +165,8 @@ TEST_CASE("a letter crosses CAF's serializer with whichever content it has") {
       shard_result{{16}, 5, awkward_tensor()},
       shard_result_hash{{17}, 6, {of(9).value}},
       shard_request{{18}, 7, shard_part::result},
-      bucket_packet{{19}, 2, {1, 255}, awkward_tensor()}};
+      bucket_packet{{19}, 2, {1, 255}, awkward_tensor()},
+      program_packet{{20}, 3, 2, shared_bytes(of(10).bytes())}};
   REQUIRE(all.size() == std::variant_size_v<content>);
   for (std::size_t i = 0; i < all.size(); ++i) {
     const auto got = round_trip(letter{{7}, {8}, all[i]});

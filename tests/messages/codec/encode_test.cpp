@@ -111,6 +111,8 @@ TEST_CASE("the bytes of every kind of message are those of docs/protocols/codec.
   CHECK(in_letter(shard_result_hash{{3}, 4, {h.value}}) == "9301029211930304" + model);
   CHECK(in_letter(shard_request{{3}, 4, shard_part::result}) == "930102921293030403");
   CHECK(in_letter(bucket_packet{{3}, 2, {7}, tensor(1)}) == "9301029213940302c40107c40400000000");
+  CHECK(in_letter(program_packet{{3}, 2, 1, shared_bytes(h.bytes())}) ==
+        "930102921494030201" + model);
 }
 
 TEST_CASE("whatever a message is made of is written and counted") {

@@ -36,6 +36,12 @@ inline model_hash random_hash(random_source& random) {
   return h;
 }
 
+inline std::vector<std::uint8_t> random_state(random_source& random, std::size_t size_max) {
+  std::vector<std::uint8_t> state(random.below(size_max + 1));
+  for (auto& b : state) b = static_cast<std::uint8_t>(random());
+  return state;
+}
+
 inline content random_content(random_source& random, std::size_t size_max) {
   const round_number round{any_magnitude(random)};
   switch (random.below(std::variant_size_v<content>)) {
@@ -99,11 +105,11 @@ inline content random_content(random_source& random, std::size_t size_max) {
       return bucket_packet{round, static_cast<std::uint8_t>(random()),
                            std::vector<std::uint8_t>(random.below(size_max + 1), 7),
                            random_tensor(random, size_max)};
-    default: {
-      std::vector<std::uint8_t> state(random.below(size_max + 1));
-      for (auto& b : state) b = static_cast<std::uint8_t>(random());
-      return hand_over{round, state};
-    }
+    case 20:
+      return program_packet{round, any_magnitude(random), any_magnitude(random),
+                            shared_bytes(random_tensor(random, size_max).bytes())};
+    default:
+      return hand_over{round, random_state(random, size_max)};
   }
 }
 
