@@ -26,6 +26,7 @@ starling_library(optimizers
     datasets/array/number_type.cpp
     datasets/array/safetensors_header.cpp
     datasets/array/stored_array.cpp
+    datasets/columns/column_table.cpp
     datasets/dataset.cpp
     datasets/digits.cpp
     datasets/formats/converted_table.cpp

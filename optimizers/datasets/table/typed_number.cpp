@@ -19,7 +19,7 @@ bool is_digit(char c) {
 
 /// Most numbers are short: whole digits over a power of ten, both exact in a double, whose quotient
 /// is then rounded as from_chars does (Clinger 1990).
-std::optional<float> read_short(std::string_view text) {
+std::optional<double> read_short(std::string_view text) {
   constexpr std::size_t digits_max = 15;
   constexpr std::array powers = {1e0, 1e1, 1e2,  1e3,  1e4,  1e5,  1e6,  1e7,
                                  1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15};
@@ -39,20 +39,19 @@ std::optional<float> read_short(std::string_view text) {
   }
   const std::size_t behind = point == text.size() ? 0 : text.size() - point - 1;
   const double value = static_cast<double>(digits) / powers[behind];
-  return static_cast<float>(minus ? -value : value);
+  return minus ? -value : value;
 }
 
-std::optional<float> read_plain(std::string_view text) {
+std::optional<double> read_plain(std::string_view text) {
   if (const auto number = read_short(text)) return number;
   double value = 0;
   const auto [rest, code] = std::from_chars(text.data(), text.data() + text.size(), value);
   if (code != std::errc{} || rest != text.data() + text.size()) return std::nullopt;
-  const auto narrow = static_cast<float>(value);
-  return std::isfinite(narrow) ? std::optional(narrow) : std::nullopt;
+  return std::isfinite(value) ? std::optional(value) : std::nullopt;
 }
 
 /// The usual case, without an allocation.
-std::optional<float> read_comma(std::string_view text) {
+std::optional<double> read_comma(std::string_view text) {
   std::array<char, 32> with_point{};
   if (text.size() > with_point.size() || text.find('.') != std::string_view::npos) return {};
   std::ranges::replace_copy(text, with_point.begin(), ',', '.');
@@ -113,7 +112,7 @@ std::string without_groups(std::string_view whole, char decimal) {
 
 }  // namespace
 
-std::optional<float> read_number(std::string_view text, char decimal) {
+std::optional<double> read_float64(std::string_view text, char decimal) {
   if (const auto plain = decimal == '.' ? read_plain(text) : read_comma(text)) return plain;
   if (text.empty() || text.size() > number_bytes_max) return std::nullopt;
   std::string normal = take_sign(text) ? "-" : "";
@@ -129,6 +128,13 @@ std::optional<float> read_number(std::string_view text, char decimal) {
   if (!rest.empty() && rest[0] == decimal) normal[normal.size() - rest.size()] = '.';
   if (!rest.empty() && normal.find_first_not_of("0123456789.eE+-") != std::string::npos) return {};
   return read_plain(normal);
+}
+
+std::optional<float> read_number(std::string_view text, char decimal) {
+  const auto number = read_float64(text, decimal);
+  if (!number) return std::nullopt;
+  const auto narrow = static_cast<float>(*number);
+  return std::isfinite(narrow) ? std::optional(narrow) : std::nullopt;
 }
 
 std::optional<float> read_number(const measured& text, char decimal) {

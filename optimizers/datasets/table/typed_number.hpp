@@ -12,6 +12,8 @@ namespace starling::optimizers {
 /// the two, a blank or an apostrophe may part its thousands, and commas those of 1,23,456. Out of a
 /// float's range is none.
 std::optional<float> read_number(std::string_view text, char decimal);
+/// The same without rounding to float32.
+std::optional<double> read_float64(std::string_view text, char decimal);
 
 /// A number and what it is counted in: 12 kg, 45%, $3, EUR 3; the unit is empty where none is.
 struct measured {
