@@ -1,0 +1,21 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+namespace starling::knowledge {
+
+/// What the authors' experience says about an action in a state.
+struct action_estimate {
+  std::string action;
+  double value = 0;       ///< Q: the reward plus the discounted value of what follows.
+  double confidence = 0;  ///< visits / (visits + 1).
+  std::size_t authors = 0;
+  double reward = 0;
+  std::uint64_t visits = 0;
+
+  bool operator==(const action_estimate&) const = default;
+};
+
+}  // namespace starling::knowledge
