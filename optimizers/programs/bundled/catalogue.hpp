@@ -1,0 +1,42 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "optimizers/onnx/format/onnx_file.hpp"
+#include "optimizers/programs/analysis/options.hpp"
+#include "optimizers/programs/analysis/results.hpp"
+
+// The programs that come with Starling. Every function here throws std::invalid_argument with a
+// message for the user.
+
+namespace starling::programs {
+
+struct bundled_program {
+  std::string name;
+  std::string description;  ///< One line, for the help.
+  std::vector<option_description> options;
+  /// Records and compiles the program. The options are complete: see `complete_options`.
+  optimizers::onnx_file (*build)(const program_options& options);
+  /// Fills in the facts, tables, warnings and failure of `results`, which has the options.
+  void (*interpret)(const program_outputs& outputs, program_results& results);
+};
+
+const std::vector<bundled_program>& bundled_programs();
+const bundled_program& find_bundled(std::string_view name);
+
+/// Returns the compiled program, with its name and options in the metadata.
+optimizers::onnx_file build_bundled(std::string_view name, const program_options& options);
+
+/// The name and options in the metadata of a file; the name is empty if it has none.
+struct bundled_origin {
+  std::string name;
+  program_options options;
+};
+bundled_origin origin_of(const optimizers::onnx_file& file);
+
+/// Returns what an analyst reads. A program that is not bundled gets one table of all outputs.
+program_results results_of(const optimizers::onnx_file& file, const program_outputs& outputs);
+
+}  // namespace starling::programs
