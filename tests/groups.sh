@@ -22,6 +22,12 @@ python_paths+='|^tests/python/|^README|^docs/guides/(python|flower)'
 group python 3 "$python_paths" \
   "$(echo python3-{pytest,pandas,sklearn,torch,nbconvert,ipykernel,matplotlib})"
 group pytorch 8 "$python_paths|^optimizers/(pretrained|datasets/text)/|^examples/gpt2/" ''
+group programs 4 \
+  '^(tests/)?(optimizers/(programs|onnx)|actors/program)/|/programs/' \
+  "chromium r-cran-survival $(echo python3-{statsmodels,sklearn,xgboost,onnx})"
+group knowledge 4 \
+  '^(tests/)?(actors/(knowledge|peer)|optimizers/vectors)/|/knowledge/' \
+  'chromium iproute2 python3-venv'
 group wheel 17 \
   '^(pyproject|cmake/|CMake|deploy/(python/|(environment|packages)\.sh)|tests/python/wheel/)' \
   git
