@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "optimizers/programs/analysis/results.hpp"
+#include "optimizers/programs/statistics/results.hpp"
 
 // The results of a federated program for people. `programs::results_of` makes them from a run.
 

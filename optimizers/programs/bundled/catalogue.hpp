@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "optimizers/onnx/format/onnx_file.hpp"
-#include "optimizers/programs/analysis/options.hpp"
-#include "optimizers/programs/analysis/results.hpp"
+#include "optimizers/programs/statistics/options.hpp"
+#include "optimizers/programs/statistics/results.hpp"
 
 // The programs that come with Starling. Every function here throws std::invalid_argument with a
 // message for the user.

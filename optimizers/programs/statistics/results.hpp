@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "optimizers/onnx/format/onnx_file.hpp"
-#include "optimizers/programs/analysis/options.hpp"
+#include "optimizers/programs/statistics/options.hpp"
 
 namespace starling::programs {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "optimizers/programs/analysis/options.hpp"
+#include "optimizers/programs/statistics/options.hpp"
 
 // Model formulas in the notation of R and statsmodels.
 //
