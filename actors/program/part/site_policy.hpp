@@ -1,0 +1,41 @@
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <limits>
+#include <optional>
+#include <set>
+#include <string>
+
+namespace starling::programs {
+
+/// What a site lets a program do. The last three limits also apply to the centre.
+struct site_policy {
+  static constexpr double unlimited = std::numeric_limits<double>::infinity();
+
+  /// The columns that a program may read; none: all.
+  std::optional<std::set<std::string>> columns{};
+  /// The fewest rows behind a non-empty cell of a sum that leaves. 0 and 1 turn the rule off.
+  std::size_t smallest_cell = 5;
+  /// Limits the width of a `cross` that leaves, relative to the site's rows.
+  double parameters_per_row = 0.33;
+  /// The most numbers that one run may send.
+  double budget = unlimited;
+  /// The component types and control operators whose results may leave, and the protocols that may
+  /// send. `*` allows all.
+  std::set<std::string> components{};
+  /// Whether values per row may leave through `reveal`.
+  bool reveal = false;
+
+  double memory_bytes_max = 16e9;
+  double operations_max = 1e13;
+  std::chrono::seconds duration_max = std::chrono::hours{24};
+
+  /// For data that needs no protection. It keeps the limits on memory, work and time.
+  static site_policy permissive() {
+    return {
+        .smallest_cell = 0, .parameters_per_row = unlimited, .components = {"*"}, .reveal = true};
+  }
+};
+
+}  // namespace starling::programs
