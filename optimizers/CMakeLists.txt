@@ -229,6 +229,12 @@ starling_library(optimizers
     stack/layer_text.cpp
     stack/residual.cpp
     stack/tied_embedding.cpp
+    vectors/code_products.cpp
+    vectors/hnsw_graph.cpp
+    vectors/text/text_embedder.cpp
+    vectors/text/word_piece.cpp
+    vectors/vector_code.cpp
+    vectors/vector_store.cpp
   SHELLS
     torch/torch_door_driver.cpp
   DEPENDS starling::messages ZLIB::ZLIB PkgConfig::OPENBLAS PkgConfig::UTF8PROC
@@ -259,6 +265,7 @@ starling_optional_part(starling_optimizers STARLING_ONNX
     onnx/operators/products.cpp
     onnx/operators/sequences.cpp
     onnx/operators/shapes.cpp
+    vectors/text/sentence_model.cpp
   OTHERWISE onnx/no_onnx.cpp)
 if(STARLING_ONNX)  # headers only, and in none of ours
   find_path(PROTOZERO_INCLUDE_DIR protozero/pbf_reader.hpp REQUIRED)

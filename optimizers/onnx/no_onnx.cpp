@@ -7,6 +7,7 @@
 #include "optimizers/onnx/onnx_embedder.hpp"
 #include "optimizers/onnx/onnx_export.hpp"
 #include "optimizers/onnx/onnx_import.hpp"
+#include "optimizers/vectors/text/sentence_model.hpp"
 
 namespace starling::optimizers {
 
@@ -34,6 +35,11 @@ embedder_factory onnx_embedder(std::filesystem::path file) {
   return [file = std::move(file)](const layer_shape& /*inputs*/) -> std::unique_ptr<const layer> {
     throw std::runtime_error(file.string() + ": " + onnx_left_out);
   };
+}
+
+messages::result<std::shared_ptr<const text_embedder>, std::string> load_sentence_model(
+    const std::filesystem::path& path) {
+  return messages::failure{path.string() + ": " + onnx_left_out};
 }
 
 // A program whose model derives from `onnx_form` calls these, and must still link.

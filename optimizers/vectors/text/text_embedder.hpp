@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,6 +14,9 @@ namespace starling::optimizers {
 
 inline constexpr std::size_t embedded_text_bytes_max = std::size_t{1} << 20U;
 inline constexpr std::size_t hashing_dimension_default = 384;
+
+/// Returns why no embedder accepts `text`: it is too long, or not UTF-8.
+std::optional<std::string> check_embedded_text(std::string_view text);
 
 /// Turns a text into a vector of length 1; see docs/reference/embeddings.md. Thread-safe.
 class text_embedder {
