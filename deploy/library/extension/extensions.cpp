@@ -44,6 +44,7 @@ void extensions::install() const {
     messages::register_codec(codec);
     chain->sentence += " " + codec.name + ": " + sentence + ".";
   }
+  for (const auto& registration : registrations_) registration();
   deploy::use_keys(std::move(table));
   installed() = all_;
   for (const auto& one : all_) {

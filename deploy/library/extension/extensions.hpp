@@ -15,6 +15,11 @@
 #include "messages/compression/own_codec.hpp"
 #include "optimizers/onnx/onnx_form.hpp"
 
+namespace starling::programs {
+struct component_type;
+struct operator_type;
+}  // namespace starling::programs
+
 namespace starling {
 
 /// What a program adds to swarm files: kinds of its own, by name, with keys of their own.
@@ -187,6 +192,11 @@ class extensions {
   }
   [[nodiscard]] const actors::native_tasks& tasks() const { return tasks_; }
 
+  /// A component or an operator of federated programs, which need the option STARLING_ONNX. Once
+  /// installed, it stays registered. See actors/program/components/registry.hpp.
+  extensions& component(const programs::component_type& type);
+  extensions& program_operator(const programs::operator_type& type);
+
   /// From now on all swarm files that this process reads may name these, and none that were
   /// installed before. To be called before other threads read any; `program` does it.
   ///
@@ -232,6 +242,7 @@ class extensions {
   deploy::extension_list all_;
   actors::native_tasks tasks_;
   std::vector<std::pair<messages::own_codec, std::string>> codecs_;
+  std::vector<std::function<void()>> registrations_;
 };
 
 }  // namespace starling
