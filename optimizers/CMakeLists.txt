@@ -253,18 +253,27 @@ starling_optional_part(starling_optimizers STARLING_ONNX
     onnx/format/onnx_file.cpp
     onnx/format/onnx_graph.cpp
     onnx/format/onnx_hash.cpp
+    onnx/format/onnx_writer.cpp
     onnx/layer_nodes.cpp
     onnx/onnx_embedder.cpp
     onnx/onnx_export.cpp
     onnx/onnx_import.cpp
+    onnx/operators/double_product.cpp
+    onnx/operators/elements.cpp
     onnx/operators/elementwise.cpp
+    onnx/operators/indexing.cpp
     onnx/operators/normalisation.cpp
     onnx/operators/onnx_runner.cpp
     onnx/operators/operation.cpp
     onnx/operators/pictures.cpp
     onnx/operators/products.cpp
+    onnx/operators/reductions.cpp
     onnx/operators/sequences.cpp
     onnx/operators/shapes.cpp
+    onnx/stage/onnx_stage.cpp
+    onnx/stage/row_sum.cpp
+    onnx/stage/stage_plan.cpp
+    onnx/stage/statistics.cpp
     vectors/text/sentence_model.cpp
   OTHERWISE onnx/no_onnx.cpp)
 if(STARLING_ONNX)  # headers only, and in none of ours

@@ -120,6 +120,10 @@ TESTED_AT = {
     "optimizers/datasets/picture/no_pictures.cpp":
         "tests/optimizers/datasets/picture/unpack_picture_test.cpp",
     "messages/security/stream/no_openssl.cpp": "tests/messages/security/stream/aes_ctr_test.cpp",
+    **{f"optimizers/onnx/{unit}.cpp": "tests/optimizers/onnx/stage/onnx_stage_test.cpp"
+       for unit in ("operators/double_product", "operators/elements", "operators/indexing",
+                    "operators/reductions", "stage/row_sum", "stage/stage_plan",
+                    "stage/statistics")},
     "optimizers/onnx/no_onnx.cpp": "tests/optimizers/onnx/onnx_import_test.cpp",
     "optimizers/gradient/adam.cpp": "tests/optimizers/gradient/update_rule_test.cpp",
     "optimizers/gradient/sgd.cpp": "tests/optimizers/gradient/update_rule_test.cpp",

@@ -6,8 +6,14 @@
 
 /// Any bytes are a graph or refused with a sentence.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace starling::optimizers;
+  const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   try {
-    (void)starling::optimizers::read_onnx({reinterpret_cast<const char*>(data), size});
+    (void)read_onnx(bytes);
+  } catch (const std::runtime_error&) {
+  }
+  try {
+    (void)write_onnx(read_onnx_exact(bytes));
   } catch (const std::runtime_error&) {
   }
   return 0;

@@ -20,8 +20,8 @@ enum class onnx_element : std::uint8_t {
   float64 = 11
 };
 
-/// Numbers in a shape, row-major. Real ones are computed with as float32; whole ones hold places,
-/// shapes and what is true or not.
+/// Numbers in a shape, row-major. One of the three vectors holds them: `numbers` for float32,
+/// `doubles` for float64, and `wholes` for integers and booleans.
 struct onnx_tensor {
   std::vector<std::int64_t> shape{};
   std::vector<float> numbers{};
@@ -84,6 +84,14 @@ struct onnx_node {
   std::string source{};  ///< The doc string; in a program, the line that recorded the node.
 };
 
+/// The declared type of an input or output of the main graph.
+struct onnx_port_type {
+  onnx_element element = onnx_element::float32;
+  std::vector<std::int64_t> shape{};   ///< -1 for a symbolic or unknown size.
+  std::vector<std::string> symbols{};  ///< The names of the sizes that are -1, in their order.
+  bool operator==(const onnx_port_type&) const = default;
+};
+
 /// What a file of ONNX describes.
 struct onnx_file {
   struct input {
@@ -99,6 +107,9 @@ struct onnx_file {
   std::int64_t version = 0;  ///< Of the operators.
   std::string name{};        ///< Of the graph.
   std::vector<onnx_body> functions{};
+  /// By name. ONNX's checker wants one for every output; an input without one is written from its
+  /// `shape` and `whole`.
+  std::map<std::string, onnx_port_type> port_types{};
 };
 
 /// Returns the bytes of a tensor that is stored outside the model's file, given the entries of its
@@ -110,12 +121,19 @@ using onnx_data_reader = std::function<std::string(const std::map<std::string, s
 /// Throws: std::runtime_error with what is wrong or not understood, such as a type of numbers, or
 /// tensors of more than 2^30.
 onnx_file read_onnx(std::string_view bytes, const onnx_data_reader& external = {});
-/// Reads a file without external data and keeps every element type as it is, float64 included.
-/// Throws: std::runtime_error.
+
+/// Limits of `read_onnx_exact`, each for a whole file.
+inline constexpr std::size_t onnx_nesting_max = 32;       ///< Of subgraphs.
+inline constexpr std::size_t onnx_items_max = 1'000'000;  ///< Nodes, attributes, names and texts.
+inline constexpr std::size_t onnx_numbers_max = std::size_t{1} << 25U;
+
+/// Also reads other domains, subgraphs and functions, and keeps float64, booleans and uint8 as they
+/// are. int8 and int32 become int64. External data is rejected. Throws: std::runtime_error.
 onnx_file read_onnx_exact(std::string_view bytes);
 /// The same file always gives the same bytes. Imports version 1 of each other domain that is used.
+/// Throws: std::runtime_error for an attribute without a kind.
 std::string write_onnx(const onnx_file& file);
-/// One tensor, as the standard's own tests have them in files.
-onnx_tensor read_onnx_tensor(std::string_view bytes);
+/// One tensor, as the standard's own tests have them in files. `exact`: as in `read_onnx_exact`.
+onnx_tensor read_onnx_tensor(std::string_view bytes, bool exact = false);
 
 }  // namespace starling::optimizers

@@ -4,8 +4,9 @@
 #include <limits>
 #include <numbers>
 #include <stdexcept>
+#include <utility>
 
-#include "optimizers/onnx/operators/operation.hpp"
+#include "optimizers/onnx/operators/elements.hpp"
 #include "optimizers/onnx/operators/shapes.hpp"
 
 namespace starling::optimizers {
@@ -19,50 +20,107 @@ onnx_tensor unary(const onnx_call& c) {
   return out;
 }
 
-/// Of two or more, from the left; whole numbers stay whole.
+/// The same for a function that is also computed in float64.
 template <class F>
-onnx_tensor fold(const onnx_call& c) {
-  onnx_tensor out = c.at(0);
-  for (std::size_t i = 1; i < c.inputs.size(); ++i) {
-    const auto shape = common_shape(out.shape, c.at(i).shape);
-    out = expanded(out, shape);
-    const onnx_tensor other = expanded(c.at(i), shape);
-    if (out.whole != other.whole) throw std::runtime_error("whole and other numbers are mixed");
-    for (std::size_t k = 0; k < out.numbers.size(); ++k) {
-      out.numbers[k] = F()(out.numbers[k], other.numbers[k]);
-    }
-    for (std::size_t k = 0; k < out.wholes.size(); ++k) {
-      out.wholes[k] = F()(out.wholes[k], other.wholes[k]);
-    }
-  }
+onnx_tensor real_unary(const onnx_call& c) {
+  onnx_tensor out = c.at(0).whole ? c.reals(0) : c.at(0);
+  for (float& x : out.numbers) x = F()(x);
+  for (double& x : out.doubles) x = F()(x);
   return out;
 }
 
+/// The same for one that is also computed in integers.
+template <class F>
+onnx_tensor signed_unary(const onnx_call& c) {
+  onnx_tensor out = c.at(0);
+  visit_elements([](auto& all) { std::ranges::transform(all, all.begin(), F()); }, out);
+  return out;
+}
+
+/// Fills `out` with F(a, b) under broadcasting. A run's steps are 1, or 0 for a repeated operand.
+template <class F, class Number, class Result>
+void combine_elements(const strided_walk& walk, const Number* a, const Number* b, Result* out) {
+  const auto length = walk.run_length();
+  walk.for_each_run([&](std::ptrdiff_t position, std::ptrdiff_t a_at, std::ptrdiff_t b_at) {
+    const Number* x = a + a_at;
+    const Number* y = b + b_at;
+    Result* to = out + position;
+    if (walk.b_step() == 0) {
+      const Number right = *y;
+      for (std::ptrdiff_t i = 0; i < length; ++i) to[i] = F()(x[i], right);
+    } else if (walk.a_step() == 0) {
+      const Number left = *x;
+      for (std::ptrdiff_t i = 0; i < length; ++i) to[i] = F()(left, y[i]);
+    } else {
+      for (std::ptrdiff_t i = 0; i < length; ++i) to[i] = F()(x[i], y[i]);
+    }
+  });
+}
+
+strided_walk broadcast_walk(const onnx_shape& shape, const onnx_tensor& a, const onnx_tensor& b) {
+  return {shape, broadcast_strides(a.shape, shape.size()),
+          broadcast_strides(b.shape, shape.size())};
+}
+
+/// Of two or more, from the left; the element type stays.
+template <class F>
+onnx_tensor fold(const onnx_call& c) {
+  if (c.inputs.size() < 2) return c.at(0);
+  onnx_tensor result;
+  for (std::size_t i = 1; i < c.inputs.size(); ++i) {
+    const onnx_tensor& left = i == 1 ? c.at(0) : result;
+    require_same_type(c, left, c.at(i));
+    onnx_tensor out = zeros_like(left, common_shape(left.shape, c.at(i).shape));
+    const auto walk = broadcast_walk(out.shape, left, c.at(i));
+    const auto combine = [&](const auto& a, const auto& b, auto& to) {
+      combine_elements<F>(walk, a.data(), b.data(), to.data());
+    };
+    visit_elements(combine, left, c.at(i), out);
+    result = std::move(out);
+  }
+  if (result.exact == onnx_element::uint8) return converted(result, onnx_element::uint8);
+  return result;
+}
+
+struct negative {
+  auto operator()(auto x) const { return -x; }
+  std::int64_t operator()(std::int64_t x) const { return wrapping_sum<std::int64_t>(~x, 1); }
+};
+struct magnitude {
+  auto operator()(auto x) const { return std::abs(x); }
+  std::int64_t operator()(std::int64_t x) const { return x < 0 ? negative()(x) : x; }
+};
 struct add {
-  auto operator()(auto a, auto b) const { return a + b; }
+  auto operator()(auto a, auto b) const { return wrapping_sum(a, b); }
 };
 struct subtract {
   auto operator()(auto a, auto b) const { return a - b; }
+  std::int64_t operator()(std::int64_t a, std::int64_t b) const {
+    return wrapping_sum(a, negative()(b));
+  }
 };
 struct multiply {
   auto operator()(auto a, auto b) const { return a * b; }
+  std::int64_t operator()(std::int64_t a, std::int64_t b) const {
+    return static_cast<std::int64_t>(static_cast<std::uint64_t>(a) * static_cast<std::uint64_t>(b));
+  }
 };
 struct divide {
-  float operator()(float a, float b) const { return a / b; }
+  auto operator()(auto a, auto b) const { return a / b; }
   std::int64_t operator()(std::int64_t a, std::int64_t b) const {
     if (b == 0) throw std::runtime_error("whole numbers are divided by 0");
-    return a / b;
+    return b == -1 ? negative()(a) : a / b;  // the smallest integer / -1 overflows
   }
 };
 struct raise {
-  float operator()(float a, float b) const { return std::pow(a, b); }
+  auto operator()(auto a, auto b) const { return std::pow(a, b); }
   std::int64_t operator()(std::int64_t a, std::int64_t b) const {
-    return static_cast<std::int64_t>(std::pow(static_cast<double>(a), static_cast<double>(b)));
+    return truncated_integer(std::pow(static_cast<double>(a), static_cast<double>(b)));
   }
 };
 /// The remainder with the sign of the dividend, as in C.
 struct truncated_remainder {
-  float operator()(float a, float b) const { return std::fmod(a, b); }
+  auto operator()(auto a, auto b) const { return std::fmod(a, b); }
   std::int64_t operator()(std::int64_t a, std::int64_t b) const {
     if (b == 0) throw std::runtime_error("Mod: an integer is divided by 0");
     return b == -1 ? 0 : a % b;  // the smallest integer % -1 overflows
@@ -76,46 +134,46 @@ struct floored_remainder {
   }
 };
 struct parametric_relu {
-  auto operator()(auto x, auto slope) const { return x < 0 ? slope * x : x; }
+  auto operator()(auto x, auto slope) const { return x < 0 ? multiply()(slope, x) : x; }
 };
 struct larger {
   auto operator()(auto a, auto b) const { return std::max(a, b); }
+  double operator()(double a, double b) const { return std::isnan(b) ? b : std::max(a, b); }
 };
 struct smaller {
   auto operator()(auto a, auto b) const { return std::min(a, b); }
+  double operator()(double a, double b) const { return std::isnan(b) ? b : std::min(a, b); }
 };
 
-float rectify(float x) {
-  return std::max(0.0F, x);
-}
-float sigmoid(float x) {
-  return 1 / (1 + std::exp(-x));
-}
-float negative(float x) {
-  return -x;
-}
+struct rectify {
+  auto operator()(auto x) const { return std::max<decltype(x)>(0, x); }
+  double operator()(double x) const { return x < 0 ? 0 : x; }
+};
+struct sigmoid {
+  auto operator()(auto x) const { return 1 / (1 + std::exp(-x)); }
+};
+struct hyperbolic_tangent {
+  auto operator()(auto x) const { return std::tanh(x); }
+};
+struct exponential {
+  auto operator()(auto x) const { return std::exp(x); }
+};
+struct logarithm {
+  auto operator()(auto x) const { return std::log(x); }
+};
+struct root {
+  auto operator()(auto x) const { return std::sqrt(x); }
+};
+struct floor_of {
+  auto operator()(auto x) const { return std::floor(x); }
+};
+
 float reciprocal(float x) {
   return 1 / x;
-}
-float hyperbolic_tangent(float x) {
-  return std::tanh(x);
-}
-float exponential(float x) {
-  return std::exp(x);
-}
-float logarithm(float x) {
-  return std::log(x);
-}
-float root(float x) {
-  return std::sqrt(x);
 }
 float error_function(float x) {
   return std::erf(x);
 }
-float magnitude(float x) {
-  return std::abs(x);
-}
-
 float hard_swish(float x) {
   return x * std::clamp(x / 6 + 0.5F, 0.0F, 1.0F);
 }
@@ -131,9 +189,6 @@ float exact_gelu(float x) {
 float tanh_gelu(float x) {
   const float scale = std::sqrt(2 / std::numbers::pi_v<float>);
   return 0.5F * x * (1 + std::tanh(scale * (x + 0.044715F * x * x * x)));
-}
-float floor_of(float x) {
-  return std::floor(x);
 }
 float ceiling_of(float x) {
   return std::ceil(x);
@@ -172,30 +227,43 @@ onnx_tensor selu(const onnx_call& c) {
   return scaled_elu(c.reals(0), c.real("alpha", 1.6732632F), c.real("gamma", 1.050701F));
 }
 
-/// 1 where the comparison holds, 0 elsewhere.
 template <class Holds>
 onnx_tensor comparison(const onnx_call& c) {
-  const auto shape = common_shape(c.at(0).shape, c.at(1).shape);
-  const onnx_tensor a = expanded(c.at(0), shape);
-  const onnx_tensor b = expanded(c.at(1), shape);
-  if (a.whole != b.whole) throw std::runtime_error(c.node.operation + " mixes types");
-  onnx_tensor out{shape, {}, std::vector<std::int64_t>(a.size()), true};
-  for (std::size_t i = 0; i < a.size(); ++i) {
-    const bool holds =
-        a.whole ? Holds()(a.wholes[i], b.wholes[i]) : Holds()(a.numbers[i], b.numbers[i]);
-    out.wholes[i] = holds ? 1 : 0;
-  }
+  require_same_type(c, c.at(0), c.at(1));
+  auto out = zero_tensor(onnx_element::boolean, common_shape(c.at(0).shape, c.at(1).shape));
+  const auto walk = broadcast_walk(out.shape, c.at(0), c.at(1));
+  const auto compare = [&](const auto& a, const auto& b) {
+    combine_elements<Holds>(walk, a.data(), b.data(), out.wholes.data());
+  };
+  visit_elements(compare, c.at(0), c.at(1));
   return out;
 }
+
+template <class Holds>
+onnx_tensor logical(const onnx_call& c) {
+  if (!c.at(0).whole || !c.at(1).whole) throw std::runtime_error(c.node.operation + " of reals");
+  auto out = zero_tensor(onnx_element::boolean, common_shape(c.at(0).shape, c.at(1).shape));
+  combine_elements<Holds>(broadcast_walk(out.shape, c.at(0), c.at(1)), c.at(0).wholes.data(),
+                          c.at(1).wholes.data(), out.wholes.data());
+  return out;
+}
+
+template <class Holds>
+onnx_tensor predicate(const onnx_call& c) {
+  auto out = zero_tensor(onnx_element::boolean, c.at(0).shape);
+  visit_elements([&](const auto& in) { std::ranges::transform(in, out.wholes.begin(), Holds()); },
+                 c.at(0));
+  return out;
+}
+struct holds_nan {
+  bool operator()(auto x) const { return std::isnan(x); }
+};
+struct holds_zero {
+  bool operator()(auto x) const { return x == 0; }
+};
 
 onnx_tensor same(const onnx_call& c) {
   return c.at(0);
-}
-
-onnx_tensor is_nan(const onnx_call& c) {
-  onnx_tensor out{c.reals(0).shape, {}, {}, true};
-  for (const float x : c.at(0).numbers) out.wholes.push_back(std::isnan(x) ? 1 : 0);
-  return out;
 }
 
 onnx_tensor clip(const onnx_call& c) {
@@ -222,12 +290,12 @@ onnx_tensor where(const onnx_call& c) {
   const onnx_tensor which = expanded(c.at(0), shape);
   onnx_tensor out = expanded(c.at(1), shape);
   const onnx_tensor other = expanded(c.at(2), shape);
-  if (!which.whole || out.whole != other.whole) throw std::runtime_error("Where mixes types");
-  for (std::size_t i = 0; i < which.wholes.size(); ++i) {
-    if (which.wholes[i] != 0) continue;
-    if (out.whole) out.wholes[i] = other.wholes[i];
-    if (!out.whole) out.numbers[i] = other.numbers[i];
-  }
+  if (!which.whole) throw std::runtime_error("Where mixes types");
+  require_same_type(c, out, other);
+  const auto select = [&](auto& to, const auto& otherwise) {
+    for (std::size_t i = 0; i < to.size(); ++i) to[i] = which.wholes[i] != 0 ? to[i] : otherwise[i];
+  };
+  visit_elements(select, out, other);
   return out;
 }
 
@@ -241,19 +309,19 @@ onnx_table elementwise_operations() {
           {"Pow", fold<raise>},
           {"Max", fold<larger>},
           {"Min", fold<smaller>},
-          {"Relu", unary<rectify>},
-          {"Sigmoid", unary<sigmoid>},
-          {"Tanh", unary<hyperbolic_tangent>},
-          {"Exp", unary<exponential>},
-          {"Log", unary<logarithm>},
-          {"Sqrt", unary<root>},
+          {"Relu", signed_unary<rectify>},
+          {"Sigmoid", real_unary<sigmoid>},
+          {"Tanh", real_unary<hyperbolic_tangent>},
+          {"Exp", real_unary<exponential>},
+          {"Log", real_unary<logarithm>},
+          {"Sqrt", real_unary<root>},
           {"Erf", unary<error_function>},
-          {"Neg", unary<negative>},
-          {"Abs", unary<magnitude>},
+          {"Neg", signed_unary<negative>},
+          {"Abs", signed_unary<magnitude>},
           {"Reciprocal", unary<reciprocal>},
           {"Identity", same},
           {"Dropout", same},
-          {"IsNaN", is_nan},
+          {"IsNaN", predicate<holds_nan>},
           {"Clip", clip},
           {"LeakyRelu", leaky_relu},
           {"PRelu", fold<parametric_relu>},
@@ -265,13 +333,18 @@ onnx_table elementwise_operations() {
           {"Mish", unary<mish>},
           {"Elu", elu},
           {"Selu", selu},
-          {"Floor", unary<floor_of>},
+          {"Floor", real_unary<floor_of>},
           {"Ceil", unary<ceiling_of>},
           {"Sin", unary<sine>},
           {"Cos", unary<cosine>},
           {"Equal", comparison<std::equal_to<>>},
           {"Less", comparison<std::less<>>},
           {"Greater", comparison<std::greater<>>},
+          {"GreaterOrEqual", comparison<std::greater_equal<>>},
+          {"LessOrEqual", comparison<std::less_equal<>>},
+          {"And", logical<std::logical_and<>>},
+          {"Or", logical<std::logical_or<>>},
+          {"Not", predicate<holds_zero>},
           {"Where", where}};
 }
 

@@ -10,8 +10,8 @@ namespace starling::optimizers {
 onnx_runner::onnx_runner(onnx_file file) : file_(std::move(file)) {
   std::set<std::string> unknown;
   for (const auto& node : file_.nodes) {
-    if (find_operation(node.operation) == nullptr &&
-        find_multi_operation(node.operation) == nullptr) {
+    if (!node.domain.empty() || (find_operation(node.operation) == nullptr &&
+                                 find_multi_operation(node.operation) == nullptr)) {
       unknown.insert(node.operation);
     }
     if (node.outputs.empty()) throw std::runtime_error("an operator has no output");
@@ -34,7 +34,7 @@ std::vector<onnx_tensor> onnx_runner::run(std::map<std::string, onnx_tensor> inp
   for (const auto& node : file_.nodes) {
     std::vector<const onnx_tensor*> given;
     for (const auto& name : node.inputs) given.push_back(find(name));
-    const onnx_call call{node, given, file_.version};
+    const onnx_call call{node, given, file_.version, true};
     if (const auto single = find_operation(node.operation)) {
       inputs.insert_or_assign(node.outputs.front(), single(call));
       continue;

@@ -18,8 +18,9 @@ const onnx_tensor& onnx_call::at(std::size_t i) const {
 
 const onnx_tensor& onnx_call::reals(std::size_t i) const {
   const auto& one = at(i);
-  if (!one.whole) return one;
-  throw std::runtime_error(node.operation + " is given whole numbers");
+  if (one.element() == onnx_element::float32) return one;
+  throw std::runtime_error(node.operation + " is given " +
+                           (one.whole ? "whole numbers" : "float64, and takes only float32"));
 }
 
 std::int64_t onnx_call::whole(const char* name, std::int64_t usual) const {
@@ -90,8 +91,8 @@ onnx_multi_operation find_multi_operation(const std::string& name) {
 onnx_operation find_operation(const std::string& name) {
   static const onnx_table all = [] {
     onnx_table joined = elementwise_operations();
-    for (auto& more : {product_operations(), shape_operations(), picture_operations(),
-                       normalisation_operations()}) {
+    for (auto& more : {product_operations(), shape_operations(), indexing_operations(),
+                       reduction_operations(), picture_operations(), normalisation_operations()}) {
       joined.insert(more.begin(), more.end());
     }
     return joined;

@@ -18,11 +18,12 @@ struct onnx_call {
   const onnx_node& node;
   std::span<const onnx_tensor* const> inputs;  ///< Null: left out.
   std::int64_t version = 0;                    ///< Of the operators.
+  bool float32_only = false;                   ///< For inference: a Cast to float64 gives float32.
 
   [[nodiscard]] bool has(std::size_t i) const { return i < inputs.size() && inputs[i] != nullptr; }
   /// Throws: std::runtime_error where it is left out.
   [[nodiscard]] const onnx_tensor& at(std::size_t i) const;
-  /// The same, of real numbers.
+  /// The same, of float32.
   [[nodiscard]] const onnx_tensor& reals(std::size_t i) const;
   [[nodiscard]] std::int64_t whole(const char* name, std::int64_t usual) const;
   [[nodiscard]] float real(const char* name, float usual) const;
@@ -46,6 +47,8 @@ using onnx_table = std::map<std::string, onnx_operation>;
 onnx_table elementwise_operations();
 onnx_table product_operations();
 onnx_table shape_operations();
+onnx_table indexing_operations();
+onnx_table reduction_operations();
 onnx_table picture_operations();
 onnx_table normalisation_operations();
 

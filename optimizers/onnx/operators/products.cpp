@@ -2,7 +2,8 @@
 #include <stdexcept>
 
 #include "optimizers/kernels/row_products.hpp"
-#include "optimizers/onnx/operators/operation.hpp"
+#include "optimizers/onnx/operators/double_product.hpp"
+#include "optimizers/onnx/operators/elements.hpp"
 #include "optimizers/onnx/operators/shapes.hpp"
 
 namespace starling::optimizers {
@@ -18,38 +19,41 @@ void matrix_product(const float* a, const float* b, std::size_t rows, std::size_
 }
 
 onnx_tensor mat_mul(const onnx_call& c) {
-  onnx_tensor a = c.reals(0);
-  onnx_tensor b = c.reals(1);
+  const onnx_tensor& a = c.at(0).whole ? c.reals(0) : c.at(0);
+  const onnx_tensor& b = c.at(1);
+  require_same_type(c, a, b);
+  if (a.shape.empty() || b.shape.empty()) throw std::runtime_error("MatMul: no matrix");
   const bool row = a.shape.size() == 1, column = b.shape.size() == 1;
-  if (row) a.shape.insert(a.shape.begin(), 1);
-  if (column) b.shape.push_back(1);
-  if (a.shape.size() < 2 || b.shape.size() < 2) throw std::runtime_error("MatMul: no matrix");
-  const auto matrix = [](onnx_tensor& t) {
-    onnx_shape last(t.shape.end() - 2, t.shape.end());
-    t.shape.resize(t.shape.size() - 2);
-    return last;
-  };
-  const auto left = matrix(a), right = matrix(b);
-  if (left[1] != right[0]) throw std::runtime_error("MatMul: the matrices do not go together");
-  const auto stacks = common_shape(a.shape, b.shape);
-  const auto spread = [&](onnx_tensor& t, const onnx_shape& last) {
-    auto all = stacks;
-    t.shape.insert(t.shape.end(), last.begin(), last.end());
-    all.insert(all.end(), last.begin(), last.end());
-    t = expanded(t, all);
-  };
-  spread(a, left);
-  spread(b, right);
-  onnx_shape shape = stacks;
-  if (!row) shape.push_back(left[0]);
-  if (!column) shape.push_back(right[1]);
-  onnx_tensor out = real_tensor(shape);
-  const auto rows = static_cast<std::size_t>(left[0]), inner = static_cast<std::size_t>(left[1]);
-  const auto columns = static_cast<std::size_t>(right[1]);
-  for (std::size_t i = 0; i < numbers_in(stacks); ++i) {
-    matrix_product(a.numbers.data() + i * rows * inner, b.numbers.data() + i * inner * columns,
-                   rows, inner, columns, out.numbers.data() + i * rows * columns);
+  const onnx_shape a_stack(a.shape.begin(), a.shape.end() - (row ? 1 : 2));
+  const onnx_shape b_stack(b.shape.begin(), b.shape.end() - (column ? 1 : 2));
+  if (a.shape.back() != b.shape[b_stack.size()]) {
+    throw std::runtime_error("MatMul: the matrices do not go together");
   }
+  const auto stack = common_shape(a_stack, b_stack);
+  onnx_shape shape = stack;
+  if (!row) shape.push_back(a.shape[a_stack.size()]);
+  if (!column) shape.push_back(b.shape.back());
+  onnx_tensor out = zeros_like(a, shape);
+  if (out.size() == 0) return out;
+  const auto rows = static_cast<std::size_t>(row ? 1 : a.shape[a_stack.size()]);
+  const auto inner = static_cast<std::size_t>(a.shape.back());
+  const auto columns = static_cast<std::size_t>(column ? 1 : b.shape.back());
+  const strided_walk walk(stack, broadcast_strides(a_stack, stack.size()),
+                          broadcast_strides(b_stack, stack.size()));
+  walk.for_each_run([&](std::ptrdiff_t position, std::ptrdiff_t a_at, std::ptrdiff_t b_at) {
+    for (std::ptrdiff_t i = 0; i < walk.run_length(); ++i) {
+      const auto left = static_cast<std::size_t>(a_at + i * walk.a_step()) * rows * inner;
+      const auto right = static_cast<std::size_t>(b_at + i * walk.b_step()) * inner * columns;
+      const auto to = static_cast<std::size_t>(position + i) * rows * columns;
+      if (a.exact == onnx_element::float64) {
+        multiply_doubles({a.doubles.data() + left, rows, inner, inner}, b.doubles.data() + right,
+                         columns, out.doubles.data() + to);
+      } else {
+        matrix_product(a.numbers.data() + left, b.numbers.data() + right, rows, inner, columns,
+                       out.numbers.data() + to);
+      }
+    }
+  });
   return out;
 }
 

@@ -189,6 +189,7 @@ std::vector<onnx_tensor> split_operation(const onnx_call& c) {
   auto lengths = c.wholes_or_input("split", 1);
   if (lengths.empty()) {  // equal parts; the last may be shorter
     const auto parts = std::ssize(c.node.outputs);
+    if (parts == 0) throw std::runtime_error("Split has no output");
     lengths.assign(c.node.outputs.size(), (size + parts - 1) / parts);
     lengths.back() = size - lengths.front() * (parts - 1);
   }

@@ -1,41 +1,31 @@
 #include "optimizers/onnx/operators/shapes.hpp"
 
 #include <algorithm>
-#include <limits>
 #include <numeric>
 #include <stdexcept>
 #include <utility>
+
+#include "optimizers/onnx/operators/elements.hpp"
 
 namespace starling::optimizers {
 
 namespace {
 
 /// Takes numbers from where `strides` say, for each place of a shape.
-onnx_tensor picked(const onnx_tensor& from, const onnx_shape& shape,
-                   const std::vector<std::ptrdiff_t>& strides, std::ptrdiff_t first = 0) {
-  onnx_tensor out{shape, {}, {}, from.whole};
-  const std::size_t count = numbers_in(shape);
-  if (from.whole) out.wholes.resize(count);
-  if (!from.whole) out.numbers.resize(count);
-  onnx_shape place(shape.size());
-  std::ptrdiff_t at = first;
-  for (std::size_t i = 0; i < count; ++i) {
-    const auto source = static_cast<std::size_t>(at);
-    if (from.whole) out.wholes[i] = from.wholes[source];
-    if (!from.whole) out.numbers[i] = from.numbers[source];
-    for (std::size_t k = shape.size(); k-- > 0;) {
-      at += strides[k];
-      if (++place[k] < shape[k]) break;
-      at -= strides[k] * shape[k];
-      place[k] = 0;
-    }
-  }
+onnx_tensor picked(const onnx_tensor& from, const onnx_shape& shape, const signed_strides& strides,
+                   std::ptrdiff_t first = 0) {
+  onnx_tensor out = zeros_like(from, shape);
+  const strided_walk walk(shape, strides, strides);
+  const auto length = walk.run_length(), step = walk.a_step();
+  const auto copy = [&](const auto& in, auto& to) {
+    walk.for_each_run([&](std::ptrdiff_t position, std::ptrdiff_t at, std::ptrdiff_t /*same*/) {
+      const auto* source = in.data() + (first + at);
+      auto* target = to.data() + position;
+      for (std::ptrdiff_t i = 0; i < length; ++i) target[i] = source[i * step];
+    });
+  };
+  visit_elements(copy, from, out);
   return out;
-}
-
-std::vector<std::ptrdiff_t> signed_strides(const onnx_shape& shape) {
-  const auto all = strides_of(shape);
-  return {all.begin(), all.end()};
 }
 
 onnx_tensor in_shape(onnx_tensor from, onnx_shape shape) {
@@ -108,70 +98,31 @@ onnx_tensor unsqueeze(const onnx_call& c) {
   return in_shape(from, shape);
 }
 
-onnx_tensor gather(const onnx_call& c) {
-  const onnx_tensor& from = c.at(0);
-  const onnx_tensor& which = c.at(1);
-  const std::size_t axis = axis_of(c.whole("axis", 0), from.shape.size());
-  const auto size = from.shape[axis];
-  const std::size_t inner = strides_of(from.shape)[axis];
-  const std::size_t outer =
-      from.size() / std::max<std::size_t>(1, inner * static_cast<std::size_t>(size));
-  onnx_tensor out{{from.shape.begin(), from.shape.begin() + static_cast<std::ptrdiff_t>(axis)},
-                  {},
-                  {},
-                  from.whole};
-  out.shape.insert(out.shape.end(), which.shape.begin(), which.shape.end());
-  out.shape.insert(out.shape.end(), from.shape.begin() + static_cast<std::ptrdiff_t>(axis) + 1,
-                   from.shape.end());
-  (void)numbers_in(out.shape);
-  for (std::size_t o = 0; o < outer; ++o) {
-    for (auto i : which.wholes) {
-      if (i < 0) i += size;
-      if (i < 0 || i >= size)
-        throw std::runtime_error("Gather: there is no place " + std::to_string(i));
-      const std::size_t at =
-          (o * static_cast<std::size_t>(size) + static_cast<std::size_t>(i)) * inner;
-      for (std::size_t k = at; k < at + inner; ++k) {
-        if (from.whole) out.wholes.push_back(from.wholes[k]);
-        if (!from.whole) out.numbers.push_back(from.numbers[k]);
-      }
-    }
-  }
-  return out;
-}
-
 onnx_tensor concat(const onnx_call& c) {
-  onnx_tensor out{c.at(0).shape, {}, {}, c.at(0).whole};
-  const std::size_t axis = axis_of(c.whole("axis", 0), out.shape.size());
-  const std::size_t inner = strides_of(out.shape)[axis];
+  onnx_shape shape = c.at(0).shape;
+  const std::size_t axis = axis_of(c.whole("axis", 0), shape.size());
   std::int64_t together = 0;
-  out.shape[axis] = 0;
+  shape[axis] = 0;
   for (std::size_t i = 0; i < c.inputs.size(); ++i) {
     onnx_shape alike = c.at(i).shape;
-    if (alike.size() == out.shape.size()) together += std::exchange(alike[axis], 0);
-    if (alike != out.shape || c.at(i).whole != out.whole) {
-      throw std::runtime_error("Concat joins unlike tensors");
-    }
+    if (alike.size() == shape.size()) together += std::exchange(alike[axis], 0);
+    if (alike != shape) throw std::runtime_error("Concat joins unlike tensors");
+    require_same_type(c, c.at(0), c.at(i));
   }
-  out.shape[axis] = together;
-  const std::size_t outer =
-      numbers_in(out.shape) /
-      std::max<std::size_t>(1, inner * static_cast<std::size_t>(out.shape[axis]));
-  for (std::size_t o = 0; o < outer; ++o) {
-    for (std::size_t i = 0; i < c.inputs.size(); ++i) {
-      const onnx_tensor& from = c.at(i);
-      const auto length =
-          static_cast<std::ptrdiff_t>(inner * static_cast<std::size_t>(from.shape[axis]));
-      const auto begin = static_cast<std::ptrdiff_t>(o) * length;
-      if (from.whole) {
-        out.wholes.insert(out.wholes.end(), from.wholes.begin() + begin,
-                          from.wholes.begin() + begin + length);
-      } else {
-        out.numbers.insert(out.numbers.end(), from.numbers.begin() + begin,
-                           from.numbers.begin() + begin + length);
-      }
+  shape[axis] = together;
+  const auto layout = layout_around(shape, axis);
+  onnx_tensor out = zeros_like(c.at(0), std::move(shape));
+  std::size_t offset = 0;
+  const auto append = [&](const auto& in, auto& to) {
+    if (in.empty()) return;
+    const std::size_t length = in.size() / layout.outer;
+    for (std::size_t o = 0; o < layout.outer; ++o) {
+      auto* target = to.data() + o * layout.size * layout.inner + offset;
+      for (std::size_t k = 0; k < length; ++k) target[k] = in[o * length + k];
     }
-  }
+    offset += length;
+  };
+  for (std::size_t i = 0; i < c.inputs.size(); ++i) visit_elements(append, c.at(i), out);
   return out;
 }
 
@@ -190,14 +141,17 @@ onnx_tensor slice(const onnx_call& c) {
     throw std::runtime_error("Slice: its inputs have other sizes");
   }
   onnx_shape shape = from.shape;
-  auto strides = signed_strides(from.shape);
+  auto strides = broadcast_strides(from.shape, from.shape.size());
+  std::vector<bool> sliced(shape.size());
   std::ptrdiff_t first = 0;
   for (std::size_t i = 0; i < starts.size(); ++i) {
     const std::size_t axis = axis_of(axes[i], shape.size());
     const auto size = from.shape[axis];
-    const auto step = steps[i];
-    if (step == 0 || step == std::numeric_limits<std::int64_t>::min())
-      throw std::runtime_error("Slice: a step of 0");
+    if (steps[i] == 0) throw std::runtime_error("Slice: a step of 0");
+    if (sliced[axis]) throw std::runtime_error("Slice: an axis occurs twice");
+    sliced[axis] = true;
+    if (size == 0) continue;
+    const auto step = std::clamp(steps[i], -size, size);
     const auto bound = [&](std::int64_t x) {
       if (x < 0) x += size;
       return step > 0 ? std::clamp<std::int64_t>(x, 0, size)
@@ -207,6 +161,7 @@ onnx_tensor slice(const onnx_call& c) {
     const auto length =
         step > 0 ? (end - begin + step - 1) / step : (begin - end - step - 1) / -step;
     shape[axis] = std::max<std::int64_t>(0, length);
+    if (from.size() == 0) continue;  // its strides may have overflowed
     first += begin * strides[axis];
     strides[axis] *= step;
   }
@@ -214,23 +169,16 @@ onnx_tensor slice(const onnx_call& c) {
 }
 
 onnx_tensor cast(const onnx_call& c) {
-  const onnx_tensor& from = c.at(0);
+  constexpr std::int64_t int32_type = 6;
   const auto to = c.whole("to", 1);
-  onnx_tensor out{from.shape, {}, {}, to != 1 && to != 11};
-  if (to != 1 && to != 6 && to != 7 && to != 9 && to != 11)
-    throw std::runtime_error("Cast to another type");
-  const bool truth = to == 9;
-  for (const float x : from.numbers) {
-    if (!out.whole) out.numbers.push_back(x);
-    if (!out.whole) continue;
-    const bool fits = x > -9e18F && x < 9e18F;
-    out.wholes.push_back(truth ? (x != 0 ? 1 : 0) : fits ? static_cast<std::int64_t>(x) : 0);
+  if (to == int32_type) return converted(c.at(0), onnx_element::int64);
+  for (const auto type : {onnx_element::float32, onnx_element::uint8, onnx_element::int64,
+                          onnx_element::boolean, onnx_element::float64}) {
+    if (to != static_cast<std::int64_t>(type)) continue;
+    const bool narrows = type == onnx_element::float64 && c.float32_only;
+    return converted(c.at(0), narrows ? onnx_element::float32 : type);
   }
-  for (const auto x : from.wholes) {
-    if (out.whole) out.wholes.push_back(truth ? (x != 0 ? 1 : 0) : x);
-    if (!out.whole) out.numbers.push_back(static_cast<float>(x));
-  }
-  return out;
+  throw std::runtime_error("Cast to another type");
 }
 
 onnx_tensor constant(const onnx_call& c) {
@@ -275,43 +223,31 @@ onnx_shape common_shape(const onnx_shape& a, const onnx_shape& b) {
 
 onnx_tensor expanded(const onnx_tensor& from, const onnx_shape& shape) {
   if (from.shape == shape) return from;
-  const auto own = strides_of(from.shape);
-  std::vector<std::ptrdiff_t> strides(shape.size());
-  const std::size_t missing = shape.size() - from.shape.size();
-  for (std::size_t i = 0; i < own.size(); ++i) {
-    if (from.shape[i] != 1) strides[i + missing] = static_cast<std::ptrdiff_t>(own[i]);
-  }
-  return picked(from, shape, strides);
+  return picked(from, shape, broadcast_strides(from.shape, shape.size()));
 }
 
 onnx_tensor transposed(const onnx_tensor& from, const onnx_shape& order) {
   if (order.size() != from.shape.size())
     throw std::runtime_error("Transpose: another number of axes");
-  const auto own = signed_strides(from.shape);
+  const auto own = broadcast_strides(from.shape, from.shape.size());
   onnx_shape shape;
-  std::vector<std::ptrdiff_t> strides;
+  signed_strides strides;
+  std::vector<bool> used(own.size());
   for (const auto axis : order) {
+    if (used[axis_of(axis, own.size())])
+      throw std::runtime_error("Transpose: an axis stands twice");
+    used[axis_of(axis, own.size())] = true;
     shape.push_back(from.shape[axis_of(axis, own.size())]);
     strides.push_back(own[axis_of(axis, own.size())]);
   }
-  if (numbers_in(shape) != from.size()) throw std::runtime_error("Transpose: an axis stands twice");
   return picked(from, shape, strides);
 }
 
 onnx_table shape_operations() {
-  return {{"Reshape", reshape},
-          {"Flatten", flatten},
-          {"Transpose", transpose},
-          {"Squeeze", squeeze},
-          {"Gather", gather},
-          {"Unsqueeze", unsqueeze},
-          {"Concat", concat},
-          {"Slice", slice},
-          {"Cast", cast},
-          {"Constant", constant},
-          {"Expand", expand},
-          {"Shape", shape_itself},
-          {"ConstantOfShape", constant_of_shape}};
+  return {{"Reshape", reshape}, {"Flatten", flatten},     {"Transpose", transpose},
+          {"Squeeze", squeeze}, {"Unsqueeze", unsqueeze}, {"Concat", concat},
+          {"Slice", slice},     {"Cast", cast},           {"Constant", constant},
+          {"Expand", expand},   {"Shape", shape_itself},  {"ConstantOfShape", constant_of_shape}};
 }
 
 }  // namespace starling::optimizers
