@@ -274,6 +274,33 @@ starling_optional_part(starling_optimizers STARLING_ONNX
     onnx/stage/row_sum.cpp
     onnx/stage/stage_plan.cpp
     onnx/stage/statistics.cpp
+    programs/analysis/derived_part.cpp
+    programs/analysis/disclosure.cpp
+    programs/analysis/grades.cpp
+    programs/analysis/inlining.cpp
+    programs/analysis/types.cpp
+    programs/analysis/validation.cpp
+    programs/compiler/compiler.cpp
+    programs/compiler/cut.cpp
+    programs/compiler/passes.cpp
+    programs/compiler/places.cpp
+    programs/compiler/schedule.cpp
+    programs/graph/algebra_signatures.cpp
+    programs/graph/control_signatures.cpp
+    programs/graph/elementwise_signatures.cpp
+    programs/graph/exchange_signatures.cpp
+    programs/graph/nodes.cpp
+    programs/graph/passport.cpp
+    programs/graph/shape_signatures.cpp
+    programs/graph/signature.cpp
+    programs/graph/tensor_type.cpp
+    programs/recorder/control.cpp
+    programs/recorder/graph.cpp
+    programs/recorder/operators.cpp
+    programs/recorder/recording.cpp
+    programs/recorder/slots.cpp
+    programs/recorder/subgraphs.cpp
+    programs/recorder/table.cpp
     vectors/text/sentence_model.cpp
   OTHERWISE onnx/no_onnx.cpp)
 if(STARLING_ONNX)  # headers only, and in none of ours

@@ -44,20 +44,26 @@ class grade_table {
  private:
   /// A value, or the state of a slot.
   struct vertex {
+    std::string name{};
     const node* producer = nullptr;
     std::vector<std::size_t> sources{};
     std::vector<std::size_t> users{};
     bool has_rows = false;
-    bool is_slot = false;
+    bool is_trigger = false;
+    bool hides_rows = false;    ///< The slot of a model or index: rows that enter become opaque.
+    bool is_row_sum = false;    ///< A sum over the row axis.
     grade floor = grade::open;  ///< Whatever the sources are.
-    grade level = grade::open;
+    grade highest_source = grade::open;
     bool uses_component = false;   ///< So a sum over its rows is opaque.
     bool selects_rows = false;     ///< So a sum over its rows can be one row's value.
-    std::size_t cause = SIZE_MAX;  ///< The source that raised the level last.
+    std::size_t cause = SIZE_MAX;  ///< The first source of the highest grade.
+
+    [[nodiscard]] grade level() const;
   };
 
-  std::size_t vertex_of(const std::string& name);
-  void connect(const std::string& from, const std::string& to);
+  std::size_t slot_vertex(const node& user, role kind);
+  void connect(std::size_t source, std::size_t target);
+  void connect_values(const std::string& from, const std::string& to);
   void add_node(const node& from, const place_table& places,
                 const std::set<std::string>& site_slots);
   void add_component_call(const node& call, role kind, bool is_private);
@@ -69,7 +75,7 @@ class grade_table {
 
   const std::vector<node>* nodes_;
   std::map<std::string, std::size_t> index_;
-  std::vector<std::string> names_;
+  std::map<std::string, std::size_t> slots_;
   std::vector<vertex> vertices_;
 };
 

@@ -17,5 +17,9 @@ type_table infer_types(const std::vector<node>& nodes);
 
 /// The most iterations of each `Loop` of a typed graph, by the name of its first input.
 std::map<std::string, std::int64_t> loop_bounds(const std::vector<node>& nodes);
+/// Visits each node of a typed graph with the most times that it runs; a loop with those of its
+/// body.
+void for_each_repeated(const std::vector<node>& nodes,
+                       const std::function<void(const node&, double times)>& visit);
 
 }  // namespace starling::programs

@@ -43,6 +43,7 @@ inline constexpr const char* anywhere = "";
 inline constexpr std::size_t file_bytes_max = std::size_t{64} << 20;
 inline constexpr std::size_t nodes_max = 20'000;  ///< After inlining.
 inline constexpr std::size_t nesting_max = 16;    ///< Of modules, loops and branches together.
+inline constexpr std::size_t node_inputs_max = 4096;
 inline constexpr std::size_t rank_max = 8;
 inline constexpr std::size_t name_bytes_max = 200;
 inline constexpr std::size_t bundle_values_max = 256;

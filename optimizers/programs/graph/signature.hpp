@@ -74,6 +74,14 @@ void add_algebra_signatures(operator_table& table);
 void add_exchange_signatures(operator_table& table);
 void add_control_signatures(operator_table& table);
 
+/// The signature of a pure operator with one result, which takes no bytes and no other attributes.
+operator_signature standard_signature(std::size_t inputs_min, std::size_t inputs_max,
+                                      std::vector<std::string> attributes,
+                                      std::function<tensor_type(const typed_call&)> infer,
+                                      flow grades = flow::row_wise);
+/// Rejects other attributes: the evaluator could read one that the analysis did not.
+void require_attributes(const typed_call& call, const std::vector<std::string>& accepted);
+
 /// Infers the results and checks them against the limits. Not for `Loop` and `If`.
 /// Throws: program_error.
 std::vector<tensor_type> result_types(const typed_call& call);

@@ -1,0 +1,135 @@
+#include "optimizers/programs/recorder/graph.hpp"
+
+#include "optimizers/programs/recorder/recording.hpp"
+
+namespace starling::programs {
+
+graph& value::owner() const {
+  if (owner_ == nullptr)
+    throw program_error(fault::malformed, "a value is used that no call has recorded");
+  return *owner_;
+}
+
+tensor_type value::type() const {
+  return owner().type_of(*this);
+}
+
+graph::graph(source_finder find_source)
+    : state_(std::make_unique<recording>(recording{std::move(find_source)})) {}
+
+graph::~graph() = default;
+
+values graph::record(const std::string& domain, const std::string& operation, const values& inputs,
+                     attribute_map attributes, std::size_t results, line at) {
+  node added{.operation = operation,
+             .inputs = state_->names_of(inputs, *this, at),
+             .attributes = std::move(attributes),
+             .domain = domain,
+             .source = state_->source_of(at)};
+  values recorded;
+  for (std::size_t i = 0; i < results; ++i) {
+    added.outputs.push_back(state_->define(operation, tensor_type{}));
+    recorded.emplace_back(*this, added.outputs.back());
+  }
+  auto types = state_->infer(added);
+  for (std::size_t i = 0; i < results; ++i) state_->types.at(added.outputs[i]) = types[i];
+  if (is_standard(added, "Constant") && results == 1 && added.attributes.contains("value") &&
+      added.attributes.at("value").tensor.element() == element::int64)
+    state_->integer_constants[added.outputs.front()] = added.attributes.at("value").tensor;
+  state_->scopes.back().contents.nodes.push_back(std::move(added));
+  return recorded;
+}
+
+values graph::call(const slot_call& request, line at) {
+  auto attributes = request.attributes;
+  attributes["slot"] = text_attribute(request.slot);
+  if (!request.place.empty()) attributes["place"] = text_attribute(request.place);
+  if (!request.results.empty()) attributes["results"] = types_attribute(request.results);
+  return record(domain_of(request.kind), request.operation, request.inputs, std::move(attributes),
+                request.results.size(), at);
+}
+
+value graph::constant(tensor numbers, line at) {
+  return record("", "Constant", {}, {{"value", tensor_attribute(std::move(numbers))}}, 1, at)[0];
+}
+
+value graph::constant(sizes shape, const std::vector<double>& numbers, line at) {
+  return constant(make_tensor(element::float64, std::move(shape), numbers), at);
+}
+
+value graph::scalar(double number, element elements, line at) {
+  return constant(make_tensor(elements, {}, {number}), at);
+}
+
+value graph::integers(const sizes& numbers, line at) {
+  const auto count = static_cast<std::int64_t>(numbers.size());
+  return constant(tensor{.shape = {count}, .wholes = numbers, .whole = true}, at);
+}
+
+value graph::full(const sizes& shape, double number, element elements, line at) {
+  if (shape.empty()) return scalar(number, elements, at);
+  const attribute_map fill{{"value", tensor_attribute(make_tensor(elements, {1}, {number}))}};
+  return record("", "ConstantOfShape", {integers(shape, at)}, fill, 1, at)[0];
+}
+
+value graph::zeros(const sizes& shape, element elements, line at) {
+  return full(shape, 0, elements, at);
+}
+
+table_slot graph::data(const std::string& slot, const std::string& place) {
+  return {*this, slot, place};
+}
+
+value graph::broadcast(const value& from, line at) {
+  return record(starling_domain, "Broadcast", {from}, {}, 1, at)[0];
+}
+
+value graph::sum(const std::string& name, const value& from, line at) {
+  return record(starling_domain, "Sum", {from}, {{"name", text_attribute(name)}}, 1, at)[0];
+}
+
+value graph::combine(const std::string& name, const std::string& slot, const value& from,
+                     const value& samples, line at) {
+  const attribute_map with{{"name", text_attribute(name)}, {"slot", text_attribute(slot)}};
+  return record(starling_domain, "Combine", {from, samples}, with, 1, at)[0];
+}
+
+value graph::send(const std::string& name, const value& from, const std::string& to, line at) {
+  const attribute_map with{{"name", text_attribute(name)}, {"to", text_attribute(to)}};
+  return record(starling_domain, "Send", {from}, with, 1, at)[0];
+}
+
+value graph::collect(const std::string& name, const value& from, line at) {
+  const attribute_map with{{"name", text_attribute(name)},
+                           {"from", text_attribute(all_sites)},
+                           {"to", text_attribute(centre)}};
+  return record(starling_domain, "Send", {from}, with, 1, at)[0];
+}
+
+value graph::scatter(const std::string& name, const value& from, line at) {
+  return send(name, from, all_sites, at);
+}
+
+value graph::reveal(const value& rows, line at) {
+  return record(starling_domain, "Reveal", {rows}, {}, 1, at)[0];
+}
+
+void graph::output(const std::string& name, const value& result, line at) {
+  record(starling_domain, "Output", {result}, {{"name", text_attribute(name)}}, 0, at);
+}
+
+void graph::note(const std::string& key, const std::string& text) {
+  state_->file.notes[key] = text;
+}
+
+std::optional<tensor_type> graph::find_type(const value& of) const {
+  const auto* type = std::get_if<tensor_type>(&state_->types.at(of.name()));
+  return type == nullptr ? std::nullopt : std::optional(*type);
+}
+
+tensor_type graph::type_of(const value& of) const {
+  if (const auto type = find_type(of)) return *type;
+  throw program_error(std::get<program_error>(state_->types.at(of.name())));
+}
+
+}  // namespace starling::programs

@@ -1,0 +1,101 @@
+// What the recorder writes as a graph of its own: loops, branches and modules.
+
+#include "messages/text/printable.hpp"
+#include "optimizers/programs/recorder/recording.hpp"
+
+namespace starling::programs {
+
+iteration until(const value& done, iteration next) {
+  next.done = done;
+  return next;
+}
+
+value graph::repeat(std::int64_t count, const value& start,
+                    const std::function<iteration(value)>& step, line at) {
+  const auto step_one = [&step](const values& carried, const value&) { return step(carried[0]); };
+  return repeat(count, values{start}, step_one, at)[0];
+}
+
+values graph::repeat(std::int64_t count, const values& start,
+                     const std::function<iteration(const values& carried, value index)>& step,
+                     line at) {
+  values inputs{constant(tensor{.wholes = {count}, .whole = true}, at),
+                scalar(1, element::boolean, at)};
+  inputs.insert(inputs.end(), start.begin(), start.end());
+  node loop{.operation = "Loop",
+            .inputs = state_->names_of(inputs, *this, at),
+            .source = state_->source_of(at)};
+
+  state_->open_scope("loop", true);
+  values given;
+  for (const auto& name : loop.inputs)
+    given.push_back(state_->add_input(*this, state_->types.at(name)));
+  const auto next = step({given.begin() + 2, given.end()}, given[0]);
+  if (next.carried.size() != start.size())
+    throw program_error(fault::type, loop.source + ": the loop starts with " +
+                                         std::to_string(start.size()) + " values and returns " +
+                                         std::to_string(next.carried.size()));
+  values results{next.done ? record("", "Not", {*next.done}, {}, 1, at)[0] : given[1]};
+  results.insert(results.end(), next.carried.begin(), next.carried.end());
+  loop.attributes["body"] = graph_attribute(state_->close_scope(*this, results, at));
+
+  const std::vector<std::string> carried(loop.inputs.begin() + 2, loop.inputs.end());
+  return state_->append_like(*this, std::move(loop), carried);
+}
+
+values graph::branch(const value& condition, const std::function<values()>& then,
+                     const std::function<values()>& otherwise, line at) {
+  node choice{.operation = "If",
+              .inputs = state_->names_of({condition}, *this, at),
+              .source = state_->source_of(at)};
+  state_->open_scope("then", true);
+  choice.attributes["then_branch"] = graph_attribute(state_->close_scope(*this, then(), at));
+  state_->open_scope("else", true);
+  choice.attributes["else_branch"] = graph_attribute(state_->close_scope(*this, otherwise(), at));
+  const auto like = graph_of(choice, "then_branch").outputs;
+  return state_->append_like(*this, std::move(choice), like);
+}
+
+values graph::call(const module& callee, const values& arguments, line at) {
+  state_->record_setup(*this, callee, at);
+  std::size_t returned = 0;
+  const auto records = [&](graph& inner, const values& parameters) {
+    auto results = callee.records_(inner, parameters);
+    returned = results.size();
+    return results;
+  };
+  auto added = state_->record_function(*this, callee.name_, records, arguments, at);
+  auto results =
+      state_->append_like(*this, std::move(added), state_->file.functions.back().outputs);
+  results.resize(returned);
+  return results;
+}
+
+module::module(std::string name, nested_body records, main_body setup) :name_(std::move(name)),
+    records_(std::move(records)), setup_(std::move(setup)) {
+  if (!is_identifier(name_))
+    throw program_error(fault::malformed, "a module cannot be named \"" +
+                                              messages::printable(name_) +
+                                              "\"; a name has letters, digits, _, - and .");
+}
+
+module::module(std::string name, main_body records, main_body setup) :module(
+    std::move(name), nested_body([main = std::move(records)](graph& g, const values&) {
+      main(g);
+      return values{};
+    }),
+    std::move(setup)) {}
+
+std::string module::build(graph::source_finder find_source) const {
+  graph g(std::move(find_source));
+  auto& state = *g.state_;
+  state.record_setup(g, *this, source_line::here());
+  records_(g, {});
+  auto& recorded = state.scopes.front().contents.nodes;
+  state.file.nodes.insert(state.file.nodes.end(), recorded.begin(), recorded.end());
+  state.file.name = name_;
+  state.file.version = standard_version;
+  return optimizers::write_onnx(state.file);
+}
+
+}  // namespace starling::programs
