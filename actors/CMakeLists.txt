@@ -388,8 +388,13 @@ endif()
 set_source_files_properties(${wabt_sources} PROPERTIES COMPILE_OPTIONS -std=c++17)
 
 starling_optional_part(starling_actors STARLING_KNOWLEDGE
-  CORES
-  SHELLS
+  CORES knowledge/graph/graph_view.cpp knowledge/log/author_log.cpp knowledge/log/ban_record.cpp
+    knowledge/log/batch.cpp knowledge/log/entries.cpp knowledge/patterns/pattern_view.cpp
+    knowledge/replica/replica.cpp knowledge/replica/replica_merge.cpp
+    knowledge/replica/replica_writes.cpp knowledge/sync/sync_messages.cpp
+    knowledge/sync/synchronizer.cpp
+  SHELLS knowledge/log/shared_verifier_driver.cpp knowledge/store/sqlite_store_driver.cpp
+    knowledge/sync/measurements_driver.cpp
   SHELL_DEPENDS sqlite3)
 
 starling_first_run_part(starling_actors audit/audit_log_driver audit/log audit/manifest

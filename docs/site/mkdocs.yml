@@ -112,6 +112,7 @@ nav:
           - docs/reference/audit-log.md
           - docs/reference/compliance-files.md
           - docs/reference/job-store.md
+          - docs/reference/agent-folder.md
           - docs/reference/checkpoint.md
           - docs/reference/fleet-file.md
           - docs/reference/attack-grid.md
@@ -172,6 +173,7 @@ nav:
       - docs/protocols/ranges.md
       - docs/protocols/calls.md
       - docs/protocols/peers.md
+      - docs/protocols/knowledge.md
       - docs/protocols/jobs.md
       - docs/protocols/radio.md
   - Development:
@@ -205,5 +207,6 @@ nav:
           - docs/decisions/0023-private-rows-draw-their-own-place.md
           - docs/decisions/0024-a-mesh-votes-on-bucket-means.md
           - docs/decisions/0025-the-log-binds-the-files.md
+          - docs/decisions/0029-knowledge-travels-in-messages.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

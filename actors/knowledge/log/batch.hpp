@@ -53,12 +53,26 @@ struct batch {
 };
 using shared_batch = std::shared_ptr<const batch>;
 
+/// Consecutive batches of one log.
+struct log_range {
+  author_id author;
+  std::uint64_t incarnation = 0;
+  std::uint64_t first = 0;
+  std::uint64_t last = 0;
+};
+/// A range that a replica holds, and the hash of its last batch.
+struct log_head {
+  log_range range;
+  batch_hash hash;
+};
+
 /// Encodes and signs the members up to `entries`, except `key`. Checks nothing.
 std::vector<std::byte> sign_batch(const batch& content, const messages::identity& author);
 /// Checks form and limits, but no signature. Errors: malformed.
 messages::result<batch, error> decode_batch(std::span<const std::byte> bytes);
 /// Zeros if the bytes are too short to be a batch.
 batch_hash hash_of_batch(std::span<const std::byte> bytes);
+batch_hash sha256_of(std::span<const std::byte> bytes);
 /// Whether the two prove that their author has written two versions of one log.
 [[nodiscard]] bool conflict(const batch& a, const batch& b);
 
@@ -73,6 +87,9 @@ class batch_verifier {
   /// `hash` is `hash_of_batch(bytes)`. Errors: malformed, bad_signature.
   virtual messages::result<shared_batch, error> verify(std::span<const std::byte> bytes,
                                                        const batch_hash& hash);
+
+ private:
+  std::optional<messages::peer_invitation> last_valid_invitation_;
 };
 
 }  // namespace starling::knowledge

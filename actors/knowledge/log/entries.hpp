@@ -93,6 +93,12 @@ struct field_entry {
   field_value value{};
 };
 
+/// The value that a field has now.
+struct graph_field {
+  field_entry entry;
+  author_id author;
+};
+
 /// Views into an entry.
 using entry_key = std::pair<std::string_view, std::string_view>;
 inline entry_key key_of(const pattern_entry& entry) {
@@ -119,6 +125,7 @@ std::size_t size_of(const pattern_entry& entry);
 std::size_t size_of(const memory_entry& entry);
 std::size_t size_of(const field_entry& entry);
 
+[[nodiscard]] bool is_utf8(std::string_view text);
 [[nodiscard]] status check(const pattern_entry& entry);
 [[nodiscard]] status check(const field_entry& entry);
 [[nodiscard]] status check_memory(std::string_view text, std::span<const float> vector);

@@ -3,6 +3,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <utility>
+#include <vector>
 
 namespace starling::knowledge {
 
@@ -14,6 +16,8 @@ struct action_estimate {
   std::size_t authors = 0;
   double reward = 0;
   std::uint64_t visits = 0;
+  /// The probability of each next state, sorted by name. The empty name is the end of an episode.
+  std::vector<std::pair<std::string, double>> next{};
 
   bool operator==(const action_estimate&) const = default;
 };

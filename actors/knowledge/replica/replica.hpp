@@ -36,6 +36,8 @@ class replica {
   ~replica();
 
   [[nodiscard]] const replica_options& options() const;
+  /// Changes how patterns are combined from now on.
+  void set_byzantine(std::size_t byzantine);
 
   /// Records one observation. An empty `next_state` ends the episode.
   [[nodiscard]] status learn(std::string_view state, std::string_view action, double reward,

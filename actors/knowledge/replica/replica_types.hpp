@@ -99,12 +99,6 @@ struct memory_change {
   bool added = false;
 };
 
-/// The value that a field has now.
-struct graph_field {
-  field_entry entry;
-  author_id author;
-};
-
 /// Net changes since the last `take_changes`.
 struct replica_changes {
   std::vector<memory_change> memories{};
@@ -117,19 +111,6 @@ struct replica_changes {
 struct record {
   record_kind kind = record_kind::batch;
   std::vector<std::byte> bytes{};
-};
-
-/// Consecutive batches of one log.
-struct log_range {
-  author_id author;
-  std::uint64_t incarnation = 0;
-  std::uint64_t first = 0;
-  std::uint64_t last = 0;
-};
-/// A range that a replica holds, and the hash of its last batch.
-struct log_head {
-  log_range range;
-  batch_hash hash;
 };
 
 /// A record that a replica has signed or accepted, and that its neighbours may lack.

@@ -44,8 +44,12 @@ class synchronizer {
   status tick(wall_time now);
   std::vector<outgoing_message> take_messages();
 
+  /// Equal for two replicas that hold the same batches and shared bans.
+  const batch_hash& digest();
   /// Whether the neighbour's last summary equals this replica's.
   [[nodiscard]] bool in_sync(neighbour_id neighbour);
+  /// The most batches that one neighbour has announced and not yet sent.
+  [[nodiscard]] std::uint64_t missing_batches() const;
 
  private:
   struct neighbour_state {
@@ -54,11 +58,12 @@ class synchronizer {
     std::uint64_t repeats = 0;         ///< Summaries in a row with these two digests.
     unsigned answers_left = 2;         ///< Until the next tick.
     std::deque<log_range> wanted;
+    std::vector<log_range> disputed;  ///< Held here with another hash.
     std::vector<author_id> wanted_bans;
     std::optional<wall_time> requested;  ///< When the open request was sent.
+    std::vector<log_range> requested_ranges;
   };
 
-  const batch_hash& digest();
   void on_summary(neighbour_id from, const batch_hash& theirs);
   void on_heads(neighbour_id from, std::span<const log_head> heads,
                 std::span<const author_id> bans);
