@@ -97,12 +97,14 @@ void dispatcher::handle(const peer_event& event, messages::time_point now) {
 }
 
 void dispatcher::on(const peer_joined& joined) {
-  if (joined.role == job_worker_role) return;
+  if (joined.role == "specialist") specialists_.insert(joined.session);
+  if (joined.role == job_worker_role || joined.role == "specialist") return;
   state_.commands.emplace_back(disconnect_session{joined.session, "the ticket is not a worker's",
                                                   close_reason::ticket_foreign});
 }
 
 void dispatcher::on(const peer_left& left) {
+  specialists_.erase(left.session);
   state_.step(job_event::link_closed{worker_link{left.session.value}});
 }
 
@@ -137,6 +139,8 @@ void dispatcher::on_status(const checked_message& message, messages::worker_stat
     ++state_.counters.frames_rejected[std::string(to_string(reason))];
     state_.commands.emplace_back(disconnect_session{message.session, detail, reason});
   };
+  if (specialists_.contains(message.session))
+    status.telemetry.capabilities.emplace_back(specialist_capability);
   const auto outcome = state_.step(job_event::status_received{worker_link{message.session.value},
                                                               message.peer, std::move(status)});
   if (outcome == event_outcome::too_many_workers)

@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "actors/jobs/dispatcher/change_log.hpp"
@@ -72,6 +73,7 @@ class dispatcher {
   result_intake results_{state_};
   messages::time_point maintenance_due_;
   std::optional<job_fault> announced_fault_;
+  std::set<session_id> specialists_;  ///< By their tickets, whatever they report.
 };
 
 }  // namespace starling::actors

@@ -49,7 +49,8 @@ capability_list missing_capabilities(const state& all, const capability_list& ne
 
 job_wait_kind kind_of_shortage(const state& all, const open_job& job) {
   const auto& among = *job.workers;
-  if (all.pools.at({}).keys.empty()) return job_wait_kind::no_workers;
+  if (all.pools.at({}).keys.empty() && (among.needs.empty() || available_specialists(all) == 0))
+    return job_wait_kind::no_workers;
   if (among.keys.empty()) return job_wait_kind::missing_capability;
   if (among.keys.size() < job.record.redundancy) return job_wait_kind::too_few_workers;
   const auto& part = job.shards[among.unplaced.lower_bound({job.record.number})->shard];

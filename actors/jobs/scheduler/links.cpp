@@ -69,7 +69,7 @@ void reconcile_missing(state& all, session& from, const messages::worker_status&
             status.held.end()) {
       continue;
     }
-    if (from.pools.empty()) {
+    if (!from.available) {
       revoke(all, which);
     } else {
       send_assignment(all, which);

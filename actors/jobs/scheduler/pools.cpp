@@ -74,7 +74,9 @@ void remove_pool(state& all, const capability_list& needs) {
 
 /// Pools are ordered by their needs, so those that begin with one capability are adjacent.
 void join_pools(state& all, session& joining) {
-  add_if_capable(all, all.pools.at({}), joining);
+  joining.available = true;
+  if (std::ranges::count(joining.capabilities, specialist_capability) == 0)
+    add_if_capable(all, all.pools.at({}), joining);
   for (const auto& capability : joining.capabilities) {
     all.sessions_by_capability[capability].insert(joining.number);
     for (auto entry = all.pools.lower_bound({capability});
@@ -85,7 +87,7 @@ void join_pools(state& all, session& joining) {
 }
 
 void leave_pools(state& all, session& leaving) {
-  if (leaving.pools.empty()) return;
+  if (!std::exchange(leaving.available, false)) return;
   for (const auto& membership : std::exchange(leaving.pools, {})) {
     auto& from = *membership.joined;
     from.sessions.erase(leaving.rank);
@@ -99,6 +101,11 @@ void leave_pools(state& all, session& leaving) {
     having.erase(leaving.number);
     if (having.empty()) all.sessions_by_capability.erase(capability);
   }
+}
+
+std::size_t available_specialists(const state& all) {
+  const auto having = all.sessions_by_capability.find(specialist_capability);
+  return having == all.sessions_by_capability.end() ? 0 : having->second.size();
 }
 
 void update_rank(state& all, session& changed) {

@@ -16,6 +16,9 @@ void release_pool(state& all, pool& unused);
 /// Removes a pool that has had no job for a while.
 void remove_pool(state& all, const capability_list& needs);
 
+/// Sessions that can take work, but are not in the pool without needs.
+[[nodiscard]] std::size_t available_specialists(const state& all);
+
 /// Makes a session available for the jobs that its capabilities cover.
 void join_pools(state& all, session& joining);
 void leave_pools(state& all, session& leaving);

@@ -167,7 +167,7 @@ scheduler_counts job_scheduler::counts() const {
   const auto& all = *state_;
   return {.jobs_unsplit = all.jobs_unsplit,
           .jobs_partial = all.jobs.size() - all.jobs_unsplit,
-          .workers = all.pools.at({}).keys.size(),
+          .workers = all.pools.at({}).keys.size() + scheduling::available_specialists(all),
           .shards_open = all.open_assignments + all.jobs_unsplit + all.jobs_unplaced};
 }
 

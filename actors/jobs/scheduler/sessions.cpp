@@ -45,7 +45,7 @@ void update_availability(state& all, session& changed) {
       changed.connected && (changed.polls || changed.credit > 0) &&
       all.workers.at(changed.name.worker).record.reputation >= worker_reputation_min;
   update_rank(all, changed);
-  if (available && changed.pools.empty()) join_pools(all, changed);
+  if (available && !changed.available) join_pools(all, changed);
   if (!available) withdraw_from_work(all, changed);
   all.sessions_to_feed.insert(changed.number);
 }

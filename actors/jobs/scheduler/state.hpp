@@ -127,6 +127,7 @@ struct session {
   std::vector<pool_membership> pools{};  ///< Empty while it can take no work.
   session_rank rank{};                   ///< Its key in those pools.
   bool idle = false;
+  bool available = false;  ///< It can take work. A specialist may still be in no pool.
 };
 
 struct state {

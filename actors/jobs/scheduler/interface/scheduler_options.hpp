@@ -14,6 +14,9 @@ inline constexpr std::uint64_t job_outputs_bytes_max = 32 << 20;
 /// A worker below this reputation gets no work.
 inline constexpr double worker_reputation_min = 0.2;
 
+/// A worker with this capability gets only jobs that need a capability.
+inline constexpr const char* specialist_capability = "role:specialist";
+
 struct scheduler_options {
   /// A job fails once no worker could take it for this long in total; 0: never.
   std::chrono::milliseconds expire_after = std::chrono::hours(24);

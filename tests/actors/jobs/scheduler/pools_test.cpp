@@ -17,6 +17,24 @@ TEST_CASE_FIXTURE(scheduler_fixture, "a job goes only to workers that have all t
         std::vector<shard_id>{{"before", 0, 0, 9}, {"after", 0, 0, 9}});
 }
 
+TEST_CASE_FIXTURE(scheduler_fixture, "a specialist gets only jobs that need its capabilities") {
+  join("a", {"gpu", actors::specialist_capability});
+  CHECK(scheduler.counts().workers == 1);
+  submit("plain", {.items = 1});
+  submit("other", {.items = 1, .needs = {"fpga"}});
+  submit("own", {.items = 1, .needs = {"gpu"}});
+  finish("a");
+  pass(1min);
+  CHECK(outcome("own") == "completed");
+  CHECK(holds("a") == 0);
+  CHECK(waits_for("plain") == "no_workers");
+  CHECK(waits_for("other") == "missing_capability");
+  workers["a"].status.telemetry.capabilities.clear();
+  report("a");
+  CHECK(holds("a") == 1);
+  CHECK(scheduler.counts().workers == 1);
+}
+
 TEST_CASE_FIXTURE(scheduler_fixture,
                   "a worker that drops a capability gives back the shards that need it") {
   join("a", {"gpu"});
