@@ -62,6 +62,25 @@ template <class Pack, std::size_t Rows, std::size_t Packs>
   for (; row < p.a.rows; ++row) double_tile<Pack, 1, Packs>(p, row, column);
 }
 
+/// A matrix with contiguous rows times a vector: four partial sums per row.
+STARLING_EACH_SET void multiply_double_vector(const double_operands& operands) {
+  const double_operands p = operands;
+  for (std::size_t row = 0; row < p.a.rows; ++row) {
+    const double* a = p.a.data + row * p.a.row_step;
+    four_doubles sums = {};
+    std::size_t k = 0;
+    for (; k + 4 <= p.a.inner; k += 4) {
+      four_doubles left, right;
+      std::memcpy(&left, a + k, sizeof left);
+      std::memcpy(&right, p.b + k, sizeof right);
+      sums += left * right;
+    }
+    double sum = (sums[0] + sums[2]) + (sums[1] + sums[3]);
+    for (std::size_t rest = 0; rest < p.a.inner % 4; ++rest) sum += a[k + rest] * p.b[k + rest];
+    p.to[row] = sum;
+  }
+}
+
 STARLING_EACH_SET void multiply_double_panels(const double_operands& operands) {
   const double_operands p = operands;  // a copy, which no store can alias
   std::size_t column = 0;
@@ -75,7 +94,11 @@ STARLING_EACH_SET void multiply_double_panels(const double_operands& operands) {
 }  // namespace
 
 void multiply_doubles(const strided_matrix& a, const double* b, std::size_t columns, double* to) {
-  if (a.rows > 0) multiply_double_panels({a, b, columns, to});
+  if (columns == 1 && a.inner_step == 1) {
+    multiply_double_vector({a, b, columns, to});
+  } else {
+    multiply_double_panels({a, b, columns, to});
+  }
 }
 
 }  // namespace starling::optimizers

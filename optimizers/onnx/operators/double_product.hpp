@@ -15,8 +15,8 @@ struct strided_matrix {
 
 /// to = a b.  Shapes: b inner × columns and to rows × columns, both row-major.
 ///
-/// Each result is added up in the order of k, so its bits depend neither on the shapes nor on a
-/// BLAS kernel, only on whether the processor fuses multiplication and addition.
+/// The order of the additions is fixed, so the bits depend on no BLAS kernel, only on whether the
+/// processor fuses multiplication and addition.
 void multiply_doubles(const strided_matrix& a, const double* b, std::size_t columns, double* to);
 
 }  // namespace starling::optimizers

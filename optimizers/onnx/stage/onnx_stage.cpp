@@ -1,6 +1,8 @@
 #include "optimizers/onnx/stage/onnx_stage.hpp"
 
 #include <algorithm>
+#include <cstring>
+#include <span>
 #include <stdexcept>
 #include <utility>
 
@@ -13,6 +15,20 @@ namespace starling::optimizers {
 namespace {
 
 constexpr std::int64_t stage_operator_version = 17;
+
+/// Fills `to` from the start of `from`. For a block of this size, memcpy uses a string instruction,
+/// which reads uncached memory at half the speed on some processors.
+template <class Number>
+void copy_with_prefetch(std::span<const Number> from, std::span<Number> to) {
+  constexpr std::size_t cache_line = 64 / sizeof(Number);
+  constexpr std::size_t ahead = 32 * cache_line;
+  std::size_t i = 0;
+  for (; i + cache_line <= to.size(); i += cache_line) {
+    __builtin_prefetch(&from[std::min(i + ahead, from.size() - 1)]);
+    std::memcpy(&to[i], &from[i], cache_line * sizeof(Number));
+  }
+  for (; i < to.size(); ++i) to[i] = from[i];
+}
 
 /// The values of one run.
 class stage_run {
@@ -140,7 +156,9 @@ class stage_run {
     block.shape.front() = count;
     const auto width = static_cast<std::int64_t>(layout_around(block.shape, 0).inner);
     const auto copy = [&](const auto& all, auto& to) {
-      to.assign(all.begin() + first * width, all.begin() + (first + count) * width);
+      to.resize(static_cast<std::size_t>(count * width));
+      copy_with_prefetch(std::span(all).subspan(static_cast<std::size_t>(first * width)),
+                         std::span(to));
     };
     visit_elements(copy, whole(value), block);
   }

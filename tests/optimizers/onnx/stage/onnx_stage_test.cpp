@@ -167,6 +167,9 @@ TEST_CASE("the float64 product equals three plain loops for every remainder of i
       CHECK(near(found, expected));
     }
   }
+  const auto a = doubles({2, 5}, {1, 2, 3, 4, 5, 6, 7, 8, 9, 10}),
+             b = doubles({5}, {1, 0, 2, 1, -1});
+  CHECK(result_of({"MatMul", {"a", "b"}, {"y"}}, a, b).doubles == reals{6, 21});
 }
 
 TEST_CASE("blocks of rows give what whole values give, and the same bits on every run") {
