@@ -392,10 +392,28 @@ starling_optional_part(starling_actors STARLING_KNOWLEDGE
     knowledge/log/batch.cpp knowledge/log/entries.cpp knowledge/patterns/pattern_view.cpp
     knowledge/replica/replica.cpp knowledge/replica/replica_merge.cpp
     knowledge/replica/replica_writes.cpp knowledge/sync/sync_messages.cpp
-    knowledge/sync/synchronizer.cpp
+    knowledge/sync/synchronizer.cpp knowledge/gun/gun_messages.cpp knowledge/gun/gun_router.cpp
   SHELLS knowledge/log/shared_verifier_driver.cpp knowledge/store/sqlite_store_driver.cpp
+    knowledge/gun/relay_driver.cpp knowledge/gun/sea_driver.cpp
     knowledge/sync/measurements_driver.cpp
   SHELL_DEPENDS sqlite3)
+
+# Federated programs in a swarm.
+starling_optional_part(starling_actors STARLING_ONNX
+  CORES
+    program/member/part_member.cpp
+    program/member/part_member_rounds.cpp
+    program/member/protected_sums.cpp
+    program/site/approval.cpp
+    program/swarm/program_plan.cpp
+    program/wire/masked_sums.cpp
+    program/wire/packet_stream.cpp
+    program/wire/stream_items.cpp
+  SHELLS
+    program/site/approval_review_driver.cpp
+    program/site/site_folder_driver.cpp
+    program/swarm/part_installer_driver.cpp
+    program/swarm/program_process_driver.cpp)
 
 starling_first_run_part(starling_actors audit/audit_log_driver audit/log audit/manifest
   adversary agent aggregator checkpoint compatibility control

@@ -80,6 +80,7 @@ TESTED_AT = {
     **{f"actors/buckets/bucket_{unit}.cpp": "tests/actors/buckets/bucket_member_test.cpp"
        for unit in ("keys", "session")},
     "actors/buckets/bucket_peer.cpp": "tests/actors/node/node_buckets_test.cpp",
+    "actors/knowledge/gun/gun_messages.cpp": "tests/actors/knowledge/gun/gun_router_test.cpp",
     "actors/node/node_catch_up.cpp": "tests/actors/node/node_test.cpp",
     "actors/node/node_shards.cpp": "tests/actors/shards/sharded_exchange_test.cpp",
     "actors/shards/sharded_exchange_sends.cpp": "tests/actors/shards/sharded_exchange_test.cpp",

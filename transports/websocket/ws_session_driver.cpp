@@ -20,7 +20,7 @@ void ws_session::start(std::unique_ptr<ws_stream> stream) {
   if (over()) return;
   if (!closing_) timer_.cancel();
   stream_ = std::move(stream);
-  stream_->binary(true);
+  stream_->binary(!text);
   stream_->auto_fragment(false);
   stream_->read_message_max(traits().frame_max.value);
   stream_->control_callback([this](auto kind, auto /*payload*/) { on_control_frame(kind); });
@@ -71,8 +71,12 @@ void ws_session::take(error_code error) {
     return end(goodbye_said_ ? "" : words_for(error));
   }
   heard_ = now();
-  if (!stream_->got_binary()) {
+  if (stream_->got_text() != text) {
     count_refused();
+    if (text) {
+      return say_goodbye({websocket::close_code::unknown_data, "text messages only"},
+                         "the other side sent a binary message");
+    }
     return say_goodbye({websocket::close_code::unknown_data, "binary messages only"},
                        "the other side sent text");
   }

@@ -36,6 +36,8 @@ class ws_session final : public session {
   std::function<void()> on_end;
   /// Of one read; 0 reads a whole message at once, and reserves its announced length.
   std::size_t read_bytes_max = 0;
+  /// Whether its messages are text instead of binary. Set before `start`.
+  bool text = false;
 
  private:
   using error_code = boost::system::error_code;

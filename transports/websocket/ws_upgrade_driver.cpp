@@ -30,7 +30,8 @@ struct upgrade_in_progress {
     const auto made = std::make_shared<ws_session>(traits_of(channel_kind::ws, options), options,
                                                    stream->get_executor());
     made->read_bytes_max = upgraded_read_bytes_max;
-    opened({made, [made](std::string why) { made->end(std::move(why)); }, &made->on_end});
+    opened(
+        {made, [made](std::string why) { made->end(std::move(why)); }, &made->on_end, &made->text});
     made->start(std::move(stream));
   }
 };

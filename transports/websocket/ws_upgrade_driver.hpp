@@ -20,6 +20,7 @@ struct ws_link {
   std::shared_ptr<session> open;
   std::function<void(std::string why)> end;  ///< Closes it at once.
   std::function<void()>* on_end;             ///< May be set; it is called once.
+  bool* text;                                ///< May be set: messages are text, not binary.
 };
 using ws_link_callback = std::function<void(const ws_link&)>;
 using header_fields = std::map<std::string, std::string>;
