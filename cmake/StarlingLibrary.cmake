@@ -61,19 +61,25 @@ function(starling_embed target)
       set(header ${CMAKE_CURRENT_SOURCE_DIR}/${name})
     endif()
     cmake_path(RELATIVE_PATH header BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
-    string(MAKE_C_IDENTIFIER ${name} name)
-    string(TOLOWER ${name} name)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
     file(READ ${file} text)
-    file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/embedded/${header}.hpp @ONLY CONTENT [[
+    starling_embed_text(${header} "${text}")
+  endforeach()
+  target_include_directories(${target} PRIVATE ${PROJECT_BINARY_DIR}/embedded)
+endfunction()
+
+# starling_embed_text(PATH TEXT): writes the header that starling_embed would for such a file.
+function(starling_embed_text header text)
+  cmake_path(GET header FILENAME name)
+  string(MAKE_C_IDENTIFIER ${name} name)
+  string(TOLOWER ${name} name)
+  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/embedded/${header}.hpp @ONLY CONTENT [[
 #pragma once
 #include <string_view>
 namespace starling::embedded {
 inline constexpr std::string_view @name@ = R"embedded(@text@)embedded";
 }
 ]])
-  endforeach()
-  target_include_directories(${target} PRIVATE ${PROJECT_BINARY_DIR}/embedded)
 endfunction()
 
 # starling_first_run_part(TARGET NAME…): moves the sources in these folders or files into

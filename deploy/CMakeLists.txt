@@ -24,6 +24,7 @@ starling_library(deploy
     config/keys/operation.cpp
     config/keys/optimizing.cpp
     config/keys/privacy/privacy.cpp
+    config/keys/programs/program.cpp
     config/keys/radio.cpp
     config/keys/swarm.cpp
     config/keys/table_column.cpp
@@ -155,6 +156,12 @@ starling_library(deploy
 starling_embed(starling_deploy containers/Containerfile systemd/hardening.conf
   server/live/openapi.yaml server/live/page.css server/live/page.html server/live/page.js)
 
+if(STARLING_KNOWLEDGE)
+  include(javascript/module.cmake)
+  starling_embed_browser_agent(starling_deploy)
+endif()
+starling_optional_part(starling_deploy STARLING_KNOWLEDGE
+  SHELLS server/agents/browser_routes_driver.cpp)
 starling_optional_part(starling_deploy STARLING_RADIO
   SHELLS gateway/agent_lines_driver.cpp gateway/emulator_driver.cpp gateway/enrolment_driver.cpp
   OTHERWISE gateway/no_radio_driver.cpp)

@@ -1,0 +1,81 @@
+// The pattern view: the authors' observations, combined, and value iteration over them.
+import {compareUtf8} from './bytes.mjs';
+
+const sum = (numbers) => numbers.reduce((total, number) => total + number, 0);
+const ascending = (numbers) => numbers.sort((a, b) => a - b);
+
+function append(lists, key, value) {
+  if (!lists.has(key)) lists.set(key, []);
+  lists.get(key).push(value);
+}
+
+/** Returns pairs of a next state and its weight, with the `byzantine` largest claims dropped. */
+function nextStateWeights(entries, byzantine) {
+  const claims = new Map();
+  for (const {next} of entries) {
+    const total = byzantine === 0 ? 1 : sum(next.map((one) => one.count));
+    for (const {state, count} of next) append(claims, state, count / total);
+  }
+  return [...claims].filter(([, claimed]) => claimed.length > byzantine)
+    .sort(([a], [b]) => compareUtf8(a, b))
+    .map(([state, claimed]) =>
+      [state, sum(ascending(claimed).slice(0, claimed.length - byzantine))]);
+}
+
+/** `entries` are sorted by author. Returns null if too few authors know the action. */
+function combine(entries, own, byzantine) {
+  let weights = nextStateWeights(entries, byzantine);
+  if (weights.length === 0 && own) weights = nextStateWeights([own], 0);
+  const total = sum(weights.map(([, weight]) => weight));
+  const next = weights.map(([state, weight]) => ({state, probability: weight / total}));
+  const authors = entries.length;
+  if (byzantine === 0) {
+    const visits = sum(entries.map((entry) => entry.visits));
+    const reward = sum(entries.map((entry) => entry.visits * entry.reward)) / visits;
+    return {reward, visits, authors, next};
+  }
+  if (authors <= 2 * byzantine) {
+    return own ? {reward: own.reward, visits: own.visits, authors: 1, next} : null;
+  }
+  const rewards = ascending(entries.map((entry) => entry.reward));
+  const middle = (authors - 1) >> 1;
+  return {reward: authors % 2 === 1 ? rewards[middle] : (rewards[middle] + rewards[middle + 1]) / 2,
+    visits: ascending(entries.map((entry) => entry.visits))[middle], authors, next};
+}
+
+/**
+ * Returns a map from each state to its estimates, sorted by action. `authors` are sorted, and
+ * `self` names the one whose experience holds where too few others have any.
+ */
+export function estimateActions(authors, self, {byzantine, discount}) {
+  const byKey = new Map();
+  for (const author of authors) {
+    for (const entry of author.entries('patterns')) append(byKey, entry.key, entry);
+  }
+  const own = authors.find((author) => author.name === self);
+  const states = new Map();
+  for (const [key, entries] of byKey) {
+    const model = combine(entries, own?.entry('patterns', key), byzantine);
+    if (model) append(states, entries[0].state, {action: entries[0].action, ...model});
+  }
+  const models = [...states.values()];
+  const indexes = new Map([...states.keys()].map((state, index) => [state, index]));
+  for (const next of models.flat().flatMap((model) => model.next)) {
+    next.index = indexes.get(next.state) ?? models.length;
+  }
+  let values = new Float64Array(models.length + 1);  // The last is that of all unknown states.
+  const q = ({reward, next}) =>
+    reward + discount * next.reduce((mean, one) => mean + one.probability * values[one.index], 0);
+  const updated = (_, index) =>
+    models[index]?.reduce((best, model) => Math.max(best, q(model)), -Infinity) ?? 0;
+  for (let power = 1; power > 1e-9; power *= discount) {
+    const before = values;
+    values = values.map(updated);
+    if (values.every((value, index) => value === before[index])) break;
+  }
+  const estimate = (model) => Object.freeze({action: model.action, value: q(model),
+    confidence: model.visits / (model.visits + 1), authors: model.authors, reward: model.reward,
+    visits: model.visits});
+  return new Map([...states].map(([state, actions]) =>
+    [state, actions.map(estimate).sort((a, b) => compareUtf8(a.action, b.action))]));
+}
