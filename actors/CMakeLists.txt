@@ -398,6 +398,28 @@ starling_optional_part(starling_actors STARLING_KNOWLEDGE
     knowledge/sync/measurements_driver.cpp
   SHELL_DEPENDS sqlite3)
 
+starling_optional_part(starling_actors STARLING_ONNX
+  CORES
+    program/components/data_components.cpp
+    program/components/index_components.cpp
+    program/components/learning_components.cpp
+    program/components/network_components.cpp
+    program/components/registry.cpp
+    program/control/control_node.cpp
+    program/part/install.cpp
+    program/part/install_checks.cpp
+    program/part/local_run.cpp
+    program/part/part.cpp
+    program/part/part_exchanges.cpp
+    program/part/part_message.cpp
+    program/part/part_plan.cpp
+    program/part/part_snapshot.cpp
+    program/part/part_steps.cpp
+    program/roles/component.cpp
+    program/roles/data_source.cpp
+    program/roles/roles.cpp
+    program/roles/saved_values.cpp)
+
 # Federated programs in a swarm.
 starling_optional_part(starling_actors STARLING_ONNX
   CORES

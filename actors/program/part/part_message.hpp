@@ -45,7 +45,7 @@ struct part_message {
 /// The bytes of docs/reference/programs/engine.md. They leave out `from` and `to`: the receiver
 /// sets these from the authenticated link.
 std::vector<std::byte> encode_message(part_message message);
-/// Any bytes give a message or none, and take at most 8 times their size plus 100 KB of memory.
+/// Any bytes give a message or none, and take at most 10 times their size plus 100 KB of memory.
 std::optional<part_message> decode_message(std::span<const std::byte> bytes);
 
 }  // namespace starling::programs

@@ -1,5 +1,7 @@
 #include "optimizers/programs/recorder/slots.hpp"
 
+#include "optimizers/programs/graph/setting_note.hpp"
+
 namespace starling::programs {
 namespace {
 

@@ -13,9 +13,6 @@
 
 namespace starling::programs {
 
-/// The prefix of a setting in a file's metadata; `SLOT NAME` follows.
-inline constexpr const char* setting_note_prefix = "starling.setting ";
-
 /// Stores a setting of a slot's component in the program. A site may override it, and rejects one
 /// that its component does not take from programs.
 void configure(graph& g, const std::string& slot, const std::string& name, const std::string& text);

@@ -1,0 +1,27 @@
+#pragma once
+
+// Compares what `install` has derived with the site's policy. Each check throws install_error.
+
+#include <map>
+#include <string>
+
+#include "actors/program/part/install.hpp"
+#include "actors/program/part/part_state.hpp"
+#include "optimizers/programs/graph/passport.hpp"
+
+namespace starling::programs {
+
+using slot_bindings = std::map<std::string, binding>;
+
+/// `public_message` empty: the message may leave the site.
+[[noreturn]] void reject_install(install_fault kind, const std::string& message,
+                                 const std::string& public_message = {});
+
+/// Columns, reveal and components. Also records the sums that the cell rule applies to.
+void check_permissions(part_state& state, const slot_bindings& bindings, const derived_part& each);
+/// Memory and work.
+void check_cost(const part_state& state);
+/// The budget and the parameters per row, which depend on the number of rows.
+void check_amounts(const part_state& state);
+
+}  // namespace starling::programs

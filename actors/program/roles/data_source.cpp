@@ -1,0 +1,192 @@
+#include "actors/program/roles/data_source.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <numeric>
+#include <span>
+#include <stdexcept>
+#include <tuple>
+#include <utility>
+
+#include "actors/program/roles/saved_values.hpp"
+#include "messages/types/content_hash.hpp"
+#include "messages/types/random.hpp"
+
+namespace starling::programs {
+
+namespace {
+
+/// Up to this many columns are read without first counting the rows.
+constexpr std::size_t uncounted_columns_max = 64;
+
+/// The limit on memory is checked against the declared results, so they must be the true ones.
+void check_data_call(const node& call) {
+  const auto count = static_cast<std::int64_t>(texts_of(call, "columns").size());
+  std::vector<tensor_type> expected;
+  if (call.operation == "Column" && count == 1) {
+    expected = {{element::float64, {rows_axis}}};
+  } else if (call.operation == "Category" && count == 1 && !texts_of(call, "levels").empty()) {
+    expected = {{element::int64, {rows_axis}}};
+  } else if (call.operation == "Design") {
+    const std::int64_t ones = integer_of(call, "intercept", 1) != 0 ? 1 : 0;
+    expected = {{element::float64, {rows_axis, count + ones}}};
+  } else if (call.operation == "NextBatch" && count > 0 && integer_of(call, "size") > 0) {
+    expected = {{element::float32, {rows_axis, count - 1}}, {element::float32, {rows_axis}}};
+  } else if (call.operation == "Reset" || call.operation == "Loaded") {
+    expected = {trigger_type()};
+  } else if (call.operation != "Column" && call.operation != "Category" &&
+             call.operation != "NextBatch") {
+    return;  // An operation of a derived class.
+  }
+  if (expected.empty() || declared_results(call) != expected) {
+    throw std::runtime_error(describe(call) + " has wrong attributes or results");
+  }
+}
+
+}  // namespace
+
+void data_source::load(const component_context& context) {
+  const auto& directory = *context.directory;
+  seed_ = messages::substream(context.seed, context.slot,
+                              directory.peers.site_of(directory.me).value_or(SIZE_MAX));
+  std::vector<optimizers::column_request> requests;
+  std::vector<bool> required;
+  std::map<std::tuple<std::string, std::vector<std::string>, bool>, std::size_t> positions;
+  for (const auto* call : context.calls) {
+    check_data_call(*call);
+    const auto& names = texts_of(*call, "columns");
+    auto& used = columns_[call];
+    for (const auto& name : names) {
+      optimizers::column_request request{name, {}, integer_of(*call, "presence_only") != 0};
+      if (&name == &names.back()) request.levels = texts_of(*call, "levels");
+      const auto at =
+          positions.try_emplace({name, request.levels, request.presence_only}, requests.size())
+              .first->second;
+      if (at == requests.size()) requests.push_back(std::move(request));
+      required.resize(requests.size());
+      if (integer_of(*call, "keep_missing") == 0) required[at] = true;
+      used.push_back(at);
+    }
+  }
+  if (requests.size() > uncounted_columns_max &&
+      8 * static_cast<double>(requests.size()) * static_cast<double>(read({}).rows) >
+          context.memory_bytes_max) {
+    throw std::runtime_error("its columns take more memory than the policy allows");
+  }
+  loaded_ = read(requests);
+  const auto is_complete = [&](const auto& column) { return column.size() == loaded_.rows; };
+  if (loaded_.columns.size() != requests.size() ||
+      !std::ranges::all_of(loaded_.columns, is_complete)) {
+    throw std::runtime_error("the data source has not returned the requested columns");
+  }
+  drop_rows(required);
+}
+
+void data_source::drop_rows(const std::vector<bool>& required) {
+  std::vector<std::uint8_t> incomplete(loaded_.rows);
+  for (std::size_t c = 0; c < required.size(); ++c) {
+    if (!required[c]) continue;
+    const double* cells = loaded_.columns[c].data();
+    for (std::size_t row = 0; row < incomplete.size(); ++row) {
+      if (std::isnan(cells[row])) incomplete[row] = 1;
+    }
+  }
+  dropped_ = static_cast<std::size_t>(std::count(incomplete.begin(), incomplete.end(), 1));
+  if (dropped_ == 0) return;
+  for (auto& column : loaded_.columns) {
+    std::size_t kept = 0;
+    for (std::size_t row = 0; row < incomplete.size(); ++row) {
+      if (incomplete[row] == 0) column[kept++] = column[row];
+    }
+    column.resize(kept);
+  }
+  loaded_.rows -= dropped_;
+}
+
+tensor data_source::design(const std::vector<std::size_t>& columns, bool intercept) const {
+  std::vector<const double*> cells;
+  for (const auto column : columns) cells.push_back(loaded_.columns[column].data());
+  const auto width = cells.size() + (intercept ? 1 : 0);
+  tensor matrix{
+      .shape = {static_cast<std::int64_t>(loaded_.rows), static_cast<std::int64_t>(width)},
+      .exact = element::float64};
+  matrix.doubles.resize(loaded_.rows * width);
+  double* next = matrix.doubles.data();
+  for (std::size_t row = 0; row < loaded_.rows; ++row) {
+    if (intercept) *next++ = 1;
+    for (const double* column : cells) *next++ = column[row];
+  }
+  return matrix;
+}
+
+std::vector<tensor> data_source::next_batch(const std::vector<std::size_t>& columns,
+                                            std::size_t size) {
+  size = std::min(size, loaded_.rows);
+  std::vector<float> inputs;
+  std::vector<float> targets;
+  while (targets.size() < size) {
+    if (position_ >= loaded_.rows) {
+      position_ = 0;
+      ++epoch_;
+      order_.clear();
+    }
+    if (order_.empty()) {
+      order_.resize(loaded_.rows);
+      std::iota(order_.begin(), order_.end(), std::size_t{0});
+      messages::random_source(messages::substream(seed_, "batches", epoch_))
+          .shuffle(std::span(order_));
+    }
+    const auto row = order_[position_++];
+    for (const auto& column : columns) {
+      auto& into = &column == &columns.back() ? targets : inputs;
+      into.push_back(static_cast<float>(loaded_.columns[column][row]));
+    }
+  }
+  auto matrix = make_floats(std::move(inputs));
+  matrix.shape = {static_cast<std::int64_t>(size), static_cast<std::int64_t>(columns.size()) - 1};
+  return {std::move(matrix), make_floats(std::move(targets))};
+}
+
+std::vector<tensor> data_source::call(const component_call& request) {
+  const auto& columns = columns_.at(&request.call);
+  if (request.is("NextBatch")) {
+    return next_batch(columns, static_cast<std::size_t>(integer_of(request.call, "size")));
+  }
+  std::vector<tensor> results;  // An initialiser list would copy the rows.
+  if (request.is("Design")) {
+    results.push_back(design(columns, integer_of(request.call, "intercept", 1) != 0));
+  } else if (request.is("Column")) {
+    results.push_back(design(columns, false));
+    results[0].shape.pop_back();
+  } else if (request.is("Category")) {
+    std::vector<std::int64_t> levels;
+    for (const double cell : loaded_.columns[columns[0]]) {
+      levels.push_back(std::isnan(cell) ? -1 : static_cast<std::int64_t>(cell));
+    }
+    results.push_back(make_integers(std::move(levels)));
+  } else if (request.is("Reset") || request.is("Loaded")) {
+    if (request.is("Reset")) {
+      epoch_ = position_ = 0;
+      order_.clear();
+    }
+    results.push_back(make_trigger());
+  } else {
+    request.reject_operation();
+  }
+  return results;
+}
+
+bool data_source::exchange(optimizers::state& saved) {
+  if (hash_.empty()) {
+    messages::content_hash hash;
+    hash.add(loaded_.rows);
+    for (const auto& column : loaded_.columns) hash.add(std::as_bytes(std::span(column)));
+    hash_ = hash.hex();
+  }
+  auto stored = hash_;
+  exchange_values(saved, stored, epoch_, position_);
+  if (saved.reading()) order_.clear();
+  return stored == hash_;
+}
+
+}  // namespace starling::programs
