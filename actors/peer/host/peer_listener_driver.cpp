@@ -26,9 +26,8 @@ const transports::http_route& find_channel_route(const std::vector<transports::h
                              : head.path == path;
     if (matches && route.method == head.method) return route;
   }
-  throw transports::http_error(
-      404, "not_found",
-      std::string("this Starling peer serves only ") + transports::default_channel_path);
+  throw transports::http_error(404, "not_found",
+                               "this Starling peer serves only " + routes.front().path);
 }
 
 transports::http_response error_as_text(const std::exception& error) {
@@ -40,14 +39,15 @@ transports::http_response error_as_text(const std::exception& error) {
 }  // namespace
 
 peer_listener::peer_listener(const std::string& address, const peer_listen_options& options,
-                             transports::http_accept_callback accept)
+                             transports::http_accept_callback accept, const char* path)
     : server_(listener_options(address, options)),
       url_((options.certificate.empty() ? "http://" : "https://") +
            address.substr(0, address.rfind(':') + 1) + std::to_string(server_.port())) {
-  server_.serve({transports::channel_routes(std::move(accept),
-                                            {.access = transports::http_guard::access::anybody}),
-                 find_channel_route, error_as_text, [](std::string_view /*reason*/) {},
-                 [] { return "Cache-Control: no-store\r\n"; }});
+  server_.serve(
+      {transports::channel_routes(
+           std::move(accept), {.path = path, .access = transports::http_guard::access::anybody}),
+       find_channel_route, error_as_text, [](std::string_view /*reason*/) {},
+       [] { return "Cache-Control: no-store\r\n"; }});
 }
 
 }  // namespace starling::actors

@@ -11,7 +11,8 @@ class peer_listener {
  public:
   /// Throws: std::runtime_error.
   peer_listener(const std::string& address, const peer_listen_options& options,
-                transports::http_accept_callback accept);
+                transports::http_accept_callback accept,
+                const char* path = transports::default_channel_path);
   [[nodiscard]] const std::string& url() const { return url_; }
 
  private:

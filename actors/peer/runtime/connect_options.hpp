@@ -35,6 +35,8 @@ struct connect_options {
   bool websocket = true;  ///< Whether to try WebSocket before polling.
   /// Is called on the I/O thread, and must not block.
   std::function<void(const connect_report&)> on_report{};
+  std::string path{};          ///< Of the server's channel routes; empty for the default.
+  bool shared_memory = false;  ///< The URLs are shm:///NAME instead.
 };
 
 }  // namespace starling::actors

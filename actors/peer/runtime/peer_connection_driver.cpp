@@ -3,6 +3,7 @@
 #include <boost/asio/post.hpp>
 
 #include "transports/channel/now_driver.hpp"
+#include "transports/memory/shm_driver.hpp"
 
 namespace starling::actors {
 
@@ -24,14 +25,22 @@ peer_connection::peer_connection(std::shared_ptr<channel_links> links, connect_o
       schedule_(options_.urls.size(), seed) {
   if (options_.urls.empty()) throw std::runtime_error("there is no URL to connect to");
   for (const auto& one : options_.urls) {
+    if (options_.shared_memory) {
+      const auto at = transports::parse_endpoint(one);
+      if (!at || at->kind != transports::channel_kind::shm)
+        throw std::runtime_error("the address of shared memory is shm:///NAME");
+      dialers_.emplace_back();
+      continue;
+    }
     transports::dial_options dial{.url = one};
+    if (!options_.path.empty()) dial.path = options_.path;
     if (!options_.token.empty()) dial.fields["authorization"] = "Bearer " + options_.token;
     dial.authority = options_.authority;
     dial.websocket = options_.websocket;
     dial.on_fallback = [this](const std::string& notice) {
       report({connect_report::kind::polling, url(), notice});
     };
-    dialers_.emplace_back(std::move(dial));
+    dialers_.emplace_back(std::in_place, std::move(dial));
   }
 }
 
@@ -49,8 +58,10 @@ void peer_connection::cancel() {
 
 void peer_connection::dial() {
   if (dialers_.empty()) return;
+  auto& dialer = dialers_[server_];
+  if (!dialer) return dial_shared_memory();
   const auto self = shared_from_this();
-  dialers_[server_].dial(
+  dialer->dial(
       [self](std::unique_ptr<transports::channel> open) { return self->attach(std::move(open)); },
       [self](const transports::dial_failure& failure) {
         self->retry(self->schedule_.refused(failure.status),
@@ -58,6 +69,25 @@ void peer_connection::dial() {
                      .text = "cannot connect to " + self->url() + ": " + failure.reason,
                      .status = failure.status});
       });
+}
+
+/// The channel connects on this thread, so it has no event before `events` is set. A failure to
+/// connect closes it, and so ends the link like any other.
+void peer_connection::dial_shared_memory() {
+  const auto events = std::make_shared<transports::channel_events>();
+  const auto received = [events](std::vector<std::byte> frame) {
+    if (events->received) events->received(std::move(frame));
+  };
+  const auto writable = [events] {
+    if (events->writable) events->writable();
+  };
+  const auto closed = [events](std::string why) {
+    if (events->closed) events->closed(std::move(why));
+  };
+  *events = attach(transports::open_shm(transports::parse_endpoint(url()).value(),
+                                        {{}, received, writable, closed},
+                                        transports::http_channel_options())
+                       .value());
 }
 
 transports::channel_events peer_connection::attach(std::unique_ptr<transports::channel> channel) {

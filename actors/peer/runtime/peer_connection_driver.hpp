@@ -25,6 +25,7 @@ class peer_connection : public std::enable_shared_from_this<peer_connection> {
 
  private:
   void dial();
+  void dial_shared_memory();
   transports::channel_events attach(std::unique_ptr<transports::channel> channel);
   void on_joined(session_id session);
   void on_closed(const close_cause& cause);
@@ -34,7 +35,8 @@ class peer_connection : public std::enable_shared_from_this<peer_connection> {
 
   std::shared_ptr<channel_links> links_;
   connect_options options_;
-  std::deque<transports::channel_dialer> dialers_;  ///< One for each URL; none after `cancel`.
+  /// One for each URL, which is empty for shared memory; none after `cancel`.
+  std::deque<std::optional<transports::channel_dialer>> dialers_;
   redial_schedule schedule_;
   boost::asio::steady_timer pause_{transports::io_thread()};
   std::size_t server_ = 0;
