@@ -395,6 +395,10 @@ starling_optional_part(starling_actors STARLING_KNOWLEDGE
     knowledge/sync/synchronizer.cpp knowledge/gun/gun_messages.cpp knowledge/gun/gun_router.cpp
   SHELLS knowledge/log/shared_verifier_driver.cpp knowledge/store/sqlite_store_driver.cpp
     knowledge/gun/relay_driver.cpp knowledge/gun/sea_driver.cpp
+    knowledge/agent/agent_actor.cpp knowledge/agent/agent_driver.cpp
+    knowledge/agent/agent_host_driver.cpp knowledge/agent/agent_report.cpp
+    knowledge/agent/agent_setup_driver.cpp knowledge/agent/graph_watchers_driver.cpp
+    knowledge/agent/sync_latency_driver.cpp knowledge/mcp/mcp_driver.cpp
     knowledge/sync/measurements_driver.cpp
   SHELL_DEPENDS sqlite3)
 

@@ -111,6 +111,8 @@ class agent {
   /// Errors: not_authorised if the connection was rejected for good; invalid unless it has joined.
   bool sync(messages::duration timeout = std::chrono::seconds(30),
             const std::function<void()>& while_waiting = {});
+  /// Why the coordinator has rejected this agent for good, if it has. The agent still works alone.
+  [[nodiscard]] std::optional<std::string> rejection() const;
 
   // For a coordinator. On any other agent these throw not_authorised.
 
