@@ -278,6 +278,7 @@ starling_optional_part(starling_optimizers STARLING_ONNX
     programs/analysis/disclosure.cpp
     programs/analysis/grades.cpp
     programs/analysis/inlining.cpp
+    programs/analysis/row_path.cpp
     programs/analysis/types.cpp
     programs/analysis/validation.cpp
     programs/compiler/compiler.cpp

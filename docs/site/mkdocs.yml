@@ -97,6 +97,15 @@ nav:
           - docs/reference/cpp.md
           - C++ API: cpp/annotated.html
           - docs/reference/external-members.md
+      - Federated programs:
+          - docs/reference/programs/README.md
+          - docs/reference/programs/api.md
+          - docs/reference/programs/compiler.md
+          - docs/reference/programs/engine.md
+          - docs/reference/programs/components.md
+          - docs/reference/programs/roles.md
+          - docs/reference/programs/file-format.md
+          - docs/reference/programs/wire.md
       - Command line:
           - docs/reference/commands.md
           - docs/reference/commands/conventions.md
@@ -207,6 +216,7 @@ nav:
           - docs/decisions/0023-private-rows-draw-their-own-place.md
           - docs/decisions/0024-a-mesh-votes-on-bucket-means.md
           - docs/decisions/0025-the-log-binds-the-files.md
+          - docs/decisions/0026-programs-are-layers-of-folders.md
           - docs/decisions/0029-knowledge-travels-in-messages.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

@@ -16,6 +16,15 @@ EDGES = {
     "examples": {"messages", "transports", "aggregation", "optimizers", "actors"},
     "tests": {"messages", "transports", "aggregation", "optimizers", "actors", "deploy"},
 }
+# The same for the folders of optimizers/programs. The core that runs a part uses no compiler.
+PROGRAM_EDGES = {
+    "optimizers/programs/graph/": {"graph"},
+    "optimizers/programs/recorder/": {"graph", "recorder"},
+    "optimizers/programs/analysis/": {"graph", "analysis"},
+    "optimizers/programs/compiler/": {"graph", "analysis", "compiler"},
+    **dict.fromkeys((f"actors/program/{folder}/" for folder in ("part", "roles", "control")),
+                    {"graph", "analysis"}),
+}
 # Written in quotes although foreign: Highway includes the file once per instruction set, by name.
 QUOTED_FOREIGN = {"hwy"}
 # The public header, <starling/starling.hpp>, is for those who use the library from outside.
@@ -60,6 +69,10 @@ EXCEPTIONS = {
 
 # Units that are tables or parts, tested where their whole is: unit -> test.
 TESTED_AT = {
+    **{f"optimizers/vectors/{unit}.cpp": "tests/optimizers/vectors/vector_store_test.cpp"
+       for unit in ("code_products", "hnsw_graph", "vector_code")},
+    **{f"optimizers/vectors/text/{unit}.cpp": "tests/optimizers/vectors/text/text_embedder_test.cpp"
+       for unit in ("sentence_model", "word_piece")},
     "actors/aggregator/aggregator_async.cpp": "tests/actors/aggregator/aggregator_test.cpp",
     **{f"actors/compatibility/{unit}.cpp": "tests/actors/compatibility/table_test.cpp"
        for unit in ("external", "rejections", "rule_limits", "swarm_facts", "warnings")},
@@ -125,6 +138,19 @@ TESTED_AT = {
        for unit in ("operators/double_product", "operators/elements", "operators/indexing",
                     "operators/reductions", "stage/row_sum", "stage/stage_plan",
                     "stage/statistics")},
+    **{f"optimizers/programs/{unit}.cpp": "tests/optimizers/programs/compiler_test.cpp"
+       for unit in ("analysis/derived_part", "analysis/disclosure", "analysis/inlining",
+                    "analysis/types", "analysis/validation", "compiler/compiler",
+                    "compiler/passes", "compiler/places", "graph/elementwise_signatures",
+                    "graph/exchange_signatures", "graph/nodes", "graph/passport",
+                    "graph/signature", "graph/tensor_type", "recorder/graph",
+                    "recorder/recording")},
+    **{f"optimizers/programs/{unit}.cpp": "tests/actors/program/language_test.cpp"
+       for unit in ("compiler/cut", "compiler/schedule", "recorder/operators",
+                    "recorder/subgraphs", "recorder/table")},
+    **{f"optimizers/programs/{unit}.cpp": "tests/actors/program/leaks_test.cpp"
+       for unit in ("analysis/grades", "analysis/row_path", "graph/algebra_signatures",
+                    "graph/shape_signatures")},
     "optimizers/onnx/no_onnx.cpp": "tests/optimizers/onnx/onnx_import_test.cpp",
     "optimizers/gradient/adam.cpp": "tests/optimizers/gradient/update_rule_test.cpp",
     "optimizers/gradient/sgd.cpp": "tests/optimizers/gradient/update_rule_test.cpp",
@@ -202,6 +228,26 @@ def directions(tree):
         for there, (path, target) in sorted(targets.items()):
             if start < there and start in reached(edges, there):
                 yield f"{path} includes {target}, whose folder leads back to {start}"
+
+
+def program_layers(tree):
+    """Recorder, analysis, compiler and core of programs include only the layers below them."""
+    for folder, allowed in PROGRAM_EDGES.items():
+        for path in filter(is_code, (path for path in tree if path.startswith(folder))):
+            for layer in re.findall(r'#include "optimizers/programs/(\w+)/', tree[path]):
+                if layer not in allowed:
+                    yield f"{path}: must not include optimizers/programs/{layer}"
+
+
+def snippets(tree):
+    """The C++ in the reference of programs is part of a test or an example."""
+    compiled = "".join("".join(text.split()) for path, text in tree.items()
+                       if is_code(path) and top(path) in ("tests", "examples"))
+    for path, text in tree.items():
+        if path.startswith("docs/reference/programs/"):
+            for block in re.findall(r"```cpp\n(.*?)```", text, re.S):
+                if "".join(block.split()) not in compiled:
+                    yield f"{path}: no test or example has `{block.splitlines()[0]}`"
 
 
 def reached(edges, start):
@@ -361,4 +407,4 @@ def formatted(tree, root="."):
 
 RULES = {rule.__name__: rule for rule in
          (includes, directions, cores, tests, sizes, layout, names, finished, readmes, commands,
-          formatted)}
+          program_layers, snippets, formatted)}

@@ -7,14 +7,13 @@
 #include <array>
 #include <tuple>
 
+#include "optimizers/programs/analysis/row_path.hpp"
 #include "optimizers/programs/analysis/validation.hpp"
 #include "optimizers/programs/graph/program_error.hpp"
 #include "optimizers/programs/graph/signature.hpp"
 
 namespace starling::programs {
 namespace {
-
-constexpr std::size_t path_nodes_max = 12;
 
 /// Whether a data source's call returns every row, in an order that nothing depends on.
 bool reads_all_rows(const node& call) {
@@ -199,13 +198,7 @@ std::string grade_table::path_to(const std::string& value) const {
     if (at.producer != nullptr) backwards.push_back(at.producer);
     index = at.highest_source >= at.floor ? at.cause : SIZE_MAX;
   }
-  std::string path;
-  for (std::size_t i = 0; i < backwards.size(); ++i) {
-    const bool is_shown = i < path_nodes_max / 2 || i + path_nodes_max / 2 >= backwards.size();
-    if (is_shown) path += "\n  " + describe(*backwards[backwards.size() - 1 - i]);
-    if (!is_shown && i == path_nodes_max / 2) path += "\n  …";
-  }
-  return path;
+  return path_text({backwards.rbegin(), backwards.rend()});
 }
 
 void grade_table::require_public(const node& user, const std::string& value,

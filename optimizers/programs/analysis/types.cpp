@@ -1,5 +1,7 @@
 #include "optimizers/programs/analysis/types.hpp"
 
+#include "optimizers/programs/analysis/row_path.hpp"
+#include "optimizers/programs/graph/program_error.hpp"
 #include "optimizers/programs/graph/signature.hpp"
 
 namespace starling::programs {
@@ -7,6 +9,8 @@ namespace {
 
 class type_inference {
  public:
+  explicit type_inference(const std::vector<node>& whole) : whole_(&whole) {}
+
   void infer(const std::vector<node>& nodes) {
     for (const auto& each : nodes) {
       typed_call call{each, types_of(each.inputs), {}};
@@ -19,7 +23,7 @@ class type_inference {
       else if (is_standard(each, "If"))
         assign(each.outputs, branch_results(call));
       else
-        assign(each.outputs, result_types(call));
+        assign(each.outputs, operator_results(call));
       if (is_standard(each, "Constant"))
         constants_[each.outputs.front()] = &each.attributes.at("value").tensor;
     }
@@ -36,6 +40,16 @@ class type_inference {
 
   void assign(const std::vector<std::string>& names, const std::vector<tensor_type>& types) {
     for (std::size_t i = 0; i < names.size(); ++i) types_[names[i]] = types.at(i);
+  }
+
+  [[nodiscard]] std::vector<tensor_type> operator_results(const typed_call& call) const {
+    try {
+      return result_types(call);
+    } catch (const program_error& error) {
+      if (error.kind() != fault::leak) throw;
+      const auto path = path_text(row_path_through(call.call, *whole_, types_));
+      throw program_error(fault::leak, error.what() + (". Its path:" + path));
+    }
   }
 
   std::vector<tensor_type> loop_results(const typed_call& call) {
@@ -73,6 +87,7 @@ class type_inference {
     return types_of(then.outputs);
   }
 
+  const std::vector<node>* whole_;
   type_table types_;
   std::map<std::string, const tensor*> constants_;
 };
@@ -93,7 +108,7 @@ void visit_repeated(const std::vector<node>& nodes, double times,
 }  // namespace
 
 type_table infer_types(const std::vector<node>& nodes) {
-  type_inference inference;
+  type_inference inference(nodes);
   inference.infer(nodes);
   return inference.take();
 }

@@ -25,7 +25,8 @@ void require_real_matrices(const typed_call& call, std::size_t rank_limit = 2) {
 
 void require_same_length(const typed_call& call) {
   if (call.input(0).shape[0] != call.input(1).shape[0])
-    call.reject("axis 0 of its inputs differs; the row axis matches only itself");
+    call.reject_axis(call.input(0).has_rows() || call.input(1).has_rows(),
+                     "axis 0 of its inputs differs; the row axis matches only itself");
 }
 
 /// No axes means all.
@@ -58,7 +59,7 @@ tensor_type reduce_extreme_type(const typed_call& call) {
 void require_axis_within_row(const typed_call& call, std::int64_t axis) {
   const auto& shape = call.input(0).shape;
   if (shape[checked_axis(call, axis, shape.size())] == rows_axis)
-    call.reject("it depends on the order of rows, so it cannot run along the row axis");
+    call.reject_axis(true, "it depends on the order of rows, so it cannot run along the row axis");
 }
 
 tensor_type arg_extreme_type(const typed_call& call) {
@@ -90,7 +91,7 @@ tensor_type matmul_type(const typed_call& call) {
     b.pop_back();
   }
   if (inner == rows_axis || b.back() == rows_axis)
-    call.reject("it cannot sum over the row axis; cross does");
+    call.reject_axis(true, "it cannot sum over the row axis; cross does");
   if (inner != b.back()) call.reject("the inner sizes differ");
   b.pop_back();
   tensor_type type{call.input(0).elements, broadcast_shape(call, a, b)};

@@ -10,7 +10,8 @@ namespace {
 std::size_t fixed_axis(const typed_call& call, std::int64_t axis) {
   const auto& shape = call.input(0).shape;
   const auto index = checked_axis(call, axis, shape.size());
-  if (shape[index] == rows_axis) call.reject("the row axis cannot be indexed, sliced or joined");
+  if (shape[index] == rows_axis)
+    call.reject_axis(true, "the row axis cannot be indexed, sliced or joined");
   if (shape[index] == sites_axis) call.reject("the sites axis has no fixed size");
   return index;
 }
@@ -58,7 +59,7 @@ tensor_type reshape_type(const typed_call& call) {
   require_fixed_sizes(call, to.shape);
   const bool is_symbolic = !from.shape.empty() && from.shape[0] < 0;
   if (is_symbolic && (to.shape.empty() || to.shape[0] != 0))
-    call.reject("the row axis and the sites axis cannot be reshaped");
+    call.reject_axis(from.has_rows(), "the row axis and the sites axis cannot be reshaped");
   if (is_symbolic) to.shape[0] = from.shape[0];  // ONNX: a size of 0 copies the input's
   const auto symbolic_axes =
       std::count_if(from.shape.begin(), from.shape.end(), [](auto size) { return size < 0; });
@@ -142,7 +143,8 @@ std::size_t lookup_axis(const typed_call& call) {
   if (call.input(1).elements != element::int64) call.reject("positions must be int64");
   const auto& shape = call.input(0).shape;
   const auto axis = checked_axis(call, integer_of(call.call, "axis"), shape.size());
-  if (shape[axis] == rows_axis) call.reject("the row axis cannot be indexed, sliced or joined");
+  if (shape[axis] == rows_axis)
+    call.reject_axis(true, "the row axis cannot be indexed, sliced or joined");
   return axis;
 }
 
@@ -167,7 +169,7 @@ tensor_type scatter_elements_type(const typed_call& call) {
   if (gather_elements_type(call) != call.input(2))
     call.reject("the updates must have its element type and the shape of the positions");
   if (call.input(1).has_rows() && !call.input(0).has_rows())
-    call.reject("it cannot store rows at positions; sum_by adds them by group");
+    call.reject_axis(true, "it cannot store rows at positions; sum_by adds them by group");
   return call.input(0);
 }
 

@@ -15,7 +15,8 @@ void check_result_type(const typed_call& call, const tensor_type& type) {
   double count = 1;  // without empty axes, whose neighbours could be of any size otherwise
   for (std::size_t axis = 0; axis < type.shape.size(); ++axis) {
     if (type.shape[axis] < sites_axis) call.reject("a size is negative");
-    if (axis > 0 && type.shape[axis] == rows_axis) call.reject("the row axis must stay axis 0");
+    if (axis > 0 && type.shape[axis] == rows_axis)
+      call.reject_axis(true, "the row axis must stay axis 0");
     count *= static_cast<double>(std::max<std::int64_t>(type.shape[axis], 1));
   }
   if (count > value_numbers_max) call.reject("a value has at most 2^28 numbers");
@@ -26,6 +27,10 @@ void check_result_type(const typed_call& call, const tensor_type& type) {
 }  // namespace
 
 void typed_call::reject(const std::string& reason) const {
+  reject_axis(false, reason);
+}
+
+void typed_call::reject_axis(bool uses_rows, const std::string& reason) const {
   auto text = describe(call) + ": " + reason;
   for (std::size_t i = 0; i < std::min({inputs.size(), call.inputs.size(), rank_max}); ++i) {
     text += i == 0 ? "; its inputs are " : ", ";
@@ -33,7 +38,7 @@ void typed_call::reject(const std::string& reason) const {
     text += ' ';
     text += to_string(inputs[i]);
   }
-  throw program_error(fault::type, text);
+  throw program_error(uses_rows ? fault::leak : fault::type, text);
 }
 
 void typed_call::require_inputs(std::size_t minimum, std::size_t maximum) const {
@@ -127,7 +132,7 @@ sizes broadcast_shape(const typed_call& call, const sizes& a, const sizes& b) {
     if (size == 1) size = shorter[i];
     if (shorter[i] == 1 || shorter[i] == size) continue;
     if (size == rows_axis || shorter[i] == rows_axis)
-      call.reject("the row axis cannot be matched with an axis of another size");
+      call.reject_axis(true, "the row axis cannot be matched with an axis of another size");
     call.reject("the shapes do not broadcast");
   }
   return shape;

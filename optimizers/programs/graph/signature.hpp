@@ -19,6 +19,8 @@ struct typed_call {
 
   /// Throws: program_error of kind `type`, with the node, its source line and its inputs' types.
   [[noreturn]] void reject(const std::string& reason) const;
+  /// The same, of kind `leak` if `uses_rows`: the call would single out rows by their position.
+  [[noreturn]] void reject_axis(bool uses_rows, const std::string& reason) const;
   /// These reject what is absent or different.
   void require_inputs(std::size_t minimum, std::size_t maximum) const;
   [[nodiscard]] const tensor_type& input(std::size_t index) const;
