@@ -38,17 +38,47 @@ std::size_t hnsw_graph::top_level(std::uint32_t slot) const {
   return upper_[slot].size() / hnsw_upper_list;
 }
 
+void hnsw_graph::begin_visits(std::uint32_t start) {
+  if (++visit_ == 0) {
+    std::ranges::fill(visited_, 0);
+    visit_ = 1;
+  }
+  visited_[start] = visit_;
+}
+
+// Waiting for memory is most of a search, so each step is started for all slots before the next.
+template <class Consider>
+void hnsw_graph::visit(std::span<const vector_code> codes, const code_query& query,
+                       std::span<const std::uint32_t> slots, float bound,
+                       const Consider& consider) {
+  std::array<std::uint32_t, hnsw_base_list> fresh{};
+  std::size_t count = 0;
+  for (const auto slot : slots) {
+    fresh[count] = slot;
+    count += visited_[slot] != visit_ ? 1U : 0U;
+    visited_[slot] = visit_;
+  }
+  for (std::size_t i = 0; i < count; ++i) __builtin_prefetch(&codes[fresh[i]]);
+  for (std::size_t i = 0; i < count; ++i) codes[fresh[i]].prefetch(1);
+  for (std::size_t i = 0; i < count; ++i) codes[fresh[i]].prefetch(code_head);
+  std::size_t kept = 0;
+  for (std::size_t i = 0; i < count; ++i) {
+    if (bound > -1 && !codes[fresh[i]].may_exceed(query, bound)) continue;
+    codes[fresh[i]].prefetch();
+    fresh[kept++] = fresh[i];
+  }
+  for (std::size_t i = 0; i < kept; ++i) consider({codes[fresh[i]].cosine(query), fresh[i]});
+}
+
 scored_slot hnsw_graph::descend(std::span<const vector_code> codes, const code_query& query,
                                 std::size_t level) {
   scored_slot best{codes[entry_].cosine(query), entry_};
+  begin_visits(entry_);
   for (std::size_t at = top_level(entry_); at > level;) {
     const std::uint32_t from = best.slot;
-    const auto neighbours = neighbours_in(links(from, at));
-    for (const auto slot : neighbours) codes[slot].prefetch();
-    for (const auto slot : neighbours) {
-      const float cosine = codes[slot].cosine(query);
-      if (cosine > best.cosine) best = {cosine, slot};
-    }
+    visit(codes, query, neighbours_in(links(from, at)), best.cosine, [&](scored_slot one) {
+      if (one.cosine > best.cosine) best = one;
+    });
     if (best.slot == from) --at;
   }
   return best;
@@ -58,10 +88,6 @@ std::vector<scored_slot> hnsw_graph::search_level(std::span<const vector_code> c
                                                   const code_query& query, scored_slot start,
                                                   std::size_t level, std::size_t count,
                                                   const slot_filter& admits) {
-  if (++visit_ == 0) {
-    std::ranges::fill(visited_, 0);
-    visit_ = 1;
-  }
   std::priority_queue<scored_slot, std::vector<scored_slot>, lower_cosine> open;    // best on top
   std::priority_queue<scored_slot, std::vector<scored_slot>, higher_cosine> found;  // worst on top
   const auto consider = [&](scored_slot one) {
@@ -72,24 +98,12 @@ std::vector<scored_slot> hnsw_graph::search_level(std::span<const vector_code> c
     if (found.size() == count) found.pop();
     found.push(one);
   };
-  visited_[start.slot] = visit_;
+  begin_visits(start.slot);
   consider(start);
   while (!open.empty() && (found.size() < count || open.top().cosine >= found.top().cosine)) {
-    std::array<std::uint32_t, hnsw_base_list> fresh{};
-    std::size_t fresh_count = 0;
-    for (const auto slot : neighbours_in(links(open.top().slot, level))) {
-      __builtin_prefetch(&codes[slot]);
-      fresh[fresh_count] = slot;
-      fresh_count += visited_[slot] != visit_ ? 1U : 0U;
-      visited_[slot] = visit_;
-    }
+    const auto neighbours = neighbours_in(links(open.top().slot, level));
     open.pop();
-    // Memory is the limit: the next codes load while this one is multiplied.
-    constexpr std::size_t ahead = 2;
-    for (std::size_t i = 0; i < fresh_count + ahead; ++i) {
-      if (i < fresh_count) codes[fresh[i]].prefetch();
-      if (i >= ahead) consider({codes[fresh[i - ahead]].cosine(query), fresh[i - ahead]});
-    }
+    visit(codes, query, neighbours, found.size() == count ? found.top().cosine : -2, consider);
   }
   std::vector<scored_slot> best(found.size());
   for (std::size_t i = best.size(); i-- > 0; found.pop()) best[i] = found.top();
@@ -106,7 +120,8 @@ void hnsw_graph::choose_neighbours(std::span<const vector_code> codes,
     bool covered = false;
     for (std::size_t i = 0; i < chosen.size() && !covered; ++i) {
       // Copies of one vector would otherwise fill each other's lists and trap a search.
-      covered = code.cosine(chosen[i]) > candidate.cosine || code == codes[list[1 + i]];
+      covered = code.may_exceed(chosen[i], candidate.cosine) &&
+                (code.cosine(chosen[i]) > candidate.cosine || code == codes[list[1 + i]]);
     }
     if (covered) continue;
     chosen.emplace_back(code.decode(dimension_));

@@ -42,6 +42,11 @@ class hnsw_graph {
   /// The number of neighbours, then room for as many as the level allows.
   std::span<std::uint32_t> links(std::uint32_t slot, std::size_t level);
   [[nodiscard]] std::size_t top_level(std::uint32_t slot) const;
+  void begin_visits(std::uint32_t start);
+  /// Gives `consider` those of the slots that are new to this search and may exceed `bound`.
+  template <class Consider>
+  void visit(std::span<const vector_code> codes, const code_query& query,
+             std::span<const std::uint32_t> slots, float bound, const Consider& consider);
   /// Walks greedily through the levels above `level`, and returns where it ends.
   scored_slot descend(std::span<const vector_code> codes, const code_query& query,
                       std::size_t level);

@@ -89,11 +89,17 @@ code_query::code_query(std::span<const float> rotated)
     : numbers(padded_size(rotated.size(), 8 * code_block)) {
   std::ranges::transform(rotated, numbers.begin(), to_fixed_point);
   sum = std::accumulate(numbers.begin(), numbers.end(), 0);
+  if (rotated.size() < 2 * code_head) return;
+  head_sum = std::accumulate(numbers.data(), numbers.data() + code_head, 0);
+  head_squares = float_product(rotated.data(), rotated.data(), code_head);
+  head_fraction = static_cast<float>(code_head) / static_cast<float>(rotated.size());
 }
 
-vector_code::vector_code(std::span<const float> rotated, unsigned bits)
+vector_code::vector_code(std::span<const float> rotated, unsigned bits,
+                         std::pmr::memory_resource* memory)
     : words_(bits == 16 ? padded_size(rotated.size(), code_block)
-                        : padded_size((rotated.size() * bits + 7) / 8, code_block) / 2),
+                        : padded_size((rotated.size() * bits + 7) / 8, code_block) / 2,
+             memory),
       bits_(bits) {
   if (bits == 16) {
     std::ranges::transform(rotated, words_.begin(), to_fixed_point);
@@ -110,11 +116,9 @@ vector_code::vector_code(std::span<const float> rotated, unsigned bits)
       }
     }
   }
+  head_squares_ =
+      float_product(rotated.data(), rotated.data(), std::min(code_head, rotated.size()));
   factor_ = 1 / float_product(grid_points(rotated.size()).data(), rotated.data(), rotated.size());
-}
-
-const std::uint8_t* vector_code::packed() const {
-  return reinterpret_cast<const std::uint8_t*>(words_.data());
 }
 
 std::vector<float> vector_code::grid_points(std::size_t dimension) const {
@@ -145,16 +149,22 @@ float vector_code::cosine(const code_query& query) const {
   return scale * static_cast<float>(2 * product - top * query.sum);
 }
 
+bool vector_code::may_exceed(const code_query& query, float bound) const {
+  if (bits_ != 8 || query.head_fraction == 0) return true;
+  const std::int64_t product = packed_product(query.numbers.data(), packed(), code_head, 8);
+  const auto centred = static_cast<float>(2 * product - std::int64_t{255} * query.head_sum);
+  const float squared_distance =
+      query.head_squares + head_squares_ - 2 * factor_ / code_unit * centred;
+  // After the rotation, the head has its fraction of a squared distance to within 6 to 9 %. The
+  // factor is about two such standard deviations, and the constant covers quantisation.
+  return squared_distance < query.head_fraction * (1.15F * 2 * (1 - bound) + 0.01F);
+}
+
 std::vector<float> vector_code::decode(std::size_t dimension) const {
   auto points = grid_points(dimension);
   const float scale = 1 / std::sqrt(float_product(points.data(), points.data(), dimension));
   for (float& point : points) point *= scale;
   return points;
-}
-
-void vector_code::prefetch() const {
-  constexpr std::size_t cache_line = 64;
-  for (std::size_t at = 0; at < bytes(); at += cache_line) __builtin_prefetch(packed() + at);
 }
 
 }  // namespace starling::optimizers

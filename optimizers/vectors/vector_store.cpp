@@ -6,6 +6,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "optimizers/vectors/code_memory.hpp"
 #include "optimizers/vectors/code_products.hpp"
 #include "optimizers/vectors/hnsw_graph.hpp"
 #include "optimizers/vectors/vector_code.hpp"
@@ -86,7 +87,7 @@ class vector_store::state {
     if (is_new) {
       count_operation();
       entries.push_back({.key = key, .original = with_unit_length(vector)});
-      codes.emplace_back(rotation(entries.back().original), 8);
+      codes.emplace_back(rotation(entries.back().original), 8, &memory);
       index(indexed_per_add);
     }
     auto& authors = entries[place->second].authors;
@@ -140,6 +141,8 @@ class vector_store::state {
     } else {
       ranked = shortlist(code_query(rotation(unit)), query, is_large);
     }
+    for (const ranked_vector& one : ranked)
+      __builtin_prefetch(entries[one.scored.slot].original.data());
     for (ranked_vector& one : ranked) {
       rescore(one, unit);
       if (query.exact && !one.exact) {
@@ -158,6 +161,7 @@ class vector_store::state {
   }
 
   options settings;
+  code_memory memory;
   random_rotation rotation;
   hnsw_graph graph;
   std::vector<stored_vector> entries;
@@ -205,6 +209,7 @@ class vector_store::state {
       }
       for (const auto& one :
            graph.search(codes, coded, std::max(count, query.candidates), filter)) {
+        __builtin_prefetch(&entries[one.slot].authors);
         ranked.push_back({one});
       }
       // The graph may have found too few, or too many of one author. Then only a scan is complete.
@@ -268,7 +273,7 @@ class vector_store::state {
     if (tier == entry.tier) return;
     auto original = entry.tier == 0 ? std::exchange(entry.original, {}) : read_original(entry.key);
     if (original.empty()) return;
-    codes[slot] = vector_code(rotation(original), tier == 0 ? 8 : tier_bits[tier]);
+    codes[slot] = vector_code(rotation(original), tier == 0 ? 8 : tier_bits[tier], &memory);
     entry.tier = tier;
     if (tier == 0) entry.original = std::move(original);
   }

@@ -132,6 +132,20 @@ TEST_CASE("codes of every precision estimate a cosine without bias") {
   }
 }
 
+TEST_CASE("the head of a long code rules out distant vectors, and rarely one that is near enough") {
+  const auto all = directions(201, 512, 10);
+  const optimizers::code_query query(all[200]);
+  int kept_near = 0;
+  for (std::size_t i = 0; i < 200; ++i) {
+    const optimizers::vector_code code(all[i], 8);
+    kept_near += code.may_exceed(query, code.cosine(query)) ? 1 : 0;
+    CHECK_FALSE(code.may_exceed(query, 0.5F));
+    CHECK(code.may_exceed(optimizers::code_query(all[i]), 1));
+    CHECK(optimizers::vector_code(all[i], 1).may_exceed(query, 0.5F));
+  }
+  CHECK(kept_near >= 194);  // the margin is more than two standard deviations here
+}
+
 TEST_CASE("a small store returns what sorting all cosines returns") {
   const auto all = directions(200, 37, 4);
   vector_store store({.dimension = 37});
