@@ -4,6 +4,7 @@
 #include <stdexcept>
 
 #include "optimizers/onnx/operators/operation.hpp"
+#include "optimizers/onnx/operators/reductions.hpp"
 #include "optimizers/onnx/operators/shapes.hpp"
 
 namespace starling::optimizers {
@@ -113,29 +114,15 @@ onnx_tensor reduce_mean(const onnx_call& c) {
     axes.resize(from.shape.size());
     std::iota(axes.begin(), axes.end(), 0);
   }
-  onnx_shape kept = from.shape;
-  for (const auto axis : axes) kept[axis_of(axis, kept.size())] = 1;
-  onnx_tensor out = real_tensor(kept);
-  auto strides = strides_of(kept);
-  for (std::size_t i = 0; i < kept.size(); ++i) {
-    if (kept[i] != from.shape[i]) strides[i] = 0;
-  }
-  const auto own = strides_of(from.shape);
-  for (std::size_t i = 0; i < from.size(); ++i) {
-    std::size_t to = 0;
-    for (std::size_t k = 0; k < own.size(); ++k) {
-      to += i / own[k] % static_cast<std::size_t>(from.shape[k]) * strides[k];
-    }
-    out.numbers[to] += from.numbers[i];
-  }
+  std::vector<bool> leaves(from.shape.size());
+  for (const auto axis : axes) leaves[axis_of(axis, leaves.size())] = true;
+  onnx_tensor out = summed(from, leaves);
   const float share = static_cast<float>(out.size()) / static_cast<float>(from.size());
   for (float& x : out.numbers) x *= share;
   if (c.whole("keepdims", 1) != 0) return out;
   onnx_shape shape;
-  std::vector<bool> leaves(kept.size());
-  for (const auto axis : axes) leaves[axis_of(axis, kept.size())] = true;
-  for (std::size_t i = 0; i < kept.size(); ++i) {
-    if (!leaves[i]) shape.push_back(kept[i]);
+  for (std::size_t i = 0; i < leaves.size(); ++i) {
+    if (!leaves[i]) shape.push_back(from.shape[i]);
   }
   out.shape = shape;
   return out;

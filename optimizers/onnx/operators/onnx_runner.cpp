@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 #include <stdexcept>
+#include <string_view>
+#include <unordered_map>
 #include <utility>
 
 namespace starling::optimizers {
@@ -31,17 +33,26 @@ std::vector<onnx_tensor> onnx_runner::run(std::map<std::string, onnx_tensor> inp
     if (constant != file_.constants.end()) return &constant->second;
     throw std::runtime_error("nobody computes '" + name + "'");
   };
+  // A value is freed after its last use, so that the next ones reuse memory that is in the cache.
+  std::unordered_map<std::string_view, std::size_t> uses_left;
+  for (const auto& name : file_.outputs) ++uses_left[name];
+  for (const auto& node : file_.nodes) {
+    for (const auto& name : node.inputs) ++uses_left[name];
+  }
   for (const auto& node : file_.nodes) {
     std::vector<const onnx_tensor*> given;
     for (const auto& name : node.inputs) given.push_back(find(name));
     const onnx_call call{node, given, file_.version, true};
     if (const auto single = find_operation(node.operation)) {
       inputs.insert_or_assign(node.outputs.front(), single(call));
-      continue;
+    } else {
+      auto made = find_multi_operation(node.operation)(call);
+      for (std::size_t i = 0; i < std::min(made.size(), node.outputs.size()); ++i) {
+        inputs.insert_or_assign(node.outputs[i], std::move(made[i]));
+      }
     }
-    auto made = find_multi_operation(node.operation)(call);
-    for (std::size_t i = 0; i < std::min(made.size(), node.outputs.size()); ++i) {
-      inputs.insert_or_assign(node.outputs[i], std::move(made[i]));
+    for (const auto& name : node.inputs) {
+      if (--uses_left[name] == 0) inputs.erase(name);
     }
   }
   std::vector<onnx_tensor> out;
