@@ -12,6 +12,7 @@
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/experiments/bench/bench.hpp"
+#include "deploy/experiments/bench/knowledge/bench_knowledge.hpp"
 #include "deploy/experiments/bench/masking/bench_masking.hpp"
 #include "deploy/experiments/bench/scaling/bench_scaling.hpp"
 
@@ -308,6 +309,22 @@ void scaling_options(CLI::App& command, scaling_case& c) {
             "Simulated one-way latency, in microseconds", 0, 10'000'000);
 }
 
+void knowledge_bench_options(CLI::App& command, knowledge_case& c) {
+  command.add_option("--group", c.groups, "Group to run. Default: all whose inputs are given")
+      ->type_name("NAME")
+      ->check(one_word_of(bench_knowledge_groups()));
+  command.add_option("--data", c.data, "Directory with the four MNIST files")->type_name("DIR");
+  command.add_option("--model", c.model, "ONNX sentence model, or its folder")->type_name("PATH");
+  command.add_option("--beside", c.beside, "Program that measures other libraries in alternation")
+      ->type_name("COMMAND");
+  add_count(command, "--vectors", c.vectors, "Number of stored images", 10, nodes_max);
+  add_count(command, "--queries", c.queries, "Number of queries", 1, steps_max);
+  add_count(command, "--agents", c.agents, "Number of agents that converge", 2, 1000);
+  add_count(command, "--writes", c.writes, "Number of writes whose sync is timed", 1, 10'000);
+  add_count(command, "--repetitions", c.repetitions, "Number of runs. The median is reported", 1,
+            runs_max);
+}
+
 }  // namespace
 
 void add_bench(CLI::App& program, int& status) {
@@ -367,6 +384,9 @@ void add_bench(CLI::App& program, int& status) {
   add<scaling_case>(*bench, out, "scaling",
                     "Measure and simulate speed-up and memory per member as a swarm grows",
                     bench_scaling, scaling_options);
+  add<knowledge_case>(*bench, out, "knowledge",
+                      "Measure vector search, embeddings, and how agents merge and sync",
+                      bench_knowledge, knowledge_bench_options);
 }
 
 }  // namespace starling::deploy
