@@ -10,6 +10,7 @@
 #include "optimizers/layers/dropout.hpp"
 #include "optimizers/layers/graph/graph_attention.hpp"
 #include "optimizers/layers/graph/graph_pooling.hpp"
+#include "optimizers/layers/graph/graph_vertices.hpp"
 #include "optimizers/layers/picture/batch_norm.hpp"
 #include "optimizers/layers/picture/convolution.hpp"
 #include "optimizers/layers/picture/group_norm.hpp"
@@ -33,7 +34,7 @@ const char* const layer_words =
     "mean_pool, group_norm [GROUPS], batch_norm, dropout SHARE, residual, end; for texts: embed "
     "WIDTH, tied WIDTH [positions N] [vocabulary N], attention HEADS, linear UNITS [lora RANK], "
     "layer_norm, gelu, silu, embed_text WIDTH or onnx; for graphs: graph_attention UNITS [HEADS], "
-    "graph_pool";
+    "graph_pool, graph_vertices";
 
 namespace {
 
@@ -129,6 +130,7 @@ std::unique_ptr<const layer> make_for_graphs(const std::string& kind, words& lin
     throw misfit("it wants a graph, n rows of n edges and some features, not " + to_string(in));
   }
   if (kind == "graph_pool") return std::make_unique<graph_pooling>(in);
+  if (kind == "graph_vertices") return std::make_unique<graph_vertices>(in);
   const graph_attention::options o{line.number("the number of units", 1, std::nullopt),
                                    line.number("the number of heads", 1, 1)};
   want_equal(o.units, "units", o.heads, "heads");
@@ -234,7 +236,7 @@ class reader {
     std::unique_ptr<const layer> made;
     if (kind == "conv") {
       made = make_convolution(line, in);
-    } else if (kind == "graph_attention" || kind == "graph_pool") {
+    } else if (kind == "graph_attention" || kind == "graph_pool" || kind == "graph_vertices") {
       made = make_for_graphs(kind, line, in);
     } else if (kind == "embed_text") {
       made = make_embedder(line.next(), in);

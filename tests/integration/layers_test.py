@@ -84,6 +84,15 @@ class Layers(unittest.TestCase):
         self.learn(["graph_attention 8 2", "relu", "graph_attention 8", "relu", "graph_pool",
                     "dense auto"], {"kind": "npz", "path": "graphs.npz", "scale": "none"})
 
+    def test_a_score_per_vertex_finds_the_marked_vertex(self) -> None:
+        labels = np.random.default_rng(1).integers(5, size=300)
+        graphs = np.float32([np.hstack([np.eye(5), np.eye(5)[:, [label]]]) for label in labels])
+        np.savez(self.folder / "graphs.npz", x=graphs, y=labels)
+        self.learn(["graph_attention 1", "graph_vertices"],
+                   {"kind": "npz", "path": "graphs.npz", "scale": "none"})
+        np.save(self.folder / "new.npy", graphs[:9])
+        self.assertEqual(self.predicted("out", "new.npy"), [str(label) for label in labels[:9]])
+
     def test_recomputing_and_halves_make_a_step_of_six_layers_smaller(self) -> None:
         (self.folder / "t.txt").write_text("the cat sat on the mat. " * 500)
         layer = ["residual", "layer_norm", "attention 4", "end",

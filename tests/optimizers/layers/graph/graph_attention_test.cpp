@@ -6,6 +6,7 @@
 
 #include "optimizers/layers/gradient_error.hpp"
 #include "optimizers/layers/graph/graph_pooling.hpp"
+#include "optimizers/layers/graph/graph_vertices.hpp"
 #include "tests/optimizers/layers/try_layer.hpp"
 
 using namespace starling::optimizers;
@@ -24,6 +25,12 @@ TEST_CASE("a vertex takes from itself and its neighbours, by the softmax of thei
 TEST_CASE("the mean of a graph leaves out the rows that fill it up") {
   CHECK(outputs_of(graph_pooling({3, 4, 1}), {}, {0, 1, 0, 1, 0, 1, 0, 5, 0, 0, 0, 99}) ==
         std::vector<float>{3});
+}
+
+TEST_CASE("graph_vertices drops the adjacency and keeps each vertex's features") {
+  CHECK(outputs_of(graph_vertices({2, 4, 1}), {}, {0, 1, 5, 6, 1, 0, 7, 8}) ==
+        std::vector<float>{5, 6, 7, 8});
+  CHECK(gradient_error(graph_vertices({5, 8, 1}), {5, 8, 1}) < 0.02);
 }
 
 TEST_CASE("the ways back of graph layers agree with central differences") {
