@@ -405,6 +405,7 @@ starling_optional_part(starling_actors STARLING_KNOWLEDGE
 starling_optional_part(starling_actors STARLING_ONNX
   CORES
     program/components/data_components.cpp
+    program/components/hnsw_index.cpp
     program/components/index_components.cpp
     program/components/learning_components.cpp
     program/components/network_components.cpp

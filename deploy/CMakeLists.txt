@@ -145,6 +145,7 @@ starling_library(deploy
     library/training.cpp
     library/whole_run.cpp
     library/compliance/whole_run_compliance.cpp
+    library/programs/whole_run_program.cpp
     library/start_exchange_driver.cpp
     library/state/compliance_driver.cpp
     library/state/key_file_driver.cpp
@@ -162,6 +163,10 @@ if(STARLING_KNOWLEDGE)
 endif()
 starling_optional_part(starling_deploy STARLING_KNOWLEDGE
   SHELLS server/agents/browser_routes_driver.cpp)
+starling_optional_part(starling_deploy STARLING_ONNX
+  CORES programs/policy_file.cpp
+  SHELLS programs/program_swarm.cpp
+  OTHERWISE programs/no_program_swarm.cpp)
 starling_optional_part(starling_deploy STARLING_RADIO
   SHELLS gateway/agent_lines_driver.cpp gateway/emulator_driver.cpp gateway/enrolment_driver.cpp
   OTHERWISE gateway/no_radio_driver.cpp)
@@ -188,6 +193,7 @@ add_library(starling_program STATIC
   cli/aggregate_command.cpp
   cli/attack_command.cpp
   cli/describe_command.cpp
+  cli/embed_command.cpp
   cli/export_command.cpp
   cli/flags/service_flags.cpp
   cli/generate_command.cpp
@@ -247,6 +253,15 @@ starling_optional_part(starling_program STARLING_BENCHMARKS
     experiments/bench/scaling/bench_scaling.cpp
     cli/bench_command.cpp
   OTHERWISE cli/left_out/no_benchmarks.cpp)
+if(STARLING_BENCHMARKS)
+  starling_optional_part(starling_program STARLING_KNOWLEDGE
+    SHELLS
+      experiments/bench/knowledge/bench_agents.cpp
+      experiments/bench/knowledge/bench_knowledge.cpp
+      experiments/bench/knowledge/bench_vectors.cpp
+      experiments/bench/knowledge/peer_libraries.cpp
+    OTHERWISE experiments/bench/knowledge/no_bench_knowledge.cpp)
+endif()
 starling_optional_part(starling_program STARLING_JOBS
   SHELLS
     cli/jobs/batch_commands.cpp

@@ -14,6 +14,7 @@
 #include "actors/host/postings/topics_driver.hpp"
 #include "actors/host/settings/host_counters.hpp"
 #include "actors/host/wire/announcement.hpp"
+#include "actors/plan/program_run.hpp"
 
 namespace starling::actors {
 
@@ -61,6 +62,10 @@ muster_actor::behavior_type muster_actor::make_behavior() {
       },
       [this](const host_said& said) {
         const auto now = clock().now();
+        if (const auto& program = wires_->shared->program;
+            program && said.what.phase == messages::host_phase::leaving) {
+          program->host_left(said.host);
+        }
         note(others_.heard(said.host, said.what, now));
         carry_out(core_->heard(said.host, said.what, now));
       },

@@ -190,7 +190,11 @@ void member_actor<Core>::exchange(archive& a) {
   for (std::size_t slot = 0; slot < links_.size(); ++slot) {
     if (links_[slot]) slots.push_back(slot);
   }
-  a(core_, started_, armed_, sent_bytes_, slots);
+  if constexpr (std::is_same_v<Core, program_core>) {
+    a.reject();  // the parts of a program save a consistent cut of their own
+  } else {
+    a(core_, started_, armed_, sent_bytes_, slots);
+  }
   if (!a.reading() || a.failed()) return;
   for (const auto slot : slots) link(slot);
 }
@@ -198,5 +202,6 @@ void member_actor<Core>::exchange(archive& a) {
 template class member_actor<node>;
 template class member_actor<leaf>;
 template class member_actor<aggregator>;
+template class member_actor<program_core>;
 
 }  // namespace starling::actors

@@ -11,6 +11,7 @@
 #include "actors/node/leaf.hpp"
 #include "actors/node/node.hpp"
 #include "actors/plan/handles_actor.hpp"
+#include "actors/plan/program_run.hpp"
 
 namespace starling::actors {
 
@@ -57,9 +58,11 @@ class member_actor : public member_handle::base {
 extern template class member_actor<node>;
 extern template class member_actor<leaf>;
 extern template class member_actor<aggregator>;
+extern template class member_actor<program_core>;
 
 using node_actor = member_actor<node>;
 using leaf_actor = member_actor<leaf>;
 using aggregator_actor = member_actor<aggregator>;
+using part_actor = member_actor<program_core>;
 
 }  // namespace starling::actors

@@ -69,7 +69,10 @@ void supervisor_actor::start(bool late) {
 member_handle supervisor_actor::spawn_member(node_id id, std::size_t incarnation) try {
   member_handle handle;
   const auto& shared = wires_->shared;
-  if (id.value >= shared->graph->nodes()) {
+  if (shared->program) {
+    program_core core(shared->program->make_member(id, shared, incarnation));
+    handle = spawn<part_actor, caf::lazy_init>(std::move(core), id, wires_);
+  } else if (id.value >= shared->graph->nodes()) {
     handle = spawn<aggregator_actor, caf::lazy_init>(aggregator(id, shared), id, wires_);
   } else if (shared->graph->parent(id)) {
     handle = spawn<leaf_actor, caf::lazy_init>(leaf(id, shared, incarnation), id, wires_);

@@ -184,6 +184,11 @@ void add_adversaries(plan& run, const plug_ins& own) {
 }  // namespace
 
 plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& context) {
+  if (options.program.enabled()) {
+    throw invalid_swarm("program.file",
+                        "this works on swarms that train or search; a federated program runs with "
+                        "`starling run` or `starling node`");
+  }
   plan run;
   run.options = std::move(options);
   if (own.graph) {

@@ -22,6 +22,7 @@
 #include "actors/jury/suspicion.hpp"
 #include "actors/jury/thread_workers_driver.hpp"
 #include "actors/link/link_actor.hpp"
+#include "actors/plan/program_run.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "actors/privacy/private_training.hpp"
 #include "actors/supervisor/supervisor_actor.hpp"
@@ -59,6 +60,7 @@ std::size_t threads_of(const run_settings& settings) {
 /// The actors that keep a host's connections alive must still find a thread.
 std::size_t scheduler_threads(const run_settings& settings, const plan& run) {
   if (!settings.host) return threads_of(settings);
+  if (run.program) return threads_of(settings) + 2;  // a site and the centre compute for long
   if (!run.external) {  // a step of a large model blocks its thread, too
     const bool all_busy = has_large_model(run) && run.nodes_here() >= threads_of(settings);
     return threads_of(settings) + (all_busy ? 1 : 0);
@@ -217,6 +219,7 @@ std::shared_ptr<const plan> started_plan(plan description, const run_settings& s
 /// Completes the result while the other hosts can still cosign the record of it.
 void conclude(run_result& result, const plan& shared, const run_settings& settings,
               host_actors* hosts) {
+  if (shared.program) shared.program->complete(result);
   const bool succeeded = result.succeeded();
   try {
     // Nobody writes to the books now.

@@ -21,13 +21,14 @@ void add_node(CLI::App& program, int& status) {
       ->required()
       ->type_name("NAME");
   command
-      ->add_option("--key", host.key, "This host's private key file, created by `starling keygen`")
-      ->required()
+      ->add_option(
+          "--key", host.key,
+          "This host's private key file, created by `starling keygen`. Default: `NAME.key`")
       ->type_name("FILE");
   command
       ->add_option("--data", host.data,
-                   "This host's local data table, used when `data.path` contains `{host}`. It is "
-                   "not shared with other hosts")
+                   "This host's local data table, for a federated program or where `data.path` "
+                   "contains `{host}`. It is not shared with other hosts")
       ->envname("STARLING_DATA")
       ->type_name("FILE");
   command
@@ -70,6 +71,7 @@ void add_node(CLI::App& program, int& status) {
             "Start replicating when more than `N` nodes take part in a round", 0, 1023)
       ->needs("--replicate");
   command->callback([a, &status] {
+    if (a->host->key.empty()) a->host->key = a->host->name + ".key";
     if (a->file != standard_input) a->host->bans = actors::default_ban_file(a->file);
     status = run(*a);
   });

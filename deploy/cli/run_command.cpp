@@ -141,7 +141,7 @@ const report_input& train(const run_arguments& a, const swarm_options& options, 
   settings.interrupt = &asked_to_end();
   settings.on_round = [&](const round_report& r) {
     others.closed(r);
-    if (!a.quiet) shown.on_round(r, options.rounds.max);
+    if (!a.quiet && !options.program.enabled()) shown.on_round(r, options.rounds.max);
   };
   if (others.site) others.site->begun(options, all.described());
   work_has_begun();
@@ -166,6 +166,9 @@ int run(const run_arguments& a) {
   heed_end_signals();
   if (a.skip_finished) {
     auto as_run = file->options;
+    if (as_run.program.enabled() && as_run.program.hash.empty()) {
+      return refuse_flag("--skip-finished", "it recognises a federated program by program.hash");
+    }
     if (a.start_from) optimizers::adopt_start_folder(*a.start_from, as_run.model, as_run.data);
     if (const auto note = finished_before(as_run, a.report, a.resume)) {
       log_line(*note);

@@ -73,10 +73,10 @@ key described(std::string path, std::string type, std::string accepted, std::str
 
 std::vector<key> library_keys() {
   std::vector<key> all = swarm_keys();
-  for (auto more :
-       {coordination_keys(), objective_keys(), learning_keys(), belief_keys(), suspicion_keys(),
-        by_loss_keys(), server_keys(), exchange_keys(), privacy_keys(), secure_aggregation_keys(),
-        adversary_keys(), link_keys(), operation_keys(), radio_keys(), host_keys()}) {
+  for (auto more : {coordination_keys(), objective_keys(), learning_keys(), belief_keys(),
+                    suspicion_keys(), by_loss_keys(), server_keys(), exchange_keys(),
+                    privacy_keys(), secure_aggregation_keys(), adversary_keys(), link_keys(),
+                    operation_keys(), radio_keys(), host_keys(), program_keys()}) {
     std::ranges::move(more, std::back_inserter(all));
   }
   return all;
@@ -130,7 +130,8 @@ std::span<const section> sections() {
       section{"supervision", "Restarts of crashed nodes. Other nodes keep running."},
       section{"heartbeat", "Heartbeats between nodes."},
       section{"radio", "Firmware agents at the leaves of the swarm, and their radio links."},
-      section{"hosts", "The processes of a distributed swarm. `starling node` starts one host."}};
+      section{"hosts", "The processes of a distributed swarm. `starling node` starts one host."},
+      section{"program", "A federated program, which runs instead of a training."}};
   return all;
 }
 

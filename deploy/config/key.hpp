@@ -96,6 +96,7 @@ std::vector<key> suspicion_keys();
 std::vector<key> operation_keys();
 std::vector<key> radio_keys();
 std::vector<key> host_keys();
+std::vector<key> program_keys();
 
 // How the table is written.
 

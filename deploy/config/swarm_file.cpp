@@ -70,6 +70,7 @@ class collector {
  private:
   problem take(node& child, const std::string& path) {
     into_.positions[path] = {into_.name, child.key_line, child.key_column};
+    if (path == "program" && child.what == node::kind::scalar) return take(child, "program.file");
     if (find_section(path) != nullptr) return walk(child, path);
     const key* known = find_key(path);
     if (known == nullptr) return unknown_key(into_.name, child, path);

@@ -165,6 +165,11 @@ class fleet_reader {
     }
     auto file = read_swarm_file(into_.swarm_path);
     if (!file) return file.error();
+    if (file->options.program.enabled()) {
+      return error_at(*file, "program.file",
+                      "each site approves a federated program and starts its own host with "
+                      "`starling node`");
+    }
     if (const auto& asked = file->options.compliance; asked.encrypt || asked.retention_days > 0) {
       return error_at(*file, asked.encrypt ? "compliance.encrypt" : "compliance.retention_days",
                       "a fleet's logs and copies would not be covered; start each host with "

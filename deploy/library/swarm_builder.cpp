@@ -69,6 +69,12 @@ training swarm::train(optimizers::strategy_factory strategies,
   return make(std::move(options), std::move(own));
 }
 
+training swarm::compute(std::shared_ptr<const actors::program_inputs> inputs) const {
+  auto own = own_;
+  own.program = std::move(inputs);
+  return make(options_, std::move(own));
+}
+
 swarm_builder::swarm_builder() = default;
 swarm_builder::swarm_builder(swarm_options options) : options_(std::move(options)) {}
 swarm_builder::swarm_builder(const swarm_builder&) = default;
@@ -270,6 +276,7 @@ swarm_builder& swarm_builder::hosts(hosts_options value) & {
 
 swarm swarm_builder::build() const {
   deploy::check_bounds(options_);
+  if (options_.program.enabled()) return {options_, own_, links_};  // its run checks the rest
   // `train` and `minimise` may replace the task, so the swarm is checked with the default one.
   auto options = options_;
   for (const auto* section : {"model", "strategy", "data", "objective"}) options.own.erase(section);

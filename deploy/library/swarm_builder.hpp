@@ -46,6 +46,10 @@ class swarm {
   [[nodiscard]] training minimise(objective_choice what,
                                   optimizer_choice how = strategy::pso{}) const;
 
+  /// Runs a federated program, with its file or its sites' tables in memory: see
+  /// actors/program/swarm/program_inputs.hpp. `train()` runs one that the options name.
+  [[nodiscard]] training compute(std::shared_ptr<const actors::program_inputs> inputs) const;
+
   [[nodiscard]] const swarm_options& options() const { return options_; }
 
  private:

@@ -33,6 +33,7 @@
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/reputation_file.hpp"
+#include "deploy/programs/program_swarm.hpp"
 #include "deploy/report/diagnosis/diagnosis.hpp"
 #include "deploy/report/members/deployment_view.hpp"
 #include "deploy/report/privacy/privacy_forecast.hpp"
@@ -124,44 +125,11 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
     // After the report's folder has been made, for the checkpoint may lie in it.
     const auto why = checkpoints_.writes() ? checkpoints_.try_out() : std::string();
     if (!why.empty()) throw invalid_swarm("checkpoint.path", why);
-    own = plug_ins_for(options_, std::move(own));
-    choose_ledger(options_, wishes_.host, own);
-    if (own.strategies && (checkpoints_.writes() || wishes_.resume)) {
-      own.strategies = actors::warning_of_unsaved_state(
-          std::move(own.strategies),
-          [this](const auto& text) { tell(run_news::kind::warning, text); });
+    if (runs_program(options_, own)) {
+      prepare_program(std::move(own));
+    } else {
+      prepare_training(std::move(own));
     }
-    const auto recorded = resume(own);
-    if (wishes_.start_from) start_from_model(*wishes_.start_from, options_, own);
-    // A host is rejected before it waits for the others.
-    if (wishes_.host) actors::plan_swarm(options_, own, context_of(options_, wishes_));
-    actors::require_memory_for_nodes(options_);
-    memory_ = actors::memory_guard(wishes_.host ? wishes_.host->name : "");
-    own.check_size = [&](const actors::prepared& known) {
-      memory_.require_fit(known.run, actors::workload_of(known, own), optimizers::usable_cores());
-    };
-    make_ready(own);
-    own.check_size = nullptr;
-    check_and_record_names(recorded);
-    check_combinations(own);
-    if (wishes_.start_from) {
-      for (const auto& warning : optimizers::warnings_on_start(*wishes_.start_from, ready_.data)) {
-        tell(run_news::kind::warning, warning);
-      }
-    }
-    for (const auto& remark : ready_.data.remarks) tell(run_news::kind::remark, remark);
-    tell(run_news::kind::remark, std::string(actors::remark_of(*ready_.run.graph)));
-    join_hosts();
-    actors::check_resumed_host(ready_.run);
-    actors::require_memory_for_round(ready_.run);
-    // Nodes that evaluate for a root report their own metrics where it lives on another host.
-    if (own.strategies && ready_.run.root_elsewhere()) ready_.run.evaluate = own.evaluate;
-    agents_ = attach_agents(ready_.run, [this](const std::string& text, bool problem) {
-      tell(problem ? run_news::kind::problem : run_news::kind::remark, text);
-    });
-    if (metrics_) metrics_->show(agents_);
-    read_reputations();
-    describe(own);
     keep_newer_checkpoint();
   } catch (const std::bad_alloc&) {
     folder_.release();
@@ -170,6 +138,47 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
     folder_.release();
     throw;
   }
+}
+
+void whole_run::prepare_training(actors::plug_ins own) {
+  own = plug_ins_for(options_, std::move(own));
+  choose_ledger(options_, wishes_.host, own);
+  if (own.strategies && (checkpoints_.writes() || wishes_.resume)) {
+    own.strategies = actors::warning_of_unsaved_state(
+        std::move(own.strategies),
+        [this](const auto& text) { tell(run_news::kind::warning, text); });
+  }
+  const auto recorded = resume(own);
+  if (wishes_.start_from) start_from_model(*wishes_.start_from, options_, own);
+  // A host is rejected before it waits for the others.
+  if (wishes_.host) actors::plan_swarm(options_, own, context_of(options_, wishes_));
+  actors::require_memory_for_nodes(options_);
+  memory_ = actors::memory_guard(wishes_.host ? wishes_.host->name : "");
+  own.check_size = [&](const actors::prepared& known) {
+    memory_.require_fit(known.run, actors::workload_of(known, own), optimizers::usable_cores());
+  };
+  make_ready(own);
+  own.check_size = nullptr;
+  check_and_record_names(recorded);
+  check_combinations(own);
+  if (wishes_.start_from) {
+    for (const auto& warning : optimizers::warnings_on_start(*wishes_.start_from, ready_.data)) {
+      tell(run_news::kind::warning, warning);
+    }
+  }
+  for (const auto& remark : ready_.data.remarks) tell(run_news::kind::remark, remark);
+  tell(run_news::kind::remark, std::string(actors::remark_of(*ready_.run.graph)));
+  join_hosts();
+  actors::check_resumed_host(ready_.run);
+  actors::require_memory_for_round(ready_.run);
+  // Nodes that evaluate for a root report their own metrics where it lives on another host.
+  if (own.strategies && ready_.run.root_elsewhere()) ready_.run.evaluate = own.evaluate;
+  agents_ = attach_agents(ready_.run, [this](const std::string& text, bool problem) {
+    tell(problem ? run_news::kind::problem : run_news::kind::remark, text);
+  });
+  if (metrics_) metrics_->show(agents_);
+  read_reputations();
+  describe(own);
 }
 
 void whole_run::listen() {
@@ -284,7 +293,7 @@ void whole_run::describe(const actors::plug_ins& own) {
   }
 }
 
-const report_input& whole_run::run(actors::run_settings settings) {
+void whole_run::review_training(actors::run_settings& settings) {
   auto context = context_of(options_, wishes_);
   context.virtual_time = settings.virtual_time;
   actors::check_compatibility({ready_.run, own_, context});
@@ -292,7 +301,6 @@ const report_input& whole_run::run(actors::run_settings settings) {
     settings.threads = threads_with_blas_buffers(settings);
   }
   began_ = true;
-  settings.host = host_;
   tell(run_news::kind::warning, actors::resume_warning(ready_.run, settings));
   context.site_data = !ready_.data.members.empty();
   const auto warn = [this](const std::string& text) { tell(run_news::kind::warning, text); };
@@ -303,8 +311,18 @@ const report_input& whole_run::run(actors::run_settings settings) {
   const auto privacy = forecast_privacy(ready_.run, wishes_.start_from.has_value());
   tell(run_news::kind::remark, privacy.plan);
   std::ranges::for_each(privacy.warnings, warn);
+  if (ready_.run.external) ready_.run.external->on_warning(warn);
+}
+
+const report_input& whole_run::run(actors::run_settings settings) {
+  settings.host = host_;
+  if (!ready_.run.program) {
+    review_training(settings);
+  } else if (settings.virtual_time && host_) {
+    throw invalid_swarm("--virtual-time", "hosts share no simulated clock");
+  }
+  began_ = true;
   const auto external = ready_.run.external;
-  if (external) external->on_warning(warn);
   if (checkpoints_.writes()) {
     auto counted = std::make_shared<actors::checkpoint_metrics>();
     if (metrics_) metrics_->show(counted);
@@ -352,8 +370,12 @@ const report_input& whole_run::run(actors::run_settings settings) {
 void whole_run::complete(run_result outcome, bool external) {
   auto& result = input_.result;
   result = std::move(outcome);
-  result.agents = agents_->by_agent();
+  if (agents_) result.agents = agents_->by_agent();
   deployment_->complete(result);
+  if (result.program) {
+    for (const auto& warning : present_program(input_)) tell(run_news::kind::warning, warning);
+    return recorder_->conclude(input_);
+  }
   if (part_ && !result.model.empty()) {  // whoever asks it wants all of it
     result.model = part_->whole_of(result.model);
     for (auto& one : result.personal) {

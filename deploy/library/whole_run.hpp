@@ -68,6 +68,10 @@ class whole_run {
  private:
   void check_combinations(const actors::plug_ins& own);
   void listen();
+  void prepare_training(actors::plug_ins own);
+  void prepare_program(actors::plug_ins own);
+  /// Rejects what the way of running rules out, and warns of what has no effect.
+  void review_training(actors::run_settings& settings);
   void announce_compliance();
   /// Returns the names that the checkpoint holds.
   data_names resume(actors::plug_ins& own);

@@ -8,6 +8,7 @@
 #include "deploy/python/arrays_driver.hpp"
 #include "deploy/report/held_out/held_out_json.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
+#include "deploy/report/run_json.hpp"
 
 namespace starling::python {
 
@@ -82,6 +83,9 @@ object dict_of(const run_result& r) {
     out.set("privacy", object::import("json").attribute("loads")(deploy::privacy_json(*r.privacy)));
   }
   if (r.secure_aggregation) out.set("secure_aggregation", dict_of_sums(*r.secure_aggregation));
+  if (r.program) {  // as run.json has it
+    out.set("program", object::import("json").attribute("loads")(deploy::to_json(r)).at("program"));
+  }
   out.set("model", view_of(r.model));
   return out;
 }

@@ -91,7 +91,7 @@ void for_each_run_file(const report_input& input, const run_file_visitor& visit)
   if (!input.configuration.empty()) visit("swarm.yaml", input.configuration);
   if (!input.topology.empty()) visit("topology.json", input.topology);
   if (input.objective) visit("objective.json", to_json(*input.objective));
-  visit("report.html", html_report(input));
+  if (!input.beside_model.contains("report.html")) visit("report.html", html_report(input));
 }
 
 write_result write_run_directory(const fs::path& directory, const report_input& input) {

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
+#include "actors/reports/program_outcome.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/figures/json_values.hpp"
 #include "deploy/report/held_out/held_out_json.hpp"
@@ -99,6 +100,31 @@ refusal_counts refused_in_all(const run_result& result) {
   return sum;
 }
 
+ordered tensor_object(const optimizers::onnx_tensor& value) {
+  ordered numbers = value.wholes;
+  for (const double x : value.doubles) numbers.push_back(json_number<ordered>(x));
+  for (const double x : value.numbers) numbers.push_back(json_number<ordered>(x));
+  return {{"shape", value.shape}, {"numbers", std::move(numbers)}};
+}
+
+ordered program_object(const program_outcome& program) {
+  ordered out = {{"hash", program.hash},
+                 {"sites", ordered::array()},
+                 {"masked", program.masked},
+                 {"noise", program.noise},
+                 {"sites_here", ordered::array()}};
+  for (const auto& site : program.sites) out["sites"].push_back(printable(site));
+  for (const auto& site : program.sites_here) {
+    auto outputs = ordered::object();
+    for (const auto& one : site.outputs) outputs[printable(one.first)] = tensor_object(one.second);
+    out["sites_here"].push_back({{"name", printable(site.name)},
+                                 {"numbers_sent", site.numbers_sent},
+                                 {"outputs", std::move(outputs)}});
+  }
+  if (!program.results_json.empty()) out["results"] = ordered::parse(program.results_json);
+  return out;
+}
+
 ordered summary_json(const run_result& result, std::string_view diagnosis) {
   ordered out = {{"name", printable(result.name)},
                  {"seed", result.seed},
@@ -143,6 +169,7 @@ ordered summary_json(const run_result& result, std::string_view diagnosis) {
   out["refused"] = to_object(all, true);
   out["unused"] = unused(all);
   if (const auto& sums = result.secure_aggregation) out["secure_aggregation"] = to_object(*sums);
+  if (result.program) out["program"] = program_object(*result.program);
   if (!result.agents.empty()) out["agents"] = result.agents;
   if (!result.between_hosts.empty()) out["between_hosts"] = result.between_hosts;
   return out;

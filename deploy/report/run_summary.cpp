@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/reports/program_outcome.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/figures/node_names.hpp"
 #include "deploy/report/held_out/precision_recall.hpp"
@@ -187,9 +188,30 @@ std::string secure_sums_text(const secure_aggregation_summary& sums) {
   return text + ", " + grouped(sums.values_clipped) + " values outside secure_aggregation.range";
 }
 
+std::string program_summary(const run_result& result) {
+  const auto& program = *result.program;
+  std::string out = printable(result.name) + ": " + grouped(program.sites.size()) +
+                    (program.sites.size() == 1 ? " site\n" : " sites\n");
+  out += summary_line("program", program.hash);
+  if (!result.host.empty()) out += summary_line("host", printable(result.host));
+  out += summary_line("stopped by", std::string(to_string(result.stopped_by)) +
+                                        (result.detail.empty() ? "" : ": ") +
+                                        printable(result.detail));
+  out += summary_line("rounds", grouped(result.rounds));
+  if (program.masked) out += summary_line("sums", "masked: the centre sees only their totals");
+  for (const auto& site : program.sites_here) {
+    out +=
+        summary_line("sent", printable(site.name) + ": " + grouped(site.numbers_sent) + " numbers" +
+                                 (site.outputs.empty() ? "" : "; its outputs are in --json"));
+  }
+  out += hash_lines(result, false);
+  return program.results_text.empty() ? out : out + '\n' + program.results_text;
+}
+
 }  // namespace
 
 std::string summary(const run_result& result, std::string_view diagnosis) {
+  if (result.program) return program_summary(result);
   std::string out = printable(result.name) + ": " + grouped(result.nodes) +
                     (result.nodes == 1 ? " node" : " nodes") + ", seed " +
                     std::to_string(result.seed) + "\n";

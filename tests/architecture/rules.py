@@ -130,6 +130,14 @@ TESTED_AT = {
     "deploy/fleet/schedulers/manifests.cpp": "tests/integration/serve/services_test.py",
     "deploy/library/compliance/whole_run_compliance.cpp":
         "tests/deploy/library/state/compliance_driver_test.cpp",
+    **{f"{unit}.cpp": "tests/simulation/program_test.cpp"
+       for unit in ("actors/program/member/part_member", "actors/program/member/part_member_rounds",
+                    "actors/program/member/protected_sums", "actors/program/swarm/program_plan",
+                    "deploy/library/programs/whole_run_program", "deploy/programs/program_swarm")},
+    **{f"actors/program/wire/{unit}.cpp": "tests/actors/program/wire/packet_stream_test.cpp"
+       for unit in ("masked_sums", "stream_items")},
+    "deploy/config/keys/programs/program.cpp": "tests/deploy/config/key_test.cpp",
+    "deploy/programs/no_program_swarm.cpp": "tests/integration/left_out_test.py",
     "deploy/library/whole_run.cpp": "tests/deploy/library/training_test.cpp",
     "optimizers/datasets/picture/no_pictures.cpp":
         "tests/optimizers/datasets/picture/unpack_picture_test.cpp",

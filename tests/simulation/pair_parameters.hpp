@@ -163,6 +163,8 @@ inline const std::vector<other_keys> keys_not_tried{
      "compliance.retention_days"},
     {"it needs secure sums and one plain step; secure_aggregation_test.py trains with it",
      "privacy.shared_noise"},
+    {"a federated program replaces the training; program_test.cpp pairs it with every feature",
+     "program.file program.hash program.policy program.approvals program.log program.noise"},
     {"they describe radios", "radio.region radio.megahertz radio.key radio.images"},
     {"they describe the network between hosts; pairs_on_hosts_test.cpp runs pairs there",
      "hosts.list hosts.start_within hosts.finish_within hosts.return_within hosts.heartbeat "

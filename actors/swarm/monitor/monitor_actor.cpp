@@ -4,6 +4,7 @@
 
 #include "actors/checkpoint/archive.hpp"
 #include "actors/link/batches_actor.hpp"
+#include "actors/plan/program_run.hpp"
 
 namespace starling::actors {
 
@@ -74,6 +75,7 @@ void monitor_actor::publish(const std::vector<round_report>& closed) {
   }
   while (const auto due = progress_.take_checkpoint()) {
     if (on_checkpoint_) on_checkpoint_(*due);
+    if (plan_->program) plan_->program->checkpoint_done(due->round);
   }
   if (progress_.over() && done_) {
     done_->set_value(progress_.result(clock().now()));

@@ -46,6 +46,14 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
     lose_quorum(report);
     return {};
   }
+  if (report.what == member_report::kind::finished) {
+    if (!tree() || is_root(report.member)) stopped_by_ = stop_reason::rounds_done;
+    return {};
+  }
+  if (report.what == member_report::kind::stopped) {
+    stopped_by_ = stop_reason::program_stopped;
+    return {};
+  }
   const auto number = report.round.value;
   const bool node = report.member.value < plan_->graph->nodes();
   const bool root = is_root(report.member);
@@ -290,7 +298,7 @@ void progress::close_front(time_point now, std::vector<round_report>& closed) {
   report.accuracy_min = report.accuracy_max = unknown_figure;
   report.accepted = r.accepted;
   report.failed = r.failed;
-  note_rule(report.round);
+  if (!plan_->program) note_rule(report.round);
   judge_guarantee(report, r);
   if (r.committed) {
     report.committed = messages::to_hex(r.committed->second.model.bytes());

@@ -36,7 +36,9 @@ void collect_written_values(const node& section, const std::string& prefix,
                             const std::filesystem::path& folder, written_values& all) {
   for (const node& child : section.children) {
     const auto name = prefix + child.key;
-    if (find_section(name) != nullptr) {
+    if (name == "program" && child.what == node::kind::scalar) {
+      all["program.file"] = {child, folder};
+    } else if (find_section(name) != nullptr) {
       collect_written_values(child, name + '.', folder, all);
     } else {
       all[name] = {child, folder};
@@ -180,7 +182,11 @@ std::optional<path_use> use_of_path_key(std::string_view name) {
       {"model.folder", parameters},
       {"model.path", required},
       {"objective.path", required},
-      {"privacy.ledger", secret},  // a copy would let the budget be spent twice
+      {"privacy.ledger", secret},       // a copy would let the budget be spent twice
+      {"program.approvals", not_read},  // only `starling node` reads it
+      {"program.file", required},
+      {"program.log", not_read},
+      {"program.policy", required},
       {"radio.agents.public_key", required},
       {"radio.images", if_present},
       {"radio.key", secret},

@@ -64,6 +64,11 @@ messages::result<sweep, config_error> plan_sweep(const sweep_arguments& a,
     for (auto& one : overrides_of(s.over, values)) overrides.push_back(std::move(one));
     const auto file = read_swarm_file(a.file, overrides);
     if (!file) return messages::failure{file.error()};
+    if (file->options.program.enabled()) {
+      return messages::failure{error_at(
+          *file, "program.file",
+          "a sweep compares losses, and a federated program has none; use `starling run`")};
+    }
     if (const auto& asked = file->options.compliance; asked.encrypt || asked.retention_days > 0) {
       return messages::failure{
           error_at(*file, asked.encrypt ? "compliance.encrypt" : "compliance.retention_days",

@@ -16,7 +16,7 @@ struct rejected_setting {
   std::string_view because;
 };
 
-constexpr std::array<rejected_setting, 9> rejected_settings = {{
+constexpr std::array<rejected_setting, 10> rejected_settings = {{
     {"aggregation.*", "no rule would apply"},
     {"adversaries.*", "no node would attack"},
     {"coordination.*", "the nodes would not vote"},
@@ -24,6 +24,7 @@ constexpr std::array<rejected_setting, 9> rejected_settings = {{
     {"compliance.*", "no file would be encrypted, logged or deleted"},
     {"links.*", "no link would be emulated"},
     {"faults.*", "no fault would be injected"},
+    {"program.*", "no federated program would run"},
     {"radio.*", "no radio would be used"},
     {"hosts.keep_majority", "nothing would wait for a majority"},
 }};

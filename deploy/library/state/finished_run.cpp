@@ -69,7 +69,7 @@ std::optional<std::string> finished_before(const swarm_options& options,
   if (report) {
     if (auto finished = finished_by_report(options, *report)) return finished;
   }
-  if (!checkpoint) return std::nullopt;
+  if (!checkpoint || options.program.enabled()) return std::nullopt;
   const auto store = checkpoint_store::of(options);
   if (!store) return std::nullopt;
   const auto last = store->read(*checkpoint);

@@ -34,6 +34,8 @@ bool leaves_trajectory(const key& one) {
       "rounds.until_loss_below", "rounds.until_accuracy",
       "rounds.patience",         "rounds.min_delta",
       "aggregation.threads",     "aggregation.reputation.path"};
+  // A part's checkpoint holds the hash of its program.
+  if (one.section == "program" && one.is_place()) return true;
   return std::ranges::find(sections, one.section) != sections.end() ||
          std::ranges::find(names, one.path) != names.end();
 }

@@ -21,6 +21,7 @@ std::vector<std::size_t> node_range(std::size_t first, std::size_t count) {
 }
 
 std::vector<std::size_t> local_nodes(const swarm_options& options, const std::string& name) {
+  if (options.program.enabled()) return {};  // no client trains
   if (name.empty()) return node_range(0, options.nodes);
   const auto& hosts = options.hosts.list;
   if (hosts.empty())

@@ -27,7 +27,8 @@ class Result:
             metrics, and more.
         figures: Everything else by name, such as "rounds", "stopped_by", "metrics", "adversaries"
             and "model_hash". A private run has "privacy", with "epsilon" and "delta". A run with
-            secure aggregation has its counts in "secure_aggregation".
+            secure aggregation has its counts in "secure_aggregation". A federated program has
+            "program", with the centre's "results".
     """
 
     loss: float

@@ -12,7 +12,7 @@ SHORTCUTS = ("nodes", "seed", "name")  # keys of the section `swarm`
 SECTIONS = ("swarm", "topology", "rounds", "coordination", "objective", "model", "strategy", "data",
             "aggregation", "server", "exchange", "secure_aggregation", "privacy", "adversaries",
             "links", "population", "checkpoint", "compliance", "faults", "evaluation",
-            "supervision", "heartbeat", "radio", "hosts")
+            "supervision", "heartbeat", "radio", "hosts", "program")
 
 
 def plain(value: Any, key: str = "a setting") -> Any:
@@ -50,6 +50,8 @@ def to_text(sections: Mapping[str, Any], beside_file: bool,
             continue
         if name in SHORTCUTS:
             described.setdefault("swarm", {})[name] = plain(value, name)
+        elif name == "program" and isinstance(value, (str, os.PathLike)):
+            described.setdefault(name, {})["file"] = plain(value, name)
         elif isinstance(value, Mapping):
             described.setdefault(name, {}).update(plain(value, name))
         else:

@@ -1,0 +1,193 @@
+#include "actors/program/swarm/part_installer_driver.hpp"
+
+#include <algorithm>
+#include <set>
+#include <system_error>
+#include <utility>
+
+#include "actors/program/site/approval_review_driver.hpp"
+#include "optimizers/programs/graph/passport.hpp"
+
+namespace starling::programs {
+
+namespace {
+
+rejected_part publicly_rejected(std::string key, const std::string& why) {
+  return {std::move(key), {why, why}};
+}
+
+}  // namespace
+
+part_installer::part_installer(const actors::plan& run, const actors::plug_ins& own,
+                               process_context context)
+    : options_(run.options),
+      inputs_(own.program ? *own.program : actors::program_inputs{}),
+      context_(std::move(context)),
+      sites_(sites_of(options_, own)),
+      settings_(sites_.size()) {
+  const messages::node_id centre_member{static_cast<std::uint32_t>(sites_.size())};
+  if (run.home && run.nodes_here() > 0) {
+    folder_ = approval_folder::of(options_.program, context_.key_file);
+  } else if (!context_.table.empty()) {
+    throw invalid_swarm("--data", "this host has no node, so it is no site and reads no table");
+  }
+  read_file(run.lives_here(centre_member));
+  site_policy policy;
+  if (const auto& path = options_.program.policy; !path.empty()) {
+    policy_text_ = context_.policy_text;
+    auto read = context_.parse_policy(*policy_text_, path.string());
+    if (!read) throw invalid_swarm("program.policy", read.error());
+    policy = *std::move(read);
+  }
+  std::set<std::filesystem::path> tables;
+  for (std::uint32_t site = 0; site < sites_.size(); ++site) {
+    if (!run.lives_here({site})) continue;
+    settings_[site].policy = policy;
+    open_table(site, run.home != nullptr);
+    const auto& path = sites_[site].table.path;
+    if (!path.empty() && !tables.insert(path).second) {
+      throw invalid_swarm("data.path", "two sites would read " + path.string() +
+                                           " (accepted: {host} in the path, or each host's data)");
+    }
+  }
+  settings_.push_back(inputs_.centre);
+  // A policy's limits on memory, work and time also apply to the centre.
+  if (policy_text_) settings_.back().policy = policy;
+}
+
+void part_installer::read_file(bool has_centre) {
+  const auto& program = options_.program;
+  const auto wanted = messages::octets_from_hex<program_digest>(program.hash);
+  file_ = inputs_.file;
+  file_path_ = program.file;
+  if (!file_.empty() && !file_path_.empty()) {
+    throw invalid_swarm("program.file", "the application brings the program; remove this key");
+  }
+  std::error_code unknown;
+  const bool may_receive = file_.empty() && wanted && !has_centre && folder_;
+  if (may_receive && !std::filesystem::exists(file_path_, unknown)) {
+    hash_ = *wanted;
+    file_path_ = folder_->program_path(hash_);
+    if (!std::filesystem::exists(file_path_, unknown)) return;
+  }
+  if (file_.empty() && file_path_.empty()) {
+    throw invalid_swarm("program.file", "missing: the centre runs here, and needs the program");
+  }
+  if (file_.empty()) file_ = read_program_bytes(file_path_, "program.file");
+  hash_ = digest_of_program(file_);
+  if (wanted && *wanted != hash_) {
+    throw invalid_swarm("program.hash",
+                        "the program has the hash " + messages::to_hex(hash_.bytes()));
+  }
+}
+
+void part_installer::open_table(std::size_t site, bool is_only_site) {
+  auto& planned = sites_[site];
+  if (is_only_site && !context_.table.empty()) planned.table.path = context_.table;
+  if (!inputs_.sites.empty()) {
+    const auto own = std::ranges::find(inputs_.sites, planned.name, &local_site::name);
+    if (own == inputs_.sites.end() || !planned.table.path.empty()) {
+      throw invalid_swarm("hosts.list", planned.name +
+                                            ": the application brings the sites' data, "
+                                            "so it needs an entry there and no file");
+    }
+    auto policy = policy_text_ ? settings_[site].policy : own->settings.policy;
+    settings_[site] = own->settings;
+    settings_[site].policy = std::move(policy);
+    return;
+  }
+  if (planned.table.path.empty()) return;
+  auto table = optimizers::column_table::open(planned.table);
+  if (!table) {
+    throw invalid_swarm(context_.table.empty() ? "data.path" : "--data",
+                        optimizers::to_string(table.error()));
+  }
+  settings_[site].table = *std::move(table);
+}
+
+std::optional<stop_cause> part_installer::receive(std::string file) {
+  if (file.size() > file_bytes_max || digest_of_program(file) != hash_) {
+    const std::string why = "the file from the centre does not have the hash in program.hash";
+    return stop_cause{why, why};
+  }
+  if (auto problem = folder_->store_program(file); !problem.empty()) {
+    return stop_cause{std::move(problem), "it cannot store the program"};
+  }
+  context_.on_remark("received the program from the centre: " + file_path_.string());
+  file_ = std::move(file);
+  return std::nullopt;
+}
+
+messages::result<site_policy, rejected_part> part_installer::approved_policy() {
+  const auto rejected = [](const char* key, std::string why) {
+    return messages::failure{rejected_part{key, {std::move(why), "it has not approved this run"}}};
+  };
+  auto found =
+      folder_->find(context_.self->signing().public_key(), hash_, digest_of_swarm(options_));
+  if (!found) {
+    const auto file = file_path_.empty() ? std::string("FILE") : file_path_.string();
+    return rejected("program.approvals",
+                    "not approved: " + found.error() + ". Read `starling program show " + file +
+                        "`, then run `starling program approve " + file + " --key " +
+                        context_.key_file.string() + " --swarm SWARM_FILE --runs 1`");
+  }
+  if (policy_text_ && *policy_text_ != found->policy) {
+    return rejected("program.policy",
+                    "it is not the policy that was approved; approve the program again with "
+                    "--policy, or remove this key");
+  }
+  auto policy = context_.parse_policy(found->policy, "the approved policy");
+  if (!policy) return rejected("program.approvals", policy.error());
+  approval_ = *std::move(found);
+  return *std::move(policy);
+}
+
+std::optional<rejected_part> part_installer::check_swarm_fit(const part& installed,
+                                                             bool is_site) const {
+  const bool masked = options_.secure_aggregation.enabled;
+  if (!is_site || (!masked && options_.program.noise == 0)) return std::nullopt;
+  for (const auto& place : installed.disclosures()) {
+    for (const auto& value : place.second.values) {
+      if (value.kind == "sum" || value.level == grade::open) continue;
+      const std::string key = masked ? "secure_aggregation.enabled" : "program.noise";
+      return publicly_rejected(key, key + " covers only sums, and \"" + value.name +
+                                        "\" leaves the site by " + value.kind +
+                                        "; remove this key");
+    }
+  }
+  return std::nullopt;
+}
+
+messages::result<part, rejected_part> part_installer::install_part(messages::node_id member) {
+  const bool is_site = member.value < sites_.size();
+  auto settings = std::exchange(settings_[member.value], {});
+  settings.seed = options_.seed;
+  if (is_site && folder_) {
+    auto policy = approved_policy();
+    if (!policy) return messages::failure{policy.error()};
+    settings.policy = *std::move(policy);
+  }
+  roster peers{{static_cast<std::uint32_t>(sites_.size())}};
+  for (std::uint32_t i = 0; i < sites_.size(); ++i) peers.sites.push_back({sites_[i].name, {i}});
+  auto installed = install(member, peers, file_, settings);
+  if (!installed) {
+    const auto& error = installed.error();
+    return messages::failure{rejected_part{"program.file", {error.message, error.public_message}}};
+  }
+  if (auto unfit = check_swarm_fit(*installed, is_site))
+    return messages::failure{*std::move(unfit)};
+  for (const auto& table : installed->tables()) {
+    const auto place = (is_site ? sites_[member.value].name : std::string(centre)) + ": ";
+    const auto& read = table.second;
+    context_.on_remark(place + std::to_string(read.rows) + " rows, and " +
+                       std::to_string(read.dropped) + " left out for a missing cell");
+    for (const auto& remark : read.remarks) context_.on_remark(place + remark);
+  }
+  return *std::move(installed);
+}
+
+std::string part_installer::use_approval() const {
+  return folder_ && approval_ ? folder_->use_run(*approval_) : std::string();
+}
+
+}  // namespace starling::programs

@@ -1,0 +1,16 @@
+#pragma once
+
+// <starling/programs.hpp>: federated programs, from recording to running, and their components.
+
+#include "actors/program/components/bundled_components.hpp"
+#include "actors/program/components/contract.hpp"
+#include "actors/program/components/registry.hpp"
+#include "actors/program/part/local_run.hpp"
+#include "actors/program/roles/data_source.hpp"
+#include "actors/program/roles/roles.hpp"
+#include "actors/program/roles/saved_values.hpp"
+#include "optimizers/programs/bundled/catalogue.hpp"
+#include "optimizers/programs/compiler/compiler.hpp"
+#include "optimizers/programs/recorder/control.hpp"
+#include "optimizers/programs/recorder/operators.hpp"
+#include "optimizers/programs/recorder/slots.hpp"

@@ -1,0 +1,110 @@
+#include "deploy/programs/program_swarm.hpp"
+
+#include <algorithm>
+#include <array>
+#include <stdexcept>
+#include <string_view>
+#include <utility>
+
+#include "actors/program/swarm/program_plan.hpp"
+#include "actors/reports/program_outcome.hpp"
+#include "deploy/config/key.hpp"
+#include "deploy/config/lasting_keys.hpp"
+#include "deploy/programs/policy_file.hpp"
+#include "deploy/programs/results/results_report.hpp"
+#include "optimizers/programs/bundled/catalogue.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+/// Whether a federated program uses the key, if it has this value.
+bool takes_effect_in_program(const key& one, const std::string& value) {
+  constexpr std::array<std::string_view, 5> sections = {"program", "swarm", "links",
+                                                        "links.emulate", "checkpoint"};
+  constexpr std::array<std::string_view, 9> names = {
+      "rounds.deadline", "secure_aggregation.enabled",
+      "data.path",       "data.columns",
+      "data.separator",  "data.decimal",
+      "data.header",     "data.encoding",
+      "data.sheet"};
+  constexpr std::array<std::string_view, 5> for_models = {"compression", "bandwidth", "buffer_max",
+                                                          "keep_majority", "peers_max"};
+  if (one.path == "topology.kind") return value == "star";
+  if (one.path == "data.kind") return value == "csv";
+  if (one.section == "hosts") return std::ranges::count(for_models, one.name) == 0;
+  return std::ranges::count(sections, one.section) > 0 || std::ranges::count(names, one.path) > 0;
+}
+
+std::string remedy_for_program(const key& one) {
+  if (one.path == "topology.kind") return "the sites form a star around the centre; remove it";
+  if (one.path == "data.kind") return "sites read tables; use csv";
+  if (one.section == "privacy") return "see program.noise, and remove it";
+  if (one.section == "secure_aggregation") return "all sites form one bucket; remove it";
+  if (one.section == "compliance") return "it does not cover the files of a site; remove it";
+  return "the program alone decides what is computed, and needs every site; remove it";
+}
+
+}  // namespace
+
+actors::plan plan_program(const swarm_options& options, const actors::plug_ins& own) {
+  for (const key& one : keys()) {
+    const auto value = one.write(options);
+    if (!value || holds_default(one, options) || takes_effect_in_program(one, *value)) continue;
+    throw invalid_swarm(
+        one.path, one.path + " does not work with a federated program: " + remedy_for_program(one));
+  }
+  if (options.checkpoint.every > 0 && options.checkpoint.path.empty() &&
+      options.hosts.list.empty()) {
+    throw invalid_swarm("checkpoint.every", "no checkpoint would be written; set checkpoint.path");
+  }
+  return programs::plan_of_program(options, own);
+}
+
+std::shared_ptr<prometheus::Collectable> install_program(actors::plan& run,
+                                                         const actors::plug_ins& own,
+                                                         programs::process_context context) {
+  if (const auto& path = run.options.program.policy; !path.empty()) {
+    auto text = read_policy_text(path);
+    if (!text) throw invalid_swarm("program.policy", text.error());
+    context.policy_text = *std::move(text);
+  }
+  context.parse_policy = parse_site_policy;
+  return programs::install_in_process(run, own, std::move(context));
+}
+
+std::vector<std::string> present_program(report_input& report) {
+  auto& result = report.result;
+  auto outcome = *result.program;
+  programs::program_results results;
+  if (!result.succeeded() || !outcome.has_centre) {
+    for (const auto& site : outcome.sites_here) {
+      results.facts.emplace_back("numbers sent by " + site.name,
+                                 static_cast<double>(site.numbers_sent));
+    }
+    if (!result.succeeded()) results.failure = "the program has not finished. " + result.detail;
+    report.beside_model["report.html"] = results_page(results);
+    return {};
+  }
+  try {
+    results = programs::results_of(*outcome.file, {outcome.outputs, outcome.sites});
+  } catch (const std::invalid_argument& error) {
+    results.failure = error.what();
+  }
+  if (outcome.noise > 0) {
+    results.warnings.push_back("each site has added noise with a standard deviation of " +
+                               programs::number_text(outcome.noise) +
+                               " to its sums; standard errors and p-values ignore it");
+  }
+  outcome.results_text = results_text(results);
+  outcome.results_json = programs::to_json(results);
+  for (auto& file : results_files(results)) report.beside_model.insert(std::move(file));
+  result.program = std::make_shared<const program_outcome>(std::move(outcome));
+  if (!results.failure.empty()) {
+    result.stopped_by = stop_reason::program_stopped;
+    result.detail = results.failure;
+  }
+  return results.warnings;
+}
+
+}  // namespace starling::deploy

@@ -1,0 +1,180 @@
+// Federated programs under actors, against the bare loop over the same parts.
+
+#include <doctest/doctest.h>
+
+#include <filesystem>
+#include <memory>
+
+#include "actors/program/swarm/program_inputs.hpp"
+#include "actors/reports/program_outcome.hpp"
+#include "actors/simulator/feature_settings.hpp"
+#include "deploy/config/overrides.hpp"
+#include "deploy/config/swarm_file.hpp"
+#include "deploy/library/swarm_builder.hpp"
+#include "tests/simulation/pair_features.hpp"
+#include "tests/support/program_parts.hpp"
+#include "tests/support/scratch_folder.hpp"
+
+using namespace starling;
+namespace fixtures = programs::testing;
+
+namespace {
+
+/// A logistic regression at four sites.
+actors::program_inputs study() {
+  static const auto file = fixtures::compiled(fixtures::record_logistic);
+  return {.file = file, .sites = fixtures::logistic_sites(4)};
+}
+
+/// `settings`: KEY=VALUE, separated by "; ". Throws: invalid_swarm.
+training in_swarm(const actors::program_inputs& inputs, const std::string& settings = {}) {
+  std::vector<deploy::override_value> overrides;
+  for (const auto& one : actors::split_at(settings, "; ")) {
+    overrides.push_back(deploy::parse_set(one).value());
+  }
+  const auto file = deploy::read_swarm_text("{}", "", ".", overrides);
+  if (!file) throw invalid_swarm(file.error().key, file.error().message);
+  return swarm(file->options, {}, nullptr)
+      .compute(std::make_shared<const actors::program_inputs>(inputs))
+      .virtual_time();
+}
+
+std::vector<double> beta_of(const run_result& result) {
+  REQUIRE_MESSAGE(result.succeeded(), result.detail);
+  return programs::values_of(result.program->outputs.at("beta"));
+}
+
+std::vector<double> bare_beta(const actors::program_inputs& inputs = study()) {
+  return fixtures::output_of(fixtures::must_run(inputs.file, inputs.sites), "beta");
+}
+
+std::string rejection_of(const actors::program_inputs& inputs, const std::string& settings) {
+  try {
+    in_swarm(inputs, settings).run();
+  } catch (const invalid_swarm& error) {
+    return error.key() + ": " + error.what();
+  }
+  return {};
+}
+
+bool mentions(const std::string& text, const std::string& part) {
+  return text.find(part) != std::string::npos;
+}
+
+const std::string faulty_links =
+    "links.emulate.loss=0.2; links.emulate.duplicate=0.2; links.emulate.reorder=0.3; "
+    "links.emulate.latency=20ms; links.emulate.jitter=15ms";
+
+}  // namespace
+
+TEST_CASE("program: actors on threads and on faulty links give the bits of the bare loop") {
+  const auto expected = bare_beta();
+  const auto on_threads = in_swarm(study()).virtual_time(false).threads(3).run();
+  CHECK(beta_of(on_threads) == expected);
+  const auto bare = fixtures::must_run(study().file, study().sites);
+  CHECK(on_threads.rounds == bare.rounds);
+  for (const char* seed : {"1", "2", "3"}) {
+    const auto result = in_swarm(study(), faulty_links + "; swarm.seed=" + seed).run();
+    CHECK(beta_of(result) == expected);
+    CHECK(result.program->sites_here[0].numbers_sent == bare.sites[0].sent.numbers_sent);
+  }
+  CHECK(in_swarm(study(), faulty_links).run().trace_hash ==
+        in_swarm(study(), faulty_links).run().trace_hash);
+}
+
+TEST_CASE("program: a run resumed from any checkpoint gives the same bits") {
+  const support::scratch_folder folder;
+  const auto file = folder.path() / "checkpoint";
+  const auto copy = [&](std::uint64_t round) { return folder.path() / std::to_string(round); };
+  const auto keep = [&](const round_report& closed) {
+    if (closed.round > 1) std::filesystem::copy_file(file, copy(closed.round - 1));
+  };
+  const auto whole = in_swarm(study(), faulty_links).checkpoint(file, 1).on_round(keep).run();
+  CHECK(beta_of(whole) == bare_beta());
+  REQUIRE(whole.rounds > 3);
+  for (std::uint64_t round = 1; round < whole.rounds; ++round) {
+    const auto rest = in_swarm(study(), faulty_links).resume(copy(round)).run();
+    CHECK(beta_of(rest) == beta_of(whole));
+    CHECK(rest.rounds == whole.rounds);
+    CHECK(rest.per_round.size() == whole.rounds - round);
+  }
+  CHECK(beta_of(in_swarm(study(), faulty_links).resume(file).run()) == beta_of(whole));
+  auto other = study();
+  other.file = fixtures::compiled([](programs::graph& g) {
+    g.output("rows", g.sum("rows", programs::total(g.data("table").ones())));
+  });
+  CHECK_THROWS_AS(in_swarm(other, faulty_links).resume(file).run(), invalid_swarm);
+}
+
+TEST_CASE("program: masked sums agree to rounding, and noise changes the result") {
+  const auto expected = bare_beta();
+  const auto masked =
+      beta_of(in_swarm(study(), faulty_links + "; secure_aggregation.enabled=true").run());
+  const auto noisy = beta_of(in_swarm(study(), "program.noise=0.001").run());
+  for (std::size_t i = 0; i < expected.size(); ++i) {
+    CHECK(std::abs(masked[i] - expected[i]) < 1e-14);
+    CHECK(noisy[i] != expected[i]);
+    CHECK(std::abs(noisy[i] - expected[i]) < 0.01);  // over 100 standard deviations
+  }
+}
+
+TEST_CASE("program: masks and noise are rejected where a value would leave without them") {
+  auto inputs = study();
+  inputs.file = fixtures::compiled([](programs::graph& g) {
+    g.output("each", g.collect("rows", programs::total(g.data("table").ones())));
+  });
+  CHECK(rejection_of(inputs, "") == "");
+  CHECK(mentions(rejection_of(inputs, "secure_aggregation.enabled=true"), "covers only sums"));
+  CHECK(mentions(rejection_of(inputs, "program.noise=1"), "covers only sums"));
+  inputs = study();
+  inputs.sites.resize(2);
+  CHECK(mentions(rejection_of(inputs, "secure_aggregation.enabled=true"), "3 to 256"));
+}
+
+TEST_CASE("program: a breach of the cell rule stops the run before that site has sent a number") {
+  const support::scratch_folder folder;
+  auto inputs = study();
+  inputs.sites[2].settings.policy.smallest_cell = 50;
+  const auto log = "program.log=" + (folder.path() / "log").string();
+  const auto result = in_swarm(inputs, faulty_links + "; " + log).run();
+  CHECK(result.stopped_by == stop_reason::program_stopped);
+  CHECK_MESSAGE(result.detail.starts_with("site s2: "), result.detail);
+  CHECK(result.program->outputs.empty());
+  CHECK(result.program->sites_here[2].numbers_sent == 0);
+  CHECK(mentions(folder.text("log"), R"("site":"s2","to":"centre"})"));
+  CHECK(!mentions(folder.text("log"), R"("site":"s2","to":"centre","exchange")"));
+}
+
+TEST_CASE("program: a site that cannot be reached stops the run, and is named") {
+  const auto result = in_swarm(study(),
+                               "links.emulate.partitions=[{groups: [[1], [0, 2, 3, 4]], start: 0s, "
+                               "end: 1h}]")
+                          .run();
+  CHECK(result.stopped_by == stop_reason::program_stopped);
+  CHECK_MESSAGE(mentions(result.detail, "has not answered"), result.detail);
+  CHECK_MESSAGE(mentions(result.detail, "site s1"), result.detail);
+}
+
+TEST_CASE("pairs: with a federated program every feature keeps the result or is rejected") {
+  const auto expected = bare_beta();
+  std::size_t ran = 0;
+  for (const auto* list : {&pair_matrix::topologies, &pair_matrix::features}) {
+    for (const auto& feature : *list) {
+      const std::string settings(feature.settings);
+      if (settings.starts_with("clients=")) continue;  // plug-ins, below
+      INFO(settings);
+      const bool applies = std::ranges::all_of(actors::split_at(settings, "; "), [](auto& one) {
+        return one == "topology.kind=star" || one.starts_with("links.emulate.") ||
+               one == "secure_aggregation.enabled=true";
+      });
+      const auto rejection = rejection_of(study(), settings);
+      CHECK_MESSAGE(rejection.empty() == applies, rejection);
+      if (!rejection.empty()) continue;
+      CHECK(std::abs(beta_of(in_swarm(study(), settings).run())[1] - expected[1]) < 1e-14);
+      ++ran;
+    }
+  }
+  CHECK(ran >= 3);
+  const swarm idle({}, {.program = std::make_shared<const actors::program_inputs>(study())}, {});
+  CHECK_THROWS_AS(idle.train([](messages::node_id) { return nullptr; }).run(), invalid_swarm);
+}
