@@ -11,6 +11,17 @@ namespace starling::actors {
 
 namespace {
 
+/// Instructions that are interpreted in about the time that compiling takes.
+constexpr std::uint64_t worth_compiling = 10'000'000;
+/// Larger inputs take longer to run than to hand over.
+constexpr std::size_t ahead_input_bytes_max = 4096;
+
+void send_to_cell(bounded_child& cell, std::string_view input, std::uint64_t instructions) {
+  const cell_head head{input.size(), instructions};
+  cell->send({reinterpret_cast<const char*>(&head), sizeof head});
+  cell->send(input);
+}
+
 /// The first line of a compiler's output that reports an error, or else its first line.
 std::string first_compiler_error(const std::string& output) {
   const auto error = output.find("error");
@@ -21,10 +32,10 @@ std::string first_compiler_error(const std::string& output) {
 }  // namespace
 
 task_outcome sandbox::run(std::string_view input, const limits& within) {
-  constexpr std::uint64_t worth_compiling = 10'000'000;  // interpreted in about the time of that
   const bool trial = may_compile_ && within.instructions > worth_compiling;
-  auto outcome = attempt(
-      input, {trial ? worth_compiling : within.instructions, within.time, within.meanwhile});
+  auto first = within;
+  if (trial) first.instructions = worth_compiling;
+  auto outcome = attempt(input, first);
   const bool too_deep =
       outcome.status == task_status::trapped && outcome.output == "call stack exhausted";
   if ((trial && outcome.status == task_status::out_of_instructions) || (may_compile_ && too_deep)) {
@@ -53,10 +64,14 @@ void sandbox::start_cell(const std::string& kind, const std::string& name) {
   words.insert(words.end(), {this_program(), std::string(cell_word), kind,
                              std::to_string(form_.memory_mb), form_.sums ? "sum" : "bytes", name});
   cell_ = std::make_unique<bounded_child>(words);
+  sent_ahead_.clear();
 }
 
 task_outcome sandbox::attempt(std::string_view input, const limits& within) {
-  if (!cell_ || (*cell_)->ended()) {
+  const bool is_ahead = !sent_ahead_.empty();
+  const bool was_cancelled = is_ahead && (sent_ahead_.front().input != input ||
+                                          sent_ahead_.front().instructions != within.instructions);
+  if (!cell_ || was_cancelled || (*cell_)->ended()) {
     start_cell(engine(), compiled_ ? (compiled_->path() / "task.so").string() : form_.entry);
     if (module_ && !compiled_) {
       auto read = ask(*module_, within);
@@ -64,7 +79,23 @@ task_outcome sandbox::attempt(std::string_view input, const limits& within) {
       metered_ = std::move(read.output);
     }
   }
+  send_ahead(input, within);
   return ask(input, within);
+}
+
+/// Nobody times a run that is cancelled after this, so only those with few instructions are sent.
+void sandbox::send_ahead(std::string_view input, const limits& within) {
+  const auto send = [&](std::string_view next) {
+    if (next.size() > ahead_input_bytes_max) return false;
+    send_to_cell(*cell_, next, within.instructions);
+    sent_ahead_.push_back({std::string(next), within.instructions});
+    return true;
+  };
+  if (!module_ || within.instructions > worth_compiling) return;
+  if (sent_ahead_.empty() && !send(input)) return;
+  for (auto i = sent_ahead_.size() - 1; i < within.upcoming.size(); ++i) {
+    if (!send(within.upcoming[i])) return;
+  }
 }
 
 /// A cell stays only after it has succeeded.
@@ -72,9 +103,12 @@ task_outcome sandbox::ask(std::string_view input, const limits& within) {
   constexpr std::size_t answer_bytes_max = 256 << 20;
   auto held = std::move(cell_);
   auto& cell = *held;
-  cell_head head{input.size(), within.instructions};
-  cell->send({reinterpret_cast<const char*>(&head), sizeof head});
-  cell->send(input);
+  if (sent_ahead_.empty()) {
+    send_to_cell(cell, input, within.instructions);
+  } else {
+    sent_ahead_.pop_front();
+  }
+  cell_head head{};
   const bool in_time = cell.talk(transports::now() + within.time, [&] {
     within.meanwhile();
     if (cell.out.size() < sizeof head) return false;
@@ -82,13 +116,16 @@ task_outcome sandbox::ask(std::string_view input, const limits& within) {
     return head.bytes > answer_bytes_max || cell.out.size() >= sizeof head + head.bytes;
   });
   if (!in_time) return {task_status::out_of_time, "it needs more than `seconds`"};
-  if (head.bytes > answer_bytes_max || cell.out.size() != sizeof head + head.bytes ||
-      head.status >= task_status_names.size()) {
+  const auto answer_bytes = sizeof head + head.bytes;
+  const bool is_whole =
+      sent_ahead_.empty() ? cell.out.size() == answer_bytes : cell.out.size() >= answer_bytes;
+  if (head.bytes > answer_bytes_max || !is_whole || head.status >= task_status_names.size()) {
     return {task_status::trapped, "its process has crashed. " + cell.err};
   }
-  task_outcome outcome{static_cast<task_status>(head.status), cell.out.substr(sizeof head),
-                       head.instructions, head.peak_memory_bytes};
-  cell.out.clear();
+  task_outcome outcome{static_cast<task_status>(head.status),
+                       cell.out.substr(sizeof head, head.bytes), head.instructions,
+                       head.peak_memory_bytes};
+  cell.out.erase(0, answer_bytes);
   if (outcome.status == task_status::ok) cell_ = std::move(held);
   return outcome;
 }

@@ -1,5 +1,8 @@
 #pragma once
 
+#include <deque>
+#include <vector>
+
 #include "actors/jobs/sandbox/task_run.hpp"
 #include "actors/system/bounded_child_driver.hpp"
 #include "actors/system/task_folder_driver.hpp"
@@ -17,6 +20,9 @@ class sandbox {
     std::function<void()> meanwhile = [] {};  ///< Called often; may throw to give up.
     /// Receives a warning with the reason if the module cannot be compiled.
     std::function<void(const std::string&)> warn = [](const std::string&) {};
+    /// Inputs that will probably follow with the same limits. A cell that has them already need not
+    /// wait for this process between short runs.
+    std::vector<std::string_view> upcoming{};
   };
   /// No `module`: the native task whose name is `form.entry`.
   sandbox(std::optional<std::string> module, module_form form, bool may_compile)
@@ -29,8 +35,14 @@ class sandbox {
   }
 
  private:
+  struct request {
+    std::string input;
+    std::uint64_t instructions = 0;
+  };
+
   task_outcome attempt(std::string_view input, const limits& within);
   void start_cell(const std::string& kind, const std::string& name);
+  void send_ahead(std::string_view input, const limits& within);
   task_outcome ask(std::string_view input, const limits& within);
   /// Returns why it failed, if it did.
   std::optional<std::string> compile(const limits& within);
@@ -42,6 +54,7 @@ class sandbox {
   std::string metered_;
   std::optional<task_folder> compiled_;
   std::unique_ptr<bounded_child> cell_;
+  std::deque<request> sent_ahead_;  ///< To `cell_`, whose answers to them have not been taken.
 };
 
 }  // namespace starling::actors

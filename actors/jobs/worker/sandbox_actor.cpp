@@ -29,7 +29,7 @@ sandbox_actor::behavior_type sandbox_actor::make_behavior() {
   return {
       [this](sandbox_run& run) {
         waiting_.push_back(std::move(run));
-        if (!outcome_) run_waiting();
+        if (waiting_.size() == 1) send(sandbox_handle(this), sandbox_timer{});
       },
       [this](sandbox_timer) { run_waiting(); },
   };
@@ -58,11 +58,13 @@ void sandbox_actor::run_waiting() {
 }
 
 bool sandbox_actor::execute(const sandbox_run& run) {
-  const executor_hooks hooks{
-      [&run] {
-        if (*run.cancelled) throw run_cancelled{};
-      },
-      [this](const std::string& text) { send(owner_, worker_warning{text}); }};
+  executor_hooks hooks{[&run] {
+                         if (*run.cancelled) throw run_cancelled{};
+                       },
+                       [this](const std::string& text) { send(owner_, worker_warning{text}); }};
+  for (const auto& next : waiting_) {
+    if (&next != &run && !*next.cancelled) hooks.upcoming.push_back(&next.what.work);
+  }
   try {
     if (!executor_) executor_ = make_executor_();
     outcome_ = executor_(run.what.work, hooks);

@@ -17,7 +17,8 @@ struct sandbox_run {
   start_run what;
   std::shared_ptr<const std::atomic<bool>> cancelled;
 };
-/// Some of an outcome's `simulated_time` has passed.
+/// The runs that arrived together are in the queue, or some of an outcome's `simulated_time` has
+/// passed.
 struct sandbox_timer {};
 
 using sandbox_handle = caf::typed_actor<caf::reacts_to<sandbox_run>, caf::reacts_to<sandbox_timer>>;

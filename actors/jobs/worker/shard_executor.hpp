@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "actors/jobs/format/job.hpp"
 #include "actors/jobs/sandbox/task_run.hpp"
@@ -41,6 +42,8 @@ struct executor_hooks {
   /// Throws once the shard is cancelled. A long computation calls it several times a second.
   std::function<void()> check_cancelled = [] {};
   std::function<void(const std::string&)> warn = [](const std::string&) {};
+  /// The shards that wait behind this one, in order. Any of them may still be cancelled.
+  std::vector<const shard_work*> upcoming{};
 };
 
 /// Computes one shard at a time. An exception that it throws ends the sandbox actor: the shard

@@ -215,6 +215,28 @@ class Jobs(standing.Standing):
         self.job("cancel", api.submit(LOOP, dataset=[1, 2], instructions=1e18, seconds=999))
         self.assertEqual(api.result(api.submit(dataset=THOUSAND))["total_sum"], 168)
 
+    def test_short_shards_that_wait_together_each_get_their_own_result(self):
+        api = self.serve()
+        item = "(i32.load (local.get 0))"
+        # 0 traps, 1 is slow enough to be compiled, and a negative item never ends.
+        body = f"""(loop (br_if 0 (i32.lt_s {item} (i32.const 0))))
+            (if (i32.eq {item} (i32.const 1)) (then {WARM})) (i32.div_u (i32.const 5040) {item})"""
+        tasks = module(body), module(f"(i32.add (i32.const 1) {item})")
+        items = [2, 3, 0, 4, 4, -1, 5, 6, 0, 0, 7, -1, 8, 9, 10, 1, 12, 0, 14]
+        jobs = [api.submit(tasks[n == 9], dataset=[n], instructions=9999 if n < 0 else 1e9)
+                for n in items]
+        endless = api.submit(tasks[0], dataset=[-1], instructions=1e18, seconds=999)
+        last = api.submit(tasks[0], dataset=[15])
+        self.worker()
+        for n, job in zip(items, jobs):
+            shard, = api.result(job)["breakdown"]
+            status = {0: "trapped", -1: "out_of_instructions"}.get(n, "ok")
+            self.assertEqual(shard["status"], status, n)
+            if status == "ok":
+                self.assertEqual(shard["sum"], 10 if n == 9 else 5040 // n)
+        self.job("cancel", endless)
+        self.assertEqual(api.result(last)["total_sum"], 336)
+
     def test_native_tasks_run_without_files_or_sockets(self):
         build, api = pathlib.Path(self.starling).parents[1], self.serve()
         self.worker()

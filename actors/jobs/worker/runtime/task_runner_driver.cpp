@@ -1,6 +1,7 @@
 #include "actors/jobs/worker/runtime/task_runner_driver.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "actors/jobs/worker/runtime/command_runner_driver.hpp"
@@ -10,6 +11,19 @@ namespace starling::actors {
 namespace {
 
 constexpr std::size_t cached_sandboxes_max = 4;
+
+/// The inputs of the next shards, up to the first that needs another sandbox or other limits.
+std::vector<std::string_view> inputs_of_same_task(const job& task, const executor_hooks& hooks) {
+  const auto settings = [](const job& of) {
+    return std::tie(of.wasm_hash, of.entry, of.sums, of.memory_mb, of.instructions);
+  };
+  std::vector<std::string_view> inputs;
+  for (const auto* next : hooks.upcoming) {
+    if (settings(*next->task) != settings(task)) break;
+    inputs.push_back(text_of(next->input));
+  }
+  return inputs;
+}
 
 }  // namespace
 
@@ -21,9 +35,9 @@ shard_outcome task_runner::run(const shard_work& work, const executor_hooks& hoo
   };
   auto& box = sandbox_for(work);
   try {
-    auto result = box.run(
-        text_of(work.input),
-        {task.instructions, std::chrono::seconds(task.seconds), hooks.check_cancelled, warn_once});
+    auto result = box.run(text_of(work.input),
+                          {task.instructions, std::chrono::seconds(task.seconds),
+                           hooks.check_cancelled, warn_once, inputs_of_same_task(task, hooks)});
     return {std::move(result), box.engine()};
   } catch (...) {
     sandboxes_.pop_front();  // it may be half compiled
