@@ -162,11 +162,18 @@ if(STARLING_KNOWLEDGE)
   starling_embed_browser_agent(starling_deploy)
 endif()
 starling_optional_part(starling_deploy STARLING_KNOWLEDGE
-  SHELLS server/agents/browser_routes_driver.cpp)
+  SHELLS server/agents/browser_routes_driver.cpp server/agents/coordinator_driver.cpp)
 starling_optional_part(starling_deploy STARLING_ONNX
-  CORES programs/policy_file.cpp
+  CORES
+    programs/policy_file.cpp
+    programs/results/program_review.cpp
+    programs/results/results_figures.cpp
+    programs/results/results_report.cpp
   SHELLS programs/program_swarm.cpp
   OTHERWISE programs/no_program_swarm.cpp)
+starling_optional_part(starling_deploy STARLING_ONNX
+  CORES library/extension/program_extensions.cpp
+  OTHERWISE library/extension/no_program_extensions.cpp)
 starling_optional_part(starling_deploy STARLING_RADIO
   SHELLS gateway/agent_lines_driver.cpp gateway/emulator_driver.cpp gateway/enrolment_driver.cpp
   OTHERWISE gateway/no_radio_driver.cpp)
@@ -213,6 +220,7 @@ add_library(starling_program STATIC
   cli/identity/request_command.cpp
   cli/identity/verify_command.cpp
   cli/inputs/command_inputs.cpp
+  cli/inputs/table_format.cpp
   cli/model_commands.cpp
   cli/node_command.cpp
   cli/other_commands.cpp
@@ -274,6 +282,21 @@ starling_optional_part(starling_program STARLING_JOBS
     cli/jobs/worker_admission_commands.cpp
     cli/jobs/worker_command.cpp
   OTHERWISE cli/left_out/no_jobs.cpp)
+starling_optional_part(starling_program STARLING_ONNX
+  SHELLS
+    cli/programs/approve_command.cpp
+    cli/programs/predict_results.cpp
+    cli/programs/program_actions.cpp
+    cli/programs/program_arguments.cpp
+    cli/programs/program_command.cpp
+  OTHERWISE cli/left_out/no_programs.cpp)
+starling_optional_part(starling_program STARLING_KNOWLEDGE
+  SHELLS
+    cli/agents/agent_admission_commands.cpp
+    cli/agents/agent_command.cpp
+    cli/agents/agent_flags.cpp
+    cli/agents/coordinator_command.cpp
+  OTHERWISE cli/left_out/no_agents.cpp)
 starling_optional_part(starling_program STARLING_NAT
   SHELLS cli/fleet/rendezvous_command.cpp
   OTHERWISE cli/left_out/no_nat.cpp)

@@ -281,6 +281,17 @@ starling_optional_part(starling_optimizers STARLING_ONNX
     programs/analysis/row_path.cpp
     programs/analysis/types.cpp
     programs/analysis/validation.cpp
+    programs/bundled/boosted_trees.cpp
+    programs/bundled/catalogue.cpp
+    programs/bundled/cox.cpp
+    programs/bundled/crosstab.cpp
+    programs/bundled/fedavg.cpp
+    programs/bundled/glm.cpp
+    programs/bundled/kaplan_meier.cpp
+    programs/bundled/kmeans.cpp
+    programs/bundled/pca.cpp
+    programs/bundled/split.cpp
+    programs/bundled/summary.cpp
     programs/compiler/compiler.cpp
     programs/compiler/cut.cpp
     programs/compiler/passes.cpp
@@ -302,6 +313,15 @@ starling_optional_part(starling_optimizers STARLING_ONNX
     programs/recorder/slots.cpp
     programs/recorder/subgraphs.cpp
     programs/recorder/table.cpp
+    programs/statistics/distributions.cpp
+    programs/statistics/formula.cpp
+    programs/statistics/model_frame.cpp
+    programs/statistics/network_training.cpp
+    programs/statistics/newton.cpp
+    programs/statistics/options.cpp
+    programs/statistics/predict.cpp
+    programs/statistics/results.cpp
+    programs/statistics/results_json.cpp
     vectors/text/sentence_model.cpp
   OTHERWISE onnx/no_onnx.cpp)
 if(STARLING_ONNX)  # headers only, and in none of ours

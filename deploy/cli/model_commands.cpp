@@ -14,7 +14,8 @@
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
-#include "deploy/config/swarm_file.hpp"
+#include "deploy/cli/inputs/table_format.hpp"
+#include "deploy/cli/programs/predict_results.hpp"
 #include "deploy/config/value.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/held_out/judgement_report.hpp"
@@ -36,31 +37,6 @@ struct model_arguments {
   bool held_out = false;
 };
 
-/// The keys of the swarm file that say how a table is written.
-const std::vector<std::string>& writing_keys() {
-  static const std::vector<std::string> keys{"data.separator", "data.decimal", "data.header",
-                                             "data.encoding",  "data.sheet",   "data.columns"};
-  return keys;
-}
-
-messages::result<starling::dataset::csv, std::string> writing_of(
-    const std::vector<std::string>& sets) {
-  std::vector<override_value> all{{"data.kind", "csv", "data.kind"},
-                                  {"data.path", "table", "data.path"}};
-  for (const auto& text : sets) {
-    auto one = parse_set(text);
-    if (!one) return messages::failure{to_string(one.error())};
-    if (std::ranges::find(writing_keys(), one->key) == writing_keys().end()) {
-      return messages::failure{one->origin +
-                               ": means nothing here (accepted: " + listed(writing_keys()) + ")"};
-    }
-    all.push_back(*std::move(one));
-  }
-  const auto file = read_swarm_text("{}", "", ".", all);
-  if (!file) return messages::failure{to_string(file.error())};
-  return std::get<starling::dataset::csv>(file->options.data);
-}
-
 /// What both commands begin with. Errors: the exit status; the reason was printed.
 messages::result<std::pair<optimizers::trained_model, optimizers::model_examples>, int> read_both(
     model_arguments& a) {
@@ -68,7 +44,7 @@ messages::result<std::pair<optimizers::trained_model, optimizers::model_examples
   if (a.output) {
     if (const auto why = unwritable_file(*a.output); !why.empty()) return refused("-o: " + why);
   }
-  auto written = writing_of(a.sets);
+  auto written = table_format(a.sets);
   if (!written) return refused(written.error());
   a.from.written = *std::move(written);
   auto model = load_model(a.model);
@@ -112,7 +88,20 @@ int deliver(const model_arguments& a, const std::string& text) {
   return written ? exit_success : exit_failed;
 }
 
+int show_program_predictions(const model_arguments& a) {
+  if (!a.from.site.empty()) return refuse("--site: the results of a program have no unit factors");
+  if (const auto why = a.output ? unwritable_file(*a.output) : ""; !why.empty()) {
+    return refuse("-o: " + why);
+  }
+  auto table = table_format(a.sets);
+  if (!table) return refuse(table.error());
+  table->path = a.from.file;
+  const auto text = predict_from_results(results_file_of(a.model), *table, a.json);
+  return text ? deliver(a, *text) : refuse(text.error());
+}
+
 int show_predictions(model_arguments& a) {
+  if (!results_file_of(a.model).empty()) return show_program_predictions(a);
   const auto both = read_both(a);
   if (!both) return both.error();
   tell_remarks(both->first, both->second);
@@ -122,6 +111,9 @@ int show_predictions(model_arguments& a) {
 }
 
 int show_judgement(model_arguments& a) {
+  if (!results_file_of(a.model).empty()) {
+    return refuse(a.model + ": only `starling predict` takes the results of a program");
+  }
   const auto both = read_both(a);
   if (!both) return both.error();
   const auto& [model, rows] = *both;
@@ -165,15 +157,7 @@ std::shared_ptr<model_arguments> add_arguments(CLI::App& command) {
                   "array (`.npy`, `.npz` or IDX), an image, or a directory of images")
       ->required()
       ->type_name("");
-  std::vector<std::string> offers;
-  for (const auto& key : writing_keys()) offers.push_back(key + '=');
-  command
-      .add_option("--set", a->sets,
-                  "Specify the table format if it is ambiguous, as in `--set data.decimal=comma`, "
-                  "or unit factors, as in `--set 'data.columns=[sugar: 0.0555]'`")
-      ->type_name("KEY=VALUE")
-      ->allow_extra_args(false)
-      ->check(offered(offers));
+  add_table_format_flag(command, a->sets);
   command.add_option("--site", a->from.site, "Apply the unit factors of this host to the input")
       ->type_name("NAME");
   command.add_option("-o,--output", a->output, "Write to this file instead of stdout")
@@ -190,7 +174,8 @@ void add_predict(CLI::App& program, int& status) {
   command->footer(
       "The output has one line per input row, in the same order. For classification, it gives the "
       "predicted class and the probability of each class. For regression, it gives the predicted "
-      "value in the unit used in training.");
+      "value in the unit used in training. MODEL can also be the JSON or the report directory of "
+      "`starling program run`.");
   command->callback([a, &status] { status = show_predictions(*a); });
 }
 

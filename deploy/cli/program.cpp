@@ -50,6 +50,8 @@ int run_program(int count, char** arguments, const extensions& own) {
   deploy::add_serve(app, tasks, status);
   deploy::add_worker(app, tasks);
   deploy::add_job(app, status);
+  deploy::add_coordinator(app);
+  deploy::add_agent(app, tasks);
   deploy::add_verify(app, status);
   deploy::add_decrypt(app, status);
   deploy::add_expire(app, status);
@@ -62,9 +64,11 @@ int run_program(int count, char** arguments, const extensions& own) {
   deploy::add_enroll(app, status);
   deploy::add_evidence(app, status);
   deploy::add_aggregate(app, status);
+  deploy::add_program(app, status);
   deploy::add_predict(app, status);
   deploy::add_evaluate(app, status);
   deploy::add_generate(app, status);
+  deploy::add_embed(app, status);
   deploy::add_export(app, status);
   deploy::add_describe(app, status);
   deploy::add_config(app, status);

@@ -30,6 +30,8 @@ void add_approve(CLI::App& program, int& status);
 void add_serve(CLI::App& program, const std::vector<std::string>& tasks, int& status);
 /// `tasks`: the names of the program's own.
 void add_worker(CLI::App& program, const std::vector<std::string>& tasks);
+void add_coordinator(CLI::App& program);
+void add_agent(CLI::App& program, const std::vector<std::string>& tasks);
 void add_job(CLI::App& program, int& status);
 void add_verify(CLI::App& program, int& status);
 /// Prints the receipts of the result in `file`. Throws: runtime_error, where it does not verify.
@@ -39,8 +41,10 @@ void add_evidence(CLI::App& program, int& status);
 void add_aggregate(CLI::App& program, int& status);
 void add_up(CLI::App& program, int& status);
 void add_status(CLI::App& program, int& status);
+void add_program(CLI::App& program, int& status);
 void add_predict(CLI::App& program, int& status);
 void add_evaluate(CLI::App& program, int& status);
+void add_embed(CLI::App& program, int& status);
 void add_generate(CLI::App& program, int& status);
 void add_export(CLI::App& program, int& status);
 void add_describe(CLI::App& program, int& status);

@@ -24,9 +24,12 @@ constexpr auto command_group_rows = std::to_array<command_group_row>({
     {"Training", "decrypt", "../guides/compliance.md#encryption"},
     {"Training", "expire", "../guides/compliance.md#retention"},
 
+    {"Federated statistics", "program", "../guides/programs.md"},
+
     {"Trained models", "predict", "commands/models.md#prediction"},
     {"Trained models", "evaluate", "commands/models.md#evaluation"},
     {"Trained models", "generate", "commands/models.md#text-generation"},
+    {"Trained models", "embed", "embeddings.md"},
     {"Trained models", "export", "commands/models.md#onnx-export"},
 
     {"Experiments", "sweep", "commands/running.md#parameter-sweeps"},
@@ -54,6 +57,9 @@ constexpr auto command_group_rows = std::to_array<command_group_row>({
     {"Job server", "serve", "../guides/jobs.md"},
     {"Job server", "worker", "../guides/jobs.md"},
     {"Job server", "job", "../guides/jobs.md"},
+
+    {"Agents", "coordinator", "../guides/agents.md"},
+    {"Agents", "agent", "../guides/agents.md"},
 
     {"Help and version", "help", ""},
     {"Help and version", "manual", ""},

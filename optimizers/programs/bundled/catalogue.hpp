@@ -23,6 +23,17 @@ struct bundled_program {
   void (*interpret)(const program_outputs& outputs, program_results& results);
 };
 
+bundled_program summary_program();
+bundled_program crosstab_program();
+bundled_program glm_program();
+bundled_program kaplan_meier_program();
+bundled_program cox_program();
+bundled_program boosted_trees_program();
+bundled_program kmeans_program();
+bundled_program pca_program();
+bundled_program fedavg_program();
+bundled_program split_program();
+
 const std::vector<bundled_program>& bundled_programs();
 const bundled_program& find_bundled(std::string_view name);
 
@@ -35,6 +46,10 @@ struct bundled_origin {
   program_options options;
 };
 bundled_origin origin_of(const optimizers::onnx_file& file);
+
+/// Whether this release builds the same graph from the file's name and options. Anybody can write
+/// metadata, so nothing else shows that a file is the bundled program.
+bool matches_origin(const optimizers::onnx_file& file);
 
 /// Returns what an analyst reads. A program that is not bundled gets one table of all outputs.
 program_results results_of(const optimizers::onnx_file& file, const program_outputs& outputs);

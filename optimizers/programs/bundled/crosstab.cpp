@@ -1,0 +1,88 @@
+#include <algorithm>
+#include <cmath>
+#include <numeric>
+#include <stdexcept>
+
+#include "optimizers/programs/bundled/catalogue.hpp"
+#include "optimizers/programs/statistics/distributions.hpp"
+#include "optimizers/programs/statistics/model_frame.hpp"
+
+namespace starling::programs {
+namespace {
+
+struct crosstab_layout {
+  std::vector<std::string> columns;
+  declared_levels levels;
+  std::vector<std::string> down;
+  std::vector<std::string> across;
+
+  explicit crosstab_layout(const program_options& options)
+      : columns(option_names(options, "columns")), levels(option_levels(options, columns)) {
+    if (columns.size() != 2 || levels.size() != 2) {
+      throw std::invalid_argument("--columns: expected two columns, each with --levels COLUMN=a,b");
+    }
+    down = levels.at(columns[0]);
+    across = levels.at(columns[1]);
+  }
+};
+
+program_file build_crosstab(const program_options& options) {
+  const crosstab_layout layout(options);
+  return compile_for_tables(module("crosstab", [&](graph& g) {
+    const auto table = g.data(complete_rows_slot);
+    count_rows(g, layout.columns[0], layout.levels, sum_of_all_sites(g));
+    const auto row = table.category(layout.columns[0], layout.down);
+    const auto column = table.category(layout.columns[1], layout.across);
+    const auto cell = row * static_cast<double>(layout.across.size()) + column;
+    const auto cells = std::ssize(layout.down) * std::ssize(layout.across);
+    g.output("counts", g.sum("counts", sum_by(table.ones(), cell, cells)));
+  }));
+}
+
+/// Pearson's test, without a continuity correction, over the categories that have rows.
+void interpret_crosstab(const program_outputs& outputs, program_results& results) {
+  const crosstab_layout layout(results.options);
+  if (!report_rows(outputs, results)) return;
+  const auto width = layout.across.size();
+  const auto counts = outputs.numbers("counts", layout.down.size() * width);
+  std::vector<double> row_totals(layout.down.size());
+  std::vector<double> column_totals(width);
+  result_table table{"counts", {layout.columns[0]}};
+  for (const auto& level : layout.across) table.columns.push_back(layout.columns[1] + '=' + level);
+  for (std::size_t i = 0; i < counts.size(); ++i) {
+    row_totals[i / width] += counts[i];
+    column_totals[i % width] += counts[i];
+    if (i % width == 0) table.rows.push_back({layout.down[i / width]});
+    table.rows.back().emplace_back(counts[i]);
+  }
+  results.tables = {table};
+  const double all = std::accumulate(counts.begin(), counts.end(), 0.0);
+  double statistic = 0;
+  bool sparse = false;
+  for (std::size_t i = 0; i < counts.size(); ++i) {
+    const double expected = row_totals[i / width] * column_totals[i % width] / all;
+    if (expected <= 0) continue;
+    statistic += (counts[i] - expected) * (counts[i] - expected) / expected;
+    sparse = sparse || expected < 5;
+  }
+  const auto free = [](const std::vector<double>& totals) {
+    return static_cast<int>(std::ranges::count_if(totals, [](double n) { return n > 0; })) - 1;
+  };
+  const int degrees = free(row_totals) * free(column_totals);
+  results.facts.emplace_back("chi_squared", statistic);
+  results.facts.emplace_back("degrees", static_cast<double>(degrees));
+  results.facts.emplace_back("p_value", chi_squared_p(statistic, degrees));
+  if (sparse) results.warnings.emplace_back("an expected count is below 5: the p-value is rough");
+}
+
+}  // namespace
+
+bundled_program crosstab_program() {
+  return {"crosstab",
+          "A contingency table of two columns, with the chi-squared test",
+          {columns_option(), levels_option()},
+          build_crosstab,
+          interpret_crosstab};
+}
+
+}  // namespace starling::programs

@@ -1,0 +1,252 @@
+#include "optimizers/programs/statistics/model_frame.hpp"
+
+#include <algorithm>
+#include <bit>
+#include <cmath>
+#include <limits>
+#include <stdexcept>
+#include <utility>
+
+#include "optimizers/programs/compiler/compiler.hpp"
+
+namespace starling::programs {
+namespace {
+
+/// From the weakest requirement to the strongest.
+enum class column_domain : std::uint8_t { non_negative, positive, binary };
+
+std::map<std::string, column_domain> column_domains(const model_terms& terms) {
+  std::map<std::string, column_domain> domains;
+  const auto require = [&](const std::string& column, column_domain domain) {
+    if (!terms.levels.contains(column)) domains[column] = std::max(domains[column], domain);
+  };
+  const auto& formula = terms.formula;
+  auto variables = formula.offsets;
+  variables.push_back(formula.response);
+  for (const auto& term : formula.terms)
+    variables.insert(variables.end(), term.begin(), term.end());
+  for (const auto& one : variables) {
+    using function = formula_variable::function;
+    if (one.applied == function::log) require(one.column, column_domain::positive);
+    if (one.applied == function::sqrt) require(one.column, column_domain::non_negative);
+  }
+  if (terms.family == model_family::survival) require(formula.event, column_domain::binary);
+  if (terms.family != model_family::gaussian) {
+    const bool binary = terms.family == model_family::binomial;
+    require(formula.response.column, binary ? column_domain::binary : column_domain::non_negative);
+  }
+  return domains;
+}
+
+void check_model_response(const model_terms& terms) {
+  using function = formula_variable::function;
+  const auto& [response, event, intercept, all, offsets] = terms.formula;
+  const bool survival = terms.family == model_family::survival;
+  if (survival == event.empty()) {
+    throw std::invalid_argument(survival ? "--formula: expected Surv(TIME, EVENT) before ~"
+                                         : "--formula: Surv() is for cox and kaplan_meier");
+  }
+  const bool binomial = terms.family == model_family::binomial;
+  if (response.applied == function::category ||
+      (response.applied != function::none && terms.family != model_family::gaussian)) {
+    throw std::invalid_argument("--formula: the response must be a plain column here, not " +
+                                response.name());
+  }
+  if (!binomial && terms.levels.contains(response.column)) {
+    throw std::invalid_argument("--levels: '" + response.column + "' must hold numbers; only the " +
+                                "response of --family binomial can have categories");
+  }
+  const auto binary = terms.levels.find(survival ? event : response.column);
+  if (binary != terms.levels.end() && binary->second.size() != 2) {
+    throw std::invalid_argument("--levels: '" + binary->first +
+                                "' needs two categories, of which the second is the event");
+  }
+}
+
+}  // namespace
+
+program_file compile_for_tables(const module& program, const std::vector<std::string>& slots) {
+  try {
+    compiler tables;
+    for (const auto& slot : slots) tables.bind(role::data, slot, "csv_table");
+    const auto compiled = tables.compile(program.build());
+    if (!compiled) throw std::invalid_argument(compiled.error().what());
+    return read_program(*compiled);
+  } catch (const program_error& error) {
+    throw std::invalid_argument(error.what());
+  }
+}
+
+site_total sum_of_all_sites(graph& g) {
+  return [&g](const std::string& name, const value& at_sites) { return g.sum(name, at_sites); };
+}
+
+value count_rows(graph& g, const std::string& column, const declared_levels& levels,
+                 const site_total& pooled) {
+  const auto every = g.data(all_rows_slot);
+  const auto declared = levels.find(column);
+  const auto keep = table_slot::missing::keep;
+  const auto missing = declared == levels.end()
+                           ? is_nan(every.column(column, keep))
+                           : every.category(column, declared->second, keep) < 0;
+  g.output("all_rows", pooled("all_rows", total(cast(missing | !missing))));
+  auto rows = pooled("rows", total(g.data(complete_rows_slot).ones()));
+  g.output("rows", rows);
+  return rows;
+}
+
+bool report_rows(const program_outputs& outputs, program_results& results) {
+  const double rows = std::round(outputs.number("rows"));
+  const double dropped = std::round(outputs.number("all_rows")) - rows;
+  results.facts.emplace_back("rows", rows);
+  results.facts.emplace_back("dropped_rows", dropped);
+  if (dropped > 0) {
+    results.warnings.push_back("dropped " + number_text(dropped) + " of " +
+                               number_text(rows + dropped) + " rows because a value is missing");
+  }
+  if (rows < 1) results.failure = "no site has a row with values in all of these columns";
+  return results.failure.empty();
+}
+
+value count_edges(const value& x, const value& edges, value start, std::size_t count,
+                  bool at_or_below) {
+  for (auto half = count / 2; half > 0; half /= 2) {
+    const auto step = static_cast<double>(half);
+    const auto edge = gather(edges, start + (step - 1));
+    start = cast(at_or_below ? x >= edge : x > edge, element::int64) * step + start;
+  }
+  return start;
+}
+
+value count_edges(const value& x, std::vector<double> edges, bool at_or_below) {
+  edges.resize(std::bit_ceil(edges.size() + 1), std::numeric_limits<double>::max());
+  auto& g = x.owner();
+  const auto padded = g.constant({std::ssize(edges)}, edges);
+  return count_edges(x, padded, g.scalar(0, element::int64), edges.size(), at_or_below);
+}
+
+model_terms::model_terms(const program_options& options, model_family of, bool keep_intercept)
+    : family(of),
+      formula(parse_formula(option_text(options, "formula"))),
+      levels(option_levels(options, formula.columns())),
+      columns(design_columns(formula, levels)) {
+  check_model_response(*this);
+  if (keep_intercept) return;
+  formula.intercept = true;
+  columns = design_columns(formula, levels);
+  columns.erase(columns.begin());
+}
+
+model_family option_family(const program_options& options) {
+  const auto name =
+      option_choice(options, "family", {"gaussian", "binomial", "poisson", "linear", "logistic"});
+  if (name == "poisson") return model_family::poisson;
+  return name == "gaussian" || name == "linear" ? model_family::gaussian : model_family::binomial;
+}
+
+model_frame::model_frame(graph& g, const model_terms& terms)
+    : graph_(g), terms_(terms), table_(g.data(complete_rows_slot)) {
+  for (const auto& [column, domain] : column_domains(terms)) {
+    const auto x = table_.column(column);
+    const auto valid = domain == column_domain::binary     ? equal(x * (1 - x), 0)
+                       : domain == column_domain::positive ? x > 0
+                                                           : x >= 0;
+    numbers_[column] = where(valid, x, 1);
+    valid_.push_back(unsqueeze(cast(valid), 1));
+  }
+}
+
+value model_frame::category(const std::string& column) {
+  if (!categories_.contains(column)) {
+    categories_[column] = table_.category(column, terms_.levels.at(column));
+  }
+  return categories_[column];
+}
+
+value model_frame::variable(const formula_variable& of) {
+  if (of.level) return cast(equal(category(of.column), static_cast<double>(*of.level)));
+  if (terms_.levels.contains(of.column)) return cast(category(of.column));
+  if (!numbers_.contains(of.column)) numbers_[of.column] = table_.column(of.column);
+  const auto& x = numbers_[of.column];
+  if (of.applied == formula_variable::function::log) return log(x);
+  if (of.applied == formula_variable::function::sqrt) return sqrt(x);
+  return of.applied == formula_variable::function::power ? pow(x, of.exponent) : x;
+}
+
+value model_frame::design() {
+  const auto is_plain = [](const design_column& column) {
+    return column.variables.empty() ||
+           (column.variables.size() == 1 && column.name == column.variables.front().column);
+  };
+  if (!terms_.formula.terms.empty() && std::ranges::all_of(terms_.columns, is_plain)) {
+    std::vector<std::string> names;
+    for (const auto& term : terms_.formula.terms) names.push_back(term.front().column);
+    return names.size() < terms_.columns.size() ? table_.design(names) : table_.matrix(names);
+  }
+  values columns;
+  for (const auto& column : terms_.columns) {
+    const auto& factors = column.variables;
+    auto product = factors.empty() ? table_.ones() : variable(factors.front());
+    for (std::size_t i = 1; i < factors.size(); ++i) product = product * variable(factors[i]);
+    columns.push_back(unsqueeze(product, 1));
+  }
+  return concat(columns, 1);
+}
+
+value model_frame::plus_offsets(value predictor) {
+  for (const auto& offset : terms_.formula.offsets) predictor = predictor + variable(offset);
+  return predictor;
+}
+
+value model_frame::count(const site_total& pooled) {
+  if (!valid_.empty()) {
+    graph_.output("valid_rows", pooled("valid_rows", total(concat(valid_, 1), {0})));
+  }
+  return count_rows(graph_, terms_.formula.response.column, terms_.levels, pooled);
+}
+
+bool report_model_rows(const model_terms& terms, const program_outputs& outputs,
+                       program_results& results) {
+  if (!report_rows(outputs, results)) return false;
+  const auto domains = column_domains(terms);
+  std::size_t place = 0;
+  for (const auto& [column, domain] : domains) {
+    const double valid = std::round(outputs.numbers("valid_rows", domains.size())[place++]);
+    const double invalid = results.number("rows") - valid;
+    if (invalid <= 0) continue;
+    auto& text = results.failure;
+    text.append("'").append(column).append("' is ");
+    text += domain == column_domain::binary     ? "neither 0 nor 1"
+            : domain == column_domain::positive ? "not positive, as its logarithm requires,"
+                                                : "negative";
+    text.append(" in ").append(number_text(invalid)).append(invalid == 1 ? " row" : " rows");
+    if (domain == column_domain::binary) {
+      text.append("; declare two other values with --levels ").append(column).append("=NO,YES");
+    }
+    return false;
+  }
+  return true;
+}
+
+option_description formula_option() {
+  return {"formula", "TEXT", "The model, as in `died ~ age + sex` or `Surv(time, died) ~ arm`", "",
+          option_description::use::required};
+}
+
+option_description levels_option() {
+  return {"levels", "COLUMN=A,B", "The categories of a column. The first is the reference", "",
+          option_description::use::repeated};
+}
+
+option_description columns_option() {
+  return {"columns", "A,B", "The columns to analyse, separated by commas", "",
+          option_description::use::required};
+}
+
+option_description breaks_option() {
+  return {"breaks", "COLUMN=GRID",
+          "The edges between a column's bins, as `age=40,50,65` or `age=FIRST:LAST:STEP`", "",
+          option_description::use::repeated};
+}
+
+}  // namespace starling::programs

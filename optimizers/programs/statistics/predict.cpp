@@ -1,0 +1,249 @@
+#include "optimizers/programs/statistics/predict.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <functional>
+#include <numeric>
+#include <stdexcept>
+
+#include "optimizers/programs/statistics/model_frame.hpp"
+#include "optimizers/programs/statistics/network_training.hpp"
+
+namespace starling::programs {
+namespace {
+
+using number_row = std::vector<double>;
+
+/// A fitted model as a function of a row of numbers.
+struct row_predictor {
+  std::vector<std::string> inputs;
+  declared_levels levels;
+  std::vector<std::string> outputs;
+  std::function<number_row(const number_row&)> apply;
+};
+
+[[noreturn]] void reject_fitted(const std::string& table) {
+  throw std::invalid_argument("its '" + table + "' do not fit its options");
+}
+
+/// The product of variables in a row of the columns `inputs`.
+double product_in_row(const formula_term& variables, const std::vector<std::string>& inputs,
+                      const number_row& row) {
+  using function = formula_variable::function;
+  double product = 1;
+  for (const auto& of : variables) {
+    double x = row[static_cast<std::size_t>(std::ranges::find(inputs, of.column) - inputs.begin())];
+    if (of.level) x = x == static_cast<double>(*of.level) ? 1 : 0;
+    if (of.applied == function::log) x = std::log(x);
+    if (of.applied == function::sqrt) x = std::sqrt(x);
+    product *= of.applied == function::power ? std::pow(x, of.exponent) : x;
+  }
+  return product;
+}
+
+/// Sums the terms of a model. `margin` takes a row of the design matrix.
+row_predictor formula_predictor(const model_terms& terms,
+                                const std::function<double(const number_row&)>& margin) {
+  const auto inputs = terms.formula.predictors();
+  std::vector<std::string> outputs{"prediction"};
+  if (terms.family == model_family::binomial) outputs = {"probability"};
+  if (terms.family == model_family::survival) outputs = {"linear_predictor"};
+  return {inputs, terms.levels, outputs, [=](const number_row& row) {
+            number_row design;
+            for (const auto& column : terms.columns) {
+              design.push_back(product_in_row(column.variables, inputs, row));
+              if (!std::isfinite(design.back())) return number_row{std::nan("")};
+            }
+            double eta = margin(design);
+            for (const auto& one : terms.formula.offsets) eta += product_in_row({one}, inputs, row);
+            if (terms.family == model_family::binomial) eta = 1 / (1 + std::exp(-eta));
+            return number_row{terms.family == model_family::poisson ? std::exp(eta) : eta};
+          }};
+}
+
+std::vector<std::string> design_names(const model_terms& terms) {
+  std::vector<std::string> names;
+  names.reserve(terms.columns.size());
+  for (const auto& column : terms.columns) names.push_back(column.name);
+  return names;
+}
+
+row_predictor regression_predictor(const program_results& fitted) {
+  const bool cox = fitted.program == "cox";
+  const model_terms terms(fitted.options,
+                          cox ? model_family::survival : option_family(fitted.options), !cox);
+  const auto& table = fitted.table("coefficients");
+  if (table.texts("name") != design_names(terms)) reject_fitted(table.name);
+  return formula_predictor(terms, [beta = table.numbers("estimate")](const number_row& design) {
+    return std::inner_product(beta.begin(), beta.end(), design.begin(), 0.0);
+  });
+}
+
+row_predictor trees_predictor(const program_results& fitted) {
+  struct tree_node {
+    std::size_t column;
+    double threshold;
+    double leaf;
+    std::size_t left = 0;  ///< The right child follows it. 0 in a leaf.
+  };
+  const model_terms terms(fitted.options, option_family(fitted.options), false);
+  const auto columns = design_names(terms);
+  const auto& table = fitted.table("nodes");
+  const auto tree = table.numbers("tree");
+  const auto number = table.numbers("node");
+  const auto name = table.texts("name");
+  const auto threshold = table.numbers("threshold");
+  const auto leaf = table.numbers("value");
+  std::vector<tree_node> nodes;
+  std::vector<std::size_t> roots;
+  std::size_t next_child = 0;  // each tree lists its nodes level by level
+  for (std::size_t i = 0; i < name.size(); ++i) {
+    if (i == next_child) {
+      if (number[i] != 0) reject_fitted(table.name);
+      roots.push_back(next_child++);
+    }
+    const auto column = std::ranges::find(columns, name[i]) - columns.begin();
+    nodes.push_back({static_cast<std::size_t>(column), threshold[i], leaf[i]});
+    if (name[i].empty()) continue;
+    if (column == std::ssize(columns) || next_child + 1 >= name.size() ||
+        tree[next_child + 1] != tree[i] || number[next_child] != 2 * number[i] + 1) {
+      reject_fitted(table.name);
+    }
+    nodes.back().left = next_child;
+    next_child += 2;
+  }
+  if (roots.size() != option_integer(fitted.options, "trees", 1, 2000)) reject_fitted(table.name);
+  return formula_predictor(terms, [=, base = fitted.number("base_margin")](const number_row& x) {
+    double margin = base;
+    for (auto at : roots) {
+      while (nodes[at].left != 0) {
+        at = nodes[at].left + (x[nodes[at].column] >= nodes[at].threshold ? 1 : 0);
+      }
+      margin += nodes[at].leaf;
+    }
+    return margin;
+  });
+}
+
+/// The columns of a table whose names start with `prefix`.
+std::vector<number_row> numbered_columns(const result_table& table, const std::string& prefix) {
+  std::vector<number_row> all;
+  for (const auto& name : table.columns) {
+    if (name.starts_with(prefix)) all.push_back(table.numbers(name));
+  }
+  if (all.empty()) reject_fitted(table.name);
+  return all;
+}
+
+row_predictor cluster_predictor(const program_results& fitted) {
+  const auto& table = fitted.table("centres");
+  const auto apply = [centres = numbered_columns(table, "cluster_"),
+                      unit = table.numbers("scale")](const number_row& x) {
+    number_row nearest;
+    for (std::size_t i = 0; i < centres.size(); ++i) {
+      double squares = 0;
+      for (std::size_t j = 0; j < x.size(); ++j) {
+        squares += std::pow((x[j] - centres[i][j]) / unit[j], 2);
+      }
+      const double distance = std::sqrt(squares);
+      if (i == 0 || distance < nearest[1]) nearest = {static_cast<double>(i + 1), distance};
+    }
+    return nearest;
+  };
+  return {table.texts("column"), {}, {"cluster", "distance"}, apply};
+}
+
+row_predictor component_predictor(const program_results& fitted) {
+  const auto& table = fitted.table("loadings");
+  const auto directions = numbered_columns(table, "PC");
+  const auto apply = [directions, mean = table.numbers("mean"),
+                      unit = table.numbers("scale")](const number_row& x) {
+    number_row scores(directions.size());
+    for (std::size_t i = 0; i < scores.size(); ++i) {
+      for (std::size_t j = 0; j < x.size(); ++j) {
+        scores[i] += (x[j] - mean[j]) / unit[j] * directions[i][j];
+      }
+    }
+    return scores;
+  };
+  std::vector<std::string> names;
+  for (std::size_t i = 1; i <= directions.size(); ++i) names.push_back("PC" + std::to_string(i));
+  return {table.texts("column"), {}, names, apply};
+}
+
+row_predictor network_predictor(const program_results& fitted) {
+  if (option_text(fitted.options, "model") != "mlp") {
+    throw std::invalid_argument("only the model mlp can be read from its parameters");
+  }
+  const auto columns = option_names(fitted.options, "columns");
+  const auto layers = network_layers(fitted.options);
+  const auto parameters = fitted.table("parameters").numbers("value");
+  const auto mean = fitted.table("scaling").numbers("mean");  // the target comes last
+  const auto unit = fitted.table("scaling").numbers("scale");
+  if (static_cast<double>(parameters.size()) != network_parameters(layers) ||
+      mean.size() != columns.size() + 1) {
+    reject_fitted("parameters");
+  }
+  auto outputs = network_target(fitted.options, columns).classes;
+  for (auto& name : outputs) name.insert(0, "probability_");
+  if (outputs.empty()) outputs = {"prediction"};
+  return {columns, {}, outputs, [=](const number_row& row) {
+            auto x = row;
+            for (std::size_t j = 0; j < x.size(); ++j) x[j] = (x[j] - mean[j]) / unit[j];
+            auto result = network_outputs(layers, parameters, x);
+            if (result.size() == 1) result[0] = mean.back() + unit.back() * result[0];
+            return result;
+          }};
+}
+
+row_predictor predictor_of(const program_results& fitted) {
+  if (!fitted.failure.empty()) throw std::invalid_argument("its run failed: " + fitted.failure);
+  if (fitted.program == "glm" || fitted.program == "cox") return regression_predictor(fitted);
+  if (fitted.program == "boosted_trees") return trees_predictor(fitted);
+  if (fitted.program == "kmeans") return cluster_predictor(fitted);
+  if (fitted.program == "pca") return component_predictor(fitted);
+  if (fitted.program == "fedavg") return network_predictor(fitted);
+  throw std::invalid_argument("'" + fitted.program +
+                              "' makes no model to predict with (accepted: " +
+                              "glm, cox, boosted_trees, kmeans, pca, fedavg)");
+}
+
+}  // namespace
+
+predicted_rows predict_rows(const program_results& fitted, const optimizers::column_table& table) {
+  row_predictor model;
+  try {
+    model = predictor_of(fitted);
+  } catch (const std::invalid_argument& error) {
+    throw std::invalid_argument(std::string("the model: ") + error.what());
+  }
+  std::vector<optimizers::column_request> requests;
+  requests.reserve(model.inputs.size());
+  for (const auto& name : model.inputs) {
+    requests.push_back({name, option_values(model.levels, name)});
+  }
+  const auto read = table.read(requests);
+  if (!read) throw std::invalid_argument(optimizers::to_string(read.error()));
+  predicted_rows predicted{{"predictions", model.outputs}, read->remarks};
+  const auto finite = [](const number_row& row) {
+    return std::ranges::all_of(row, [](double x) { return std::isfinite(x); });
+  };
+  std::size_t empty = 0;
+  number_row row(model.inputs.size());
+  for (std::size_t i = 0; i < read->rows; ++i) {
+    for (std::size_t j = 0; j < row.size(); ++j) row[j] = read->columns[j][i];
+    auto result = finite(row) ? model.apply(row) : number_row{std::nan("")};
+    if (!finite(result)) {
+      result.assign(model.outputs.size(), std::nan(""));
+      ++empty;
+    }
+    predicted.table.rows.emplace_back(result.begin(), result.end());
+  }
+  if (empty > 0) {
+    predicted.warnings.push_back(std::to_string(empty) + " of " + std::to_string(read->rows) +
+                                 " rows have no prediction: a value is missing or out of range");
+  }
+  return predicted;
+}
+
+}  // namespace starling::programs

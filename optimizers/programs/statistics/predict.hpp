@@ -1,0 +1,21 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "optimizers/datasets/columns/column_table.hpp"
+#include "optimizers/programs/statistics/results.hpp"
+
+namespace starling::programs {
+
+struct predicted_rows {
+  result_table table;  ///< One row for each of the input; NaN where there is no prediction.
+  std::vector<std::string> warnings{};
+};
+
+/// Applies the results of glm, cox, boosted_trees, kmeans or pca to a local table.
+///
+/// Throws: std::invalid_argument for other or damaged results, or a table that does not fit.
+predicted_rows predict_rows(const program_results& fitted, const optimizers::column_table& table);
+
+}  // namespace starling::programs
