@@ -393,6 +393,7 @@ starling_optional_part(starling_actors STARLING_KNOWLEDGE
     knowledge/replica/replica.cpp knowledge/replica/replica_merge.cpp
     knowledge/replica/replica_writes.cpp knowledge/sync/sync_messages.cpp
     knowledge/sync/synchronizer.cpp knowledge/gun/gun_messages.cpp knowledge/gun/gun_router.cpp
+    knowledge/agent/agent_core.cpp knowledge/agent/agent_messages.cpp
   SHELLS knowledge/log/shared_verifier_driver.cpp knowledge/store/sqlite_store_driver.cpp
     knowledge/gun/relay_driver.cpp knowledge/gun/sea_driver.cpp
     knowledge/agent/agent_actor.cpp knowledge/agent/agent_driver.cpp
@@ -404,6 +405,7 @@ starling_optional_part(starling_actors STARLING_KNOWLEDGE
 
 starling_optional_part(starling_actors STARLING_ONNX
   CORES
+    program/components/contract.cpp
     program/components/data_components.cpp
     program/components/hnsw_index.cpp
     program/components/index_components.cpp

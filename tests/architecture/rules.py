@@ -94,6 +94,13 @@ TESTED_AT = {
        for unit in ("keys", "session")},
     "actors/buckets/bucket_peer.cpp": "tests/actors/node/node_buckets_test.cpp",
     "actors/knowledge/gun/gun_messages.cpp": "tests/actors/knowledge/gun/gun_router_test.cpp",
+    **{f"actors/knowledge/log/{unit}.cpp": "tests/actors/knowledge/log/batch_test.cpp"
+       for unit in ("author_log", "ban_record", "entries")},
+    **{f"actors/knowledge/{unit}.cpp": "tests/actors/knowledge/replica/replica_test.cpp"
+       for unit in ("graph/graph_view", "replica/replica_merge", "replica/replica_writes")},
+    "actors/knowledge/sync/sync_messages.cpp": "tests/actors/knowledge/sync/synchronizer_test.cpp",
+    **{f"actors/knowledge/agent/agent_{unit}.cpp":
+       "tests/actors/knowledge/agent/agent_core_test.cpp" for unit in ("messages", "report")},
     "actors/node/node_catch_up.cpp": "tests/actors/node/node_test.cpp",
     "actors/node/node_shards.cpp": "tests/actors/shards/sharded_exchange_test.cpp",
     "actors/shards/sharded_exchange_sends.cpp": "tests/actors/shards/sharded_exchange_test.cpp",
@@ -137,6 +144,17 @@ TESTED_AT = {
     **{f"actors/program/wire/{unit}.cpp": "tests/actors/program/wire/packet_stream_test.cpp"
        for unit in ("masked_sums", "stream_items")},
     "deploy/config/keys/programs/program.cpp": "tests/deploy/config/key_test.cpp",
+    **{f"actors/program/part/part_{unit}.cpp": "tests/actors/program/part/part_test.cpp"
+       for unit in ("exchanges", "message", "plan", "snapshot", "steps")},
+    "actors/program/part/install_checks.cpp": "tests/actors/program/part/install_test.cpp",
+    **{f"actors/program/{unit}.cpp": "tests/actors/program/components/contract_test.cpp"
+       for unit in ("components/data_components", "components/index_components",
+                    "components/learning_components", "components/network_components",
+                    "components/registry", "roles/component", "roles/data_source", "roles/roles",
+                    "roles/saved_values")},
+    **{f"optimizers/programs/{unit}.cpp": "tests/actors/program/training_programs_test.cpp"
+       for unit in ("bundled/fedavg", "bundled/split", "statistics/network_training")},
+    "deploy/library/extension/no_program_extensions.cpp": "tests/integration/left_out_test.py",
     "deploy/programs/no_program_swarm.cpp": "tests/integration/left_out_test.py",
     "deploy/library/whole_run.cpp": "tests/deploy/library/training_test.cpp",
     "optimizers/datasets/picture/no_pictures.cpp":

@@ -66,7 +66,8 @@ std::string missing(const CLI::App& command, const std::string& why) {
 
 std::string why_wrong(const CLI::App& command, const CLI::ParseError& error) {
   const auto words = command.remaining();
-  if (!names_below(command).empty()) {
+  if (!names_below(command).empty() &&
+      (command.get_require_subcommand_min() > 0 || !words.empty())) {
     if (words.empty()) return "a subcommand is missing" + accepted(names_below(command));
     return words.front().starts_with('-') ? unexpected(command, words.front())
                                           : no_such_command(command, words.front());

@@ -17,7 +17,10 @@ std::string list_sentence(const std::string& opening, const std::vector<std::str
 }  // namespace
 
 std::string usage_line(const std::string& full_name, const command_description& command) {
-  if (!command.commands.empty()) return full_name + " COMMAND ...";
+  if (!command.commands.empty()) {
+    const bool also_runs_alone = !command.group.empty() && command.flags.size() > 1;
+    return full_name + (also_runs_alone ? " [OPTIONS | COMMAND ...]" : " COMMAND ...");
+  }
   std::string text = full_name + " [OPTIONS]";
   for (const auto& argument : command.arguments) {
     const std::string name = argument.names.front() + (argument.repeats ? " ..." : "");

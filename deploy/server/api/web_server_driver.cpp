@@ -19,6 +19,12 @@ transports::http_server::options http_options(const web_options& options) {
   return settings;
 }
 
+/// A page elsewhere may load the browser agent and open its channel, where only a ticket admits.
+bool serves_any_origin(const http_route& route) {
+  return route.access == http_guard::access::anybody &&
+         (route.path.starts_with("/agent/") || route.path == "/api/v1/knowledge");
+}
+
 const http_route& admit_request(http_guard& guard, const std::vector<http_route>& routes,
                                 const http_request& head) {
   const http_route* found = nullptr;
@@ -37,7 +43,13 @@ const http_route& admit_request(http_guard& guard, const std::vector<http_route>
   // A channel needs no token, since a ticket serves too; but a token that is shown must be right.
   if (found != nullptr && found->carries_channel && head.fields.contains("authorization"))
     needed = http_guard::access::worker;
-  guard.admit(head, needed, transports::now());
+  if (found != nullptr && serves_any_origin(*found)) {
+    auto without_origin = head;
+    without_origin.fields.erase("origin");
+    guard.admit(without_origin, needed, transports::now());
+  } else {
+    guard.admit(head, needed, transports::now());
+  }
   if (found != nullptr) return *found;
   if (methods.empty())
     throw http_error(404, "not_found", "nothing is served there; see /openapi.json");

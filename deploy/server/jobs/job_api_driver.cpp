@@ -58,6 +58,11 @@ job_api::job_api(std::filesystem::path directory, service_factory start_service)
   }
 }
 
+std::shared_ptr<const messages::identity> job_api::identity() const {
+  const auto seeds = server_key_in(directory_);
+  return std::make_shared<const messages::identity>(seeds.signing, seeds.agreement);
+}
+
 void job_api::try_to_lead() {
   if (!lock_.try_acquire()) return;
   try {

@@ -37,6 +37,8 @@ class job_api {
   [[nodiscard]] bool is_shared() const { return service() == nullptr || leader_port_; }
   /// The peer id that results are signed with.
   [[nodiscard]] const std::string& id() const { return id_; }
+  /// The key behind `id`, read from the directory. Throws: std::runtime_error.
+  [[nodiscard]] std::shared_ptr<const messages::identity> identity() const;
 
   // These block, and throw http_error on a standby whose leader does not answer.
 

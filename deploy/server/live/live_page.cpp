@@ -108,6 +108,27 @@ std::string training_tiles(const swarm_view& view, const std::string& states) {
               grouped(total(view.refused)) + " proposals refused");
 }
 
+void add_agent_parts(const web_json& known, std::map<std::string, std::string>& parts) {
+  const auto& stats = known["stats"];
+  const auto count = [&](const char* name) { return grouped(stats[name].get<std::uint64_t>()); };
+  parts["title"] = "<h1>" + escaped(printable(known.value("name", ""))) + "</h1>";
+  parts["tiles"] = tile("Agents", count("agents"),
+                        count("connected") + " connected, " + count("banned") + " banned") +
+                   tile("Patterns", count("patterns"), count("visits") + " visits") +
+                   tile("Memories", count("memories")) +
+                   tile("Graph nodes", count("nodes"), count("fields") + " fields") +
+                   tile("Sync lag", fixed(stats.value("lag_seconds", 0.0) * 1000, 0) + " ms",
+                        "of the last batch");
+  auto rows = known["agents"];
+  for (auto& row : rows) {
+    row["state"] = row.value("connected", false) ? "connected" : "offline";
+    if (row["cpu_percent"].is_null()) row["cpu_percent"] = "";
+  }
+  parts["agents"] =
+      live_table("Agents", "Connected agents first.", rows,
+                 {"id", "name", "role", "state", "cpu_percent", "patterns", "memories"}, "");
+}
+
 }  // namespace
 
 std::map<std::string, std::string> live_parts(const swarm_view& view, const web_json& jobs) {
@@ -126,6 +147,7 @@ std::map<std::string, std::string> live_parts(const swarm_view& view, const web_
                    jobs["jobs"], {"id", "kind", "status", "items_done", "items", "seconds"},
                    "Hand one in with <code>starling job submit</code>");
   }
+  if (jobs.contains("knowledge")) add_agent_parts(jobs["knowledge"], parts);
   if (view.state == "none") return parts;
   auto& states = parts["states"];
   for (std::size_t i = 0; i < view.nodes.size(); ++i) states += *view.state_of(i);

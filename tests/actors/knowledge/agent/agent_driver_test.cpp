@@ -1,0 +1,114 @@
+#include "actors/knowledge/agent/agent_driver.hpp"
+
+#include <cmath>
+#include <future>
+
+#include <doctest/doctest.h>
+
+#include "actors/knowledge/agent/sync_latency_driver.hpp"
+#include "actors/knowledge/mcp/mcp_driver.hpp"
+#include "tests/support/scratch_folder.hpp"
+
+namespace starling::knowledge {
+namespace {
+
+std::optional<fault> fault_of_agent_call(const std::function<void()>& call) {
+  try {
+    call();
+  } catch (const agent_error& error) {
+    return error.kind;
+  }
+  return std::nullopt;
+}
+
+TEST_CASE("an agent keeps its key and what it knows in its folder") {
+  const support::scratch_folder folder;
+  agent first({.folder = folder.path()});
+  first.learn("slow_query", "add_index", 0.8);
+  first.remember("The east door sticks");
+  first.graph("doors/east").put("open", false);
+  CHECK(fault_of_agent_call([&] { agent({.folder = folder.path()}); }) == fault::storage);
+  first.close();
+  CHECK(fault_of_agent_call([&] { first.learn("a", "b", 1); }) == fault::invalid);
+  const agent second({.folder = folder.path(), .tiers = true});
+  CHECK(second.id() == first.id());
+  CHECK(second.best("slow_query").value().action == "add_index");
+  CHECK(second.recall("which door sticks?").at(0).text == "The east door sticks");
+  CHECK(second.graph("doors/east").get("open") == field_value(false));
+}
+
+TEST_CASE("an agent rejects wrong values, and what only a coordinator may do") {
+  agent alone({.dimension = 4});
+  CHECK(fault_of_agent_call([&] { alone.learn("s", "a", NAN); }) == fault::invalid);
+  CHECK(fault_of_agent_call([&] { alone.remember("t", {1, 2}); }) == fault::wrong_dimension);
+  CHECK(fault_of_agent_call([&] { alone.remember("t", {0, 0, 0, 0}); }) == fault::invalid);
+  CHECK(fault_of_agent_call([&] { (void)alone.recall("t", 0); }) == fault::invalid);
+  CHECK(fault_of_agent_call([&] { (void)alone.invite(); }) == fault::not_authorised);
+  CHECK(fault_of_agent_call([&] { alone.sync(); }) == fault::invalid);
+  CHECK(fault_of_agent_call([] { agent({.tiers = true}); }) == fault::invalid);
+  CHECK(alone.stats().patterns + alone.stats().memories == 0);
+}
+
+TEST_CASE("agents agree over WebSocket and over shared memory, until one is banned") {
+  for (const auto transport : {agent_transport::websocket, agent_transport::shared_memory}) {
+    auto hub = agent::coordinator({.transport = transport});
+    const auto url = hub.listen("127.0.0.1:0");
+    auto writer = agent::join(url, {.ticket = hub.invite("worker"), .transport = transport});
+    auto reader = agent::join(url, {.ticket = hub.invite(), .transport = transport});
+    std::promise<field_value> seen;
+    auto watch = reader.graph("door").watch(
+        [&](const std::vector<field_entry>& changes) { seen.set_value(changes.at(0).value); });
+    writer.learn("s", "a", 1);
+    writer.remember("The east door sticks");
+    writer.graph("door").put("width", 90);
+    REQUIRE(writer.sync());
+    REQUIRE(reader.sync());
+    CHECK(seen.get_future().get() == field_value(90.0));
+    watch.reset();
+    CHECK(reader.best("s").value().action == "a");
+    CHECK(reader.recall("door").at(0).author == writer.id());
+    hub.ban(writer.id());
+    REQUIRE(reader.sync());
+    CHECK_FALSE(reader.best("s"));
+    CHECK(reader.recall("door").empty());
+    CHECK(fault_of_agent_call([&] { writer.sync(); }) == fault::not_authorised);
+  }
+}
+
+TEST_CASE("an agent with another dimension than its swarm is told so") {
+  auto hub = agent::coordinator();
+  auto odd = agent::join(hub.listen("127.0.0.1:0"), {.ticket = hub.invite(), .dimension = 8});
+  CHECK(fault_of_agent_call([&] { odd.sync(); }) == fault::not_authorised);
+  CHECK(odd.rejection().value().find("dimension 384") != std::string::npos);
+}
+
+TEST_CASE("the measurement of sync latency times real writes") {
+  const support::scratch_folder folder;
+  const auto times = measure_sync_latency(agent_transport::shared_memory, 3, folder.path());
+  CHECK(times.coordinator_median_ms > 0);
+  CHECK(times.member_p99_ms >= times.member_median_ms);
+}
+
+TEST_CASE("the MCP server tells faults of the protocol from those of a tool") {
+  agent alone;
+  const auto answer_has = [&](const std::string& message, const char* part) {
+    return answer_mcp_message(alone, message, "1").find(part) != std::string::npos;
+  };
+  const auto learn = [](const std::string& reward) {
+    return R"({"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"learn",)"
+           R"("arguments":{"state":"s","action":"a","reward":)" +
+           reward + "}}}";
+  };
+  CHECK(answer_has("{", "-32700"));
+  CHECK(answer_has(R"({"id":1,"method":"ping"})", "-32600"));
+  CHECK(answer_has(R"({"jsonrpc":"2.0","id":1,"method":"x"})", "-32601"));
+  CHECK(answer_has(std::string(mcp_message_bytes_max + 1, ' '), "1 MiB"));
+  CHECK(answer_mcp_message(alone, R"({"jsonrpc":"2.0","method":"x"})", "1").empty());
+  CHECK(answer_has(learn("\"1\""), R"("isError":true)"));
+  CHECK_FALSE(alone.best("s"));
+  CHECK(answer_has(learn("1"), R"("isError":false)"));
+  CHECK(alone.best("s"));
+}
+
+}  // namespace
+}  // namespace starling::knowledge
