@@ -31,9 +31,11 @@ file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/released_headers.txt public_headers)
 starling_forward(starling.hpp deploy/library/starling.hpp
   deploy/model/predictions.hpp deploy/model/trained_model.hpp)
 starling_forward(extensions.hpp deploy/library/extension/extensions.hpp deploy/sandbox/task_run.hpp)
+starling_forward(agent.hpp deploy/library/agents/agent.hpp)
 starling_forward(jobs.hpp deploy/jobs/job_client_driver.hpp)
 starling_forward(layers.hpp optimizers/models/all_layers.hpp)
 starling_forward(peer.hpp deploy/library/peers/peer.hpp)
+starling_forward(programs.hpp deploy/library/programs/programs.hpp)
 starling_forward(topics.hpp actors/host/postings/topics_driver.hpp)
 
 # A line of this file holds the arguments of starling_forward.

@@ -14,6 +14,8 @@ PyMethodDef* model_functions();
 PyMethodDef* calls_functions();
 PyMethodDef* jobs_functions();
 PyMethodDef* peer_functions();
+PyMethodDef* agent_functions();
 PyMethodDef* privacy_functions();
+PyMethodDef* program_functions();
 
 }  // namespace starling::python

@@ -5,6 +5,7 @@
 >>> result = swarm.train(lambda node: MyClient(node), rounds=5)   # doctest: +SKIP
 """
 from starling import privacy
+from starling.agent import Agent, Link, sea_decrypt, sea_encrypt
 from starling.aggregation import aggregate
 from starling.client import Client, NumPyClient
 from starling.data import Examples, load_data
@@ -15,6 +16,7 @@ from starling.result import Result, RunFailed
 from starling.swarm import Swarm, join
 from starling.verification import Verification, verify
 
-__all__ = ["Client", "Examples", "JobClient", "JobFailed", "Model", "NumPyClient",
+__all__ = ["Agent", "Client", "Examples", "JobClient", "JobFailed", "Link", "Model", "NumPyClient",
            "Peer", "PeerEvent", "PeerHost", "Result", "RunFailed", "Swarm", "Verification",
-           "aggregate", "join", "load", "load_data", "privacy", "verify"]
+           "aggregate", "join", "load", "load_data", "privacy", "sea_decrypt", "sea_encrypt",
+           "verify"]

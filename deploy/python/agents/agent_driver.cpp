@@ -1,0 +1,302 @@
+// Agents for starling/agent.py. Every call into an agent runs without the GIL, because it may wait
+// for a graph callback that needs it.
+
+#include <unistd.h>
+
+#include "actors/knowledge/agent/agent_report.hpp"
+#include "deploy/library/agents/agent.hpp"
+#include "deploy/python/arrays_driver.hpp"
+#include "deploy/python/module_driver.hpp"
+
+namespace starling::python {
+
+namespace {
+
+constexpr const char* agent_capsule_name = "starling.agent";
+
+struct agent_capsule {
+  struct contents {
+    agent local;
+    std::map<std::uint64_t, graph_watch> watches{};  ///< Guarded by the GIL.
+    std::uint64_t last_watch = 0;
+  };
+
+  ~agent_capsule() {
+    // A forked child has none of the threads for which the agent's destructor waits.
+    if (::getpid() != process) static_cast<void>(held.release());
+  }
+
+  std::unique_ptr<contents> held;
+  pid_t process = ::getpid();
+};
+
+agent_capsule& agent_capsule_in(const object& arguments) {
+  return from_capsule<agent_capsule>(arguments[0], agent_capsule_name);
+}
+
+PyObject* python_type_of(knowledge::fault kind) {
+  using enum knowledge::fault;
+  if (kind == not_authorised || kind == banned) return PyExc_PermissionError;
+  if (kind == storage) return PyExc_OSError;
+  return kind == quota_exceeded ? PyExc_RuntimeError : PyExc_ValueError;
+}
+
+template <class Function>
+auto agent_call_without_gil(const Function& function) try {
+  const gil_release unlocked;
+  return function();
+} catch (const agent_error& error) {
+  PyErr_SetObject(python_type_of(error.kind), to_python(error.what()).get());
+  throw python_error();
+}
+
+/// Calls `function` with the agent in the first argument.
+template <class Function>
+auto with_agent(const object& arguments, const Function& function) {
+  const auto& capsule = agent_capsule_in(arguments);
+  if (::getpid() != capsule.process)
+    throw std::runtime_error("an Agent cannot be used after fork; make a new process by spawn");
+  return agent_call_without_gil([&] { return function(capsule.held->local); });
+}
+
+author_id author_from_python(const object& digits) {
+  if (const auto id = messages::octets_from_hex<author_id>(digits.as_text())) return *id;
+  throw std::invalid_argument("an agent's id is 64 hexadecimal digits");
+}
+
+messages::duration agent_duration_from(const object& seconds) {
+  return std::chrono::ceil<messages::duration>(std::chrono::duration<double>(seconds.as_double()));
+}
+
+std::vector<float> agent_vector_from(const object& numbers) {
+  const contiguous_array<float> array(numbers);
+  if (array.shape().size() != 1) throw std::invalid_argument("a vector has one axis");
+  return {array.values().begin(), array.values().end()};
+}
+
+/// A link is a tuple that holds the node's name.
+object field_to_python(const field_value& value) {
+  if (const auto* flag = std::get_if<bool>(&value)) return to_python(*flag);
+  if (const auto* number = std::get_if<double>(&value)) return to_python(*number);
+  if (const auto* text = std::get_if<std::string>(&value)) return to_python(*text);
+  if (const auto* link = std::get_if<node_link>(&value)) return tuple_of(link->node);
+  return {};
+}
+
+field_value field_from_python(const object& value) {
+  if (value.is_none()) return {};
+  if (PyBool_Check(value.get()) != 0) return value.as_bool();
+  if (PyUnicode_Check(value.get()) != 0) return value.as_text();
+  if (PyTuple_Check(value.get()) != 0) return node_link{value[0].as_text()};
+  return value.as_double();
+}
+
+object fields_to_python(const std::vector<field_entry>& entries) {
+  auto fields = object::dict();
+  for (const auto& entry : entries) fields.set(entry.field, field_to_python(entry.value));
+  return fields;
+}
+
+object agent_open(const object& arguments) {
+  const auto given = arguments[0];
+  const auto text = [&](const char* name) { return given.at(name).as_text(); };
+  agent_options options{text("ticket"), text("folder"), text("name")};
+  if (given.has("byzantine")) options.byzantine = given.at("byzantine").as_count();
+  options.discount = given.at("discount").as_double();
+  options.model = text("model");
+  options.dimension = given.at("dimension").as_count();
+  options.tiers = given.at("tiers").as_bool();
+  options.sync_interval = agent_duration_from(given.at("sync_interval"));
+  if (text("transport") == "shm") options.transport = agent_transport::shared_memory;
+  options.authority = text("authority");
+  options.agents_max = given.at("max_agents").as_count();
+  const auto url = text("url");
+  const bool coordinates = given.at("coordinates").as_bool();
+  auto capsule = std::make_unique<agent_capsule>();
+  capsule->held =
+      std::make_unique<agent_capsule::contents>(agent_capsule::contents{agent_call_without_gil([&] {
+        if (coordinates) return agent::coordinator(options);
+        return url.empty() ? agent(options) : agent::join(url, options);
+      })});
+  const auto& local = capsule->held->local;
+  return tuple_of(to_capsule(std::move(capsule), agent_capsule_name),
+                  messages::to_hex(local.id().bytes()), local.role());
+}
+
+object agent_learn(const object& arguments) {
+  const auto state = arguments[1].as_text();
+  const auto action = arguments[2].as_text();
+  const auto reward = arguments[3].as_double();
+  const auto next = arguments[4].as_text();
+  with_agent(arguments, [&](agent& local) { local.learn(state, action, reward, next); });
+  return {};
+}
+
+object agent_best(const object& arguments) {
+  const auto state = arguments[1].as_text();
+  std::vector<std::string> actions;
+  for (const auto& action : arguments[2].as_vector()) actions.push_back(action.as_text());
+  const auto best = with_agent(arguments, [&](agent& local) { return local.best(state, actions); });
+  if (!best) return {};
+  return tuple_of(best->action, best->value, best->confidence, best->authors, best->visits);
+}
+
+object agent_remember(const object& arguments) {
+  const auto text = arguments[1].as_text();
+  const bool embeds = arguments[2].is_none();
+  const auto vector = embeds ? std::vector<float>() : agent_vector_from(arguments[2]);
+  const auto id = with_agent(arguments, [&](agent& local) {
+    return embeds ? local.remember(text) : local.remember(text, vector);
+  });
+  return to_python(messages::to_hex(id.bytes()));
+}
+
+object agent_recall(const object& arguments) {
+  const bool embeds = PyUnicode_Check(arguments[1].get()) != 0;
+  const auto text = embeds ? arguments[1].as_text() : "";
+  const auto vector = embeds ? std::vector<float>() : agent_vector_from(arguments[1]);
+  const auto count = arguments[2].as_count();
+  recall_options options{{}, arguments[4].as_count(), arguments[5].as_bool()};
+  for (const auto& id : arguments[3].as_vector()) options.authors.push_back(author_from_python(id));
+  const auto memories = with_agent(arguments, [&](agent& local) {
+    return embeds ? local.recall(text, count, options) : local.recall(vector, count, options);
+  });
+  std::vector<object> found;
+  found.reserve(memories.size());
+  for (const auto& one : memories) {
+    found.push_back(tuple_of(one.text, static_cast<double>(one.cosine),
+                             messages::to_hex(one.author.bytes()), one.precision, one.exact));
+  }
+  return to_python(found);
+}
+
+object agent_put(const object& arguments) {
+  const auto node = arguments[1].as_text();
+  const auto field = arguments[2].as_text();
+  const auto value = field_from_python(arguments[3]);
+  with_agent(arguments, [&](agent& local) { local.graph(node).put(field, value); });
+  return {};
+}
+
+object agent_get(const object& arguments) {
+  const auto node = arguments[1].as_text();
+  if (arguments[2].is_none()) {
+    return fields_to_python(
+        with_agent(arguments, [&](agent& local) { return local.read_fields(node); }));
+  }
+  const auto field = arguments[2].as_text();
+  return field_to_python(
+      with_agent(arguments, [&](agent& local) { return local.graph(node).get(field); }));
+}
+
+object agent_watch(const object& arguments) {
+  const auto node = arguments[1].as_text();
+  const auto report = [callback = share(arguments[2])](const std::vector<field_entry>& changes) {
+    const gil_acquire gil;
+    (*callback)(fields_to_python(changes));
+  };
+  auto watch = with_agent(arguments, [&](agent& local) { return local.graph(node).watch(report); });
+  auto& held = *agent_capsule_in(arguments).held;
+  held.watches.emplace(++held.last_watch, std::move(watch));
+  return to_python(held.last_watch);
+}
+
+object agent_unwatch(const object& arguments) {
+  auto watch = agent_capsule_in(arguments).held->watches.extract(arguments[1].as_count());
+  with_agent(arguments, [&](agent& /*local*/) { watch = {}; });
+  return {};
+}
+
+/// JSON text.
+object agent_report(const object& arguments) {
+  const auto part = arguments[1].as_text();
+  return to_python(with_agent(arguments, [&](agent& local) {
+    if (part == "stats") return knowledge::stats_as_json(local.stats());
+    return part == "agents" ? knowledge::agents_as_json(local.agents())
+                            : knowledge::bans_as_json(local.bans());
+  }));
+}
+
+object agent_export(const object& arguments) {
+  return to_bytes(with_agent(arguments, [](agent& local) { return local.export_state(); }));
+}
+
+object agent_merge(const object& arguments) {
+  const auto bytes = arguments[1].as_bytes();
+  const auto counts = with_agent(arguments, [&](agent& local) { return local.merge(bytes); });
+  return tuple_of(counts.added, counts.changed, counts.known, counts.rejected,
+                  counts.first_rejection ? counts.first_rejection->message : "");
+}
+
+object agent_ban(const object& arguments) {
+  const auto author = author_from_python(arguments[1]);
+  const auto reason = arguments[2].as_text();
+  with_agent(arguments, [&](agent& local) { local.ban(author, reason); });
+  return {};
+}
+
+object agent_sync(const object& arguments) {
+  const auto timeout = agent_duration_from(arguments[1]);
+  const auto check_signals = [] {
+    const gil_acquire gil;
+    if (PyErr_CheckSignals() != 0) throw python_error();
+  };
+  return to_python(
+      with_agent(arguments, [&](agent& local) { return local.sync(timeout, check_signals); }));
+}
+
+object agent_invite(const object& arguments) {
+  const auto role = arguments[1].as_text();
+  const auto valid = std::chrono::ceil<std::chrono::seconds>(agent_duration_from(arguments[2]));
+  return to_python(with_agent(arguments, [&](agent& local) { return local.invite(role, valid); }));
+}
+
+object agent_listen(const object& arguments) {
+  const auto address = arguments[1].as_text();
+  const auto certificate = arguments[2].as_text();
+  const auto key = arguments[3].as_text();
+  return to_python(
+      with_agent(arguments, [&](agent& local) { return local.listen(address, certificate, key); }));
+}
+
+object agent_close(const object& arguments) {
+  auto& capsule = agent_capsule_in(arguments);
+  if (::getpid() != capsule.process) return {};
+  with_agent(arguments, [](agent& local) { local.close(); });
+  std::exchange(capsule.held->watches, {}).clear();  // a callback's destructor may call back
+  return {};
+}
+
+object agent_sea(const object& arguments) {
+  const auto convert = arguments[0].as_bool() ? sea_encrypt : sea_decrypt;
+  const auto result = convert(arguments[1].as_text(), arguments[2].as_text());
+  if (!result) throw std::invalid_argument(result.error());
+  return to_python(*result);
+}
+
+}  // namespace
+
+PyMethodDef* agent_functions() {
+  static PyMethodDef functions[] = {function_entry<agent_open>("agent_open"),
+                                    function_entry<agent_learn>("agent_learn"),
+                                    function_entry<agent_best>("agent_best"),
+                                    function_entry<agent_remember>("agent_remember"),
+                                    function_entry<agent_recall>("agent_recall"),
+                                    function_entry<agent_put>("agent_put"),
+                                    function_entry<agent_get>("agent_get"),
+                                    function_entry<agent_watch>("agent_watch"),
+                                    function_entry<agent_unwatch>("agent_unwatch"),
+                                    function_entry<agent_report>("agent_report"),
+                                    function_entry<agent_export>("agent_export"),
+                                    function_entry<agent_merge>("agent_merge"),
+                                    function_entry<agent_ban>("agent_ban"),
+                                    function_entry<agent_sync>("agent_sync"),
+                                    function_entry<agent_invite>("agent_invite"),
+                                    function_entry<agent_listen>("agent_listen"),
+                                    function_entry<agent_close>("agent_close"),
+                                    function_entry<agent_sea>("agent_sea"),
+                                    {}};
+  return functions;
+}
+
+}  // namespace starling::python
