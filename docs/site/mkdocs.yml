@@ -78,6 +78,7 @@ nav:
           - docs/guides/own-program.md
       - Deployment:
           - docs/guides/deploy.md
+          - docs/guides/program-sites.md
           - docs/guides/services.md
           - docs/guides/jobs.md
           - docs/guides/tasks.md
@@ -90,6 +91,8 @@ nav:
           - docs/reference/limits.md
           - docs/reference/metrics.md
           - docs/reference/privacy-accounting.md
+          - docs/reference/embeddings.md
+          - docs/reference/vector-memory.md
           - docs/reference/glossary.md
           - docs/reference/formal-model.md
       - Programming:
@@ -100,12 +103,15 @@ nav:
       - Federated programs:
           - docs/reference/programs/README.md
           - docs/reference/programs/api.md
+          - docs/reference/programs/python.md
+          - docs/reference/programs/operators.md
           - docs/reference/programs/compiler.md
           - docs/reference/programs/engine.md
           - docs/reference/programs/components.md
           - docs/reference/programs/roles.md
           - docs/reference/programs/file-format.md
           - docs/reference/programs/wire.md
+          - docs/reference/programs/site-files.md
       - Command line:
           - docs/reference/commands.md
           - docs/reference/commands/conventions.md
@@ -162,6 +168,7 @@ nav:
       - docs/benchmarks/compression.md
       - docs/benchmarks/membership.md
       - docs/benchmarks/jobs.md
+      - docs/benchmarks/knowledge.md
       - docs/benchmarks/firmware.md
   - Protocols:
       - docs/protocols/README.md
@@ -181,6 +188,7 @@ nav:
       - docs/protocols/buckets.md
       - docs/protocols/ranges.md
       - docs/protocols/calls.md
+      - docs/protocols/programs.md
       - docs/protocols/peers.md
       - docs/protocols/knowledge.md
       - docs/protocols/jobs.md
@@ -217,6 +225,8 @@ nav:
           - docs/decisions/0024-a-mesh-votes-on-bucket-means.md
           - docs/decisions/0025-the-log-binds-the-files.md
           - docs/decisions/0026-programs-are-layers-of-folders.md
+          - docs/decisions/0027-a-program-has-its-own-streams.md
           - docs/decisions/0029-knowledge-travels-in-messages.md
+          - docs/decisions/0032-an-hnsw-graph-of-our-own.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md
