@@ -169,6 +169,7 @@ nav:
       - docs/benchmarks/membership.md
       - docs/benchmarks/jobs.md
       - docs/benchmarks/knowledge.md
+      - docs/benchmarks/maze.md
       - docs/benchmarks/firmware.md
   - Protocols:
       - docs/protocols/README.md

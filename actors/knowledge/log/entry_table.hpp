@@ -57,7 +57,7 @@ class entry_table {
   /// An entry that equals the live one takes its place, so that the earlier copy can be freed.
   offer_outcome offer(const author_id& author, author_share<Entry>& share, const Entry& entry) {
     const entry_key key = key_of(entry);
-    votes& all = slot(slot(groups_, key.first), key.second);
+    votes& all = last_key_.find_or_add(last_group_.find_or_add(groups_, key.first), key.second);
     const auto place = place_of(all, author);
     if (place != all.end() && *place->author == author) {
       const Entry& live = *place->entry;
@@ -94,6 +94,8 @@ class entry_table {
     inner->second.erase(place_of(inner->second, author));
     if (!inner->second.empty()) return;
     --keys_;
+    last_group_.map = nullptr;
+    last_key_.map = nullptr;
     outer->second.erase(inner);
     if (outer->second.empty()) groups_.erase(outer);
   }
@@ -123,19 +125,28 @@ class entry_table {
   virtual void on_outdated(const author_id& /*author*/, const Entry& /*live*/,
                            const Entry& /*offered*/) {}
 
-  /// Batches are written in the order of their keys, so the last key is tried first.
+  /// Remembers the last place in a map. A batch is sorted by key, so the next is often close.
   template <class Map>
-  static typename Map::mapped_type& slot(Map& map, std::string_view key) {
-    auto place = map.end();
-    if (!map.empty()) {
-      const auto last = std::prev(place);
-      const int order = key.compare(last->first);
-      if (order == 0) return last->second;
-      if (order < 0) place = map.lower_bound(key);
-      if (order < 0 && place->first == key) return place->second;
+  struct cursor {
+    const Map* map = nullptr;
+    typename Map::iterator place{};
+
+    typename Map::mapped_type& find_or_add(Map& in, std::string_view key) {
+      int order = map == &in ? key.compare(place->first) : -1;
+      if (order == 0) return place->second;
+      const bool is_ahead = order > 0;
+      for (int steps = 0; order > 0 && steps < 2; ++steps) {
+        order = ++place == in.end() ? -1 : key.compare(place->first);
+      }
+      if (!is_ahead || order > 0) place = in.lower_bound(key);
+      if (place == in.end() || place->first != key) {
+        place = in.emplace_hint(place, key, typename Map::mapped_type());
+      }
+      map = &in;
+      return place->second;
     }
-    return map.try_emplace(place, std::string(key))->second;
-  }
+  };
+
   template <class Votes>
   static auto place_of(Votes& all, const author_id& author) {
     return std::partition_point(all.begin(), all.end(),
@@ -165,6 +176,8 @@ class entry_table {
   std::size_t count_max_;
   std::size_t keys_ = 0;
   std::map<std::string, group, std::less<>> groups_;
+  cursor<decltype(groups_)> last_group_;
+  cursor<group> last_key_;
 };
 
 }  // namespace starling::knowledge

@@ -121,11 +121,10 @@ status replica_state::accept_batch(const shared_batch& arrived, std::uint64_t so
     if (const batch* held = log->conflicting(*arrived)) {
       const auto held_bytes = bytes_of(*held);
       if (!held_bytes) return held_bytes.error();
-      const record proof{record_kind::evidence, encode_evidence(*held_bytes, arrived->bytes)};
+      const banned_author summary{author, std::string(conflict_ban_reason), true};
+      const auto evidence = encode_evidence(*held_bytes, arrived->bytes);
       // The source has only one of the two batches, so it gets the evidence too.
-      if (auto wrong = impose({{author, std::string(conflict_ban_reason), true}, proof}, 0)) {
-        return wrong;
-      }
+      if (auto wrong = impose(summary, record_kind::evidence, evidence, 0)) return wrong;
       return author_error(fault::banned, author, "is banned: it signed two conflicting batches");
     }
     const log_position& position = arrived->position;
@@ -220,19 +219,19 @@ status replica_state::accept_ban(record_kind kind, bytes content, std::uint64_t 
     ++counts.known;
     return {};
   }
-  if (auto wrong = impose({summary, {kind, {content.begin(), content.end()}}}, source))
-    return wrong;
+  if (auto wrong = impose(summary, kind, content, source)) return wrong;
   ++counts.added;
   return {};
 }
 
-status replica_state::impose(ban_state ban, std::uint64_t source) {
-  const author_id id = ban.summary.author;
+status replica_state::impose(const banned_author& summary, record_kind kind, bytes proof,
+                             std::uint64_t source) {
+  const author_id& id = summary.author;
   if (bans.size() >= actors::peer_bans_max && !bans.contains(id)) {
     return error{fault::quota_exceeded, "the limit of 100,000 bans is reached"};
   }
   if (options.store && !loading) {
-    if (auto wrong = options.store->put(ban.proof.kind, id.bytes(), ban.proof.bytes)) return wrong;
+    if (auto wrong = options.store->put(kind, id.bytes(), proof)) return wrong;
   }
   if (const auto found = authors.find(id); found != authors.end()) {
     for (const auto& held : found->second.log.batches()) discard(*found, *held.second);
@@ -244,9 +243,11 @@ status replica_state::impose(ban_state ban, std::uint64_t source) {
     }
   }
   ++revision;
-  new_bans.push_back(ban.summary);
-  if (new_records && ban.summary.shared) new_records->push_back({id, std::nullopt, source});
-  bans.insert_or_assign(id, std::move(ban));
+  new_bans.push_back(summary);
+  if (new_records && summary.shared) new_records->push_back({id, std::nullopt, source});
+  ban_state& ban = bans[id];
+  ban.summary = summary;
+  ban.proof = {kind, {proof.begin(), proof.end()}};
   return {};
 }
 

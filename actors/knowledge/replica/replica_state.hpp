@@ -77,7 +77,7 @@ struct replica_state {
   [[nodiscard]] status authorise(const batch& arrived) const;
   /// Stores and applies a batch that is neither held nor replaced.
   status insert(shared_batch arrived, std::uint64_t source, merge_counts& counts);
-  status impose(ban_state ban, std::uint64_t source);
+  status impose(const banned_author& summary, record_kind kind, bytes proof, std::uint64_t source);
   void discard(author_slot& author, const batch& removed);
   void offer_all_again(author_slot& author);
   [[nodiscard]] messages::result<std::vector<std::byte>, error> bytes_of(

@@ -323,13 +323,13 @@ status replica::ban(const author_id& author, std::string_view reason) {
     return error{fault::invalid, "the reason for a ban must be at most 512 bytes of UTF-8"};
   }
   if (self.bans.contains(author) && !coordinators.contains(self.own.first)) return {};
-  record proof{record_kind::ban, sign_ban({self.options.network, author, std::string(reason)},
-                                          *self.options.identity)};
+  const ban_record content{self.options.network, author, std::string(reason)};
+  const auto proof = sign_ban(content, *self.options.identity);
   if (!coordinators.contains(self.own.first)) {
-    return self.impose({{author, messages::printable(reason), false}, std::move(proof)}, 0);
+    return self.impose({author, messages::printable(reason), false}, record_kind::ban, proof, 0);
   }
   merge_counts unused;
-  return self.accept_ban(proof.kind, proof.bytes, 0, unused);
+  return self.accept_ban(record_kind::ban, proof, 0, unused);
 }
 
 }  // namespace starling::knowledge
