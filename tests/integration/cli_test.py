@@ -528,6 +528,8 @@ class Bench(Cli):
                              (["gossip", "--nodes", "64", "--pull"], 1),
                              (["scaling", "--hidden", "8", "--batch", "20", "--rounds", "2"], 18),
                              (["masking", "--elements", "5000", "--neighbours", "3"], 2),
+                             (["knowledge", "--agents", "5", "--writes", "5",
+                               "--repetitions", "1"], 11),
                              (["envelope", "--envelopes", "5"], self.suites() * 2 + 1),
                              (["membership", "--nodes", "16", "--hours", "0.1", "--crashes", "2",
                                "--seeds", "2"], 12),

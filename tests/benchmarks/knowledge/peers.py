@@ -98,7 +98,7 @@ def sentence_model(model: str, text: str) -> tuple[Callable[[], Any], int]:
     path = Path(model).absolute()
     file = next(f for f in (path, path / "model.onnx", path / "onnx/model.onnx") if f.is_file())
     tokenizer = next(f / "tokenizer.json" for f in file.parents if (f / "tokenizer.json").exists())
-    encoded = Tokenizer.from_file(str(tokenizer)).encode(text)
+    encoded = Tokenizer.from_file(str(tokenizer)).compile().encode(text)
     ids = np.array([encoded.ids[:sum(encoded.attention_mask)]], np.int64)
     options = onnxruntime.SessionOptions()
     options.intra_op_num_threads = 1
