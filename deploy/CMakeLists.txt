@@ -198,9 +198,9 @@ endif()
 add_library(starling_program STATIC
   experiments/bench/bench.cpp
   cli/aggregate_command.cpp
+  cli/agents/embed_command.cpp
   cli/attack_command.cpp
   cli/describe_command.cpp
-  cli/embed_command.cpp
   cli/export_command.cpp
   cli/flags/service_flags.cpp
   cli/generate_command.cpp

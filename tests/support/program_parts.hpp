@@ -126,4 +126,16 @@ struct stepped_run {
   messages::time_point now{};
 };
 
+/// Replaces each part by a new one that continues from its snapshot.
+inline void restore_all(stepped_run& run, const std::string& file,
+                        const std::vector<local_site>& sites) {
+  stepped_run fresh(file, sites);
+  for (std::size_t i = 0; i < run.parts.size(); ++i) {
+    const auto saved = run.parts[i].snapshot();
+    REQUIRE(saved.has_value());
+    REQUIRE(fresh.parts[i].restore(*saved).value_or("").empty());
+  }
+  run.parts = std::move(fresh.parts);
+}
+
 }  // namespace starling::programs::testing

@@ -23,6 +23,7 @@ component_type model_component_type(std::string name,
 
 void add_data_components(std::vector<component_type>& all);      ///< Backend and data sources.
 void add_learning_components(std::vector<component_type>& all);  ///< Model, aggregators and codec.
+component_type hnsw_index_type();
 void add_index_components(std::vector<component_type>& all);
 void add_network_components(std::vector<component_type>& all);  ///< Peer selectors and protocols.
 

@@ -75,6 +75,7 @@ class exact_index final : public index_component {
 
 void add_index_components(std::vector<component_type>& all) {
   all.push_back(component_type_of<exact_index>());
+  all.push_back(hnsw_index_type());
 }
 
 }  // namespace starling::programs

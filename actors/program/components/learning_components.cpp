@@ -207,7 +207,12 @@ class rule_aggregator final : public collecting_aggregator {
       round.origin = messages::tensor(std::span<const float>(previous_));
     }
     const auto combined = rule_->combine(contributions, round);
-    if (!combined) throw std::runtime_error(std::string(aggregation::to_string(combined.error())));
+    if (!combined) {
+      throw std::runtime_error(
+          combined.error() == aggregation::rule_error::too_few_contributions
+              ? std::string("too few contributions are finite and have samples")
+              : std::string(aggregation::to_string(combined.error())));
+    }
     previous_.assign(combined->parameters.values().begin(), combined->parameters.values().end());
     return {previous_.begin(), previous_.end()};
   }

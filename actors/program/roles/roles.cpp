@@ -66,8 +66,10 @@ std::vector<tensor> backend_component::call(const component_call& request) {
 }
 
 void model_component::apply_change(std::span<const float> change) {
-  std::vector<float> changed(change.size());
-  std::ranges::transform(parameters(), change, changed.begin(), std::plus<>());
+  std::vector<float> changed(change.begin(), change.end());
+  float* sum = changed.data();
+  const float* current = parameters().data();
+  for (std::size_t i = 0, size = changed.size(); i < size; ++i) sum[i] += current[i];
   load(changed);
 }
 

@@ -1,7 +1,10 @@
+#include <optional>
 #include <stdexcept>
+#include <utility>
 
 #include "optimizers/programs/bundled/catalogue.hpp"
 #include "optimizers/programs/compiler/compiler.hpp"
+#include "optimizers/programs/recorder/control.hpp"
 #include "optimizers/programs/recorder/slots.hpp"
 #include "optimizers/programs/statistics/model_frame.hpp"
 #include "optimizers/programs/statistics/network_training.hpp"
@@ -86,25 +89,32 @@ void record_fedavg(graph& g, const program_options& options) {
   const auto start = model_slot(g, "start", fedavg_dimension(options), centre).parameters();
   model.load(g.broadcast(start));
   const auto last = g.repeat(
-      rounds, {start, g.zeros({rounds}), g.zeros({rounds})},
+      rounds, {start, g.zeros({rounds}), g.zeros({rounds}), g.scalar(0)},
       [&](const values& now, const value& round) {
+        const auto before = model.parameters();
         g.repeat(steps, g.scalar(0), [&](const value&) {
           const auto some = next_batch(table, {columns, target.column, target.classes}, batch);
           const auto gradient = model.backward(inputs(some.first), targets(some.second));
           model.apply_change(-rate * gradient.first);
           return gradient.second;
         });
-        const auto next = g.combine("parameters", "rule", model.parameters(), own_rows);
+        const auto after = model.parameters();
+        const auto diverged = is_nan(total(after * 0));
+        const auto next = g.combine("parameters", "rule", where(diverged, before, after), own_rows);
         model.load(g.broadcast(next));
         const auto measured = model.loss(all_x, all_y);
+        // The gate makes it travel with the loss.
+        const auto failures = g.sum("diverged", cast(control::gate(diverged, measured.first)));
         const auto with_mean = [&](const char* name, const value& own, const value& history) {
           return where(equal(range(g, rounds), round), g.sum(name, own * own_rows) / rows, history);
         };
         return values{next, with_mean("loss", measured.first, now[1]),
-                      is_regression ? now[2] : with_mean("accuracy", measured.second, now[2])};
+                      is_regression ? now[2] : with_mean("accuracy", measured.second, now[2]),
+                      now[3] + failures};
       });
   g.output("parameters", last[0]);
   g.output("loss", last[1]);
+  g.output("diverged", last[3]);
   if (!is_regression) g.output("accuracy", last[2]);
 }
 
@@ -141,10 +151,17 @@ program_file build_fedavg(const program_options& options) {
 void interpret_fedavg(const program_outputs& outputs, program_results& results) {
   const auto columns = option_names(results.options, "columns");
   const network_target target(results.options, columns);
-  if (!report_rows(outputs, results) ||
-      !report_training(outputs, target, "lower --rate, or add --scale", results)) {
-    return;
+  const std::string remedy = "lower --rate, or add --scale";
+  if (!report_rows(outputs, results)) return;
+  if (!(outputs.number("diverged") < 0.5)) {
+    const auto text = "training diverged at a site; " + remedy;
+    if (option_integer(results.options, "byzantine", 0, 1'000'000) == 0) {
+      results.failure = text;
+      return;
+    }
+    results.warnings.push_back(text);
   }
+  if (!report_training(outputs, target, remedy, results)) return;
   result_table scaling{"scaling", {"column", "mean", "scale"}, {}, false};
   const auto mean = outputs.numbers("input_mean", columns.size());
   const auto unit = outputs.numbers("input_scale", columns.size());

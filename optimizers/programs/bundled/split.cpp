@@ -1,9 +1,12 @@
 #include <algorithm>
+#include <chrono>
 #include <cmath>
 #include <stdexcept>
+#include <utility>
 
 #include "messages/types/random.hpp"
 #include "optimizers/programs/bundled/catalogue.hpp"
+#include "optimizers/programs/recorder/control.hpp"
 #include "optimizers/programs/statistics/model_frame.hpp"
 #include "optimizers/programs/statistics/network_training.hpp"
 
@@ -65,6 +68,28 @@ value split_scores(const std::string& name, const value& x) {
   x.owner().output(name + ".mean", mean);
   x.owner().output(name + ".scale", unit);
   return centred / unit;
+}
+
+/// The site with the target, then the others.
+std::vector<split_site> all_split_sites(const program_options& options) {
+  std::vector<split_site> all{split_target_site(options)};
+  for (const auto& site : split_sites(options)) {
+    if (site.name != all.front().name) all.push_back(site);
+  }
+  return all;
+}
+
+/// Stops the run unless all tables have the same length. Returns a value at the centre that only
+/// arrives if they do.
+value split_length_check(graph& g, const program_options& options) {
+  values lengths;
+  for (const auto& site : all_split_sites(options)) {
+    const auto rows = total(g.data(site.slot, site.name).ones());
+    lengths.push_back(unsqueeze(g.send("table_rows", rows, centre), 0));
+  }
+  const auto all = concat(lengths, 0);
+  g.output("table_rows", all);
+  return control::after(control::stop(max(all) > min(all)), std::chrono::milliseconds(1));
 }
 
 value split_inputs(graph& g, const split_site& site) {
@@ -144,6 +169,10 @@ void record_split(graph& g, const program_options& options) {
   const auto n = sites.size();
   auto start = split_start(g, options, target.outputs());
   start.insert(start.end(), 2, g.zeros({rounds}));
+  const auto aligned = split_length_check(g, options);
+  for (std::size_t i = 0; i < n; ++i) {
+    start[i] = control::gate(start[i], g.send("aligned", aligned, sites[i].name));
+  }
   const auto last = g.repeat(rounds, start, [&](const values& now, const value& round) {
     auto sum = now[n];
     for (std::size_t i = 0; i < n; ++i) {
@@ -182,14 +211,22 @@ void record_split(graph& g, const program_options& options) {
 }
 
 program_file build_split(const program_options& options) {
-  std::vector<std::string> slots{split_target_site(options).slot};
-  for (const auto& site : split_sites(options)) {
-    if (site.slot != slots.front()) slots.push_back(site.slot);
-  }
+  std::vector<std::string> slots;
+  for (const auto& site : all_split_sites(options)) slots.push_back(site.slot);
   return compile_for_tables(module("split", [&](graph& g) { record_split(g, options); }), slots);
 }
 
 void interpret_split(const program_outputs& outputs, program_results& results) {
+  const auto sites = all_split_sites(results.options);
+  const auto lengths = outputs.numbers("table_rows", sites.size());
+  if (std::ranges::count(lengths, lengths.front()) != std::ssize(lengths)) {
+    results.failure = "the tables must have the same rows in the same order, but";
+    for (std::size_t i = 0; i < sites.size(); ++i) {
+      results.failure.append(i == 0 ? " " : ", ").append(sites[i].name).append(" has ");
+      results.failure += number_text(lengths[i]);
+    }
+    return;
+  }
   results.facts.emplace_back("rows", outputs.number("rows"));
   if (outputs.number("rows") == 0) {
     results.failure = "no row has a target";
