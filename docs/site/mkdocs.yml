@@ -83,6 +83,7 @@ nav:
           - docs/guides/jobs.md
           - docs/guides/tasks.md
           - docs/guides/peers.md
+          - docs/guides/agents.md
           - docs/guides/firmware.md
   - Reference:
       - docs/reference/README.md
@@ -91,6 +92,7 @@ nav:
           - docs/reference/limits.md
           - docs/reference/metrics.md
           - docs/reference/privacy-accounting.md
+          - docs/reference/agents.md
           - docs/reference/embeddings.md
           - docs/reference/vector-memory.md
           - docs/reference/glossary.md

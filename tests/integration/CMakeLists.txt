@@ -70,6 +70,12 @@ if(TARGET starling)
     host_views_test.py ${program} ${source})
   starling_script_test("integration: sites whose tables differ in spelling and format train as one"
     sites_test.py ${program})
+  if(STARLING_ONNX)
+    starling_script_test("integration: sites approve a federated program and run it as hosts"
+      program_hosts_test.py ${program} Hosts TIMEOUT 300)
+    starling_script_test("programs: five hosts match the pooled results of a clinical study"
+      program_hosts_test.py ${program} Rotterdam GROUP programs TIMEOUT 300)
+  endif()
   starling_script_test("integration: guests join a running swarm with a ticket"
     guests_test.py ${program} GROUP soak SERIAL)
   starling_script_test(
@@ -175,6 +181,19 @@ set_tests_properties("integration: each option is enough by itself" PROPERTIES
 if(TARGET starling)
   starling_script_test("options: the program builds and runs with each optional part off"
     left_out_test.py ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} GROUP options TIMEOUT 5400 SERIAL)
+endif()
+if(TARGET starling AND STARLING_ONNX AND STARLING_KNOWLEDGE AND STARLING_BENCHMARKS)
+  set(name "knowledge: the references for embeddings are installed")
+  starling_script_test(${name} ${source}/deploy/environment.sh
+    ${source}/tests/python/requirements/embeddings.txt GROUP knowledge)
+  set_tests_properties(${name} PROPERTIES FIXTURES_SETUP embeddings)
+  set(name "knowledge: embeddings equal their specification and those of ONNX Runtime")
+  starling_script_test(${name} ${source}/build/environments/embeddings/bin/python
+    ${CMAKE_CURRENT_SOURCE_DIR}/knowledge/embedding_test.py ${program} GROUP knowledge)
+  set_tests_properties(${name} PROPERTIES FIXTURES_REQUIRED embeddings)
+endif()
+if(TARGET starling)
+  add_subdirectory(knowledge/commands)
 endif()
 add_subdirectory(docs)
 add_subdirectory(install)

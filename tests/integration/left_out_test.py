@@ -20,7 +20,7 @@ SOURCE, BUILD = (pathlib.Path(word) for word in sys.argv[1:3])
 FOLDER = BUILD.with_name(BUILD.name + "-left-out")
 SETTINGS = ("CMAKE_BUILD_TYPE", "CMAKE_CXX_COMPILER", "CMAKE_C_COMPILER", "STARLING_SANITIZE",
             "STARLING_UNITY")
-PARTS = ("JOBS", "ONNX", "WEBSOCKET", "NAT", "RADIO", "DEVICES", "BENCHMARKS")
+PARTS = ("JOBS", "ONNX", "WEBSOCKET", "NAT", "RADIO", "DEVICES", "BENCHMARKS", "KNOWLEDGE")
 PROGRAM = FOLDER / "bin" / "starling"
 FULL_PROGRAM = BUILD / "bin" / "starling"
 
@@ -92,6 +92,7 @@ class LeftOut(unittest.TestCase):
         self.assertEqual(self.call("run", "swarm.yaml", "--report", "run").returncode, 0)
         self.names("ONNX", "export", "run", "-o", "model.onnx")
         self.assertFalse((self.folder / "model.onnx").exists())
+        self.names("ONNX", "run", "swarm.yaml", "--set", "program.file=study.onnx")
 
     def check_websocket(self):
         self.write_hosts("ws://127.0.0.1:{port}")

@@ -69,14 +69,19 @@ const std::string faulty_links =
 
 TEST_CASE("program: actors on threads and on faulty links give the bits of the bare loop") {
   const auto expected = bare_beta();
-  const auto on_threads = in_swarm(study()).virtual_time(false).threads(3).run();
-  CHECK(beta_of(on_threads) == expected);
-  const auto bare = fixtures::must_run(study().file, study().sites);
-  CHECK(on_threads.rounds == bare.rounds);
+  const auto compiled = study().file;
+  const auto sites = study().sites;
+  const auto inputs = std::make_shared<const actors::program_inputs>(
+      actors::program_inputs{.file = compiled, .sites = sites});
+  const run_result result = swarm_builder().build().compute(inputs).run();
+  const auto beta = programs::values_of(result.program->outputs.at("beta"));
+  CHECK(beta == expected);
+  const auto bare = fixtures::must_run(compiled, sites);
+  CHECK(result.rounds == bare.rounds);
   for (const char* seed : {"1", "2", "3"}) {
-    const auto result = in_swarm(study(), faulty_links + "; swarm.seed=" + seed).run();
-    CHECK(beta_of(result) == expected);
-    CHECK(result.program->sites_here[0].numbers_sent == bare.sites[0].sent.numbers_sent);
+    const auto faulty = in_swarm(study(), faulty_links + "; swarm.seed=" + seed).run();
+    CHECK(beta_of(faulty) == expected);
+    CHECK(faulty.program->sites_here[0].numbers_sent == bare.sites[0].sent.numbers_sent);
   }
   CHECK(in_swarm(study(), faulty_links).run().trace_hash ==
         in_swarm(study(), faulty_links).run().trace_hash);
@@ -175,6 +180,8 @@ TEST_CASE("pairs: with a federated program every feature keeps the result or is 
     }
   }
   CHECK(ran >= 3);
-  const swarm idle({}, {.program = std::make_shared<const actors::program_inputs>(study())}, {});
+  actors::plug_ins own;
+  own.program = std::make_shared<const actors::program_inputs>(study());
+  const swarm idle({}, own, {});
   CHECK_THROWS_AS(idle.train([](messages::node_id) { return nullptr; }).run(), invalid_swarm);
 }

@@ -9,6 +9,8 @@
 #include "actors/program/roles/data_source.hpp"
 #include "actors/program/roles/roles.hpp"
 #include "actors/program/roles/saved_values.hpp"
+#include "actors/program/swarm/program_inputs.hpp"
+#include "actors/reports/program_outcome.hpp"
 #include "optimizers/programs/bundled/catalogue.hpp"
 #include "optimizers/programs/compiler/compiler.hpp"
 #include "optimizers/programs/recorder/control.hpp"
