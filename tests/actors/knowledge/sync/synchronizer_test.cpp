@@ -137,8 +137,8 @@ TEST_CASE("the measurements merge every entry, and a hundred agents converge in 
   CHECK(run.intervals == 1);
 }
 
-TEST_CASE("a thousand agents converge within 60 s" * doctest::test_suite("soak")) {
+TEST_CASE("a thousand agents converge in one interval" * doctest::test_suite("soak")) {
   const convergence_measurement run = measure_convergence({});
   CHECK(run.converged);
-  CHECK(run.seconds + static_cast<double>(run.intervals) < 60);
+  CHECK(run.intervals == 1);
 }
