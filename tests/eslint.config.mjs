@@ -1,7 +1,8 @@
 // What ESLint holds against the JavaScript here: faults, not taste.
 const host = ['process', 'console', 'Buffer', 'URL', 'WebSocket', 'TextEncoder', 'TextDecoder',
   'setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'setImmediate', 'performance',
-  'crypto', 'fetch', 'document', 'window'];
+  'crypto', 'fetch', 'document', 'window', 'AbortSignal', 'Event', 'EventTarget', 'atob', 'btoa',
+  'queueMicrotask'];
 const rules = ['array-callback-return', 'constructor-super', 'eqeqeq', 'for-direction',
   'getter-return', 'no-async-promise-executor', 'no-class-assign', 'no-compare-neg-zero',
   'no-cond-assign', 'no-const-assign', 'no-constant-binary-expression', 'no-dupe-args',

@@ -84,6 +84,8 @@ nav:
           - docs/guides/tasks.md
           - docs/guides/peers.md
           - docs/guides/agents.md
+          - docs/guides/browser-agent.md
+          - docs/guides/gun.md
           - docs/guides/firmware.md
   - Reference:
       - docs/reference/README.md
@@ -93,6 +95,7 @@ nav:
           - docs/reference/metrics.md
           - docs/reference/privacy-accounting.md
           - docs/reference/agents.md
+          - docs/reference/browser-agent.md
           - docs/reference/embeddings.md
           - docs/reference/vector-memory.md
           - docs/reference/glossary.md
@@ -194,6 +197,7 @@ nav:
       - docs/protocols/programs.md
       - docs/protocols/peers.md
       - docs/protocols/knowledge.md
+      - docs/protocols/gun.md
       - docs/protocols/jobs.md
       - docs/protocols/radio.md
   - Development:

@@ -82,7 +82,8 @@ void gun_router::on_put(const request& origin, std::vector<field_entry> entries,
   for (auto& entry : entries) {
     if (!is_below(entry.node, options_.prefix)) {
       return reject(origin, "this relay accepts only the node \"" + options_.prefix +
-                                "\" and those that begin with \"" + options_.prefix + "/\"");
+                                "\" and those that begin with \"" + options_.prefix +
+                                "/\"; GUN's option uuid names the nodes that set() makes");
     }
     latest_ms = std::max(latest_ms, entry.time);
     const bool is_due = entry.time <= now_ms;

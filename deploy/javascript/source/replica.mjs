@@ -147,7 +147,7 @@ export class Replica {
       }
       this.checkRoom(author, [batch]);
     } catch (error) {
-      throw Object.assign(error, {entries: Math.max(entries.length, 1)});
+      throw Object.assign(error, {entries: entries.length});
     }
     this.#unsaved.set(batchKey(batch), bytes);
     this.addBatch(batch, counts);
