@@ -77,8 +77,8 @@ struct gun_fixture {
 }  // namespace
 
 TEST_CASE_FIXTURE(gun_fixture, "a GUN write is acknowledged once, after it is stored") {
-  const std::string put =
-      R"({"#":"a","put":{"app":{"_":{"#":"app",">":{"l":5.25,"n":5}},"l":{"#":"app/x"},"n":null}}})";
+  const std::string put = R"({"#":"a","put":{"app":{"_":{"#":"app",">":{"l":5.25,"n":5}},)"
+                          R"("l":{"#":"app/x"},"n":null}}})";
   CHECK(ask(put) == frames{R"("@":"a","ok":1})"});
   REQUIRE(written.size() == 2);
   CHECK(written[0].time == 5.25);
