@@ -117,7 +117,7 @@ export interface MergeCounts {
  */
 export class Agent extends EventTarget {
   private constructor();
-  /** An agent that is connected to nobody. Without a ticket it merges what any author has signed. */
+  /** An agent without a connection. Without a ticket it merges what any author has signed. */
   static open(options?: AgentOptions): Promise<Agent>;
   /** Resolves once the folder is read, and keeps a connection to the ticket's coordinator. */
   static join(url: string, options: AgentOptions & {ticket: string}): Promise<Agent>;

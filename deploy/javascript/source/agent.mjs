@@ -51,8 +51,8 @@ export class Agent extends EventTarget {
       store.close();
       throw error;
     });
-    agent.#timer = setInterval(() => agent.#run(() => agent.#tick()).catch(agent.#options.onWarning),
-      syncIntervalMs || 1000);
+    const tick = () => agent.#run(() => agent.#tick()).catch(agent.#options.onWarning);
+    agent.#timer = setInterval(tick, syncIntervalMs || 1000);
     agent.#timer.unref?.();
     return agent;
   }
@@ -60,7 +60,9 @@ export class Agent extends EventTarget {
   static async join(url, options = {}) {
     const address = channelUrl(url);
     const {ticket, WebSocket, onWarning} = agentOptions(options);
-    if (ticket === null) throw invalid('joining needs a ticket; `starling agent invite` prints one');
+    if (ticket === null) {
+      throw invalid('joining needs a ticket; `starling agent invite` prints one');
+    }
     if (typeof WebSocket !== 'function') {
       throw invalid('there is no global WebSocket; pass a class as the option WebSocket');
     }
@@ -170,7 +172,8 @@ export class Agent extends EventTarget {
     const known = this.#replica.estimates(state);
     const offered = actions.length === 0 ? known
       : actions.flatMap((action) => known.filter((estimate) => estimate.action === action));
-    return offered.reduce((best, one) => (best === null || one.value > best.value ? one : best), null);
+    return offered.reduce((best, one) =>
+      (best === null || one.value > best.value ? one : best), null);
   }
 
   #embed(text) {
@@ -245,7 +248,9 @@ export class Agent extends EventTarget {
       seen = this.#values(node);
       for (const field of new Set([...before.keys(), ...seen.keys()])) {
         const value = seen.get(field) ?? null;
-        if (JSON.stringify(value) !== JSON.stringify(before.get(field) ?? null)) callback(field, value);
+        if (JSON.stringify(value) !== JSON.stringify(before.get(field) ?? null)) {
+          callback(field, value);
+        }
       }
     };
     this.#watches.add(check);
@@ -263,7 +268,8 @@ export class Agent extends EventTarget {
     return {agents: new Set([this.id, coordinator ?? this.id, ...authors.keys()]).size,
       authors: authors.size, patterns: distinct(patterns), visits: total(patterns, 'visits'),
       memories: distinct(memories), nodes: distinct(fields, 'node'), fields: distinct(fields),
-      batches: total(authors.values(), 'batchCount'), logBytes: total(authors.values(), 'batchBytes'),
+      batches: total(authors.values(), 'batchCount'),
+      logBytes: total(authors.values(), 'batchBytes'),
       unsignedEntries: unsigned.size, banned: bans.size, rejectedRecords,
       connected: coordinator ? 1 : 0, byzantine: settings.byzantine, dimension: settings.dimension,
       embedder: settings.embedder, problem: this.#connection?.problem?.message ?? ''};

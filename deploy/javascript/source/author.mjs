@@ -163,7 +163,8 @@ export class Author {
       }
     }
     if (!advanced) return [];
-    const removed = this.batches().filter((one) => one.sequence <= this.replacedUpTo(one.incarnation));
+    const removed =
+      this.batches().filter((one) => one.sequence <= this.replacedUpTo(one.incarnation));
     for (const batch of removed) {
       const log = this.logs.get(batch.incarnation);
       log.delete(batch.sequence);

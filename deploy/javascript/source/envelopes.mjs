@@ -60,7 +60,8 @@ export class Envelopes {
     const headerBytes = encode(HEADER, header);
     const plaintext = header.signed
       ? concat([await this.identity.sign(signedBytes(headerBytes, payload)), payload]) : payload;
-    return concat([headerBytes, pack(encrypt(stream.key, nonceOf(header), headerBytes, plaintext))]);
+    return concat([headerBytes,
+      pack(encrypt(stream.key, nonceOf(header), headerBytes, plaintext))]);
   }
 
   /** Returns `{kind, signed, payload}`, or throws. A WebSocket keeps the order of its frames. */

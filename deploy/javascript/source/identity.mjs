@@ -51,7 +51,8 @@ export async function keyPair(algorithm, seed) {
 /** X25519. WebCrypto throws for a key of small order. */
 export async function agree(pair, publicKey) {
   const other = await subtle().importKey('raw', publicKey, 'X25519', false, []);
-  return new Uint8Array(await subtle().deriveBits({name: 'X25519', public: other}, pair.secret, 256));
+  return new Uint8Array(
+    await subtle().deriveBits({name: 'X25519', public: other}, pair.secret, 256));
 }
 
 export async function verify(publicKey, data, signature) {

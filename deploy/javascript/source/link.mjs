@@ -58,7 +58,8 @@ export class Link {
     this.#events = events;
     const step = (work) => this.#receiving.add(() => this.#state === 'closed' || work())
       .catch((error) => this.close(error));
-    const lost = () => step(() => this.close(new AgentError('link_closed', 'the connection ended')));
+    const lost = () =>
+      step(() => this.close(new AgentError('link_closed', 'the connection ended')));
     socket.binaryType = 'arraybuffer';
     socket.onopen = () => step(() => this.#sendHello());
     socket.onclose = lost;

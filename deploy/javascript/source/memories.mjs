@@ -67,7 +67,8 @@ export function searchMemories(authors, query, count, perAuthorMax) {
   const matches = [];
   for (const {id, text, cosine, holders} of ranked) {
     if (matches.length === count) break;
-    const author = holders.find((name) => perAuthorMax === 0 || attributed.get(name) < perAuthorMax);
+    const author =
+      holders.find((name) => perAuthorMax === 0 || attributed.get(name) < perAuthorMax);
     if (author === undefined) continue;
     attributed.set(author, attributed.get(author) + 1);
     matches.push({id, text, cosine, author, precision: 32});

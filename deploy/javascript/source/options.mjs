@@ -30,7 +30,8 @@ export function agentOptions(given) {
     onWarning: (error) => console.warn(`starling: ${error.message}`)});
   if (options.folder !== null) checkText('folder', options.folder);
   if (options.byzantine !== null) checkInteger('byzantine', options.byzantine, 0, 1000);
-  if (typeof options.discount !== 'number' || !(options.discount >= 0 && options.discount <= 0.999)) {
+  if (typeof options.discount !== 'number' ||
+    !(options.discount >= 0 && options.discount <= 0.999)) {
     throw invalid('discount must be a number from 0 to 0.999');
   }
   checkInteger('dimension', options.dimension, 1, DIMENSION_MAX);

@@ -19,7 +19,8 @@ export async function seaEncrypt(text, secret) {
   checkSecret(secret);
   if (typeof text !== 'string') throw new AgentError('invalid', 'only a text is encrypted');
   const [salt, iv] = [randomBytes(9), randomBytes(15)];
-  const sealed = await subtle().encrypt({name: 'AES-GCM', iv}, await seaKey(secret, salt), utf8(text));
+  const sealed =
+    await subtle().encrypt({name: 'AES-GCM', iv}, await seaKey(secret, salt), utf8(text));
   return 'SEA' +
     JSON.stringify({ct: toBase64(new Uint8Array(sealed)), iv: toBase64(iv), s: toBase64(salt)});
 }
@@ -29,8 +30,10 @@ export async function seaDecrypt(value, secret) {
   try {
     const {ct, iv, s} = JSON.parse(value.startsWith('SEA') ? value.slice(3) : '');
     const key = await seaKey(secret, fromBase64(s));
-    return fromUtf8(await subtle().decrypt({name: 'AES-GCM', iv: fromBase64(iv)}, key, fromBase64(ct)));
+    return fromUtf8(
+      await subtle().decrypt({name: 'AES-GCM', iv: fromBase64(iv)}, key, fromBase64(ct)));
   } catch {
-    throw new AgentError('undecryptable', 'the secret is wrong, or the value is not encrypted by SEA');
+    throw new AgentError('undecryptable',
+      'the secret is wrong, or the value is not encrypted by SEA');
   }
 }

@@ -43,7 +43,8 @@ export async function openStore(folder) {
   return {
     async load() {
       const records = database.transaction('records').objectStore('records');
-      const [keys, values] = await Promise.all([records.getAllKeys(), records.getAll()].map(settled))
+      const [keys, values] =
+        await Promise.all([records.getAllKeys(), records.getAll()].map(settled))
         .catch((error) => Promise.reject(storageError(folder, error)));
       return new Map(keys.map((key, i) => [key, values[i]]));
     },

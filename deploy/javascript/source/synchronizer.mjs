@@ -45,7 +45,8 @@ export class Synchronizer {
     const {revision} = this.#replica;
     if (this.#state.revision !== revision) {
       const heads = this.#replica.sortedAuthors().flatMap((author) => author.runs().map((run) =>
-        ({range: {author: author.name, ...run}, hash: author.batch(run.incarnation, run.last).hash})));
+        ({range: {author: author.name, ...run},
+          hash: author.batch(run.incarnation, run.last).hash})));
       const bans = this.#replica.sharedBans();
       this.#state = {revision, heads, bans, digest: await sha256(encode(HEADS, {heads, bans}))};
     }
@@ -60,7 +61,9 @@ export class Synchronizer {
   /** Once per interval, and for a new link. */
   async tick() {
     this.#answersLeft = 2;
-    if (this.#requestedAt !== null && performance.now() - this.#requestedAt < REQUEST_MS_MAX) return;
+    if (this.#requestedAt !== null && performance.now() - this.#requestedAt < REQUEST_MS_MAX) {
+      return;
+    }
     this.#requestedAt = null;
     this.#send({kind: 'summary', digest: (await this.#current()).digest});
     this.#request();
@@ -136,7 +139,9 @@ export class Synchronizer {
     if (this.#wanted.length + this.#wantedBans.length >= WANTED_MAX) return;
     for (const {range, hash} of heads) {
       const held = this.#replica.authors.get(range.author)?.batch(range.incarnation, range.last);
-      if (held && held.hash !== hash) this.#wanted.push({...range, first: range.last, differs: true});
+      if (held && held.hash !== hash) {
+        this.#wanted.push({...range, first: range.last, differs: true});
+      }
       this.#wanted.push(...this.#missing(range).slice(0, LIST_MAX));
     }
     this.#wantedBans.push(...bans.filter((name) => !this.#replica.bans.get(name)?.record));

@@ -157,7 +157,8 @@ export class Writer {
     const own = this.#own;
     const upTo = new Map(replaces.map((log) => [log.incarnation, log.sequence]));
     const batches = own.batches().filter((batch) => batch.sequence <= upTo.get(batch.incarnation));
-    return batches.length > 16_384 || new Set(batches.map((batch) => batch.incarnation)).size > 32 ||
+    return batches.length > 16_384 ||
+      new Set(batches.map((batch) => batch.incarnation)).size > 32 ||
       batches.reduce((sum, batch) => sum + batch.bytes.length, 0) > 2 * own.liveBytes + 64 * 1024;
   }
 

@@ -5,7 +5,9 @@ import {Coordinator, cppAgent, eventually, openPage, pythonAgent, runTests, temp
   from './setup.mjs';
 
 async function submit(page, form, values) {
-  for (const [name, value] of Object.entries(values)) await page.fill(`#${form} [name=${name}]`, value);
+  for (const [name, value] of Object.entries(values)) {
+    await page.fill(`#${form} [name=${name}]`, value);
+  }
   await page.click(`#${form} button`);
 }
 
@@ -123,7 +125,8 @@ await runTests({
 
   async 'C++, Python and a page agree after working offline, despite a forger'() {
     const coordinator = await new Coordinator('--byzantine', '1').start();
-    const joining = () => ({url: coordinator.url, ticket: coordinator.invite(), folder: temporaryFolder()});
+    const joining = () =>
+      ({url: coordinator.url, ticket: coordinator.invite(), folder: temporaryFolder()});
     const {page, errors} = await openPage();
     await page.goto(`${coordinator.url}/agent/`);
     await joinInDemo(page, coordinator);
@@ -131,7 +134,8 @@ await runTests({
     const forger = cppAgent(joining());
     const everywhere = (...call) => Promise.all(honest.map((agent) => agent(...call)));
     const recalled = async () =>
-      (await everywhere('recall', 'which door is broken?', 10)).map((all) => all.map(({text}) => text));
+      (await everywhere('recall', 'which door is broken?', 10))
+        .map((all) => all.map(({text}) => text));
     assert.deepEqual(await everywhere('sync'), [true, true, true]);
 
     await page.context().setOffline(true);
@@ -157,7 +161,9 @@ await runTests({
     await coordinator.start();
     await page.context().setOffline(false);
     assert(await forger('sync'));
-    for (let pass = 0; pass < 2; ++pass) assert.deepEqual(await everywhere('sync'), [true, true, true]);
+    for (let pass = 0; pass < 2; ++pass) {
+      assert.deepEqual(await everywhere('sync'), [true, true, true]);
+    }
     const assertAgreement = async (authors, expectedTexts) => {
       for (const [state, action] of [['slow_query', 'add_index'], ['disk_full', 'rotate_logs']]) {
         const all = await everywhere('best', state);

@@ -80,8 +80,10 @@ await runTests({
     const relay = await startRelay();
     const [peer, agent] = [client(relay.gunUrl), await relay.join()];
     const alone = client();
-    const pairs = [[9, 10], [5, 'a'], ['\uff5e', '\u{1f600}'], [true, null], [1e21, 2], [false, 'z']];
-    const dated = (field, value) => ({app: {_: {'#': 'app', '>': {[field]: 1000.5}}, [field]: value}});
+    const pairs =
+      [[9, 10], [5, 'a'], ['\uff5e', '\u{1f600}'], [true, null], [1e21, 2], [false, 'z']];
+    const dated = (field, value) =>
+      ({app: {_: {'#': 'app', '>': {[field]: 1000.5}}, [field]: value}});
     const socket = new Socket(relay.gunUrl);
     await once(socket, 'open');
     for (const [i, pair] of [...pairs, ...pairs.map((one) => one.toReversed())].entries()) {
@@ -149,7 +151,8 @@ await runTests({
     assert.equal(await new Promise((resolve) => gun.get('private').once(resolve)), undefined);
     assert.match((await put(gun.get('private'), {secret: 2})).err, /accepts only the node "app"/);
     assert.match((await put(gun.get('app'), {long: 'x'.repeat(200_000)})).err, /bytes|KiB/);
-    await assert.rejects(once(new Socket(relay.gunUrl, {origin: 'https://other.example'}), 'open'), /403/);
+    await assert.rejects(
+      once(new Socket(relay.gunUrl, {origin: 'https://other.example'}), 'open'), /403/);
     for (const frame of [Buffer.from('{}'), ' '.repeat(2 ** 20 + 1)]) {
       const socket = new Socket(relay.gunUrl, {origin: 'https://allowed.example'});
       await once(socket, 'open');

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import {readFileSync} from 'node:fs';
 import {noEntries} from '../../../../deploy/javascript/source/entries.mjs';
 import {Identity} from '../../../../deploy/javascript/source/identity.mjs';
-import {BATCH_RECORD, encodeState, signBatch} from '../../../../deploy/javascript/source/records.mjs';
+import {BATCH_RECORD, encodeState, signBatch}
+  from '../../../../deploy/javascript/source/records.mjs';
 import {Agent, Coordinator, closedAtEnd, cppAgent, eventually, runTests, seaDecrypt, seaEncrypt,
   toHex} from './setup.mjs';
 
@@ -50,7 +51,8 @@ async function assertSameViews(cpp, script) {
     ours.forEach(({text, cosine, author}, rank) => {
       const same = theirs.find((one) => one.text === text);
       assert.equal(same.author, author);
-      assert(Math.abs(same.cosine - cosine) < 1e-6 && Math.abs(theirs[rank].cosine - cosine) < 1e-6);
+      assert(Math.abs(same.cosine - cosine) < 1e-6 &&
+        Math.abs(theirs[rank].cosine - cosine) < 1e-6);
     });
   }
   const [theirs, ours] = [await cpp('stats'), await script('stats')];
@@ -76,7 +78,8 @@ await runTests({
     assert.deepEqual(me.best('start'),
       {action: 'go', value: 0.95, confidence: 0.5, authors: 1, reward: 0, visits: 1});
     assert.equal(me.best('start', ['wait', 'unknown']).action, 'wait');
-    assert.equal(await me.remember('The east door sticks'), await me.remember('The east door sticks'));
+    assert.equal(await me.remember('The east door sticks'),
+      await me.remember('The east door sticks'));
     await me.remember('Lunch is at noon');
     assert.equal(me.recall('which door is broken?')[0].text, 'The east door sticks');
     assert.equal(me.recall('door', 5, {perAuthorMax: 1}).length, 1);
@@ -102,7 +105,8 @@ await runTests({
       ['invalid', () => me.remember('t', [1, 1e39])], ['invalid', () => me.remember('?!')],
       ['invalid', () => me.remember('x'.repeat(2 ** 17 + 1), [1, 0])],
       ['invalid', () => me.recall([1, 0], 0)], ['invalid', () => me.recall([1, 0], 1, {k: 1})],
-      ['invalid', () => me.graph('n').put('f', Infinity)], ['invalid', () => me.graph('n').put('f')],
+      ['invalid', () => me.graph('n').put('f', Infinity)],
+      ['invalid', () => me.graph('n').put('f')],
       ['invalid', () => me.graph('n').put('f', {a: 1})], ['invalid', () => me.ban(me.id)],
       ['malformed', () => me.merge('text')], ['invalid', () => me.sync()],
       ['invalid', () => Agent.open({dimensions: 2})], ['storage', () => Agent.open({folder: 'f'})],
@@ -156,12 +160,15 @@ await runTests({
   async 'both languages break ties, hold back the future and convict an equivocator alike'() {
     const [cpp, script] = [cppAgent(), callsOf(await open())];
     const mergeAndExpect = async (states, fields) => {
-      for (const state of states) assert.deepEqual(await script('merge', state), await cpp('merge', state));
+      for (const state of states) {
+        assert.deepEqual(await script('merge', state), await cpp('merge', state));
+      }
       assert.deepEqual(await script('fields', 'a'), fields);
       await assertSameViews(cpp, script);
     };
     await mergeAndExpect([
-      await craftedState(1, 1, [[5, 'number', 9], [5, 'text', '\u{1f600}'], [9e15, 'late', 'future']]),
+      await craftedState(1, 1,
+        [[5, 'number', 9], [5, 'text', '\u{1f600}'], [9e15, 'late', 'future']]),
       await craftedState(1, 2, [[5, 'late', 'due']]),
       await craftedState(2, 1, [[5, 'number', 10], [5, 'text', '\uff5e']]),
     ], {number: 9, text: '\uff5e', late: 'due'});
@@ -173,7 +180,8 @@ await runTests({
   },
 
   async 'the sample of an exported state is read, and exported with the same bytes'() {
-    const sample = readFileSync(new URL('../../../actors/knowledge/samples/state-1.bin', import.meta.url));
+    const sample =
+      readFileSync(new URL('../../../actors/knowledge/samples/state-1.bin', import.meta.url));
     const me = await open({dimension: 3});
     assert.equal((await me.merge(sample)).added, 8);
     assert.equal(me.best('slow_query').value, 0.8 + 0.95);

@@ -35,7 +35,8 @@ export const atEnd = (cleanup) => cleanups.push(cleanup);
 export async function runTests(tests) {
   let failed = 0;
   for (const [name, test] of Object.entries(tests).filter(([one]) => one.includes(ONLY))) {
-    const late = new Promise((_, reject) => setTimeout(reject, TEST_MS_MAX, new Error('timed out')));
+    const late =
+      new Promise((_, reject) => setTimeout(reject, TEST_MS_MAX, new Error('timed out')));
     const error = await Promise.race([test(), late]).then(() => null, (thrown) => thrown);
     console.log(error ? 'FAILED' : 'ok', name, error ?? '');
     if (error) ++failed;
