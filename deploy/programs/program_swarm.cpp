@@ -77,17 +77,22 @@ std::vector<std::string> present_program(report_input& report) {
   auto& result = report.result;
   auto outcome = *result.program;
   programs::program_results results;
+  programs::program_outputs outputs{outcome.outputs, outcome.sites};
+  for (const auto& site : outcome.sites_here) {
+    for (const auto& [name, value] : site.outputs) outputs.values[site.name + '/' + name] = value;
+  }
   if (!result.succeeded() || !outcome.has_centre) {
+    if (!outputs.values.empty()) results = programs::results_of({}, outputs);
     for (const auto& site : outcome.sites_here) {
       results.facts.emplace_back("numbers sent by " + site.name,
                                  static_cast<double>(site.numbers_sent));
     }
     if (!result.succeeded()) results.failure = "the program has not finished. " + result.detail;
-    report.beside_model["report.html"] = results_page(results);
+    for (auto& file : results_files(results)) report.beside_model.insert(std::move(file));
     return {};
   }
   try {
-    results = programs::results_of(*outcome.file, {outcome.outputs, outcome.sites});
+    results = programs::results_of(*outcome.file, outputs);
   } catch (const std::invalid_argument& error) {
     results.failure = error.what();
   }

@@ -18,8 +18,8 @@ rejected_part publicly_rejected(std::string key, const std::string& why) {
 
 }  // namespace
 
-part_installer::part_installer(const actors::plan& run, const actors::plug_ins& own,
-                               process_context context)
+process_installer::process_installer(const actors::plan& run, const actors::plug_ins& own,
+                                     process_context context)
     : options_(run.options),
       inputs_(own.program ? *own.program : actors::program_inputs{}),
       context_(std::move(context)),
@@ -55,7 +55,7 @@ part_installer::part_installer(const actors::plan& run, const actors::plug_ins& 
   if (policy_text_) settings_.back().policy = policy;
 }
 
-void part_installer::read_file(bool has_centre) {
+void process_installer::read_file(bool has_centre) {
   const auto& program = options_.program;
   const auto wanted = messages::octets_from_hex<program_digest>(program.hash);
   file_ = inputs_.file;
@@ -81,7 +81,7 @@ void part_installer::read_file(bool has_centre) {
   }
 }
 
-void part_installer::open_table(std::size_t site, bool is_only_site) {
+void process_installer::open_table(std::size_t site, bool is_only_site) {
   auto& planned = sites_[site];
   if (is_only_site && !context_.table.empty()) planned.table.path = context_.table;
   if (!inputs_.sites.empty()) {
@@ -105,7 +105,7 @@ void part_installer::open_table(std::size_t site, bool is_only_site) {
   settings_[site].table = *std::move(table);
 }
 
-std::optional<stop_cause> part_installer::receive(std::string file) {
+std::optional<stop_cause> process_installer::receive(std::string file) {
   if (file.size() > file_bytes_max || digest_of_program(file) != hash_) {
     const std::string why = "the file from the centre does not have the hash in program.hash";
     return stop_cause{why, why};
@@ -118,7 +118,7 @@ std::optional<stop_cause> part_installer::receive(std::string file) {
   return std::nullopt;
 }
 
-messages::result<site_policy, rejected_part> part_installer::approved_policy() {
+messages::result<site_policy, rejected_part> process_installer::approved_policy() {
   const auto rejected = [](const char* key, std::string why) {
     return messages::failure{rejected_part{key, {std::move(why), "it has not approved this run"}}};
   };
@@ -142,8 +142,8 @@ messages::result<site_policy, rejected_part> part_installer::approved_policy() {
   return *std::move(policy);
 }
 
-std::optional<rejected_part> part_installer::check_swarm_fit(const part& installed,
-                                                             bool is_site) const {
+std::optional<rejected_part> process_installer::check_swarm_fit(const part& installed,
+                                                                bool is_site) const {
   const bool masked = options_.secure_aggregation.enabled;
   if (!is_site || (!masked && options_.program.noise == 0)) return std::nullopt;
   for (const auto& place : installed.disclosures()) {
@@ -158,7 +158,7 @@ std::optional<rejected_part> part_installer::check_swarm_fit(const part& install
   return std::nullopt;
 }
 
-messages::result<part, rejected_part> part_installer::install_part(messages::node_id member) {
+messages::result<part, rejected_part> process_installer::install_part(messages::node_id member) {
   const bool is_site = member.value < sites_.size();
   auto settings = std::exchange(settings_[member.value], {});
   settings.seed = options_.seed;
@@ -186,7 +186,7 @@ messages::result<part, rejected_part> part_installer::install_part(messages::nod
   return *std::move(installed);
 }
 
-std::string part_installer::use_approval() const {
+std::string process_installer::use_approval() const {
   return folder_ && approval_ ? folder_->use_run(*approval_) : std::string();
 }
 

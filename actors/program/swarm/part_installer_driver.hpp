@@ -19,11 +19,11 @@ struct rejected_part {
 };
 
 /// Installs the parts of one process from its files. Not thread-safe.
-class part_installer {
+class process_installer {
  public:
   /// Reads the program, unless a site is to receive it, and opens the tables.
   /// Throws: invalid_swarm.
-  part_installer(const actors::plan& run, const actors::plug_ins& own, process_context context);
+  process_installer(const actors::plan& run, const actors::plug_ins& own, process_context context);
 
   [[nodiscard]] const std::vector<planned_site>& sites() const { return sites_; }
   [[nodiscard]] const program_digest& hash() const { return hash_; }

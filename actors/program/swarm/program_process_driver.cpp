@@ -230,7 +230,7 @@ class program_process final : public actors::program_run,
     return family;
   }
 
-  part_installer installer_;
+  process_installer installer_;
   std::shared_ptr<const actors::residence> home_;
   std::shared_ptr<const actors::host_presence> presence_;  ///< Set before any member runs.
   std::vector<std::atomic<bool>> left_;                    ///< By host.
