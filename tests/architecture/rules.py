@@ -177,6 +177,15 @@ TESTED_AT = {
     **{f"optimizers/programs/{unit}.cpp": "tests/actors/program/leaks_test.cpp"
        for unit in ("analysis/grades", "analysis/row_path", "graph/algebra_signatures",
                     "graph/shape_signatures")},
+    **{f"optimizers/programs/statistics/{unit}.cpp":
+       "tests/optimizers/programs/statistics/formula_test.cpp"
+       for unit in ("distributions", "options", "predict", "results", "results_json")},
+    **{f"optimizers/programs/{unit}.cpp": "tests/integration/programs/command_test.py"
+       for unit in ("bundled/boosted_trees", "bundled/catalogue", "bundled/cox", "bundled/crosstab",
+                    "bundled/glm", "bundled/kaplan_meier", "bundled/kmeans", "bundled/pca",
+                    "bundled/summary", "statistics/model_frame", "statistics/newton")},
+    **{f"deploy/programs/results/{unit}.cpp": "tests/integration/programs/command_test.py"
+       for unit in ("program_review", "results_figures", "results_report")},
     "optimizers/onnx/no_onnx.cpp": "tests/optimizers/onnx/onnx_import_test.cpp",
     "optimizers/gradient/adam.cpp": "tests/optimizers/gradient/update_rule_test.cpp",
     "optimizers/gradient/sgd.cpp": "tests/optimizers/gradient/update_rule_test.cpp",

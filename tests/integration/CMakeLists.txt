@@ -71,6 +71,10 @@ if(TARGET starling)
   starling_script_test("integration: sites whose tables differ in spelling and format train as one"
     sites_test.py ${program})
   if(STARLING_ONNX)
+    starling_script_test("integration: starling program gives pooled statistics, or says why not"
+      programs/command_test.py ${program} TIMEOUT 300)
+    starling_script_test("programs: results equal statsmodels, R, scikit-learn and XGBoost"
+      programs/oracle_test.py ${program} GROUP programs)
     starling_script_test("integration: sites approve a federated program and run it as hosts"
       program_hosts_test.py ${program} Hosts TIMEOUT 300)
     starling_script_test("programs: five hosts match the pooled results of a clinical study"

@@ -124,6 +124,7 @@ class Words(Cli):
                     ["keygen"], ["aggregate"], ["serve"], ["worker"], ["job", "submit"], ["enroll"],
                     ["predict"], ["evaluate"], ["config"], ["attack"], ["bench"], ["report"],
                     ["version"], ["request"], ["decrypt"], ["expire"],
+                    *(["program", name] for name in ("build", "show", "approve", "run")),
                     *(["bench", name] for name in ("train", "actors", "virtual-time", "gossip",
                                                    "fedavg", "aggregation", "optimize",
                                                    "compress", "envelope", "link", "membership"))]
@@ -138,9 +139,10 @@ class Words(Cli):
     def test_wrong_words_are_refused_with_the_right_ones(self):
         for words, says in (
                 ([], "a subcommand is missing (accepted: run, node, invite, join, ban, up, status, "
-                     "serve, worker, job, verify, decrypt, expire, standby, approve, rendezvous, "
+                     "serve, worker, job, coordinator, agent, "
+                     "verify, decrypt, expire, standby, approve, rendezvous, "
                      "keygen, provision, "
-                     "request, enroll, evidence, aggregate, predict, evaluate, "
+                     "request, enroll, evidence, aggregate, program, predict, evaluate, "
                      "generate, export, describe, config, privacy, "
                      "sweep, attack, simulate, bench, "
                      "report, version, "

@@ -92,6 +92,7 @@ class LeftOut(unittest.TestCase):
         self.assertEqual(self.call("run", "swarm.yaml", "--report", "run").returncode, 0)
         self.names("ONNX", "export", "run", "-o", "model.onnx")
         self.assertFalse((self.folder / "model.onnx").exists())
+        self.names("ONNX", "program", "run", "glm", "--data", "sites")
         self.names("ONNX", "run", "swarm.yaml", "--set", "program.file=study.onnx")
 
     def check_websocket(self):
@@ -111,6 +112,9 @@ class LeftOut(unittest.TestCase):
     def check_devices(self):
         for device in ("opencl", "cuda"):
             self.names("DEVICES", "run", "swarm.yaml", "--set", f"strategy.device={device}")
+
+    def check_knowledge(self):
+        self.names("KNOWLEDGE", "agent")
 
     def check_benchmarks(self):
         self.names("BENCHMARKS", "bench", "train", "--rounds", "1")

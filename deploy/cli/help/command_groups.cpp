@@ -24,7 +24,7 @@ constexpr auto command_group_rows = std::to_array<command_group_row>({
     {"Training", "decrypt", "../guides/compliance.md#encryption"},
     {"Training", "expire", "../guides/compliance.md#retention"},
 
-    {"Federated statistics", "program", "../guides/programs.md"},
+    {"Federated statistics", "program", "../guides/statistics.md"},
 
     {"Trained models", "predict", "commands/models.md#prediction"},
     {"Trained models", "evaluate", "commands/models.md#evaluation"},

@@ -1,5 +1,7 @@
 #include "deploy/cli/programs/predict_results.hpp"
 
+#include <iostream>
+#include <iterator>
 #include <stdexcept>
 #include <system_error>
 
@@ -29,7 +31,9 @@ messages::result<std::string, std::string> predict_from_results(
   } catch (const std::invalid_argument& error) {
     return messages::failure{results.string() + ": " + error.what()};
   }
-  const auto rows = optimizers::column_table::open(table);
+  const auto rows = table.path == "-" ? optimizers::column_table::parse(
+                                            {std::istreambuf_iterator<char>(std::cin), {}}, table)
+                                      : optimizers::column_table::open(table);
   if (!rows) return messages::failure{optimizers::to_string(rows.error())};
   try {
     const auto predicted = programs::predict_rows(fitted, *rows);

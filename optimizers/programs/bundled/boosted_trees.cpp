@@ -48,7 +48,29 @@ struct boosting_plan {
   [[nodiscard]] std::int64_t tree_size() const { return 3 * inner_nodes() + 1; }
 };
 
-/// The upper edge of every bin: equal bins over the mean ± 3 standard deviations, or `--breaks`.
+/// Edges near the quantiles, in standard deviations from the mean: [columns, bins]. They come from
+/// a histogram of `z` with 32 cells for each bin, from -4 to 4, in which no cell counts for more
+/// than one bin. The columns in `skipped` are not counted.
+value quantile_steps(const boosting_plan& plan, const value& z, const value& skipped,
+                     const value& rows) {
+  auto& g = z.owner();
+  const auto count = 32 * plan.bins;
+  const auto cells = static_cast<double>(count);
+  const auto bins = static_cast<double>(plan.bins);
+  const auto firsts = range(g, plan.columns) * cells;
+  const auto cell = cast(minimum(maximum((z + 4) * (cells / 8), 0), cells - 1), element::int64);
+  const auto own = sum_by(g.data(complete_rows_slot).ones(), where(skipped, -1, cell + firsts),
+                          plan.columns * count);
+  const auto histogram = reshape(g.sum("fine_histograms", own), {plan.columns, count});
+  const auto below = cumsum(minimum(maximum(histogram, 0), rows / bins), 1);
+  const auto wanted = slice(below, 1, count - 1, count) * ((cast(range(g, plan.bins)) + 1) / bins);
+  const auto reached = count_edges(wanted, reshape(below, {plan.columns * count}),
+                                   unsqueeze(firsts, 1), static_cast<std::size_t>(count), false);
+  return (cast(reached - unsqueeze(firsts, 1)) + 1) * (8 / cells) - 4;
+}
+
+/// The upper edge of every bin: from `--breaks`, near the quantiles, or at equal distances over the
+/// mean ± 3 standard deviations.
 value boosting_edges(const boosting_plan& plan, const program_options& options, const value& x,
                      const value& rows) {
   auto& g = x.owner();
@@ -69,10 +91,14 @@ value boosting_edges(const boosting_plan& plan, const program_options& options, 
   const auto mean = g.sum("column_sums", total(x, {0})) / rows;
   const auto centred = x - g.broadcast(mean);
   const auto spread = sqrt(abs(g.sum("squared_deviations", total(centred * centred, {0}))) / rows);
-  const auto steps = (cast(range(g, plan.bins)) + 1) * (6 / static_cast<double>(plan.bins)) - 3;
-  const auto equal_bins = unsqueeze(mean, 1) + unsqueeze(spread, 1) * steps;
-  const auto declared = g.constant({plan.columns, 1}, is_given) > 0;
-  return reshape(where(declared, g.constant({plan.columns, plan.bins}, given), equal_bins),
+  const auto declared = g.constant({plan.columns}, is_given) > 0;
+  const auto steps =
+      option_choice(options, "binning", {"quantile", "equal"}) == "equal"
+          ? (cast(range(g, plan.bins)) + 1) * (6 / static_cast<double>(plan.bins)) - 3
+          : quantile_steps(plan, centred / g.broadcast(where(spread > 0, spread, 1)), declared,
+                           rows);
+  const auto found = unsqueeze(mean, 1) + unsqueeze(spread, 1) * steps;
+  return reshape(where(unsqueeze(declared, 1), g.constant({plan.columns, plan.bins}, given), found),
                  {plan.columns * plan.bins});
 }
 
@@ -220,7 +246,9 @@ bundled_program boosted_trees_program() {
            {"trees", "N", "The number of trees", "50"},
            {"depth", "N", "The levels of a tree, each of which is a round", "4"},
            {"rate", "X", "The learning rate", "0.3"},
-           {"bins", "N", "The bins of each column: a power of two from 4 to 256", "64"},
+           {"bins", "N", "The bins of each column: a power of two from 4 to 256", "256"},
+           {"binning", "NAME", "Where the edges lie without `--breaks`: `quantile` or `equal`",
+            "quantile"},
            {"lambda", "X", "The L2 penalty on the values of leaves", "1"},
            {"min-child-weight", "X", "The minimum sum of Hessians in a leaf", "1"}},
           build_boosted_trees,

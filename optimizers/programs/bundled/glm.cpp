@@ -78,7 +78,8 @@ site_total sum_without_outliers(graph& g, const glm_rows& rows, double dropped) 
   constexpr std::int64_t own_iterations = 12;
   const auto own = g.repeat(own_iterations, glm_solution(rows.first_problem()),
                             [&](const value& b) { return b + glm_solution(rows.derivatives(b)); });
-  const auto fits = g.collect("own_fit", own);
+  const auto sent = g.collect("own_fit", own);
+  const auto fits = where(abs(sent) < 1e100, sent, 1e100);  // NaN would defeat every comparison
   const auto deviation = abs(fits - median_over_sites(fits));
   const auto scaled = deviation / maximum(median_over_sites(deviation), 1e-50);
   const auto distance = sqrt(total(scaled * scaled, {1}));
