@@ -11,7 +11,6 @@ namespace starling {
 using knowledge::action_estimate;
 using knowledge::agent;
 using knowledge::agent_error;
-using knowledge::agent_options;
 using knowledge::agent_stats;
 using knowledge::agent_transport;
 using knowledge::author_id;
@@ -27,5 +26,8 @@ using knowledge::recall_options;
 using knowledge::recalled_memory;
 using knowledge::sea_decrypt;
 using knowledge::sea_encrypt;
+
+/// `starling::agent_options` describes a firmware agent.
+using agent_settings = knowledge::agent_options;
 
 }  // namespace starling

@@ -100,7 +100,7 @@ object fields_to_python(const std::vector<field_entry>& entries) {
 object agent_open(const object& arguments) {
   const auto given = arguments[0];
   const auto text = [&](const char* name) { return given.at(name).as_text(); };
-  agent_options options{text("ticket"), text("folder"), text("name")};
+  agent_settings options{text("ticket"), text("folder"), text("name")};
   if (given.has("byzantine")) options.byzantine = given.at("byzantine").as_count();
   options.discount = given.at("discount").as_double();
   options.model = text("model");
