@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <string>
 
+#include "optimizers/datasets/columns/column_table.hpp"
 #include "optimizers/datasets/declared/declared_table.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 #include "tests/fuzz/require.hpp"
@@ -41,6 +42,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     } else {
       require(!read.error().expected.empty());
     }
+  }
+  if (const auto table = optimizers::column_table::parse(bytes, {})) {
+    const auto values = table->read({{"1", {"1", "a"}}, {"2"}, {"1", {}, true}});
+    require(values || !values.error().expected.empty());
+    for (std::size_t i = 0; values && i < 3; ++i) require(values->cells(i).size() == values->rows);
   }
   return 0;
 }

@@ -106,8 +106,10 @@ optimizers::column_table open_site_table(const object& source) {
     if (PyList_Check(column[1].get())) {
       columns.back().texts = strict_texts(column[1]);
     } else {
-      const contiguous_array<double> numbers(column[1]);
-      columns.back().numbers.assign(numbers.values().begin(), numbers.values().end());
+      // The table is destroyed with the GIL held, because its caller has the last copy.
+      const auto numbers = std::make_shared<contiguous_array<double>>(column[1]);
+      columns.back().borrowed = numbers->values();
+      columns.back().owner = numbers;
     }
   }
   return checked(optimizers::column_table::from_columns(source[0].as_text(), std::move(columns)));

@@ -197,21 +197,22 @@ struct column_table::source {
   }
 
   std::optional<table_fault> read_memory(const column_request& request, located_column& wanted,
-                                         std::vector<double>& out) const {
+                                         std::vector<double>& out,
+                                         std::span<const double>& view) const {
     const auto& column = memory[wanted.first];
     const bool plain = request.levels.empty() && !request.presence_only;
     if (plain && column.texts.empty() &&
-        std::ranges::none_of(column.numbers, [](double x) { return std::isinf(x); })) {
-      out = column.numbers;
+        std::ranges::none_of(column.borrowed, [](double x) { return std::isinf(x); })) {
+      view = column.borrowed;
       return std::nullopt;
     }
-    for (std::size_t row = 0; row < column.numbers.size() + column.texts.size(); ++row) {
+    for (std::size_t row = 0; row < column.borrowed.size() + column.texts.size(); ++row) {
       const bool is_text = !column.texts.empty();
-      if (!is_text && std::isnan(column.numbers[row])) {
+      if (!is_text && std::isnan(column.borrowed[row])) {
         out.push_back(missing_cell);
         continue;
       }
-      const auto cell = is_text ? column.texts[row] : shortest_decimal(column.numbers[row]);
+      const auto cell = is_text ? column.texts[row] : shortest_decimal(column.borrowed[row]);
       const auto value = wanted.second.parse(cell);
       if (!value) return wanted.second.fault(row + 1, cell);
       out.push_back(*value);
@@ -257,10 +258,14 @@ result<column_table, data_error> column_table::from_columns(std::string name,
                                                             std::vector<memory_column> columns) {
   auto data = std::make_shared<source>();
   data->file = std::move(name);
-  data->rows_max = columns.empty() ? 0 : columns[0].numbers.size() + columns[0].texts.size();
-  for (const auto& column : columns) {
-    const auto rows = std::max(column.numbers.size(), column.texts.size());
-    if (rows != data->rows_max || (!column.numbers.empty() && !column.texts.empty())) {
+  data->memory = std::move(columns);
+  for (auto& column : data->memory) {
+    const auto rows =
+        std::max({column.numbers.size(), column.texts.size(), column.borrowed.size()});
+    const auto cells = column.numbers.size() + column.texts.size() + column.borrowed.size();
+    if (!data->rows_max) data->rows_max = rows;
+    if (column.borrowed.empty()) column.borrowed = column.numbers;
+    if (rows != data->rows_max || cells != rows) {
       return failure{
           table_error(data->file, {0,
                                    std::to_string(*data->rows_max) +
@@ -269,8 +274,8 @@ result<column_table, data_error> column_table::from_columns(std::string name,
     }
     data->dialect.names.push_back(one_spelling(column.name));
   }
-  data->choice.columns.resize(columns.size());
-  data->memory = std::move(columns);
+  data->rows_max = data->rows_max.value_or(0);
+  data->choice.columns.resize(data->memory.size());
   return column_table(std::move(data));
 }
 
@@ -279,6 +284,13 @@ const std::vector<std::string>& column_table::names() const {
 }
 
 result<column_values, data_error> column_table::read(
+    const std::vector<column_request>& requests) const {
+  auto values = view(requests);
+  if (values) values->copy_views();
+  return values;
+}
+
+result<column_values, data_error> column_table::view(
     const std::vector<column_request>& requests) const {
   const auto reject = [this](const table_fault& fault) {
     return failure{table_error(source_->file, fault)};
@@ -299,15 +311,25 @@ result<column_values, data_error> column_table::read(
     return out;
   }
   out.rows = source_->rows_max.value_or(0);
+  out.views.resize(requests.size());
   for (std::size_t i = 0; i < requests.size(); ++i) {
-    if (const auto fault = source_->read_memory(requests[i], wanted[i], out.columns[i])) {
+    if (const auto fault =
+            source_->read_memory(requests[i], wanted[i], out.columns[i], out.views[i])) {
       return reject(*fault);
     }
   }
   return out;
 }
 
+void column_values::copy_views() {
+  for (std::size_t i = 0; i < views.size(); ++i) {
+    if (!views[i].empty()) columns[i].assign(views[i].begin(), views[i].end());
+  }
+  views.clear();
+}
+
 std::size_t drop_incomplete_rows(column_values& values) {
+  values.copy_views();
   std::vector<unsigned char> incomplete(values.rows);
   for (const auto& column : values.columns) {
     for (std::size_t row = 0; row < values.rows; ++row) {

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,9 @@ struct memory_column {
   std::string name;
   std::vector<double> numbers{};
   std::vector<std::string> texts{};
+  /// Instead of `numbers`: the caller's own, which are not copied. `owner` keeps them alive.
+  std::span<const double> borrowed{};
+  std::shared_ptr<const void> owner{};
 };
 
 /// Columns in float64, in the order of their requests. A missing cell is NaN.
@@ -33,6 +37,14 @@ struct column_values {
   std::size_t rows = 0;
   std::vector<std::vector<double>> columns{};
   std::vector<std::string> remarks{};  ///< For the table's owner, such as a skipped row of totals.
+  /// Only from `column_table::view`. One that is not empty stands for its entry of `columns`.
+  std::vector<std::span<const double>> views{};
+
+  [[nodiscard]] std::span<const double> cells(std::size_t column) const {
+    return column < views.size() && !views[column].empty() ? views[column] : columns[column];
+  }
+  /// Replaces the views by copies in `columns`.
+  void copy_views();
 };
 
 /// Removes the rows in which a cell is missing, and returns their number.
@@ -61,6 +73,10 @@ class column_table {
   /// Errors: an unknown column; a cell that is no finite number, or no declared level; a row with
   ///         another number of columns.
   [[nodiscard]] messages::result<column_values, data_error> read(
+      const std::vector<column_request>& requests) const;
+  /// The same without copies of columns of numbers in memory. Read the result through `cells`, and
+  /// only while a copy of the table exists.
+  [[nodiscard]] messages::result<column_values, data_error> view(
       const std::vector<column_request>& requests) const;
 
  private:

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <vector>
 
 #include "messages/instruction_sets.hpp"
 
@@ -91,7 +92,99 @@ STARLING_EACH_SET void multiply_double_panels(const double_operands& operands) {
   for (; column < p.columns; column += 4) double_panel<four_doubles, 8, 1>(p, column);
 }
 
+/// So many rows of a narrow table and their weighted copy stay in the first-level cache.
+constexpr std::size_t gram_chunk_rows = 48;
+
+/// Rows of x, the same times their weights, and the sums, all padded to a multiple of 4 columns.
+struct gram_chunk {
+  double* plain;
+  double* weighted;
+  double* sums;
+  std::size_t width;
+  std::size_t rows;
+};
+
+/// Adds the chunk's products to 4 × Packs packs of sums, and returns the next column.
+template <std::size_t Packs>
+[[gnu::always_inline]] inline std::size_t add_gram_tile(const gram_chunk& c, std::size_t row,
+                                                        std::size_t column) {
+  four_doubles sums[4][Packs] = {};
+  for (std::size_t k = 0; k < c.rows; ++k) {
+    four_doubles b[Packs];
+#pragma GCC unroll 3
+    for (std::size_t j = 0; j < Packs; ++j) {
+      four_doubles loaded;
+      std::memcpy(&loaded, c.weighted + k * c.width + column + 4 * j, sizeof loaded);
+      b[j] = loaded;
+    }
+#pragma GCC unroll 4
+    for (std::size_t i = 0; i < 4; ++i) {
+      const double factor = c.plain[k * c.width + row + i];
+#pragma GCC unroll 3
+      for (std::size_t j = 0; j < Packs; ++j) sums[i][j] += factor * b[j];
+    }
+  }
+#pragma GCC unroll 4
+  for (std::size_t i = 0; i < 4; ++i) {
+#pragma GCC unroll 3
+    for (std::size_t j = 0; j < Packs; ++j) {
+      double* to = c.sums + (row + i) * c.width + column + 4 * j;
+      four_doubles total;
+      std::memcpy(&total, to, sizeof total);
+      total += sums[i][j];
+      std::memcpy(to, &total, sizeof total);
+    }
+  }
+  return column + 4 * Packs;
+}
+
+STARLING_EACH_SET void add_gram_chunk(const double* x, const double* weights, std::size_t columns,
+                                      const gram_chunk& chunk) {
+  const gram_chunk c = chunk;
+  for (std::size_t k = 0; k < c.rows; ++k, x += columns) {
+    const double weight = weights == nullptr ? 1 : weights[k];
+    std::size_t j = 0;
+    for (; j + 4 <= columns; j += 4) {
+      four_doubles pack;
+      std::memcpy(&pack, x + j, sizeof pack);
+      std::memcpy(c.plain + k * c.width + j, &pack, sizeof pack);
+      pack *= weight;
+      std::memcpy(c.weighted + k * c.width + j, &pack, sizeof pack);
+    }
+    for (std::size_t rest = 0; rest < columns % 4; ++rest) {
+      c.plain[k * c.width + j + rest] = x[j + rest];
+      c.weighted[k * c.width + j + rest] = x[j + rest] * weight;
+    }
+  }
+  for (std::size_t row = 0; row < c.width; row += 4) {
+    std::size_t column = row;
+    while (column + 12 <= c.width && column + 16 != c.width) {
+      column = add_gram_tile<3>(c, row, column);
+    }
+    while (column + 8 <= c.width) column = add_gram_tile<2>(c, row, column);
+    if (column < c.width) add_gram_tile<1>(c, row, column);
+  }
+}
+
 }  // namespace
+
+void add_gram_matrix(const double* x, const double* weights, std::size_t rows, std::size_t columns,
+                     double* to) {
+  const std::size_t width = (columns + 3) / 4 * 4, chunk_size = gram_chunk_rows * width;
+  std::vector<double> memory(2 * chunk_size + width * width);
+  gram_chunk chunk{memory.data(), memory.data() + chunk_size, memory.data() + 2 * chunk_size, width,
+                   0};
+  for (std::size_t first = 0; first < rows; first += gram_chunk_rows) {
+    chunk.rows = std::min(gram_chunk_rows, rows - first);
+    add_gram_chunk(x + first * columns, weights == nullptr ? nullptr : weights + first, columns,
+                   chunk);
+  }
+  for (std::size_t i = 0; i < columns; ++i) {
+    for (std::size_t j = 0; j < columns; ++j) {
+      to[i * columns + j] += chunk.sums[std::min(i, j) * width + std::max(i, j)];
+    }
+  }
+}
 
 void multiply_doubles(const strided_matrix& a, const double* b, std::size_t columns, double* to) {
   if (columns == 1 && a.inner_step == 1) {

@@ -19,4 +19,9 @@ struct strided_matrix {
 /// processor fuses multiplication and addition.
 void multiply_doubles(const strided_matrix& a, const double* b, std::size_t columns, double* to);
 
+/// to += xᵀ diag(weights) x.  Shapes: x rows × columns, to columns × columns, both row-major.
+/// Null `weights` are ones. Only one triangle is computed, so the term is exactly symmetric.
+void add_gram_matrix(const double* x, const double* weights, std::size_t rows, std::size_t columns,
+                     double* to);
+
 }  // namespace starling::optimizers

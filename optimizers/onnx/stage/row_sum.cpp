@@ -58,7 +58,7 @@ bool row_sum::accepts(const onnx_node& node) {
 
 void row_sum::add(const onnx_call& block) {
   if (block.node.operation == "Cross") {
-    add_cross(block);
+    add_weighted_cross(block);
   } else if (block.node.operation == "SumBy") {
     add_groups(block);
   } else {
@@ -112,6 +112,35 @@ void row_sum::add_reduction(const onnx_call& block) {
     }
   };
   visit_elements(count_terms, terms);
+}
+
+void row_sum::add_weighted_cross(const onnx_call& block) {
+  const onnx_tensor& x = block.at(0);
+  const bool weighted = block.has(2);
+  bool is_gram =
+      &x == &block.at(1) && x.exact == onnx_element::float64 && x.shape.size() == 2 && x.size() > 0;
+  if (is_gram && weighted) {
+    is_gram = block.at(2).exact == x.exact && block.at(2).shape == onnx_shape{x.shape[0], 1};
+  }
+  if (is_gram) {
+    start(x, {x.shape[1], x.shape[1]});
+    add_gram_matrix(x.doubles.data(), weighted ? block.at(2).doubles.data() : nullptr,
+                    static_cast<std::size_t>(x.shape[0]), static_cast<std::size_t>(x.shape[1]),
+                    total_.doubles.data());
+    if (open_cells_ == 0) return;
+  }
+  onnx_tensor product;
+  if (weighted) {
+    static const auto multiply = find_operation("Mul");
+    const std::vector factors{&block.at(1), &block.at(2)};
+    product = multiply({block.node, factors, block.version});
+  }
+  const std::vector operands{&x, weighted ? &std::as_const(product) : &block.at(1)};
+  if (is_gram) {
+    count_cross(x.doubles, operands[1]->doubles, static_cast<std::size_t>(x.shape[0]));
+  } else {
+    add_cross({block.node, operands, block.version});
+  }
 }
 
 void row_sum::add_cross(const onnx_call& block) {

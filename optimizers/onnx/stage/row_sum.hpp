@@ -20,6 +20,8 @@ class row_sum {
   /// Whether the node is one of the three operators.
   static bool accepts(const onnx_node& node);
 
+  /// A third input of Cross, which only the planner adds, is multiplied with the second.
+  ///
   /// Throws: std::runtime_error where the inputs do not fit.
   void add(const onnx_call& block);
 
@@ -31,6 +33,7 @@ class row_sum {
  private:
   void start(const onnx_tensor& like, const onnx_shape& shape);
   void add_reduction(const onnx_call& block);
+  void add_weighted_cross(const onnx_call& block);
   void add_cross(const onnx_call& block);
   void add_groups(const onnx_call& block);
   void count_cross(const std::vector<double>& a, const std::vector<double>& b, std::size_t rows);

@@ -25,6 +25,27 @@ std::vector<onnx_tensor> sum_of_one_block(const onnx_call& call) {
   return only_result(std::move(sum).take());
 }
 
+/// Rewrites Cross(x, x * w) over rows as Cross(x, x, w). This Hessian of a linear model is most of
+/// its work, and in that form it needs no x * w and only one triangle.
+void fuse_row_weights(std::vector<onnx_node>& nodes, const stage_options& options) {
+  const auto is_fusable = [&](const onnx_node& node, const char* domain, const char* operation) {
+    const auto has_rows = [&](const auto& name) { return options.row_values.contains(name); };
+    return node.domain == domain && node.operation == operation && node.inputs.size() == 2 &&
+           node.outputs.size() == 1 && std::ranges::all_of(node.inputs, has_rows) &&
+           !(options.find_operator && options.find_operator(node));
+  };
+  std::map<std::string, const onnx_node*> products;
+  for (auto& node : nodes) {
+    if (is_fusable(node, "", "Mul")) products.emplace(node.outputs[0], &node);
+    if (!is_fusable(node, "starling", "Cross")) continue;
+    const auto product = products.find(node.inputs[1]);
+    if (product == products.end()) continue;
+    const auto& factors = product->second->inputs;
+    const std::string x = node.inputs[0];
+    if (factors[0] == x || factors[1] == x) node.inputs = {x, x, factors[factors[0] == x ? 1 : 0]};
+  }
+}
+
 std::vector<onnx_node> needed_nodes(std::vector<onnx_node> nodes,
                                     const std::vector<std::string>& outputs) {
   std::set<std::string> needed(outputs.begin(), outputs.end());
@@ -206,6 +227,7 @@ std::optional<custom_operator> built_in_operator(const onnx_node& node) {
 }
 
 stage_plan plan_stage(std::vector<onnx_node> nodes, const stage_options& options) {
+  fuse_row_weights(nodes, options);
   stage_planner planner(options);
   for (auto& node : needed_nodes(std::move(nodes), options.outputs)) planner.add(std::move(node));
   return std::move(planner).finish();

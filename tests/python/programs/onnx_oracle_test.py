@@ -225,6 +225,7 @@ def test_the_operators_of_starling_equal_numpy(width):
         x, time = g.data("table").matrix(names), g.data("table").column("c24")
         gram = sp.cross(x, x)
         g.output("gram", gram)
+        g.output("weighted", sp.cross(x, x * time))
         g.output("solved", sp.solve(gram, sp.cross(x, time)))
         for name, value in zip(("values", "vectors"), sp.eigh(gram)):
             g.output(name, value)
@@ -236,7 +237,8 @@ def test_the_operators_of_starling_equal_numpy(width):
     values, vectors = np.linalg.eigh(x.T @ x)
     own = time[:, None]
     expected = {
-        "gram": x.T @ x, "solved": np.linalg.lstsq(x, time)[0], "values": values,
+        "gram": x.T @ x, "weighted": x.T @ (x * own),
+        "solved": np.linalg.lstsq(x, time)[0], "values": values,
         "vectors": vectors * np.sign(vectors[abs(vectors).argmax(0), range(width)]),
         "groups": (np.arange(4)[:, None] == time) @ x, "at_risk": (time >= own) @ x,
         "tied": (time == own) @ x, "tied_before": np.tril(time == own, -1) @ x,

@@ -86,3 +86,18 @@ TEST_CASE("columns in memory follow the same rules") {
   CHECK_FALSE(table->read({{"bad"}}));
   CHECK_FALSE(column_table::from_columns("north", {{"a", {1}}, {"b", {1, 2}}}));
 }
+
+TEST_CASE("a view copies no numbers in memory, and a read or a dropped row leaves them alone") {
+  const numbers own{1, std::nan(""), 2};
+  const auto table = column_table::from_columns("frame", {{.name = "x", .borrowed = own}});
+  REQUIRE(table);
+  auto viewed = table->view({{"x"}, {"x", {"2", "1"}}});
+  REQUIRE(viewed);
+  CHECK(viewed->cells(0).data() == own.data());
+  CHECK(viewed->cells(1).front() == 1);
+  CHECK(table->read({{"x"}})->columns[0].back() == 2);
+  CHECK(drop_incomplete_rows(*viewed) == 1);
+  CHECK(viewed->columns == std::vector<numbers>{{1, 2}, {1, 0}});
+  CHECK(std::isnan(own[1]));
+  CHECK_FALSE(column_table::from_columns("frame", {{"x", {1, 2, 3}, {}, own}}));
+}

@@ -4,6 +4,7 @@
 
 #include <cmath>
 #include <limits>
+#include <sstream>
 #include <stdexcept>
 #include <utility>
 
@@ -75,54 +76,13 @@ TEST_CASE("every operator of programs passes the standard's tests in its declare
     MESSAGE("skipped: libonnx-testdata is not installed");
     return;
   }
-  std::set<std::string> untested{"Abs",
-                                 "Add",
-                                 "And",
-                                 "ArgMax",
-                                 "ArgMin",
-                                 "Cast",
-                                 "Concat",
-                                 "ConstantOfShape",
-                                 "CumSum",
-                                 "Div",
-                                 "Equal",
-                                 "Exp",
-                                 "Floor",
-                                 "Gather",
-                                 "GatherElements",
-                                 "Greater",
-                                 "GreaterOrEqual",
-                                 "Identity",
-                                 "IsNaN",
-                                 "Less",
-                                 "LessOrEqual",
-                                 "Log",
-                                 "MatMul",
-                                 "Max",
-                                 "Min",
-                                 "Mul",
-                                 "Neg",
-                                 "Not",
-                                 "Or",
-                                 "Pow",
-                                 "Range",
-                                 "ReduceMax",
-                                 "ReduceMin",
-                                 "ReduceSum",
-                                 "Relu",
-                                 "Reshape",
-                                 "ScatterElements",
-                                 "Sigmoid",
-                                 "Slice",
-                                 "Split",
-                                 "Sqrt",
-                                 "Squeeze",
-                                 "Sub",
-                                 "Tanh",
-                                 "Transpose",
-                                 "Unsqueeze",
-                                 "Where"};
-  const auto operations = untested;
+  std::istringstream names(
+      "Abs Add And ArgMax ArgMin Cast Concat ConstantOfShape CumSum Div Equal Exp Floor Gather "
+      "GatherElements Greater GreaterOrEqual Identity IsNaN Less LessOrEqual Log MatMul Max Min "
+      "Mul Neg Not Or Pow Range ReduceMax ReduceMin ReduceSum Relu Reshape ScatterElements "
+      "Sigmoid Slice Split Sqrt Squeeze Sub Tanh Transpose Unsqueeze Where ");
+  const std::set<std::string> operations(std::istream_iterator<std::string>(names), {});
+  auto untested = operations;
   for (const auto& one : std::filesystem::directory_iterator(all)) {
     CAPTURE(one.path().filename().string());
     const auto stored = [&](const char* kind, std::size_t i) {
@@ -236,6 +196,25 @@ TEST_CASE("a cell counts the rows with a non-zero term, across blocks and each r
   CHECK(small(0).empty());
   in["x"].doubles[3 * 5 + 1] = no_number;  // times the empty third column, it is not 0
   CHECK(small(2) == cells{{"cross", 1}});
+}
+
+TEST_CASE("Cross(x, x * w) is fused without a change in its sums or its cells") {
+  constexpr std::int64_t rows = 600;
+  for (const std::int64_t width : {1, 3, 4, 9, 16, 21}) {
+    for (const auto weights_width : {std::int64_t{1}, width}) {
+      tensors in{{"x", waves({rows, width}, 0.3)}, {"w", waves({rows, weights_width}, 0.7)}};
+      const std::vector nodes{
+          onnx_node{"Mul", {"w", "x"}, {"xw"}}, onnx_node{"Identity", {"x"}, {"copy"}},
+          ours("Cross", {"x", "xw"}, {"fused"}), ours("Cross", {"copy", "xw"}, {"plain"})};
+      const stage_options options{{"x", "w", "xw", "copy"}, {"fused", "plain"}, 5};
+      const auto dense = run(nodes, options, in);
+      CHECK(near(dense.values.at("fused").doubles, dense.values.at("plain").doubles));
+      CHECK(dense.small_cells.empty());
+      std::fill(in["w"].doubles.begin(), in["w"].doubles.end() - 3 * weights_width, 0);
+      CHECK(run(nodes, options, in).small_cells ==
+            std::map<std::string, std::size_t>{{"fused", 3}, {"plain", 3}});
+    }
+  }
 }
 
 TEST_CASE("RiskSums adds over each kind of risk set, and skips a row without a time") {
