@@ -1,8 +1,8 @@
 // The agent in Chromium: the demo page, a page of another origin, and a swarm in three languages.
 import assert from 'node:assert/strict';
 import {readFileSync} from 'node:fs';
-import {Coordinator, cppAgent, eventually, openPage, pythonAgent, runTests, temporaryFolder}
-  from './setup.mjs';
+import {Coordinator, cppAgent, eventually, exampleIn, openPage, pythonAgent, runTests,
+  temporaryFolder} from './setup.mjs';
 
 async function submit(page, form, values) {
   for (const [name, value] of Object.entries(values)) {
@@ -97,14 +97,15 @@ await runTests({
     assert.equal((await callsOf(next)('recall', [1, 2]))[0].text, 'The east door sticks');
   },
 
-  async 'a page of another origin shares a pattern within two intervals, in both directions'() {
+  async 'the guide\'s page, of another origin, shares patterns within two intervals'() {
     const coordinator = await new Coordinator().start();
     const cpp = cppAgent({url: coordinator.url, ticket: coordinator.invite()});
     const {page, errors} = await openPage();
-    await page.evaluate(async ([url, ticket]) => {
-      const {Agent} = await import(`${url}/agent/starling-agent.mjs`);
-      window.agent = await Agent.join(url, {ticket, folder: 'state'});
-    }, [coordinator.url, coordinator.invite()]);
+    const example =
+      exampleIn('browser-agent.md').replaceAll('http://localhost:8080', coordinator.url);
+    await page.addScriptTag({type: 'module',
+      content: `const ticket = '${coordinator.invite()}';\n${example}window.agent = me;`});
+    await page.waitForFunction(() => window.agent);
     const browser = callsOf(page);
     assert(await browser('sync') && await cpp('sync'));
     const times = [];

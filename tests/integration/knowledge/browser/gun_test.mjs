@@ -1,8 +1,8 @@
 // Unmodified GUN clients from npm, through the relay of `starling coordinator`.
 import assert from 'node:assert/strict';
 import {once} from 'node:events';
-import {Coordinator, atEnd, cppAgent, eventually, fromNpm, openPage, requireLoopbackOnly, runTests,
-  seaDecrypt, seaEncrypt} from './setup.mjs';
+import {Coordinator, atEnd, cppAgent, eventually, exampleIn, fromNpm, openPage, requireLoopbackOnly,
+  runTests, seaDecrypt, seaEncrypt, start, temporaryFolder} from './setup.mjs';
 
 requireLoopbackOnly();
 // The package's default entry multicasts and dials public relays. This one does neither.
@@ -163,6 +163,23 @@ await runTests({
     await eventually(() => agent.graph('app').get(), {alive: true});
     assert.equal(agent.graph('private').get('secret'), 1);
     assert.deepEqual(await relay.kill('SIGTERM'), [0, null]);
+  },
+
+  async 'the guide\'s client works with the relay of `starling agent`'() {
+    const coordinator = await new Coordinator().start();
+    const witness = await coordinator.join();
+    const {child: host} = start(process.env.PROGRAM, ['agent', '--coordinator', coordinator.url,
+      '--role', 'scout', '--folder', temporaryFolder(), '--gun', '8765', '--gun-prefix', 'app'],
+    ['ignore', 'ignore', 'pipe']);
+    let output = '';
+    const collect = (text) => { output += text; };
+    host.stderr.on('data', collect);
+    await eventually(() => output.includes('GUN relay at http://127.0.0.1:8765/gun'));
+    start(process.execPath, ['-e', exampleIn('gun.md')], 'pipe').child.stdout.on('data', collect);
+    await eventually(() => /^stored$/m.test(output));
+    await eventually(() => witness.graph('app/doors/east').get(), {open: false});
+    await witness.graph('app/doors/east').put('open', true);
+    await eventually(() => /^true$/m.test(output));
   },
 
   async 'GUN in Chromium writes through the relay'() {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import {execFileSync, spawn} from 'node:child_process';
 import {once} from 'node:events';
-import {mkdtempSync, rmSync} from 'node:fs';
+import {mkdtempSync, readFileSync, rmSync} from 'node:fs';
 import {createServer} from 'node:http';
 import {createRequire} from 'node:module';
 import {networkInterfaces, tmpdir} from 'node:os';
@@ -61,7 +61,11 @@ export function temporaryFolder() {
   return folder;
 }
 
-function start(command, args, stdio) {
+/** The first block of JavaScript in a guide. */
+export const exampleIn = (guide) => /```js\n([^]*?)```/
+  .exec(readFileSync(new URL(`../../../../docs/guides/${guide}`, import.meta.url), 'utf8'))[1];
+
+export function start(command, args, stdio) {
   const child = spawn(command, args, {stdio});
   const exited = once(child, 'exit');
   const kill = (signal = 'SIGKILL') => child.kill(signal) && exited;
