@@ -244,10 +244,10 @@ class contract_subject {
 
   void check(data_source& source) {
     const auto column = source.read({{options_->columns[0]}});
-    require(column.columns.size() == 1 && column.columns[0].size() == column.rows &&
+    require(column.columns.size() == 1 && column.cells(0).size() == column.rows &&
                 source.read({}).rows == column.rows,
             "every read must give the same number of rows, even without columns");
-    if (!column.columns.empty()) note(column.columns[0]);
+    if (!column.columns.empty()) note(column.cells(0));
     require(throws_in_contract([&] { source.read({{"no such column"}}); }),
             "an unknown column must be rejected");
   }

@@ -37,7 +37,7 @@ class table_source final : public data_source {
   explicit table_source(const component_context& context) : table_(table_of(context)) {}
 
   optimizers::column_values read(const std::vector<optimizers::column_request>& requests) override {
-    auto columns = table_.read(requests);
+    auto columns = table_.view(requests);
     if (!columns) throw std::runtime_error(to_string(columns.error()));
     return std::move(*columns);
   }

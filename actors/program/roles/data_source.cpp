@@ -74,9 +74,11 @@ void data_source::load(const component_context& context) {
     throw std::runtime_error("its columns take more memory than the policy allows");
   }
   loaded_ = read(requests);
-  const auto is_complete = [&](const auto& column) { return column.size() == loaded_.rows; };
-  if (loaded_.columns.size() != requests.size() ||
-      !std::ranges::all_of(loaded_.columns, is_complete)) {
+  bool is_complete = loaded_.columns.size() == requests.size();
+  for (std::size_t c = 0; is_complete && c < requests.size(); ++c) {
+    is_complete = loaded_.cells(c).size() == loaded_.rows;
+  }
+  if (!is_complete) {
     throw std::runtime_error("the data source has not returned the requested columns");
   }
   drop_rows(required);
@@ -86,13 +88,14 @@ void data_source::drop_rows(const std::vector<bool>& required) {
   std::vector<std::uint8_t> incomplete(loaded_.rows);
   for (std::size_t c = 0; c < required.size(); ++c) {
     if (!required[c]) continue;
-    const double* cells = loaded_.columns[c].data();
+    const double* cells = loaded_.cells(c).data();
     for (std::size_t row = 0; row < incomplete.size(); ++row) {
       if (std::isnan(cells[row])) incomplete[row] = 1;
     }
   }
   dropped_ = static_cast<std::size_t>(std::count(incomplete.begin(), incomplete.end(), 1));
   if (dropped_ == 0) return;
+  loaded_.copy_views();
   for (auto& column : loaded_.columns) {
     std::size_t kept = 0;
     for (std::size_t row = 0; row < incomplete.size(); ++row) {
@@ -105,16 +108,21 @@ void data_source::drop_rows(const std::vector<bool>& required) {
 
 tensor data_source::design(const std::vector<std::size_t>& columns, bool intercept) const {
   std::vector<const double*> cells;
-  for (const auto column : columns) cells.push_back(loaded_.columns[column].data());
+  for (const auto column : columns) cells.push_back(loaded_.cells(column).data());
   const auto width = cells.size() + (intercept ? 1 : 0);
   tensor matrix{
       .shape = {static_cast<std::int64_t>(loaded_.rows), static_cast<std::int64_t>(width)},
       .exact = element::float64};
-  matrix.doubles.resize(loaded_.rows * width);
-  double* next = matrix.doubles.data();
-  for (std::size_t row = 0; row < loaded_.rows; ++row) {
-    if (intercept) *next++ = 1;
-    for (const double* column : cells) *next++ = column[row];
+  constexpr std::size_t tile_rows = 128;  // Stay in the cache while each column is copied in.
+  matrix.doubles.reserve(loaded_.rows * width);
+  for (std::size_t first = 0; first < loaded_.rows; first += tile_rows) {
+    const auto end = std::min(first + tile_rows, loaded_.rows);
+    matrix.doubles.resize(end * width, 1);
+    double* next = matrix.doubles.data() + (intercept ? 1 : 0);
+    for (const double* column : cells) {
+      for (auto row = first; row < end; ++row) next[row * width] = column[row];
+      ++next;
+    }
   }
   return matrix;
 }
@@ -139,7 +147,7 @@ std::vector<tensor> data_source::next_batch(const std::vector<std::size_t>& colu
     const auto row = order_[position_++];
     for (const auto& column : columns) {
       auto& into = &column == &columns.back() ? targets : inputs;
-      into.push_back(static_cast<float>(loaded_.columns[column][row]));
+      into.push_back(static_cast<float>(loaded_.cells(column)[row]));
     }
   }
   auto matrix = make_floats(std::move(inputs));
@@ -160,7 +168,7 @@ std::vector<tensor> data_source::call(const component_call& request) {
     results[0].shape.pop_back();
   } else if (request.is("Category")) {
     std::vector<std::int64_t> levels;
-    for (const double cell : loaded_.columns[columns[0]]) {
+    for (const double cell : loaded_.cells(columns[0])) {
       levels.push_back(std::isnan(cell) ? -1 : static_cast<std::int64_t>(cell));
     }
     results.push_back(make_integers(std::move(levels)));
@@ -180,7 +188,9 @@ bool data_source::exchange(optimizers::state& saved) {
   if (hash_.empty()) {
     messages::content_hash hash;
     hash.add(loaded_.rows);
-    for (const auto& column : loaded_.columns) hash.add(std::as_bytes(std::span(column)));
+    for (std::size_t c = 0; c < loaded_.columns.size(); ++c) {
+      hash.add(std::as_bytes(loaded_.cells(c)));
+    }
     hash_ = hash.hex();
   }
   auto stored = hash_;

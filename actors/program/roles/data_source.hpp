@@ -15,8 +15,8 @@ namespace starling::programs {
 /// answers Column, Category, Design, NextBatch, Reset and Loaded.
 class data_source : public role_component<role::data> {
  public:
-  /// Returns the columns as `column_table::read` does, and the number of rows even if no column is
-  /// requested. Throws for an unknown column or a bad cell.
+  /// Returns the columns as `column_table::read` or `view` does, and the number of rows even if no
+  /// column is requested. Throws for an unknown column or a bad cell.
   virtual optimizers::column_values read(
       const std::vector<optimizers::column_request>& requests) = 0;
 

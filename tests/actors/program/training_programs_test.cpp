@@ -6,7 +6,8 @@
 #include "optimizers/programs/statistics/predict.hpp"
 #include "tests/support/program_parts.hpp"
 
-using namespace starling;
+namespace messages = starling::messages;
+namespace optimizers = starling::optimizers;
 using namespace starling::programs;
 using namespace starling::programs::testing;
 

@@ -8,7 +8,7 @@
 #include "actors/program/roles/saved_values.hpp"
 #include "tests/support/program_parts.hpp"
 
-using namespace starling;
+namespace optimizers = starling::optimizers;
 using namespace starling::programs;
 using namespace starling::programs::testing;
 using namespace std::chrono_literals;

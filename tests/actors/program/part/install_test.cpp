@@ -4,7 +4,7 @@
 
 #include "tests/support/program_parts.hpp"
 
-using namespace starling;
+namespace optimizers = starling::optimizers;
 using namespace starling::programs;
 using namespace starling::programs::testing;
 

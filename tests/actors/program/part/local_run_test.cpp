@@ -2,7 +2,6 @@
 
 #include "tests/support/program_parts.hpp"
 
-using namespace starling;
 using namespace starling::programs;
 using namespace starling::programs::testing;
 

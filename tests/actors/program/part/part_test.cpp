@@ -7,7 +7,7 @@
 #include "tests/support/places.hpp"
 #include "tests/support/program_parts.hpp"
 
-using namespace starling;
+namespace messages = starling::messages;
 using namespace starling::programs;
 using namespace starling::programs::testing;
 using namespace std::chrono_literals;
