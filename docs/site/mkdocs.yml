@@ -68,6 +68,7 @@ nav:
           - docs/guides/secure-aggregation.md
           - docs/guides/compliance.md
           - docs/guides/federated.md
+          - docs/guides/statistics.md
           - docs/guides/large-models.md
           - docs/guides/optimizing.md
       - Your own code:
@@ -79,6 +80,7 @@ nav:
       - Deployment:
           - docs/guides/deploy.md
           - docs/guides/program-sites.md
+          - docs/guides/programs-training.md
           - docs/guides/services.md
           - docs/guides/jobs.md
           - docs/guides/tasks.md
@@ -107,6 +109,8 @@ nav:
           - docs/reference/external-members.md
       - Federated programs:
           - docs/reference/programs/README.md
+          - docs/reference/programs/bundled.md
+          - docs/reference/programs/results.md
           - docs/reference/programs/api.md
           - docs/reference/programs/python.md
           - docs/reference/programs/operators.md
@@ -161,6 +165,7 @@ nav:
       - docs/benchmarks/large-models.md
       - docs/benchmarks/projection.md
       - docs/benchmarks/federated.md
+      - docs/benchmarks/programs.md
       - docs/benchmarks/flower.md
       - docs/benchmarks/lora.md
       - docs/benchmarks/privacy.md
@@ -233,7 +238,9 @@ nav:
           - docs/decisions/0025-the-log-binds-the-files.md
           - docs/decisions/0026-programs-are-layers-of-folders.md
           - docs/decisions/0027-a-program-has-its-own-streams.md
+          - docs/decisions/0028-a-part-keeps-its-own-inbox-and-timers.md
           - docs/decisions/0029-knowledge-travels-in-messages.md
+          - docs/decisions/0030-agents-meet-at-a-coordinator.md
           - docs/decisions/0032-an-hnsw-graph-of-our-own.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

@@ -143,7 +143,7 @@ class Words(Cli):
                      "verify, decrypt, expire, standby, approve, rendezvous, "
                      "keygen, provision, "
                      "request, enroll, evidence, aggregate, program, predict, evaluate, "
-                     "generate, export, describe, config, privacy, "
+                     "generate, embed, export, describe, config, privacy, "
                      "sweep, attack, simulate, bench, "
                      "report, version, "
                      "completion, manual, help)"),

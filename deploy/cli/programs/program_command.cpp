@@ -26,7 +26,7 @@ std::string bundled_option_help(const std::string& name) {
     auto text = option->help;
     if (!option->default_value.empty())
       text.append(". Default: `").append(option->default_value) += '`';
-    if (option->kind == programs::option_description::use::repeated) text += ". Can be repeated";
+    if (option->kind == programs::option_description::use::repeated) text += ". May be repeated";
     const auto same =
         std::ranges::find_if(meanings, [&](const auto& one) { return one.first == text; });
     if (same == meanings.end()) {
