@@ -276,6 +276,7 @@ starling_library(actors
     simulator/seed_process_driver.cpp
     supervisor/supervisor_actor.cpp
     ledger/ledger_file_driver.cpp
+    jobs/worker/runtime/machine_load_driver.cpp  # agents in Python need it, and cannot link wabt
     system/descriptor_driver.cpp
     system/output_directory_driver.cpp
     system/output_place_driver.cpp
@@ -373,7 +374,6 @@ starling_optional_part(starling_actors STARLING_JOBS
     jobs/store/worker_rows.cpp
     jobs/worker/runtime/command_runner_driver.cpp
     jobs/worker/runtime/local_workers_driver.cpp
-    jobs/worker/runtime/machine_load_driver.cpp
     jobs/worker/runtime/remote_worker_driver.cpp
     jobs/worker/runtime/task_runner_driver.cpp
     jobs/worker/runtime/worker_process_driver.cpp

@@ -162,7 +162,7 @@ if(STARLING_KNOWLEDGE)
   starling_embed_browser_agent(starling_deploy)
 endif()
 starling_optional_part(starling_deploy STARLING_KNOWLEDGE
-  SHELLS server/agents/browser_routes_driver.cpp server/agents/coordinator_driver.cpp)
+  SHELLS server/agents/browser_routes_driver.cpp)
 starling_optional_part(starling_deploy STARLING_ONNX
   CORES
     programs/policy_file.cpp
@@ -296,6 +296,7 @@ starling_optional_part(starling_program STARLING_KNOWLEDGE
     cli/agents/agent_command.cpp
     cli/agents/agent_flags.cpp
     cli/agents/coordinator_command.cpp
+    server/agents/coordinator_driver.cpp  # here, so that the Python module does not link wabt
   OTHERWISE cli/left_out/no_agents.cpp)
 starling_optional_part(starling_program STARLING_NAT
   SHELLS cli/fleet/rendezvous_command.cpp
