@@ -24,7 +24,7 @@ option(STARLING_NAT "Build NAT traversal and the rendezvous server, with UPnP an
 option(STARLING_RADIO "Connect firmware agents by serial line, MQTT or an emulator" ON)
 option(STARLING_DEVICES "Multiply matrices on GPUs, through OpenCL or CUDA" ON)
 option(STARLING_BENCHMARKS "Build the command starling bench" ON)
-option(STARLING_KNOWLEDGE "Build agents that share patterns, memories and a graph, with hnswlib" ON)
+option(STARLING_KNOWLEDGE "Build agents that share patterns, memories and a graph" ON)
 foreach(part IN ITEMS JOBS ONNX WEBSOCKET)
   if(STARLING_KNOWLEDGE AND NOT STARLING_${part})
     message(NOTICE "Agents are not built, because they need STARLING_${part}=ON")
