@@ -133,6 +133,11 @@ messages::result<report_input, std::string> read_run_directory(const fs::path& d
   report_input out;
   auto result = from_json(*run, &out.diagnosis);
   if (!result) return failure{(directory / "run.json").string() + ": " + result.error()};
+  const auto is_program = run->find("\"sites_here\":") != std::string::npos;
+  if (std::error_code unknown; is_program && fs::exists(directory / "results.json", unknown)) {
+    return failure{directory.string() +
+                   " has the results of a federated program; their page is report.html there"};
+  }
   out.result = std::move(*result);
   auto configuration = read_if_present(directory / "swarm.yaml");
   if (!configuration) return failure{configuration.error()};

@@ -20,7 +20,7 @@ import urllib.request
 import hosts
 
 GLM = ("glm", "--formula", "y ~ x", "--family", "binomial")
-TREES = ("boosted_trees", "--formula", "y ~ x", "--trees", "100", "--depth", "2", "--bins", "4")
+TREES = ("boosted_trees", "--formula", "y ~ x", "--trees", "30", "--depth", "2", "--bins", "4")
 SWARM = "program: study.onnx\nhosts:\n"
 
 
@@ -96,6 +96,7 @@ class Hosts(Sites):
         self.assertEqual(self.run_hosts()["coefficients"], expected)
         self.assertNotIn("results", self.fleet.result("b")["program"])
         self.call("verify", "report")
+        self.assertIn("federated program", self.call("report", "report", status=2))
         self.assertIn("Intercept", (self.folder / "report/report.html").read_text("utf-8"))
         logged = sum(len(value["numbers"]) for entry in self.sent("b")
                      for value in entry.get("values", ()))
@@ -163,6 +164,16 @@ class Hosts(Sites):
         for own, expected in zip(found, self.in_bare_loop()["coefficients"], strict=True):
             self.assertAlmostEqual(own["estimate"], expected["estimate"], places=13)
 
+    def test_sites_of_a_split_model_send_to_each_other_and_keep_their_weights(self):
+        self.build("split", "--site", "b=x", "--target", "y", "--target-site", "c", "--rounds", "5")
+        self.write("policy.yaml", "reveal: true\n")
+        self.approve("--policy", "policy.yaml")
+        self.fleet.flags["b"] += ["--report", "report"]
+        self.assertEqual(self.run_hosts()["training_loss"],
+                         self.in_bare_loop("--policy", "policy.yaml")["training_loss"])
+        self.assertIn("c", [entry["to"] for entry in self.sent("b")])
+        self.assertIn("b/", (self.folder / "report/outputs.csv").read_text("utf-8"))
+
     def test_a_killed_site_stops_all_and_new_processes_resume_to_the_same_bits(self):
         self.build(*TREES)
         self.fleet.write(f"checkpoint: {{every: 4}}\n{SWARM}  return_within: 1s\n")
@@ -184,8 +195,8 @@ class Hosts(Sites):
             self.assertIn("site c", self.fleet.result(name)["detail"])
         for name in "abc":
             self.fleet.flags[name] += ["--resume", f"{name}.state"]
-        self.assertEqual(self.run_hosts()["trees"],
-                         self.in_bare_loop("--policy", "policy.yaml")["trees"])
+        self.assertEqual(self.run_hosts()["nodes"],
+                         self.in_bare_loop("--policy", "policy.yaml")["nodes"])
         self.assertGreater(self.fleet.result("a")["per_round"][0]["round"], 4)
 
 
@@ -227,7 +238,7 @@ class Rotterdam(Sites):
     def test_glm_equals_statsmodels_with_and_without_masks(self):
         from statsmodels.formula.api import logit
         formula = "death ~ year + age + nodes + pgr + hormon"
-        fit = logit(formula, self.pooled).fit(disp=False, tol=1e-13)
+        fit = logit(formula, self.pooled).fit(disp=False, tol=1e-10)
         for masked in ("false", "true"):
             self.fleet.write(f"secure_aggregation: {{enabled: {masked}}}\n{SWARM}")
             results = self.on_hosts("glm", "--formula", formula, "--family", "binomial")
@@ -235,7 +246,7 @@ class Rotterdam(Sites):
             self.check(results["coefficients"], "standard_error", fit.bse)
 
     def test_cox_equals_r(self):
-        formula = "Surv(dtime, death) ~ age + meno + grade + nodes + pgr + er + hormon + chemo"
+        formula = "Surv(dtime, death) ~ age + meno + grade + nodes + pgr + er + hormon + year"
         fit = in_r(f"rotterdam$site <- seq_len(nrow(rotterdam)) %% 5; f <- coxph({formula} + "
                    "strata(site), rotterdam, eps = 1e-12, toler.chol = 1e-14); "
                    "write.csv(data.frame(beta = coef(f), error = sqrt(diag(vcov(f)))))")

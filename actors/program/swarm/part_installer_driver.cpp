@@ -16,6 +16,22 @@ rejected_part publicly_rejected(std::string key, const std::string& why) {
   return {std::move(key), {why, why}};
 }
 
+/// Several slots may read one table, so the rows are those of the slot that leaves out most.
+std::set<std::string> remarks_on_tables(const part& installed) {
+  std::set<std::string> remarks;
+  const table_summary* strictest = nullptr;
+  for (const auto& slot : installed.tables()) {
+    const auto& read = slot.second;
+    remarks.insert(read.remarks.begin(), read.remarks.end());
+    if (strictest == nullptr || read.dropped > strictest->dropped) strictest = &read;
+  }
+  if (strictest != nullptr) {
+    remarks.insert(std::to_string(strictest->rows) + " rows, and " +
+                   std::to_string(strictest->dropped) + " left out for a missing cell");
+  }
+  return remarks;
+}
+
 }  // namespace
 
 process_installer::process_installer(const actors::plan& run, const actors::plug_ins& own,
@@ -176,13 +192,8 @@ messages::result<part, rejected_part> process_installer::install_part(messages::
   }
   if (auto unfit = check_swarm_fit(*installed, is_site))
     return messages::failure{*std::move(unfit)};
-  for (const auto& table : installed->tables()) {
-    const auto place = (is_site ? sites_[member.value].name : std::string(centre)) + ": ";
-    const auto& read = table.second;
-    context_.on_remark(place + std::to_string(read.rows) + " rows, and " +
-                       std::to_string(read.dropped) + " left out for a missing cell");
-    for (const auto& remark : read.remarks) context_.on_remark(place + remark);
-  }
+  const auto place = (is_site ? sites_[member.value].name : std::string(centre)) + ": ";
+  for (const auto& remark : remarks_on_tables(*installed)) context_.on_remark(place + remark);
   return *std::move(installed);
 }
 
