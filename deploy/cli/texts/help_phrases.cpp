@@ -18,7 +18,7 @@ std::string list_sentence(const std::string& opening, const std::vector<std::str
 
 std::string usage_line(const std::string& full_name, const command_description& command) {
   if (!command.commands.empty()) {
-    const bool also_runs_alone = !command.group.empty() && command.flags.size() > 1;
+    const bool also_runs_alone = full_name.find(' ') != full_name.npos && command.flags.size() > 1;
     return full_name + (also_runs_alone ? " [OPTIONS | COMMAND ...]" : " COMMAND ...");
   }
   std::string text = full_name + " [OPTIONS]";
