@@ -125,6 +125,9 @@ program_file build_fedavg(const program_options& options) {
     if (byzantine > 0 && option_text(options, "rule") == "mean") {
       throw std::invalid_argument("--byzantine: the mean withstands none; choose another --rule");
     }
+    if (option_text(options, "rule") == "sum") {
+      throw std::invalid_argument("--rule: a sum of parameters is no model; use mean");
+    }
     if (byzantine > 0) configure(g, "rule", "byzantine", std::to_string(byzantine));
     if (!fedavg_uses_mlp(options)) return;
     std::string layers;

@@ -80,7 +80,11 @@ bool report_training(const program_outputs& outputs, const network_target& targe
     rounds.rows.push_back({static_cast<double>(i + 1), loss[i]});
   }
   results.facts.emplace_back("training_loss", loss.back());
-  if (loss.back() > loss.front()) results.warnings.push_back("the loss has grown; " + remedy);
+  if (!target.classes.empty() && loss.back() > std::log(static_cast<double>(target.outputs()))) {
+    results.warnings.push_back("the loss is above that of a uniform guess; " + remedy);
+  } else if (loss.back() > 1.1 * loss.front() + 1e-6) {
+    results.warnings.push_back("the loss has grown; " + remedy);
+  }
   if (!target.classes.empty()) {
     const auto accuracy = outputs.numbers("accuracy", count);
     rounds.columns.emplace_back("training_accuracy");

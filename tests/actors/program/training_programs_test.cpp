@@ -185,11 +185,9 @@ TEST_CASE("split fits a number, and the training programs reject bad options") {
     options["site"] = {site};
     CHECK_THROWS_AS(build_bundled("split", options), std::invalid_argument);
   }
-  const std::vector<std::pair<std::string, std::string>> bad{{"hidden", "8,0"},
-                                                             {"target", "a"},
-                                                             {"byzantine", "1"},
-                                                             {"model", "own"},
-                                                             {"parameters", "3"}};
+  const std::vector<std::pair<std::string, std::string>> bad{
+      {"hidden", "8,0"},  {"target", "a"},  {"rule", "sum"},
+      {"byzantine", "1"}, {"model", "own"}, {"parameters", "3"}};
   for (const auto& entry : bad) {
     options = linear;
     options[entry.first] = {entry.second};
