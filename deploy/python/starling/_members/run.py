@@ -54,6 +54,8 @@ class Run:
     def execute(self, client: Any) -> Result:
         native = {**self.options.native, "on_warning": self.warn}
         info = _native.describe(self.text, self.file, native)
+        if client is not None and {"program.file", "program.hash"} & set(info["keys_set"]):
+            raise ValueError("a federated program runs instead of training, so it takes no client")
         members = None if client is None else self._make_members(client, info)
         if members:
             self._prepare(members, native)
