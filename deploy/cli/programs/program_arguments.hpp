@@ -18,7 +18,7 @@ namespace starling::deploy {
 
 struct program_arguments {
   std::string program;  ///< The name of a bundled program, or a file.
-  programs::program_options options;
+  programs::bundled_options options;
   std::vector<std::string> data;
   std::vector<std::string> sets;
   std::string site;

@@ -46,7 +46,7 @@ object program_compile(const object& arguments) {
 }
 
 object program_bundled(const object& arguments) {
-  programs::program_options options;
+  programs::bundled_options options;
   for (const auto& one : arguments[1].as_vector()) options[one[0].as_text()] = strict_texts(one[1]);
   const auto file = programs::build_bundled(strict_text(arguments[0]), options);
   return bytes_from_text(optimizers::write_onnx(file));

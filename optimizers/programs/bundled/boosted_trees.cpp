@@ -26,7 +26,7 @@ struct boosting_plan {
   double lambda;
   double child_min;
 
-  explicit boosting_plan(const program_options& options)
+  explicit boosting_plan(const bundled_options& options)
       : terms(options, option_family(options), false),
         trees(static_cast<std::int64_t>(option_integer(options, "trees", 1, 2000))),
         depth(static_cast<std::int64_t>(option_integer(options, "depth", 1, 8))),
@@ -71,7 +71,7 @@ value quantile_steps(const boosting_plan& plan, const value& z, const value& ski
 
 /// The upper edge of every bin: from `--breaks`, near the quantiles, or at equal distances over the
 /// mean ± 3 standard deviations.
-value boosting_edges(const boosting_plan& plan, const program_options& options, const value& x,
+value boosting_edges(const boosting_plan& plan, const bundled_options& options, const value& x,
                      const value& rows) {
   auto& g = x.owner();
   std::vector<std::string> names;
@@ -153,7 +153,7 @@ std::pair<value, value> grow_tree(const boosting_plan& plan, const value& positi
           gather(g.broadcast(level.children), at)};
 }
 
-program_file build_boosted_trees(const program_options& options) {
+program_file build_boosted_trees(const bundled_options& options) {
   const boosting_plan plan(options);
   return compile_for_tables(module("boosted_trees", [&](graph& g) {
     model_frame frame(g, plan.terms);

@@ -50,7 +50,7 @@ const bundled_program& find_bundled(std::string_view name) {
                               "' (accepted: " + messages::listed(names) + ")");
 }
 
-optimizers::onnx_file build_bundled(std::string_view name, const program_options& options) {
+optimizers::onnx_file build_bundled(std::string_view name, const bundled_options& options) {
   const auto& program = find_bundled(name);
   auto complete = complete_options(program.options, options);
   for (auto& option : complete) {

@@ -18,7 +18,7 @@ struct bundled_program {
   std::string description;  ///< One line, for the help.
   std::vector<option_description> options;
   /// Records and compiles the program. The options are complete: see `complete_options`.
-  optimizers::onnx_file (*build)(const program_options& options);
+  optimizers::onnx_file (*build)(const bundled_options& options);
   /// Fills in the facts, tables, warnings and failure of `results`, which has the options.
   void (*interpret)(const program_outputs& outputs, program_results& results);
 };
@@ -38,12 +38,12 @@ const std::vector<bundled_program>& bundled_programs();
 const bundled_program& find_bundled(std::string_view name);
 
 /// Returns the compiled program, with its name and options in the metadata.
-optimizers::onnx_file build_bundled(std::string_view name, const program_options& options);
+optimizers::onnx_file build_bundled(std::string_view name, const bundled_options& options);
 
 /// The name and options in the metadata of a file; the name is empty if it has none.
 struct bundled_origin {
   std::string name;
-  program_options options;
+  bundled_options options;
 };
 bundled_origin origin_of(const optimizers::onnx_file& file);
 

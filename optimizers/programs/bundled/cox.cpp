@@ -12,7 +12,7 @@
 namespace starling::programs {
 namespace {
 
-program_file build_cox(const program_options& options) {
+program_file build_cox(const bundled_options& options) {
   const model_terms terms(options, model_family::survival, false);
   if (terms.columns.empty()) throw std::invalid_argument("--formula: expected a column after ~");
   const bool efron = option_choice(options, "ties", {"efron", "breslow"}) == "efron";

@@ -16,7 +16,7 @@ struct crosstab_layout {
   std::vector<std::string> down;
   std::vector<std::string> across;
 
-  explicit crosstab_layout(const program_options& options)
+  explicit crosstab_layout(const bundled_options& options)
       : columns(option_names(options, "columns")), levels(option_levels(options, columns)) {
     if (columns.size() != 2 || levels.size() != 2) {
       throw std::invalid_argument("--columns: expected two columns, each with --levels COLUMN=a,b");
@@ -26,7 +26,7 @@ struct crosstab_layout {
   }
 };
 
-program_file build_crosstab(const program_options& options) {
+program_file build_crosstab(const bundled_options& options) {
   const crosstab_layout layout(options);
   return compile_for_tables(module("crosstab", [&](graph& g) {
     const auto table = g.data(complete_rows_slot);

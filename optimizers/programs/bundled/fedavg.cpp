@@ -19,11 +19,11 @@ namespace starling::programs {
 namespace {
 
 /// The network that `--hidden` describes; any other model is a user's component.
-bool fedavg_uses_mlp(const program_options& options) {
+bool fedavg_uses_mlp(const bundled_options& options) {
   return option_text(options, "model") == "mlp";
 }
 
-std::int64_t fedavg_dimension(const program_options& options) {
+std::int64_t fedavg_dimension(const bundled_options& options) {
   const bool is_mlp = fedavg_uses_mlp(options);
   if (is_mlp != option_text(options, "parameters").empty()) {
     throw std::invalid_argument("--parameters: required with --model, and not accepted for mlp");
@@ -64,7 +64,7 @@ class fedavg_scaling {
   value unit_;
 };
 
-void record_fedavg(graph& g, const program_options& options) {
+void record_fedavg(graph& g, const bundled_options& options) {
   const auto columns = option_names(options, "columns");
   const network_target target(options, columns);
   const bool is_regression = target.classes.empty();
@@ -118,7 +118,7 @@ void record_fedavg(graph& g, const program_options& options) {
   if (!is_regression) g.output("accuracy", last[2]);
 }
 
-program_file build_fedavg(const program_options& options) {
+program_file build_fedavg(const bundled_options& options) {
   const module program("fedavg", [&](graph& g) {
     record_fedavg(g, options);
     const auto byzantine = option_integer(options, "byzantine", 0, 1'000'000);

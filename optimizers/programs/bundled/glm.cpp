@@ -96,11 +96,11 @@ site_total sum_without_outliers(graph& g, const glm_rows& rows, double dropped) 
   };
 }
 
-double glm_sites_to_drop(const program_options& options) {
+double glm_sites_to_drop(const bundled_options& options) {
   return static_cast<double>(option_integer(options, "byzantine", 0, 1000));
 }
 
-program_file build_glm(const program_options& options) {
+program_file build_glm(const bundled_options& options) {
   const model_terms terms(options, option_family(options), true);
   const double dropped = glm_sites_to_drop(options);
   return compile_for_tables(module("glm", [&](graph& g) {

@@ -24,7 +24,7 @@ struct survival_layout {
   std::string by;
   std::vector<std::string> groups{"all"};
 
-  explicit survival_layout(const program_options& options)
+  explicit survival_layout(const bundled_options& options)
       : terms(options, model_family::survival, false),
         grid(parse_grid("grid", option_text(options, "grid"))) {
     if (grid.front() < 0) throw std::invalid_argument("--grid: a time cannot be negative");
@@ -44,7 +44,7 @@ struct survival_layout {
   [[nodiscard]] std::size_t cells() const { return cell(groups.size(), 0); }
 };
 
-program_file build_kaplan_meier(const program_options& options) {
+program_file build_kaplan_meier(const bundled_options& options) {
   const survival_layout layout(options);
   return compile_for_tables(module("kaplan_meier", [&](graph& g) {
     model_frame frame(g, layout.terms);
@@ -181,7 +181,7 @@ std::vector<std::size_t> local_survival_counts(const survival_layout& layout,
 
 }  // namespace
 
-std::vector<double> propose_time_grid(const program_options& options,
+std::vector<double> propose_time_grid(const bundled_options& options,
                                       const std::vector<optimizers::column_table>& tables,
                                       std::size_t smallest_cell) {
   const survival_layout layout(options);

@@ -13,7 +13,7 @@ namespace starling::programs {
 /// there are none. Any subset of the result passes too.
 ///
 /// The result depends on the rows: it is for the tables' owner. Throws: std::invalid_argument.
-std::vector<double> propose_time_grid(const program_options& options,
+std::vector<double> propose_time_grid(const bundled_options& options,
                                       const std::vector<optimizers::column_table>& tables,
                                       std::size_t smallest_cell);
 

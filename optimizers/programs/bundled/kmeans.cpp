@@ -15,12 +15,12 @@
 namespace starling::programs {
 namespace {
 
-std::size_t kmeans_clusters(const program_options& options) {
+std::size_t kmeans_clusters(const bundled_options& options) {
   return option_integer(options, "clusters", 1, 1000);
 }
 
 /// The centres of `--start`, row by row; none without it.
-std::vector<double> kmeans_given_start(const program_options& options, std::size_t columns) {
+std::vector<double> kmeans_given_start(const bundled_options& options, std::size_t columns) {
   std::vector<double> all;
   const auto texts = option_values(options, "start");
   for (const auto& text : texts) {
@@ -34,7 +34,7 @@ std::vector<double> kmeans_given_start(const program_options& options, std::size
   return all;
 }
 
-program_file build_kmeans(const program_options& options) {
+program_file build_kmeans(const bundled_options& options) {
   const auto columns = option_names(options, "columns");
   const auto k = static_cast<std::int64_t>(kmeans_clusters(options));
   const auto iterations = option_integer(options, "max-iterations", 1, 10'000);

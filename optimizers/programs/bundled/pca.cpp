@@ -7,13 +7,13 @@
 namespace starling::programs {
 namespace {
 
-std::size_t pca_components(const program_options& options) {
+std::size_t pca_components(const bundled_options& options) {
   const auto columns = option_names(options, "columns").size();
   return options.contains("components") ? option_integer(options, "components", 1, columns)
                                         : columns;
 }
 
-program_file build_pca(const program_options& options) {
+program_file build_pca(const bundled_options& options) {
   const auto columns = option_names(options, "columns");
   pca_components(options);
   return compile_for_tables(module("pca", [&](graph& g) {

@@ -34,7 +34,7 @@ std::string split_site_name(const std::string& option, const std::string& name) 
                               "and ., other than centre and sites, not '" + name + "'");
 }
 
-std::vector<split_site> split_sites(const program_options& options) {
+std::vector<split_site> split_sites(const bundled_options& options) {
   std::vector<split_site> sites;
   for (const auto& text : option_values(options, "site")) {
     const auto equals = text.find('=');
@@ -49,7 +49,7 @@ std::vector<split_site> split_sites(const program_options& options) {
   return sites;
 }
 
-split_site split_target_site(const program_options& options) {
+split_site split_target_site(const bundled_options& options) {
   const auto name = split_site_name("target-site", option_text(options, "target-site"));
   for (const auto& site : split_sites(options)) {
     if (site.name == name) return site;
@@ -71,7 +71,7 @@ value split_scores(const std::string& name, const value& x) {
 }
 
 /// The site with the target, then the others.
-std::vector<split_site> all_split_sites(const program_options& options) {
+std::vector<split_site> all_split_sites(const bundled_options& options) {
   std::vector<split_site> all{split_target_site(options)};
   for (const auto& site : split_sites(options)) {
     if (site.name != all.front().name) all.push_back(site);
@@ -81,7 +81,7 @@ std::vector<split_site> all_split_sites(const program_options& options) {
 
 /// Stops the run unless all tables have the same length. Returns a value at the centre that only
 /// arrives if they do.
-value split_length_check(graph& g, const program_options& options) {
+value split_length_check(graph& g, const bundled_options& options) {
   values lengths;
   for (const auto& site : all_split_sites(options)) {
     const auto rows = total(g.data(site.slot, site.name).ones());
@@ -136,7 +136,7 @@ struct split_objective {
 };
 
 /// The first weights of each site, then the hidden bias and the output's weights and bias.
-values split_start(graph& g, const program_options& options, std::int64_t outputs) {
+values split_start(graph& g, const bundled_options& options, std::int64_t outputs) {
   const auto width = static_cast<std::int64_t>(option_integer(options, "hidden", 1, 4096));
   messages::random_source random(option_integer(options, "seed", 0, std::size_t{1} << 53));
   const auto glorot = [&](std::int64_t rows, std::int64_t columns, std::int64_t inputs) {
@@ -154,7 +154,7 @@ values split_start(graph& g, const program_options& options, std::int64_t output
   return start;
 }
 
-void record_split(graph& g, const program_options& options) {
+void record_split(graph& g, const bundled_options& options) {
   const auto sites = split_sites(options);
   const auto top = split_target_site(options);
   const network_target target(options, top.columns);
@@ -210,7 +210,7 @@ void record_split(graph& g, const program_options& options) {
   if (objective.classifies) report("accuracy", last[n + 4]);
 }
 
-program_file build_split(const program_options& options) {
+program_file build_split(const bundled_options& options) {
   std::vector<std::string> slots;
   for (const auto& site : all_split_sites(options)) slots.push_back(site.slot);
   return compile_for_tables(module("split", [&](graph& g) { record_split(g, options); }), slots);

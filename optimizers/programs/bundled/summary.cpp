@@ -25,7 +25,7 @@ struct summary_layout {
   std::map<std::string, std::size_t> first_bin;  ///< Of each column that has bins, within a group.
   std::size_t bins = 0;
 
-  explicit summary_layout(const program_options& options)
+  explicit summary_layout(const bundled_options& options)
       : by(option_text(options, "by")), columns(option_names(options, "columns")) {
     auto used = columns;
     if (!by.empty()) used.push_back(by);
@@ -89,7 +89,7 @@ void record_summary_bins(const summary_layout& layout, const table_slot& table,
   g.output("histograms", g.sum("histograms", sum_by(table.ones(), concat(cells, 1), size)));
 }
 
-program_file build_summary(const program_options& options) {
+program_file build_summary(const bundled_options& options) {
   const summary_layout layout(options);
   const module summary("summary", [&](graph& g) {
     const auto table = g.data(complete_rows_slot);

@@ -125,7 +125,7 @@ value count_edges(const value& x, std::vector<double> edges, bool at_or_below) {
   return count_edges(x, padded, g.scalar(0, element::int64), edges.size(), at_or_below);
 }
 
-model_terms::model_terms(const program_options& options, model_family of, bool keep_intercept)
+model_terms::model_terms(const bundled_options& options, model_family of, bool keep_intercept)
     : family(of),
       formula(parse_formula(option_text(options, "formula"))),
       levels(option_levels(options, formula.columns())),
@@ -137,7 +137,7 @@ model_terms::model_terms(const program_options& options, model_family of, bool k
   columns.erase(columns.begin());
 }
 
-model_family option_family(const program_options& options) {
+model_family option_family(const bundled_options& options) {
   const auto name =
       option_choice(options, "family", {"gaussian", "binomial", "poisson", "linear", "logistic"});
   if (name == "poisson") return model_family::poisson;

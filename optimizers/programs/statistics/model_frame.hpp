@@ -51,10 +51,10 @@ struct model_terms {
 
   /// Reads the options `formula` and `levels`. Without `keep_intercept`, categories are coded as
   /// if there were one. Throws: std::invalid_argument.
-  model_terms(const program_options& options, model_family of, bool keep_intercept);
+  model_terms(const bundled_options& options, model_family of, bool keep_intercept);
 };
 /// Reads the option `family`; "linear" and "logistic" are accepted too.
-model_family option_family(const program_options& options);
+model_family option_family(const bundled_options& options);
 
 /// The rows of a model at the sites. A value that the model cannot take, such as a negative count,
 /// is replaced by 1 and counted, so that `report_model_rows` can name it.

@@ -8,7 +8,7 @@
 
 namespace starling::programs {
 
-network_target::network_target(const program_options& options,
+network_target::network_target(const bundled_options& options,
                                const std::vector<std::string>& features)
     : column(option_text(options, "target")), classes(option_levels(options, {column})[column]) {
   if (std::ranges::count(features, column) > 0) {
@@ -16,11 +16,11 @@ network_target::network_target(const program_options& options,
   }
 }
 
-std::int64_t option_rounds(const program_options& options) {
+std::int64_t option_rounds(const bundled_options& options) {
   return static_cast<std::int64_t>(option_integer(options, "rounds", 1, 10'000));
 }
 
-std::vector<std::int64_t> network_layers(const program_options& options) {
+std::vector<std::int64_t> network_layers(const bundled_options& options) {
   const auto columns = option_names(options, "columns");
   std::vector<std::int64_t> layers{std::ssize(columns)};
   const auto hidden = parse_numbers("hidden", option_text(options, "hidden"));

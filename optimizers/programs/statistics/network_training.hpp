@@ -17,14 +17,14 @@ struct network_target {
   std::vector<std::string> classes;  ///< None: it is a number.
 
   /// Throws: std::invalid_argument, also if the column is one of `features`.
-  network_target(const program_options& options, const std::vector<std::string>& features);
+  network_target(const bundled_options& options, const std::vector<std::string>& features);
 
   [[nodiscard]] std::int64_t outputs() const { return classes.empty() ? 1 : std::ssize(classes); }
 };
 
-std::int64_t option_rounds(const program_options& options);
+std::int64_t option_rounds(const bundled_options& options);
 /// The widths of fedavg's layers, from the inputs to the outputs.
-std::vector<std::int64_t> network_layers(const program_options& options);
+std::vector<std::int64_t> network_layers(const bundled_options& options);
 /// Per layer the weights, outputs × inputs, and then the biases.
 double network_parameters(const std::vector<std::int64_t>& layers);
 /// The outputs of a network with ReLUs for one row; probabilities if there are several.

@@ -15,7 +15,7 @@ constexpr double imprecise_eigenvalue = 1e-8;
 /// Under separation a variance grows by a factor of e in each iteration, without end.
 constexpr double separated_variance_growth = 1e7;
 
-double newton_tolerance(const program_options& options) {
+double newton_tolerance(const bundled_options& options) {
   return option_real(options, "tolerance", 1e-12, 1);
 }
 
@@ -37,7 +37,7 @@ std::vector<std::string> dependent_columns(const model_terms& terms, const progr
 }
 
 std::string why_no_estimate(const model_terms& terms, bool linear, const program_outputs& outputs,
-                            const program_options& options) {
+                            const bundled_options& options) {
   const auto collinear = dependent_columns(terms, outputs, collinear_eigenvalue);
   if (collinear.size() == 1) {
     return "collinear column: " + collinear.front() +
@@ -75,7 +75,7 @@ value diagonal_of(const value& matrix) {
   return total(matrix * identity_matrix(matrix.owner(), matrix.shape().front()), {1});
 }
 
-value maximise_likelihood(const program_options& options, const value& start,
+value maximise_likelihood(const bundled_options& options, const value& start,
                           const value& magnitudes, bool linear,
                           const std::function<likelihood_derivatives(const value&)>& at) {
   auto& g = start.owner();

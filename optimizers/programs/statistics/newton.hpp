@@ -25,7 +25,7 @@ value diagonal_of(const value& matrix);
 ///
 /// `magnitudes` is about the diagonal of the information; it makes the method independent of the
 /// columns' units. `linear`: one step is exact.
-value maximise_likelihood(const program_options& options, const value& start,
+value maximise_likelihood(const bundled_options& options, const value& start,
                           const value& magnitudes, bool linear,
                           const std::function<likelihood_derivatives(const value&)>& at);
 

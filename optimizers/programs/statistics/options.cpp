@@ -65,7 +65,7 @@ double finite_number_in(std::string_view text) {
 }
 
 /// The values of an option that reads COLUMN=TEXT, by column.
-std::map<std::string, std::string> option_by_column(const program_options& options,
+std::map<std::string, std::string> option_by_column(const bundled_options& options,
                                                     const std::string& name,
                                                     const std::vector<std::string>& used) {
   std::map<std::string, std::string> found;
@@ -85,8 +85,8 @@ std::map<std::string, std::string> option_by_column(const program_options& optio
 
 }  // namespace
 
-program_options complete_options(const std::vector<option_description>& accepted,
-                                 program_options given) {
+bundled_options complete_options(const std::vector<option_description>& accepted,
+                                 bundled_options given) {
   using use = option_description::use;
   std::erase_if(given, [](const auto& option) { return option.second.empty(); });
   std::vector<std::string> names;
@@ -110,17 +110,17 @@ program_options complete_options(const std::vector<option_description>& accepted
   return given;
 }
 
-std::vector<std::string> option_values(const program_options& options, const std::string& name) {
+std::vector<std::string> option_values(const bundled_options& options, const std::string& name) {
   const auto found = options.find(name);
   return found == options.end() ? std::vector<std::string>() : found->second;
 }
 
-std::string option_text(const program_options& options, const std::string& name) {
+std::string option_text(const bundled_options& options, const std::string& name) {
   const auto values = option_values(options, name);
   return values.empty() ? "" : values.front();
 }
 
-std::string option_choice(const program_options& options, const std::string& name,
+std::string option_choice(const bundled_options& options, const std::string& name,
                           const std::vector<std::string>& choices) {
   auto text = option_text(options, name);
   if (std::ranges::count(choices, text) == 0) {
@@ -129,11 +129,11 @@ std::string option_choice(const program_options& options, const std::string& nam
   return text;
 }
 
-bool option_flag(const program_options& options, const std::string& name) {
+bool option_flag(const bundled_options& options, const std::string& name) {
   return options.contains(name) && option_choice(options, name, {"true", "false"}) == "true";
 }
 
-std::size_t option_integer(const program_options& options, const std::string& name, std::size_t min,
+std::size_t option_integer(const bundled_options& options, const std::string& name, std::size_t min,
                            std::size_t max) {
   const auto text = option_text(options, name);
   std::size_t number = 0;
@@ -145,7 +145,7 @@ std::size_t option_integer(const program_options& options, const std::string& na
   return number;
 }
 
-double option_real(const program_options& options, const std::string& name, double min,
+double option_real(const bundled_options& options, const std::string& name, double min,
                    double max) {
   const auto text = option_text(options, name);
   const double number = finite_number_in(text);
@@ -155,7 +155,7 @@ double option_real(const program_options& options, const std::string& name, doub
   return number;
 }
 
-std::vector<std::string> option_names(const program_options& options, const std::string& name) {
+std::vector<std::string> option_names(const bundled_options& options, const std::string& name) {
   return distinct_option_items(name, option_text(options, name));
 }
 
@@ -195,7 +195,7 @@ std::vector<double> parse_grid(const std::string& option, std::string_view text)
   return grid;
 }
 
-declared_levels option_levels(const program_options& options,
+declared_levels option_levels(const bundled_options& options,
                               const std::vector<std::string>& used) {
   declared_levels levels;
   for (const auto& [column, text] : option_by_column(options, "levels", used)) {
@@ -205,7 +205,7 @@ declared_levels option_levels(const program_options& options,
   return levels;
 }
 
-std::map<std::string, std::vector<double>> option_breaks(const program_options& options,
+std::map<std::string, std::vector<double>> option_breaks(const bundled_options& options,
                                                          const std::vector<std::string>& used) {
   std::map<std::string, std::vector<double>> breaks;
   for (const auto& [column, text] : option_by_column(options, "breaks", used)) {

@@ -12,7 +12,7 @@
 namespace starling::programs {
 
 /// By name without dashes: {"formula", {"died ~ age"}}, {"levels", {"sex=f,m", "arm=a,b"}}.
-using program_options = std::map<std::string, std::vector<std::string>>;
+using bundled_options = std::map<std::string, std::vector<std::string>>;
 
 struct option_description {
   enum class use : unsigned char { optional, required, repeated, flag };
@@ -25,21 +25,21 @@ struct option_description {
 };
 
 /// Returns `given` with the defaults added. Rejects unknown, missing and repeated options.
-program_options complete_options(const std::vector<option_description>& accepted,
-                                 program_options given);
+bundled_options complete_options(const std::vector<option_description>& accepted,
+                                 bundled_options given);
 
 /// Returns the values of an option; none if it is not given.
-std::vector<std::string> option_values(const program_options& options, const std::string& name);
+std::vector<std::string> option_values(const bundled_options& options, const std::string& name);
 /// Returns the value of an option; empty if it is not given.
-std::string option_text(const program_options& options, const std::string& name);
-std::string option_choice(const program_options& options, const std::string& name,
+std::string option_text(const bundled_options& options, const std::string& name);
+std::string option_choice(const bundled_options& options, const std::string& name,
                           const std::vector<std::string>& choices);
-bool option_flag(const program_options& options, const std::string& name);
-std::size_t option_integer(const program_options& options, const std::string& name, std::size_t min,
+bool option_flag(const bundled_options& options, const std::string& name);
+std::size_t option_integer(const bundled_options& options, const std::string& name, std::size_t min,
                            std::size_t max);
-double option_real(const program_options& options, const std::string& name, double min, double max);
+double option_real(const bundled_options& options, const std::string& name, double min, double max);
 /// Distinct names, separated by commas. A name with a comma is written in double quotes.
-std::vector<std::string> option_names(const program_options& options, const std::string& name);
+std::vector<std::string> option_names(const bundled_options& options, const std::string& name);
 
 /// Finite numbers separated by commas. `option` is the name for errors.
 std::vector<double> parse_numbers(const std::string& option, std::string_view text);
@@ -52,9 +52,9 @@ std::vector<double> parse_grid(const std::string& option, std::string_view text)
 using declared_levels = std::map<std::string, std::vector<std::string>>;
 
 /// Reads `--levels COLUMN=a,b`. Each column must be one of `used`.
-declared_levels option_levels(const program_options& options, const std::vector<std::string>& used);
+declared_levels option_levels(const bundled_options& options, const std::vector<std::string>& used);
 /// Reads `--breaks COLUMN=GRID`. Each column must be one of `used`.
-std::map<std::string, std::vector<double>> option_breaks(const program_options& options,
+std::map<std::string, std::vector<double>> option_breaks(const bundled_options& options,
                                                          const std::vector<std::string>& used);
 
 }  // namespace starling::programs

@@ -29,7 +29,7 @@ struct result_table {
 /// What an analyst reads after a run.
 struct program_results {
   std::string program{};  ///< The name of a bundled program; empty for any other.
-  program_options options{};
+  bundled_options options{};
   std::vector<std::pair<std::string, result_cell>> facts{};  ///< "rows", "deviance", ...
   std::vector<result_table> tables{};                        ///< The first is the main one.
   std::vector<std::string> warnings{};

@@ -62,7 +62,7 @@ program_results results_from_json(const results_json& json) {
                                 "; this release reads version 1");
   }
   program_results results{.program = json.at("program").get<std::string>(),
-                          .options = json.at("options").get<program_options>(),
+                          .options = json.at("options").get<bundled_options>(),
                           .warnings = json.at("warnings").get<std::vector<std::string>>()};
   if (!json.at("failure").is_null()) results.failure = json.at("failure").get<std::string>();
   for (const auto& item : json.items()) {

@@ -13,7 +13,7 @@ using namespace starling::programs::testing;
 
 namespace {
 
-program_results train(const char* name, const program_options& options,
+program_results train(const char* name, const bundled_options& options,
                       const std::vector<local_site>& sites) {
   const auto file = build_bundled(name, options);
   return results_of(file, {must_run(optimizers::write_onnx(file), sites).outputs});
@@ -49,7 +49,7 @@ result_table predictions(const program_results& fitted,
   return predict_rows(read_results(to_json(fitted)), table).table;
 }
 
-const program_options linear{{"columns", {"a,b"}}, {"target", {"line"}}, {"hidden", {"0"}},
+const bundled_options linear{{"columns", {"a,b"}}, {"target", {"line"}}, {"hidden", {"0"}},
                              {"rounds", {"5"}},    {"steps", {"20"}},    {"scale", {"true"}}};
 
 }  // namespace
@@ -153,7 +153,7 @@ TEST_CASE("split equals training on the joined table, also with missing values")
   columns[1].numbers[5] = NAN;
   columns[2].texts[7] = "";
   const site_policy reveals{.reveal = true};
-  program_options options{{"site", {"bank=a", "shop=b"}},
+  bundled_options options{{"site", {"bank=a", "shop=b"}},
                           {"target", {"quadrant"}},
                           {"levels", {"quadrant=other,same"}},
                           {"target-site", {"clinic"}}};
@@ -178,7 +178,7 @@ TEST_CASE("split equals training on the joined table, also with missing values")
 }
 
 TEST_CASE("split fits a number, and the training programs reject bad options") {
-  program_options options{
+  bundled_options options{
       {"site", {"n=a,b"}}, {"target", {"line"}}, {"target-site", {"n"}}, {"rounds", {"50"}}};
   CHECK(train("split", options, {site_with("n", plane(1))}).number("training_loss") < 0.02);
   for (const char* site : {"n", "centre=a", "n=line", "n="}) {
