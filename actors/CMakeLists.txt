@@ -387,62 +387,8 @@ endif()
 # The headers of wabt are not valid C++20 for g++ 12.
 set_source_files_properties(${wabt_sources} PROPERTIES COMPILE_OPTIONS -std=c++17)
 
-starling_optional_part(starling_actors STARLING_KNOWLEDGE
-  CORES knowledge/graph/graph_view.cpp knowledge/log/author_log.cpp knowledge/log/ban_record.cpp
-    knowledge/log/batch.cpp knowledge/log/entries.cpp knowledge/patterns/pattern_view.cpp
-    knowledge/replica/replica.cpp knowledge/replica/replica_merge.cpp
-    knowledge/replica/replica_writes.cpp knowledge/sync/sync_messages.cpp
-    knowledge/sync/synchronizer.cpp knowledge/gun/gun_messages.cpp knowledge/gun/gun_router.cpp
-    knowledge/agent/agent_core.cpp knowledge/agent/agent_messages.cpp
-  SHELLS knowledge/log/shared_verifier_driver.cpp knowledge/store/sqlite_store_driver.cpp
-    knowledge/gun/relay_driver.cpp knowledge/gun/sea_driver.cpp
-    knowledge/agent/agent_actor.cpp knowledge/agent/agent_driver.cpp
-    knowledge/agent/agent_host_driver.cpp knowledge/agent/agent_report.cpp
-    knowledge/agent/agent_setup_driver.cpp knowledge/agent/graph_watchers_driver.cpp
-    knowledge/agent/sync_latency_driver.cpp knowledge/mcp/mcp_driver.cpp
-    knowledge/sync/measurements_driver.cpp
-  SHELL_DEPENDS sqlite3)
-
-starling_optional_part(starling_actors STARLING_ONNX
-  CORES
-    program/components/contract.cpp
-    program/components/data_components.cpp
-    program/components/hnsw_index.cpp
-    program/components/index_components.cpp
-    program/components/learning_components.cpp
-    program/components/network_components.cpp
-    program/components/registry.cpp
-    program/control/control_node.cpp
-    program/part/install.cpp
-    program/part/install_checks.cpp
-    program/part/local_run.cpp
-    program/part/part.cpp
-    program/part/part_exchanges.cpp
-    program/part/part_message.cpp
-    program/part/part_plan.cpp
-    program/part/part_snapshot.cpp
-    program/part/part_steps.cpp
-    program/roles/component.cpp
-    program/roles/data_source.cpp
-    program/roles/roles.cpp
-    program/roles/saved_values.cpp)
-
-# Federated programs in a swarm.
-starling_optional_part(starling_actors STARLING_ONNX
-  CORES
-    program/member/part_member.cpp
-    program/member/part_member_rounds.cpp
-    program/member/protected_sums.cpp
-    program/site/approval.cpp
-    program/swarm/program_plan.cpp
-    program/wire/masked_sums.cpp
-    program/wire/packet_stream.cpp
-    program/wire/stream_items.cpp
-  SHELLS
-    program/site/approval_review_driver.cpp
-    program/site/site_folder_driver.cpp
-    program/swarm/part_installer_driver.cpp
-    program/swarm/program_process_driver.cpp)
+include(knowledge/sources.cmake)
+include(program/sources.cmake)
 
 starling_first_run_part(starling_actors audit/audit_log_driver audit/log audit/manifest
   adversary agent aggregator checkpoint compatibility control

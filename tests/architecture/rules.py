@@ -186,6 +186,9 @@ TESTED_AT = {
                     "bundled/summary", "statistics/model_frame", "statistics/newton")},
     **{f"deploy/programs/results/{unit}.cpp": "tests/integration/programs/command_test.py"
        for unit in ("program_review", "results_figures", "results_report")},
+    **{f"optimizers/programs/{unit}.cpp": "tests/actors/program/control/control_node_test.cpp"
+       for unit in ("graph/control_signatures", "recorder/control")},
+    "optimizers/programs/recorder/slots.cpp": "tests/actors/program/components/contract_test.cpp",
     "optimizers/onnx/no_onnx.cpp": "tests/optimizers/onnx/onnx_import_test.cpp",
     "optimizers/gradient/adam.cpp": "tests/optimizers/gradient/update_rule_test.cpp",
     "optimizers/gradient/sgd.cpp": "tests/optimizers/gradient/update_rule_test.cpp",
