@@ -113,6 +113,19 @@ def test_lists_and_dicts_become_the_options_of_the_command():
         sp.bundled("lm")
 
 
+def test_training_programs_need_the_consent_of_the_policy(frames):
+    task = {"target": "old", "levels": {"old": ["False", "True"]}, "rounds": 2}
+    fedavg = sp.bundled("fedavg", columns=["age", "cost"], steps=2, scale=True, **task)
+    split = sp.bundled("split", site={"a": ["age"], "b": ["cost"]}, target_site="a", **task)
+    halves = {"a": frames["east"][["age", "old"]], "b": frames["east"][["cost"]]}
+    for program, sites, policy in [(fedavg, frames, {"components": ["mlp"]}),
+                                   (split, halves, {"reveal": True})]:
+        with pytest.raises(sp.ProgramRejected) as caught:
+            program.run(sites)
+        assert caught.value.kind == "policy"
+        assert all(site.numbers_sent for site in program.run(sites, policy=policy).sites.values())
+
+
 def test_a_policy_rejects_a_program_or_stops_it(frames, tmp_path):
     program = sp.bundled("glm", **GLM)
     (tmp_path / "policy.yaml").write_text("columns: [age, cost]\n")
