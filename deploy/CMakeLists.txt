@@ -146,6 +146,7 @@ starling_library(deploy
     library/whole_run.cpp
     library/compliance/whole_run_compliance.cpp
     library/programs/whole_run_program.cpp
+    library/resume/whole_run_resume.cpp
     library/start_exchange_driver.cpp
     library/state/compliance_driver.cpp
     library/state/key_file_driver.cpp

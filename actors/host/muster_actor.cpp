@@ -14,7 +14,7 @@
 #include "actors/host/postings/topics_driver.hpp"
 #include "actors/host/settings/host_counters.hpp"
 #include "actors/host/wire/announcement.hpp"
-#include "actors/plan/program_run.hpp"
+#include "actors/reports/program_run.hpp"
 
 namespace starling::actors {
 

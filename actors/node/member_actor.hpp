@@ -11,7 +11,7 @@
 #include "actors/node/leaf.hpp"
 #include "actors/node/node.hpp"
 #include "actors/plan/handles_actor.hpp"
-#include "actors/plan/program_run.hpp"
+#include "actors/reports/program_run.hpp"
 
 namespace starling::actors {
 

@@ -4,7 +4,6 @@
 #include <iostream>
 #include <new>
 #include <stdexcept>
-#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -189,29 +188,6 @@ void whole_run::listen() {
   tell(run_news::kind::remark, "metrics on port " + std::to_string(metrics_->page().port()));
 }
 
-data_names whole_run::resume(actors::plug_ins& own) {
-  data_names recorded;
-  if (!wishes_.resume) return recorded;
-  auto read = checkpoints_.read(*wishes_.resume, &recorded);
-  if (!read) {
-    // A run that began with another reading of its data goes on with that, or its numbers would
-    // change.
-    for (auto& earlier : earlier_readings(options_)) {
-      auto store = checkpoint_store::of(earlier.options);
-      auto as_begun = store ? store->read(*wishes_.resume, &recorded) : read;
-      if (!as_begun) continue;
-      options_ = std::move(earlier.options);
-      checkpoints_ = *std::move(store);
-      read = std::move(as_begun);
-      tell(run_news::kind::remark, earlier.remark);
-      break;
-    }
-    if (!read) throw invalid_swarm("--resume", read.error());
-  }
-  own.resumed = std::make_shared<const actors::checkpoint>(*std::move(read));
-  return recorded;
-}
-
 void whole_run::check_and_record_names(const data_names& recorded) {
   const auto& train = ready_.data.train;
   if (!train) return;
@@ -251,15 +227,6 @@ void whole_run::join_hosts() {
   if (metrics_) {
     metrics_->show(std::make_shared<actors::host_metrics>(ready_.run.between_hosts));
   }
-}
-
-void whole_run::keep_newer_checkpoint() const {
-  if (!checkpoints_.writes()) return;
-  std::error_code missing;
-  const auto& from = wishes_.resume;
-  if (from && std::filesystem::equivalent(*from, options_.checkpoint.path, missing)) return;
-  const auto kept = checkpoints_.keep_newer({ready_.run.rounds_before()});
-  if (!kept.empty()) tell(run_news::kind::warning, kept);
 }
 
 void whole_run::read_reputations() {

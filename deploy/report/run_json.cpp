@@ -5,9 +5,9 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
-#include "actors/reports/program_outcome.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/figures/json_values.hpp"
+#include "deploy/report/figures/program_json.hpp"
 #include "deploy/report/held_out/held_out_json.hpp"
 #include "deploy/report/members/counted_json.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
@@ -98,31 +98,6 @@ refusal_counts refused_in_all(const run_result& result) {
     for (std::size_t i = 0; i < refusal_kinds; ++i) sum[i] += r.refused[i];
   }
   return sum;
-}
-
-ordered tensor_object(const optimizers::onnx_tensor& value) {
-  ordered numbers = value.wholes;
-  for (const double x : value.doubles) numbers.push_back(json_number<ordered>(x));
-  for (const double x : value.numbers) numbers.push_back(json_number<ordered>(x));
-  return {{"shape", value.shape}, {"numbers", std::move(numbers)}};
-}
-
-ordered program_object(const program_outcome& program) {
-  ordered out = {{"hash", program.hash},
-                 {"sites", ordered::array()},
-                 {"masked", program.masked},
-                 {"noise", program.noise},
-                 {"sites_here", ordered::array()}};
-  for (const auto& site : program.sites) out["sites"].push_back(printable(site));
-  for (const auto& site : program.sites_here) {
-    auto outputs = ordered::object();
-    for (const auto& one : site.outputs) outputs[printable(one.first)] = tensor_object(one.second);
-    out["sites_here"].push_back({{"name", printable(site.name)},
-                                 {"numbers_sent", site.numbers_sent},
-                                 {"outputs", std::move(outputs)}});
-  }
-  if (!program.results_json.empty()) out["results"] = ordered::parse(program.results_json);
-  return out;
 }
 
 ordered summary_json(const run_result& result, std::string_view diagnosis) {

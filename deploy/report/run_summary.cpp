@@ -188,6 +188,11 @@ std::string secure_sums_text(const secure_aggregation_summary& sums) {
   return text + ", " + grouped(sums.values_clipped) + " values outside secure_aggregation.range";
 }
 
+std::string summary_title(const run_result& result) {
+  return printable(result.name) + ": " + grouped(result.nodes) +
+         (result.nodes == 1 ? " node" : " nodes") + ", seed " + std::to_string(result.seed) + "\n";
+}
+
 std::string program_summary(const run_result& result) {
   const auto& program = *result.program;
   std::string out = printable(result.name) + ": " + grouped(program.sites.size()) +
@@ -212,9 +217,7 @@ std::string program_summary(const run_result& result) {
 
 std::string summary(const run_result& result, std::string_view diagnosis) {
   if (result.program) return program_summary(result);
-  std::string out = printable(result.name) + ": " + grouped(result.nodes) +
-                    (result.nodes == 1 ? " node" : " nodes") + ", seed " +
-                    std::to_string(result.seed) + "\n";
+  std::string out = summary_title(result);
   const auto line = [&](const std::string& label, const std::string& value) {
     out += summary_line(label, value);
   };

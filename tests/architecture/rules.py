@@ -156,6 +156,7 @@ TESTED_AT = {
        for unit in ("bundled/fedavg", "bundled/split", "statistics/network_training")},
     "deploy/library/extension/no_program_extensions.cpp": "tests/integration/left_out_test.py",
     "deploy/programs/no_program_swarm.cpp": "tests/integration/left_out_test.py",
+    "deploy/library/resume/whole_run_resume.cpp": "tests/deploy/library/training_test.cpp",
     "deploy/library/whole_run.cpp": "tests/deploy/library/training_test.cpp",
     "optimizers/datasets/picture/no_pictures.cpp":
         "tests/optimizers/datasets/picture/unpack_picture_test.cpp",

@@ -4,7 +4,7 @@
 
 #include "actors/checkpoint/archive.hpp"
 #include "actors/link/batches_actor.hpp"
-#include "actors/plan/program_run.hpp"
+#include "actors/reports/program_run.hpp"
 
 namespace starling::actors {
 

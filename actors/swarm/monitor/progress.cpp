@@ -204,22 +204,6 @@ void progress::count_commitment(const member_report& report, open_round& r) {
   note(std::move(record));
 }
 
-/// More peers are held for liars than the rule withstands, by most of those who combine: from here
-/// on nothing is proven about the model.
-void progress::judge_guarantee(round_report& report, const open_round& r) {
-  report.guarantee_lost = 2 * r.overrun > r.reports;
-  if (!report.guarantee_lost || result_.guarantee_lost_in != 0) return;
-  result_.guarantee_lost_in = report.round;
-  audit_record record;
-  record.what = audit_record::kind::guarantee_lost;
-  record.round = report.round;
-  record.by = r.overrun_last.first;
-  record.rule = rule_->name;
-  record.detail = std::to_string(r.overrun_last.second) +
-                  " members are held for liars, more than the rule is asked to withstand";
-  note(std::move(record));
-}
-
 /// One record for each rule that comes into force, the first one included.
 void progress::note_rule(std::uint64_t round) {
   auto now = plan_->live.rules->at(messages::round_number{round});
