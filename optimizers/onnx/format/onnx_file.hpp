@@ -44,13 +44,15 @@ struct onnx_node;
 
 /// A subgraph, which may use the values of the graphs around it, or a function, which may not.
 /// Its constants are `Constant` nodes.
-struct onnx_body {
+template <class Node>  // so that clang 14 accepts it before `onnx_node` is complete
+struct onnx_body_of {
   std::string name{};
   std::string domain{};  ///< Of a function.
   std::vector<std::string> inputs{};
   std::vector<std::string> outputs{};
-  std::vector<onnx_node> nodes{};
+  std::vector<Node> nodes{};
 };
+using onnx_body = onnx_body_of<onnx_node>;
 
 /// Which member of an attribute holds its value, with the numbers of onnx.proto.
 enum class onnx_attribute_kind : std::uint8_t {
