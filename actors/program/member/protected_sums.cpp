@@ -86,7 +86,9 @@ messages::result<std::vector<part_message>, std::string> masked_totals::add(std:
   const auto rejected = [](const char* why) { return messages::failure{std::string(why)}; };
   if (!fits_its_numbers(item)) return rejected("a malformed masked sum");
   const auto numbers = std::exchange(item.numbers, {});
-  const auto [entry, is_new] = open_.try_emplace(encode_item(item));
+  const auto key = encode_item(item);
+  const auto [entry, is_new] =
+      open_.try_emplace(std::string(reinterpret_cast<const char*>(key.data()), key.size()));
   auto& sum = entry->second;
   if (is_new) {
     open_bytes_ += numbers.size();

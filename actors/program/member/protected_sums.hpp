@@ -42,7 +42,7 @@ class masked_totals {
   };
 
   std::size_t sites_;
-  std::map<std::vector<std::byte>, open_sum> open_;  ///< By the item without its numbers.
+  std::map<std::string, open_sum> open_;  ///< By the item without its numbers.
   std::size_t open_bytes_ = 0;
 };
 
