@@ -2,10 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
+#include <numeric>
 #include <stdexcept>
 #include <string_view>
 #include <utility>
 
+#include "actors/program/site/approval_review_driver.hpp"
+#include "actors/program/swarm/program_inputs.hpp"
 #include "actors/program/swarm/program_plan.hpp"
 #include "actors/reports/program_outcome.hpp"
 #include "deploy/config/key.hpp"
@@ -13,6 +17,8 @@
 #include "deploy/programs/policy_file.hpp"
 #include "deploy/programs/results/results_report.hpp"
 #include "optimizers/programs/bundled/catalogue.hpp"
+#include "optimizers/programs/graph/passport.hpp"
+#include "optimizers/programs/graph/program_error.hpp"
 
 namespace starling::deploy {
 
@@ -45,6 +51,40 @@ std::string remedy_for_program(const key& one) {
   return "the program alone decides what is computed, and needs every site; remove it";
 }
 
+/// The other bundled programs divide by their counts, compare them or iterate to a tolerance.
+void require_program_for_noise(const program_options& program, const actors::plug_ins& own) {
+  auto bytes = own.program ? own.program->file : std::string();
+  std::error_code unknown;
+  if (bytes.empty()) {
+    if (!std::filesystem::exists(program.file, unknown)) return;  // the centre has it, and checks
+    bytes = programs::read_program_bytes(program.file, "program.file");
+  }
+  std::string name;
+  try {
+    name = programs::origin_of(programs::read_program(bytes)).name;
+  } catch (const programs::program_error& error) {
+    throw invalid_swarm("program.file", error.what());
+  }
+  if (name.empty() || name == "crosstab") return;
+  throw invalid_swarm("program.noise",
+                      "noise would make the results and checks of this bundled program wrong "
+                      "(accepted: crosstab, or a program of your own); remove this key");
+}
+
+/// Rounds the counts of `crosstab` to whole numbers from 0. Its numbers of rows have noise of their
+/// own, so their difference says nothing about missing values.
+programs::program_results noisy_crosstab(const programs::program_file& file,
+                                         programs::program_outputs outputs) {
+  auto& counts = outputs.values["counts"].doubles;
+  for (auto& count : counts) count = std::max(0.0, std::round(count));
+  const double rows = std::accumulate(counts.begin(), counts.end(), 0.0);
+  outputs.values["rows"].doubles = outputs.values["all_rows"].doubles = {rows};
+  auto results = programs::results_of(file, outputs);
+  std::erase_if(results.facts, [](const auto& fact) { return fact.first == "dropped_rows"; });
+  if (rows < 1) results.failure = "with the noise, no count is above 0";
+  return results;
+}
+
 }  // namespace
 
 actors::plan plan_program(const swarm_options& options, const actors::plug_ins& own) {
@@ -58,6 +98,7 @@ actors::plan plan_program(const swarm_options& options, const actors::plug_ins& 
       options.hosts.list.empty()) {
     throw invalid_swarm("checkpoint.every", "no checkpoint would be written; set checkpoint.path");
   }
+  if (options.program.noise > 0) require_program_for_noise(options.program, own);
   return programs::plan_of_program(options, own);
 }
 
@@ -92,7 +133,9 @@ std::vector<std::string> present_program(report_input& report) {
     return {};
   }
   try {
-    results = programs::results_of(*outcome.file, outputs);
+    const auto& file = *outcome.file;
+    const bool rounded = outcome.noise > 0 && programs::origin_of(file).name == "crosstab";
+    results = rounded ? noisy_crosstab(file, outputs) : programs::results_of(file, outputs);
   } catch (const std::invalid_argument& error) {
     results.failure = error.what();
   }

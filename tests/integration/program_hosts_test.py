@@ -13,6 +13,7 @@ import signal
 import struct
 import subprocess
 import sys
+import tarfile
 import tempfile
 import unittest
 import urllib.request
@@ -112,11 +113,17 @@ class Hosts(Sites):
         self.build(*GLM)
         self.assertIn("starling program approve", self.rejection("b"))
         self.write("policy.yaml", "columns: [x]\n")
-        self.approve("--policy", "policy.yaml", names="b")
-        self.assertIn("policy", self.rejection("b"))
+        self.write("budget.yaml", "budget: 10\n")
+        for policy, why in (("policy.yaml", "the column y"), ("budget.yaml", "budget is 10")):
+            self.assertIn(why, self.call("program", "approve", "study.onnx", "--key", "b.key",
+                                         "--policy", policy, status=2))
+        self.assertEqual(list(self.folder.glob("b.approvals/*.approval")), [])
+        self.write("rows.yaml", "parameters_per_row: 0.001\n")
+        self.approve("--policy", "rows.yaml", names="b")
+        self.assertIn("too few rows", self.rejection("b"))
         self.approve(names="b")
         for setting, why in (("swarm.name=other", "another swarm"),
-                             ("program.noise=1", "another swarm"),
+                             ("secure_aggregation.enabled=true", "another swarm"),
                              ("program.policy=policy.yaml", "not the policy that was approved"),
                              ("program.hash=" + "0" * 64, "has the hash"),
                              ("rounds.quorum=0.5", "does not work with a federated program")):
@@ -124,6 +131,32 @@ class Hosts(Sites):
         self.assertIn("not signed", self.rejection("c", "--set", "program.approvals=b.approvals"))
         self.approve("--runs", "0", names="b")
         self.assertIn("withdrawn", self.rejection("b"))
+
+    def test_provisioned_folders_have_the_program_and_run_it(self):
+        self.build(*GLM)
+        self.write("study.yaml", SWARM + "  list:\n" + "".join(
+            f'    - {{name: {name}, address: "{address}", nodes: 1}}\n'
+            for name, address in zip(self.fleet.names, self.fleet.addresses)))
+        self.call("provision", "study.yaml", "--archive")
+        with tarfile.open(self.folder / "hosts/b.tar.gz") as archive:
+            self.assertIn("b/study.onnx", archive.getnames())
+        started = []
+        for name in self.fleet.names:
+            self.call("program", "approve", f"hosts/{name}/study.onnx", "--key",
+                      f"hosts/{name}/node.key", "--swarm", f"hosts/{name}/swarm.yaml")
+            started.append(subprocess.Popen(
+                [f"hosts/{name}/start.sh", "--data", f"tables/{name}.csv"], cwd=self.folder,
+                env={**hosts.clean_environment(), "STARLING": self.starling},
+                stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
+            self.addCleanup(started[-1].kill)
+        self.assertEqual([host.wait(120) for host in started], [0, 0, 0])
+        found = json.loads((self.folder / "hosts/a/report/results.json").read_text("utf-8"))
+        self.assertEqual(found["coefficients"], self.in_bare_loop()["coefficients"])
+        self.call("provision", "hosts/swarm.yaml", "--add", "d", "--address", "127.0.0.1:7604",
+                  "--nodes", "1")
+        self.assertIn("{nodes: 4}", (self.folder / "hosts/d/swarm.yaml").read_text("utf-8"))
+        (self.folder / "study.onnx").unlink()
+        self.assertIn("program.file", self.call("provision", "study.yaml", status=2))
 
     def test_a_site_receives_the_file_by_its_hash_and_the_centre_needs_no_table(self):
         self.build(*GLM)

@@ -39,6 +39,7 @@ class table_source final : public data_source {
   optimizers::column_values read(const std::vector<optimizers::column_request>& requests) override {
     auto columns = table_.view(requests);
     if (!columns) throw std::runtime_error(to_string(columns.error()));
+    if (columns->rows == 0) throw std::runtime_error("it has no rows; leave this site out");
     return std::move(*columns);
   }
 

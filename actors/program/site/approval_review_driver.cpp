@@ -4,6 +4,7 @@
 #include <system_error>
 
 #include "actors/plan/plug_ins.hpp"
+#include "actors/program/part/install_checks.hpp"
 #include "actors/program/site/site_folder_driver.hpp"
 #include "messages/text/printable.hpp"
 #include "optimizers/datasets/whole_file.hpp"
@@ -31,13 +32,24 @@ const host_options& approving_host(const swarm_options& swarm, const messages::i
   return *own;
 }
 
-std::string disclosure_at(const std::string& site, std::string_view bytes) {
+/// Applies the rules of the policy that need no table. Throws: install_error, program_error.
+std::string permitted_disclosure(const std::string& site, std::string_view bytes,
+                                 const site_policy& policy, const swarm_options& swarm) {
   const auto file = read_program(bytes);
-  static_cast<void>(read_passport(file));
+  slot_bindings bindings;
+  for (const auto& each : read_passport(file).bindings) bindings.emplace(each.slot, each);
   auto places = places_of(file);
   std::erase_if(places, [&](const auto& place) { return place != all_sites && place != site; });
+  part_state state;
+  state.policy = policy;
+  state.directory.peers.sites.resize(swarm.nodes);
+  state.parts = derive_parts(file, places);
   std::string text;
-  for (const auto& part : derive_parts(file, places)) text += to_text(part.leaves);
+  for (const auto& part : state.parts) {
+    check_permissions(state, bindings, part);
+    text += to_text(part.leaves);
+  }
+  check_amounts(state);
   return text;
 }
 
@@ -69,7 +81,9 @@ std::string approve_in_swarm(const approval_request& request, const site_policy&
   }
   std::string text;
   try {
-    if (request.runs > 0) text = disclosure_at(host.name, bytes);
+    if (request.runs > 0) text = permitted_disclosure(host.name, bytes, policy, swarm);
+  } catch (const install_error& error) {
+    throw invalid_swarm("", "not approved: " + error.message + ". --policy sets the site's policy");
   } catch (const program_error& error) {
     throw invalid_swarm("", request.file.string() + ": " + error.what());
   }

@@ -60,6 +60,10 @@ read_fleet with_added(fleet f, const provision_arguments& a) {
     return messages::failure{"--add: " + a.file + " has a host '" + *a.added + "' already"};
   }
   host_options one{*a.added, a.address, a.nodes};
+  if (f.swarm.program.enabled()) {  // its file need not have swarm.nodes
+    f.swarm.nodes = 0;
+    for (const auto& host : hosts) f.swarm.nodes += host.nodes;
+  }
   auto text = with_host(f.swarm_text, a.file, one, f.swarm.nodes + a.nodes);
   if (!text) return unreadable(text.error());
   f.swarm_text = *std::move(text);

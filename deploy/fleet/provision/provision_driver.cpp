@@ -1,7 +1,6 @@
 #include "deploy/fleet/provision/provision_driver.hpp"
 
 #include <algorithm>
-#include <array>
 #include <memory>
 #include <string_view>
 #include <system_error>
@@ -13,6 +12,7 @@
 #include "actors/system/pending_file_driver.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/fleet/provision/certificate_driver.hpp"
+#include "deploy/fleet/provision/host_files.hpp"
 #include "deploy/fleet/provision/host_names.hpp"
 #include "deploy/fleet/provision/hosts_text.hpp"
 #include "deploy/fleet/provision/site_requests_driver.hpp"
@@ -29,27 +29,6 @@ namespace starling::deploy {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr unsigned owner_only = 0600;
-constexpr unsigned everybody_reads = 0644;
-constexpr unsigned everybody_runs = 0755;
-
-/// What a host's folder may have, and who may read it; the order is that of an archive.
-struct host_file {
-  const char* name;
-  unsigned rights;
-};
-constexpr std::array host_files = {
-    host_file{"swarm.yaml", everybody_reads},
-    host_file{"start.sh", everybody_runs},
-    host_file{"node.key", owner_only},
-    host_file{"node.key.pub", everybody_reads},
-    host_file{"certificate.pem", everybody_reads},
-    host_file{"tls.key.pem", owner_only},
-    host_file{"authority.pem", everybody_reads},
-};
-constexpr std::array beside_hosts = {"authority.pem", "authority.key.pem", "swarm.yaml",
-                                     "fleet.yaml"};
 
 bool is_there(const fs::path& path) {
   std::error_code error;
@@ -101,6 +80,7 @@ class provisioner {
     for (const auto& host : f_.swarm.hosts.list) identify(host);
     fill_in_peers();
     look_at_hosts();
+    read_program_file();
     tls_ = wishes_.tls || is_there(authority_file()) || need_certificates(f_.swarm.hosts.list);
     if (tls_) prepare_authority();
     for (std::size_t i = 0; tls_ && i < members_.size(); ++i) sign_request(i);
@@ -112,6 +92,7 @@ class provisioner {
       put(authority_file(), authority_.certificate, everybody_reads);
     }
     put(wishes_.output / "swarm.yaml", f_.swarm_text, everybody_reads);
+    copy_program_to(wishes_.output);
     for (std::size_t i = 0; i < members_.size(); ++i) {
       if (!f_.swarm.hosts.list[i].is_seat()) equip(i);
     }
@@ -214,7 +195,8 @@ class provisioner {
     const auto& hosts = f_.swarm.hosts;
     std::size_t nodes = 0;
     for (const auto& host : hosts.list) nodes += host.nodes;
-    if (nodes != f_.swarm.nodes) {
+    const bool implied = f_.swarm.program.enabled() && f_.swarm.nodes == swarm_options().nodes;
+    if (nodes != f_.swarm.nodes && !implied) {
       refuse_hosts("the hosts have " + std::to_string(nodes) + " nodes, the swarm " +
                    std::to_string(f_.swarm.nodes) + " (swarm.nodes)");
     }
@@ -232,6 +214,25 @@ class provisioner {
         refuse_hosts(why);
       }
     }
+  }
+
+  /// Each copy of the swarm file needs the federated program at the same relative path.
+  void read_program_file() {
+    const auto& file = f_.swarm.program.file;
+    if (file.empty()) return;
+    const auto where = f_.swarm_path.string() + ": program.file: ";
+    program_path_ = path_below(f_.swarm_path, file);
+    if (program_path_.empty()) refuse_file(where + "hosts get a copy: put it in the same folder");
+    auto bytes = read_whole(file);
+    if (!bytes) refuse_file(where + bytes.error());
+    program_ = *std::move(bytes);
+  }
+
+  bool copy_program_to(const fs::path& into) {
+    if (program_path_.empty()) return false;
+    std::error_code error;  // `put` reports a missing folder
+    fs::create_directories((into / program_path_).parent_path(), error);
+    return put(into / program_path_, program_, everybody_reads);
   }
 
   [[nodiscard]] certificate_terms terms(std::string name, std::chrono::days more = {}) const {
@@ -310,6 +311,7 @@ class provisioner {
     known.tls_key = tls_ ? made.folder / "tls.key.pem" : fs::path();
     known.authority = tls_ ? made.folder / "authority.pem" : fs::path();
     give(made, "swarm.yaml", f_.swarm_text);
+    if (copy_program_to(made.folder)) made.changed.push_back(program_path_.string());
     give(made, "start.sh", start_script(f_, known));
     const auto packed = made.folder.string() + ".tar.gz";
     if (wishes_.archive || is_there(packed)) archive(made, packed);
@@ -357,6 +359,8 @@ class provisioner {
       const auto file = made.folder / one.name;
       if (is_there(file)) files.push_back({made.name + '/' + one.name, text_of(file), one.rights});
     }
+    const auto program = (made.name / program_path_).string();
+    if (!program_path_.empty()) files.push_back({program, program_, everybody_reads});
     put(into, transports::gzip(tar_archive(files, wishes_.now)), owner_only);
   }
 
@@ -375,6 +379,8 @@ class provisioner {
   const provision_wishes& wishes_;
   site_requests requests_{};
   std::vector<member> members_{};  // by the order of hosts.list
+  fs::path program_path_{};        // relative to the swarm file; empty without a program
+  std::string program_{};
   bool tls_ = false;
   certificate_authority authority_{};  // without its key where that is elsewhere
   std::vector<provisioned_host> made_{};

@@ -49,10 +49,11 @@ std::string shortest_decimal(Number x) {
 /// Converts the cells of one column.
 class cell_parser {
  public:
-  cell_parser(const column_request& request, char decimal, float factor)
+  cell_parser(const column_request& request, char decimal, const column_choice::column& choice)
       : request_(request),
         decimal_(decimal),
-        factor_(read_float64(shortest_decimal(factor), '.').value_or(1)) {
+        factor_(read_float64(shortest_decimal(choice.factor), '.').value_or(1)),
+        has_factor_(choice.type == starling::dataset::column::use::number) {
     for (const auto& level : request.levels) levels_.push_back(one_spelling(level));
   }
 
@@ -66,8 +67,15 @@ class cell_parser {
   [[nodiscard]] table_fault fault(std::uint64_t line, std::string_view cell) const {
     constexpr std::size_t levels_shown_max = 12;
     const auto column = " in column " + quoted_cell(request_.name);
+    if (has_unit() && !has_factor_) {
+      return {line,
+              "a number without a unit" + column +
+                  " (sites cannot compare units: convert the cells, or give this site a factor for "
+                  "the column in `columns`)",
+              quoted_cell(cell)};
+    }
     if (levels_.empty()) {
-      const auto unit = unit_ && !unit_->empty() ? " of " + quoted_cell(*unit_) : std::string();
+      const auto unit = has_unit() ? " of " + quoted_cell(*unit_) : std::string();
       return {line, "a number" + unit + column + " (for categories, declare its levels)",
               quoted_cell(cell)};
     }
@@ -79,7 +87,17 @@ class cell_parser {
     return {line, "a declared level" + column + " (" + list + ")", quoted_cell(cell)};
   }
 
+  /// Says which unit the factor has converted, if any.
+  void add_remark(std::vector<std::string>& remarks) const {
+    if (!has_unit()) return;
+    remarks.push_back("column " + quoted_cell(request_.name) + ": 1 " + quoted_cell(*unit_) +
+                      " counts as " + shortest_decimal(factor_) +
+                      "; this must give the same unit at all sites");
+  }
+
  private:
+  [[nodiscard]] bool has_unit() const { return unit_ && !unit_->empty(); }
+
   std::optional<double> number_of(std::string_view cell) {
     measured parts{cell, {}};
     auto number = read_float64(cell, decimal_);
@@ -91,6 +109,7 @@ class cell_parser {
     }
     if (!number) return std::nullopt;
     if (!unit_) unit_ = parts.unit;
+    if (!has_factor_ && has_unit()) return std::nullopt;
     beyond_booleans_ = beyond_booleans_ || (*number != 0 && *number != 1);
     if (*unit_ != parts.unit || (has_booleans_ && beyond_booleans_)) return std::nullopt;
     return (parts.minus ? -*number : *number) * factor_;
@@ -120,6 +139,7 @@ class cell_parser {
   const column_request& request_;
   char decimal_;
   double factor_;
+  bool has_factor_;  ///< Only then may cells have a unit.
   std::vector<std::string> levels_;
   std::map<std::string, double, std::less<>> cache_;
   std::optional<std::string> unit_;  ///< That of the first number; all must have it.
@@ -303,11 +323,12 @@ result<column_values, data_error> column_table::view(
     if (!choice.read) {
       return reject({0, "column " + quoted_cell(request.name), "that data.columns leaves it out"});
     }
-    wanted.emplace_back(*position, cell_parser(request, source_->dialect.decimal, choice.factor));
+    wanted.emplace_back(*position, cell_parser(request, source_->dialect.decimal, choice));
   }
   column_values out{0, std::vector<std::vector<double>>(requests.size()), source_->remarks};
   if (source_->memory.empty()) {
     if (const auto fault = source_->read_text(wanted, out)) return reject(*fault);
+    for (const auto& column : wanted) column.second.add_remark(out.remarks);
     return out;
   }
   out.rows = source_->rows_max.value_or(0);

@@ -4,6 +4,7 @@
 #include <bit>
 #include <cmath>
 #include <limits>
+#include <optional>
 #include <stdexcept>
 #include <utility>
 
@@ -61,6 +62,32 @@ void check_model_response(const model_terms& terms) {
     throw std::invalid_argument("--levels: '" + binary->first +
                                 "' needs two categories, of which the second is the event");
   }
+}
+
+/// Counts the rows of each category of each term, and of each outcome, which puts them under the
+/// cell rule. The design omits the reference, but its sums are the total minus the others.
+values count_categories(model_frame& frame, const model_terms& terms, const table_slot& table) {
+  values counts;
+  for (const auto& term : terms.formula.terms) {
+    std::optional<value> cell;
+    std::int64_t cells = 1;
+    for (const auto& factor : term) {
+      const auto levels = terms.levels.find(factor.column);
+      if (levels == terms.levels.end()) continue;
+      const auto level = frame.category(factor.column);
+      cell = cell ? *cell + level * static_cast<double>(cells) : level;
+      cells *= std::ssize(levels->second);
+    }
+    if (cell) counts.push_back(sum_by(table.ones(), *cell, cells));
+  }
+  if (terms.family == model_family::binomial) {
+    const auto y = frame.response();
+    counts.push_back(unsqueeze(total(y), 0));
+    counts.push_back(unsqueeze(total(1 - y), 0));
+  } else if (terms.family == model_family::poisson) {
+    counts.push_back(unsqueeze(total(cast(frame.response() > 0)), 0));
+  }
+  return counts;
 }
 
 }  // namespace
@@ -201,6 +228,10 @@ value model_frame::plus_offsets(value predictor) {
 value model_frame::count(const site_total& pooled) {
   if (!valid_.empty()) {
     graph_.output("valid_rows", pooled("valid_rows", total(concat(valid_, 1), {0})));
+  }
+  if (const auto counts = count_categories(*this, terms_, table_); !counts.empty()) {
+    // The site checks each count, and sends only a 0 that depends on them.
+    graph_.output("category_check", pooled("category_check", total(concat(counts, 0)) * 0));
   }
   return count_rows(graph_, terms_.formula.response.column, terms_.levels, pooled);
 }

@@ -61,7 +61,7 @@ std::string why_no_estimate(const model_terms& terms, bool linear, const program
   const double step = outputs.number("last_step");
   if (linear ? std::isfinite(step) : step <= newton_tolerance(options)) return "";
   return "no convergence in " + number_text(outputs.number("iterations")) +
-         " iterations; raise --max-iterations, or --tolerance if the sums carry noise";
+         " iterations; raise --max-iterations or --tolerance";
 }
 
 }  // namespace

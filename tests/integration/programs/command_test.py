@@ -169,6 +169,60 @@ class NoAnswer(Patients):
         self.assertEqual((found["rows"], found["dropped_rows"]), (300 - young, young))
         self.assertIn(f"dropped {young} of 300 rows", found["warnings"][0])
 
+    def test_cells_with_a_unit_need_a_factor_at_each_site(self):
+        for site, cell in enumerate(("70 mg", "50 mg", "0.125 g")):
+            self.write_table(f"sites/s{site}.csv", [{"dose": cell, "arm": "a"}] * 9)
+        self.assertRegex(self.rejected("summary", "--columns", "dose"), "s0: .*without a unit")
+        self.call("program", "build", "summary", "--columns", "dose", "-o", "study.onnx")
+        (self.folder / "swarm.yaml").write_text(
+            "program: study.onnx\ndata: {kind: csv, path: 'sites/{host}.csv'}\nhosts:\n  list:\n"
+            + "".join(f"    - {{name: s{site}, address: '127.0.0.1:760{site}', nodes: 1, "
+                      f"columns: [dose: {factor}]}}\n" for site, factor in enumerate((1, 1, 1000))))
+        found = json.loads(self.call("run", "swarm.yaml", "--json", "-").stdout)
+        self.assertAlmostEqual(found["program"]["results"]["summary"][0]["mean"], 245 / 3, 10)
+
+    def test_a_site_without_rows_is_named(self):
+        (self.folder / "sites/s1.csv").write_text("age,arm,died\n")
+        for words in (("summary", "--columns", "age"),
+                      ("crosstab", "--columns", "arm,died", *ARMS, "--levels", "died=0,1")):
+            self.assertRegex(self.rejected(*words), "s1: .*no rows")
+
+    def test_the_cell_rule_covers_the_reference_category_and_both_outcomes(self):
+        for rare in (4, 5):
+            self.write_sites([{**row, "few": int(i < 3 * rare), "many": int(i >= 3 * rare)}
+                              for i, row in enumerate(self.rows)])
+            for words in (("glm", "--formula", "age ~ many", "--levels", "many=0,1"),
+                          ("cox", "--formula", "Surv(time, died) ~ many", "--levels", "many=0,1"),
+                          ("glm", "--formula", "few ~ age", "--family", "poisson"),
+                          (*LOGISTIC, "few ~ age"), (*LOGISTIC, "many ~ age")):
+                with self.subTest(words, rare=rare):
+                    if rare == 5:
+                        self.assertEqual(self.fit(*words)["rows"], 300)
+                    else:
+                        self.assertIn("(one has 4)", self.rejected(*words, status=1))
+        self.write_sites([{**row, "a": int(i >= 150), "b": int(i >= 6 and i < 225)}
+                          for i, row in enumerate(self.rows)])
+        self.assertIn("(one has 2)", self.rejected(
+            "glm", "--formula", "age ~ a * b", "--levels", "a=0,1", "--levels", "b=0,1", status=1))
+
+    def test_noise_gives_whole_counts_from_crosstab_and_is_rejected_by_the_others(self):
+        (self.folder / "swarm.yaml").write_text(
+            "program: {file: study.onnx, noise: 0.5}\ndata: {kind: csv, path: sites}\n")
+        for words in (("summary", "--columns", "age"), (*LOGISTIC, "died ~ age"), (*CURVES, 20),
+                      ("cox", "--formula", "Surv(time, died) ~ age")):
+            self.call("program", "build", *words, "-o", "study.onnx")
+            self.assertIn("accepted: crosstab", self.call("run", "swarm.yaml", status=2).stderr)
+        self.call("program", "build", "crosstab", "--columns", "arm,died", "--levels", "died=0,1",
+                  "--levels", "arm=a,b,c,d,e,f,g,h,i,j,k,l", "-o", "study.onnx")
+        found = json.loads(self.call("run", "swarm.yaml", "--json", "-").stdout)
+        found = found["program"]["results"]
+        for row in found["counts"]:
+            for died in (0, 1):
+                count = row[f"died={died}"]
+                self.assertTrue(count >= 0 and count == round(count), count)
+                self.assertAlmostEqual(count, self.count(row["arm"], died), delta=9)  # 10 sigma
+        self.assertNotIn("dropped", json.dumps(found))
+
     def test_wrong_input_is_rejected_with_what_is_accepted(self):
         (self.folder / "cut.onnx").write_bytes(b"\x08\x08\x3a\xff")
         before = (self.folder / "sites/s0.csv").read_bytes()

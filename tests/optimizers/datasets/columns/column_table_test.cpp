@@ -36,7 +36,7 @@ TEST_CASE("every dialect gives the same columns, with all digits of a float64") 
   for (const std::string text :
        {"dose,sex\n0.1234567890123,f\n20240131,m\n",
         "\xEF\xBB\xBFsep=;\r\nDose;Sex\r\n0,1234567890123;F\r\n20.240.131;M\r\n",
-        "dose,sex,\n0.1234567890123 mg,\"f\",\n20240131 mg,m,\n",
+        "dose,sex,\n0.1234567890123,\"f\",\n20240131,m,\n",
         "{\"dose\":0.1234567890123,\"sex\":\"f\"}\n{\"sex\":\"m\",\"dose\":20240131}\n"}) {
     CAPTURE(text);
     const auto values = read(text, {{"sex", {"m", "f"}}, {"dose"}});
@@ -58,7 +58,6 @@ TEST_CASE("a cell that does not fit its column is an error with its line") {
   CHECK(error_of("a,b\n1,x\n2,y\n", {{"b", {"x"}}}) ==
         "t.csv, line 3: expected a declared level in column 'b' ('x'), found 'y'");
   CHECK(error_of("a,b\n1,x\n", {{"b"}}).starts_with("t.csv, line 2: expected a number"));
-  CHECK(error_of("a,b\n1 kg,1\n2 g,1\n", {{"a"}}).find("line 3") != std::string::npos);
   CHECK(error_of("a,b\n37,1\nno,1\n", {{"a"}}).find("line 3") != std::string::npos);
   CHECK(error_of("a,b\n1,1\ninf,1\n", {{"a"}}).find("line 3") != std::string::npos);
   CHECK(error_of("a,b\n1,2\n3,4\n5,6\n7\n", {{"a"}}).find("2 columns") != std::string::npos);
@@ -73,6 +72,18 @@ TEST_CASE("a final row of totals is left out, and a factor counts as it was writ
            {.columns = {{"mm", starling::dataset::column::use::number, 0.001F}}});
   CHECK(values.columns[0] == numbers{1, 2, 3, 4, 5, 6});
   CHECK(values.remarks.size() == 1);
+}
+
+TEST_CASE("cells with a unit need a factor, because sites cannot compare their units") {
+  const std::string grams = "dose,b\n0.5 g,1\n2 g,1\n";
+  const starling::dataset::column factor{"dose", starling::dataset::column::use::number, 1000};
+  CHECK(error_of(grams, {{"dose"}}).starts_with("t.csv, line 2: expected a number without a unit"));
+  CHECK(error_of(grams, {{"b"}, {"dose", {}, true}}) == "");
+  const auto values = read(grams, {{"dose"}}, {.columns = {factor}});
+  CHECK(values.columns[0] == numbers{500, 2000});
+  CHECK(values.remarks.at(0).starts_with("column 'dose': 1 'g' counts as 1000;"));
+  CHECK(error_of(grams + "3 mg,1\n", {{"dose"}}, {factor}).find("line 4") != std::string::npos);
+  CHECK_FALSE(column_table::from_columns("frame", {{"dose", {}, {"2 g"}}})->read({{"dose"}}));
 }
 
 TEST_CASE("columns in memory follow the same rules") {
