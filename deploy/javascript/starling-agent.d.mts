@@ -20,7 +20,9 @@ export interface AgentOptions {
   ticket?: string;
   /** Names the IndexedDB database that keeps what the agent knows. Without it, nothing is kept. */
   folder?: string;
-  /** How many authors may lie about patterns. Default: the coordinator's number, or else 0. */
+  /** Ids that this agent has had before, whose patterns count as its own. A folder keeps them. */
+  formerIds?: readonly AuthorId[];
+  /** How many authors may lie about patterns. Default: the coordinator's, the folder's, or 0. */
   byzantine?: number;
   /** From 0 to 0.999. Default: 0.95. */
   discount?: number;
@@ -48,7 +50,7 @@ export interface Estimate {
 }
 
 export interface RecallOptions {
-  /** Only these authors' memories. Default: everyone's. */
+  /** Only these authors' memories, so none if it is empty. Default: everyone's. */
   authors?: readonly AuthorId[];
   /** At most so many matches of one author. Default: 0, which is no limit. */
   perAuthorMax?: number;
@@ -152,7 +154,10 @@ export class Agent extends EventTarget {
    * Resolves to false after `timeoutMs` (30,000), and rejects if the connection has ended for good.
    */
   sync(timeoutMs?: number): Promise<boolean>;
-  /** Signs and sends pending writes, disconnects, and releases the folder. */
+  /**
+   * Signs pending writes, waits up to 5 s (1 s with a folder) for the coordinator to confirm them,
+   * disconnects, and releases the folder. Unconfirmed writes without a folder cause a warning.
+   */
   close(): Promise<void>;
 }
 

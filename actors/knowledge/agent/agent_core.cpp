@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::string_view byzantine_setting = "byzantine";
 
-/// With the number of liars that the coordinator last sent, so that it also holds offline.
+/// The folder keeps the number of liars that was last in effect, until another is set or adopted.
 replica open_agent_replica(const agent_core_options& options, messages::wall_time now) {
   auto settings = options.replica;
   if (options.adopts_byzantine && settings.store) {
@@ -25,6 +25,11 @@ replica open_agent_replica(const agent_core_options& options, messages::wall_tim
   }
   auto opened = replica::open(std::move(settings), now);
   if (!opened) throw agent_error(opened.error());
+  if (const auto& store = options.replica.store; store && !options.adopts_byzantine) {
+    const auto problem = store->put(record_kind::setting, messages::bytes_of(byzantine_setting),
+                                    messages::bytes_of(std::to_string(options.replica.byzantine)));
+    if (problem) throw agent_error(*problem);
+  }
   return *std::move(opened);
 }
 

@@ -29,6 +29,36 @@ std::vector<float> embed_for(const agent_state& state, const std::string& text) 
   return *std::move(vector);
 }
 
+/// A coordinator disconnects a banned agent, so the replica may never get the record of its ban.
+template <class Function>
+void write_to(agent_state& state, const Function& function) {
+  if (const auto link = state.connection(); link.is_banned)
+    throw agent_error(fault::banned, link.problem);
+  state.call([&](agent_core& core, peer_time now) {
+    function(core, now);
+    ++state.writes;
+  });
+}
+
+/// Waits briefly for the coordinator to confirm the latest writes.
+void deliver_last_writes(agent& closing, agent_state& state) {
+  if (!state.connection().dials || state.watchers->is_in_callback()) return;
+  const std::uint64_t writes = state.writes;
+  if (state.settled_writes.exchange(writes) == writes) return;
+  std::string problem;
+  try {
+    if (closing.sync(std::chrono::seconds(state.has_folder ? 1 : 5))) return;
+    problem = state.connection().problem;
+  } catch (const agent_error& failure) {
+    problem = failure.what();
+  }
+  if (state.has_folder) return;
+  state.log(
+      "warning: the coordinator has not confirmed the latest writes, and without a folder "
+      "they may be lost" +
+      (problem.empty() ? "" : ": " + problem));
+}
+
 void require_coordinator(const agent_state& state, const std::string& action) {
   if (state.role == "coordinator") return;
   throw agent_error(fault::not_authorised,
@@ -53,7 +83,7 @@ graph_watch watch_nodes(agent_state& state, const std::string& name, bool is_pre
 }  // namespace
 
 void graph_node::put(const std::string& field, field_value value) const {
-  state_->call([&](agent_core& core, peer_time now) {
+  write_to(*state_, [&](agent_core& core, peer_time now) {
     throw_if_failed(core.logs().put(name_, field, std::move(value), now.wall));
   });
 }
@@ -106,7 +136,9 @@ agent::~agent() {  // NOLINT(bugprone-exception-escape): only from its own callb
 }
 
 void agent::close() {
-  if (state_) state_->close();
+  if (!state_) return;
+  deliver_last_writes(*this, *state_);
+  state_->close();
 }
 
 const author_id& agent::id() const {
@@ -119,7 +151,7 @@ const std::string& agent::role() const {
 
 void agent::learn(const std::string& state, const std::string& action, double reward,
                   const std::string& next_state) {
-  state_->call([&](agent_core& core, peer_time now) {
+  write_to(*state_, [&](agent_core& core, peer_time now) {
     throw_if_failed(core.logs().learn(state, action, reward, next_state, now.wall));
   });
 }
@@ -135,9 +167,11 @@ memory_id agent::remember(const std::string& text) {
 }
 
 memory_id agent::remember(const std::string& text, const std::vector<float>& vector) {
-  return state_->call([&](agent_core& core, peer_time now) {
-    return value_or_throw(core.logs().remember(text, vector, now.wall));
+  memory_id stored;
+  write_to(*state_, [&](agent_core& core, peer_time now) {
+    stored = value_or_throw(core.logs().remember(text, vector, now.wall));
   });
+  return stored;
 }
 
 std::vector<recalled_memory> agent::recall(const std::string& text, std::size_t count,
@@ -156,7 +190,7 @@ std::vector<field_entry> agent::read_fields(const std::string& node) const {
 }
 
 void agent::write_fields(const std::vector<field_entry>& entries) {
-  state_->call([&](agent_core& core, peer_time now) {
+  write_to(*state_, [&](agent_core& core, peer_time now) {
     for (const auto& entry : entries) throw_if_failed(core.logs().put_dated(entry, now.wall));
   });
 }
@@ -207,12 +241,15 @@ bool agent::sync(messages::duration timeout, const std::function<void()>& while_
     throw_if_failed(core.logs().seal(now.wall));
     return is_coordinator ? 0 : core.probe();
   };
+  const std::uint64_t writes = state_->writes;
   const auto first = state_->call(seal_and_probe);
   if (is_coordinator) return true;
   for (messages::duration pause = 1ms;; pause = std::min<messages::duration>(2 * pause, 50ms)) {
     std::this_thread::sleep_for(pause);
-    if (state_->call([](agent_core& core, peer_time) { return core.confirmed_probe(); }) >= first)
+    if (state_->call([](agent_core& core, peer_time) { return core.confirmed_probe(); }) >= first) {
+      if (state_->settled_writes < writes) state_->settled_writes = writes;
       return true;
+    }
     if (const auto reason = rejection()) throw agent_error(fault::not_authorised, *reason);
     if (std::chrono::steady_clock::now() - start >= timeout) return false;
     if (while_waiting) while_waiting();

@@ -125,7 +125,8 @@ class agent {
   /// Takes a channel that another server has opened at `agent_channel_path`. It does not block.
   transports::channel_events accept(std::unique_ptr<transports::channel> channel);
 
-  /// Signs and sends pending writes, and disconnects. The destructor does so, too.
+  /// Waits up to 5 s (1 s with a folder) for the coordinator to confirm pending writes, and
+  /// disconnects. Without a folder, unconfirmed writes cause a warning. The destructor calls it.
   void close();
 
  private:

@@ -27,6 +27,8 @@ struct agent_system_config : caf::actor_system_config {
   }
 };
 
+constexpr const char* before_first_attempt = "not connected yet";
+
 void print_agent_warning(const std::string& line) {
   if (line.starts_with("warning: ")) std::cerr << "starling: " + line + '\n';
 }
@@ -69,6 +71,7 @@ agent_state::agent_state(const agent_options& options, bool is_coordinator)
   peer = std::move(setup.peer);
   embedder = std::move(setup.embedder);
   id = peer.identity->id();
+  has_folder = !options.folder.empty();
   if (peer.invitation) role = peer.invitation->role;
   if (is_coordinator) role = "coordinator";
   auto core = std::make_shared<agent_core>(std::move(setup.core), agent_clock_now());
@@ -123,16 +126,25 @@ void agent_state::connect(const std::string& url, const agent_options& options) 
   dial.path = agent_channel_path;
   dial.shared_memory = options.transport == agent_transport::shared_memory;
   if (dial.shared_memory) dial.urls = {coordinator_shm_url(coordinator)};
-  dial.on_report = [this](const actors::connect_report& report) {
+  dial.on_report = [this, hints = dial.shared_memory](const actors::connect_report& report) {
     using kind = actors::connect_report::kind;
     std::unique_lock lock(status_mutex_);
     const bool is_repeated = report.what == kind::failed && report.text == status_.problem;
-    if (report.what != kind::polling) status_ = {true, report.what == kind::gave_up, report.text};
+    const bool is_first = status_.problem == before_first_attempt;
+    const bool is_banned = report.cause && report.cause->reason == actors::close_reason::banned;
+    if (report.what != kind::polling)
+      status_ = {true, report.what == kind::gave_up, report.text, is_banned};
     lock.unlock();
+    if (hints && is_first && report.what == kind::failed) {
+      return log(
+          "warning: no coordinator answers over shared memory yet; it must run as this user "
+          "on this machine, with the transport shm: " +
+          report.text);
+    }
     if (report.what == kind::joined) return log("connected to " + report.url);
     if (!is_repeated) log((report.what == kind::gave_up ? "warning: " : "") + report.text);
   };
-  status_ = {true, false, "not connected yet"};
+  status_ = {true, false, before_first_attempt};
   try {
     running_->runtime.connect(std::move(dial));
   } catch (const std::runtime_error& problem) {

@@ -38,11 +38,15 @@ struct agent_state {
     bool dials = false;
     bool gave_up = false;
     std::string problem;
+    bool is_banned = false;
   };
   [[nodiscard]] connection_status connection() const;
 
   author_id id;
   std::string role;
+  bool has_folder = false;
+  std::atomic<std::uint64_t> writes = 0;
+  std::atomic<std::uint64_t> settled_writes = 0;  ///< Those that `close` need not wait for.
   actors::peer_options peer;
   std::shared_ptr<const optimizers::text_embedder> embedder;
   const std::function<void(const std::string&)> log;

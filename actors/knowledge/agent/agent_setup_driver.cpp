@@ -128,7 +128,7 @@ agent_setup prepare_agent(const agent_options& options, bool is_coordinator) {
         static_cast<std::uint32_t>(std::lround(std::clamp(load.cpu_percent, 0.0, 100.0))),
         static_cast<std::uint64_t>(std::max(load.free_mb, 0.0))};
   };
-  const bool adopts_byzantine = !options.byzantine && peer.invitation;
+  const bool adopts_byzantine = !options.byzantine;
   return {{std::move(logs), options.name, adopts_byzantine, options.tiers, options.sync_interval,
            measure},
           std::move(peer),

@@ -99,6 +99,7 @@ mcp_json recall_for_mcp(const agent& local, const mcp_json& arguments) {
     options.authors.push_back(*author);
   }
   auto memories = mcp_json::array();
+  if (arguments.contains("authors") && options.authors.empty()) return {{"memories", memories}};
   for (const auto& one : local.recall(arguments.at("query").get<std::string>(),
                                       arguments.value("count", std::size_t{5}), options)) {
     memories.push_back({{"text", one.text},

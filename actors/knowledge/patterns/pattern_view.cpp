@@ -14,8 +14,21 @@ using pattern_votes = std::span<const pattern_view::vote>;
 constexpr double reward_step_min = 0.1;
 constexpr double planning_tolerance = 1e-9;
 
-void count_one_more(std::uint32_t& count) {
-  if (count < std::numeric_limits<std::uint32_t>::max()) ++count;
+void add_count(std::uint32_t& count, std::uint32_t more) {
+  count += std::min(more, std::numeric_limits<std::uint32_t>::max() - count);
+}
+
+void add_next_state(pattern_entry& entry, const std::pair<std::string, std::uint32_t>& added) {
+  auto& next = entry.next;
+  for (auto& [state, count] : next) {
+    if (state == added.first) return add_count(count, added.second);
+  }
+  if (next.size() == next_states_max) {
+    next.erase(std::min_element(next.begin(), next.end(),
+                                [](const auto& a, const auto& b) { return a.second < b.second; }));
+  }
+  next.push_back(added);
+  std::sort(next.begin(), next.end());
 }
 
 void set_next_states(action_estimate& estimate, const std::map<std::string_view, double>& weights) {
@@ -113,20 +126,28 @@ struct flat_decision_process {
 
 }  // namespace
 
-void observe(pattern_entry& entry, double reward, std::string_view next_state) {
-  count_one_more(entry.visits);
-  entry.reward += (reward - entry.reward) * std::max(1.0 / entry.visits, reward_step_min);
+void add_experience(pattern_entry& entry, const pattern_entry& later) {
+  constexpr std::uint32_t steps_max = 400;  // Further steps change nothing.
+  for (std::uint32_t step = 1; step <= std::min(later.visits, steps_max); ++step) {
+    const double visits = static_cast<double>(entry.visits) + step;
+    entry.reward += (later.reward - entry.reward) * std::max(1 / visits, reward_step_min);
+  }
   entry.reward = std::clamp(entry.reward, -reward_max, reward_max);
-  auto& next = entry.next;
-  for (auto& [state, count] : next) {
-    if (state == next_state) return count_one_more(count);
+  entry.time = later.time;
+  add_count(entry.visits, later.visits);
+  for (const auto& one : later.next) add_next_state(entry, one);
+}
+
+void remove_experience(pattern_entry& entry, const pattern_entry& earlier) {
+  auto next = entry.next;
+  for (auto& one : next) {
+    for (const auto& old : earlier.next) {
+      if (old.first == one.first) one.second -= std::min(one.second, old.second);
+    }
   }
-  if (next.size() == next_states_max) {
-    next.erase(std::min_element(next.begin(), next.end(),
-                                [](const auto& a, const auto& b) { return a.second < b.second; }));
-  }
-  next.emplace_back(next_state, 1);
-  std::sort(next.begin(), next.end());
+  std::erase_if(next, [](const auto& one) { return one.second == 0; });
+  if (!next.empty()) entry.next = std::move(next);
+  entry.visits -= std::min(entry.visits - 1, earlier.visits);
 }
 
 pattern_view::pattern_view(const pattern_view_options& options)
@@ -144,14 +165,17 @@ void pattern_view::before_change(const author_id& /*author*/, const pattern_entr
 
 std::optional<action_estimate> pattern_view::combine(const votes& all) const {
   if (options_.byzantine == 0) return weigh_by_visits(all);
-  const auto own =
-      std::ranges::find_if(all, [&](const vote& one) { return *one.author == options_.self; });
+  votes own;
+  for (const vote& one : all) {
+    if (*one.author == options_.self || former_selves_.contains(*one.author)) own.push_back(one);
+  }
   const bool has_quorum = (all.size() - 1) / 2 >= options_.byzantine;
-  if (own == all.end() && !has_quorum) return std::nullopt;
+  if (own.empty() && !has_quorum) return std::nullopt;
   action_estimate out{.action = all.front().entry->action, .next = {{"", 1.0}}};
-  if (own != all.end()) {
-    out = weigh_by_visits({&*own, 1});
-    out.reward = own->entry->reward;
+  if (!own.empty()) {
+    out = weigh_by_visits(own);
+    out.authors = 1;
+    if (own.size() == 1) out.reward = own.front().entry->reward;
   }
   if (has_quorum) take_medians(out, all);
   const auto witnessed = witnessed_states(all, options_.byzantine);

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,8 +22,10 @@ struct pattern_view_options {
   std::size_t patterns_max = 10'000;  ///< Of one author.
 };
 
-/// Adds one observation to an author's own entry.
-void observe(pattern_entry& entry, double reward, std::string_view next_state);
+/// Adds the observations of `later`, as if each had earned its mean reward, and takes its time.
+void add_experience(pattern_entry& entry, const pattern_entry& later);
+/// Removes the visits and next states of `earlier`, which `entry` continues. The reward stays.
+void remove_experience(pattern_entry& entry, const pattern_entry& earlier);
 
 /// Combines the authors' experience into a model, and plans on it by value iteration.
 class pattern_view : public entry_table<pattern_entry> {
@@ -39,6 +42,11 @@ class pattern_view : public entry_table<pattern_entry> {
     options_.byzantine = byzantine;
     planned_.clear();
   }
+  /// Counts the experience of a key that this agent has used before as its own.
+  void add_former_self(const author_id& author) {
+    former_selves_.insert(author);
+    planned_.clear();
+  }
 
  private:
   void before_change(const author_id& author, const pattern_entry* from,
@@ -48,6 +56,7 @@ class pattern_view : public entry_table<pattern_entry> {
   void plan_from(std::string_view start) const;
 
   pattern_view_options options_;
+  std::set<author_id> former_selves_;
   std::size_t sweeps_ = 1;
   std::uint64_t visits_ = 0;
   mutable std::map<std::string, std::vector<action_estimate>, std::less<>> planned_;

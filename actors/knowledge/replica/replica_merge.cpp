@@ -50,14 +50,15 @@ status visit_stored_records(record_store& store, record_kind kind, const Visit& 
   return {};
 }
 
-/// The entries of a batch, with the vectors copied out of its bytes.
-entry_lists entries_with_vectors(const batch& source) {
-  entry_lists entries = source.entries;
-  for (memory_entry& entry : entries.memories) {
+/// Appends the entries of a batch, with the vectors copied out of its bytes.
+void append_with_vectors(entry_lists& into, const batch& source) {
+  for (const auto& entry : source.entries.patterns) into.patterns.push_back(entry);
+  for (const auto& entry : source.entries.fields) into.fields.push_back(entry);
+  for (const auto& stored : source.entries.memories) {
+    memory_entry& entry = into.memories.emplace_back(stored);
     entry.vector.resize(entry.dimension);
     std::memcpy(entry.vector.data(), &source.bytes[entry.offset], entry.dimension * sizeof(float));
   }
-  return entries;
 }
 
 }  // namespace
@@ -146,7 +147,8 @@ status replica_state::accept_batch(const shared_batch& arrived, std::uint64_t so
   if (source != 0 && author != own.first) {
     lag_seconds = std::max(0.0, (now - static_cast<double>(arrived->time_ms)) / 1000);
   }
-  return insert(arrived, source, counts);
+  if (auto wrong = insert(arrived, source, counts)) return wrong;
+  return author == own.first ? continue_patterns(*arrived) : status();
 }
 
 status replica_state::insert(shared_batch arrived, std::uint64_t source, merge_counts& counts) {
@@ -276,7 +278,8 @@ messages::result<std::vector<float>, error> replica_state::vector_of(
   return vector;
 }
 
-status replica_state::load_unsigned_entries() {
+status replica_state::load_unsigned_entries(const std::optional<author_id>& owner,
+                                            entry_lists& inherited) {
   // Each key is the embedder's name, or nothing, followed by a hash.
   return visit_stored_records(
       *options.store, record_kind::unsigned_entry, [&](bytes key, bytes content) -> status {
@@ -288,9 +291,46 @@ status replica_state::load_unsigned_entries() {
         holder.embedder.assign(reinterpret_cast<const char*>(key.data()),
                                key.size() - batch_hash::size);
         if (auto wrong = check_batch_vectors(holder, options)) return wrong;
-        if (!bans.contains(own.first)) hold_unsigned(holder.entries);
+        if (bans.contains(own.first)) return {};
+        if (owner && owner != own.first) {
+          for (pattern_entry& entry : std::exchange(holder.entries.patterns, {})) {
+            // What the owner has signed stays its own, and must not count twice.
+            if (const auto* old = patterns.find(key_of(entry), *owner))
+              remove_experience(entry, *old);
+            inherited.patterns.push_back(std::move(entry));
+          }
+        }
+        hold_unsigned(holder.entries);
         return {};
       });
+}
+
+status replica_state::load_former_owners(const std::optional<author_id>& owner) {
+  const bytes key = messages::bytes_of("former owners");
+  auto ids = options.store->read(record_kind::setting, key, 0, whole_record);
+  if (!ids) return ids.error();
+  bool is_listed = !owner || owner == own.first;
+  for (std::size_t at = 0; at + author_id::size <= ids->size(); at += author_id::size) {
+    const author_id former = author_id::from(bytes(*ids).subspan(at, author_id::size)).value();
+    patterns.add_former_self(former);
+    is_listed = is_listed || former == owner;
+  }
+  if (is_listed) return {};
+  patterns.add_former_self(*owner);
+  for (const std::byte one : owner->bytes()) ids->push_back(one);
+  return options.store->put(record_kind::setting, key, *ids);
+}
+
+status replica_state::adopt(entry_lists inherited) {
+  // The latest entry of a key includes the earlier ones, which `write_experience` then skips.
+  auto experience = std::exchange(inherited.patterns, {});
+  std::sort(experience.begin(), experience.end(),
+            [](const auto& a, const auto& b) { return supersedes(a, b); });
+  if (auto wrong = write_all(inherited)) return wrong;
+  for (const pattern_entry& entry : experience) {
+    if (auto wrong = write_experience(entry)) return wrong;
+  }
+  return {};
 }
 
 status replica_state::load() {
@@ -318,9 +358,14 @@ status replica_state::load() {
     if (wrong) return wrong;
   }
   loading = false;
-  if (auto wrong = load_unsigned_entries()) return wrong;
+  entry_lists entries;
+  if (auto wrong = load_unsigned_entries(owner, entries)) return wrong;
+  if (auto wrong = load_former_owners(owner)) return wrong;
+  for (const batch& one : inherited) append_with_vectors(entries, one);
+  if (entries.size() > 0) {
+    if (auto wrong = adopt(std::move(entries))) return wrong;
+  }
   for (const batch& one : inherited) {
-    if (auto wrong = write_all(entries_with_vectors(one))) return wrong;
     if (auto wrong = store.erase(record_kind::batch, one.hash.bytes())) return wrong;
   }
   if (owner == own.first) return {};

@@ -61,6 +61,14 @@ struct ban_state {
 template <class Entry>
 using unsigned_entries = std::map<std::pair<std::string, std::string>, std::unique_ptr<Entry>>;
 
+/// What this process has added to one of its author's patterns. An earlier process may have signed
+/// more than this one knew, and then the addition is repeated on top of that.
+struct recent_experience {
+  pattern_entry added;    ///< Its time is that of the live entry that includes it.
+  double since = 0;       ///< No entry from before this time includes any of `added`.
+  double base_time = -1;  ///< Of the entry that it was added to, if there was one.
+};
+
 struct replica_state {
   /// The views point at the id, at the entries of the batches, and at the unsigned entries.
   using author_slot = std::pair<const author_id, author_state>;
@@ -70,7 +78,10 @@ struct replica_state {
 
   // replica_merge.cpp
   status load();
-  status load_unsigned_entries();
+  status load_unsigned_entries(const std::optional<author_id>& owner, entry_lists& inherited);
+  status load_former_owners(const std::optional<author_id>& owner);
+  /// Signs again, as this agent's, what the folder's previous owner has left.
+  status adopt(entry_lists inherited);
   status accept(record_kind kind, bytes content, std::uint64_t source, merge_counts& counts);
   status accept_batch(const shared_batch& arrived, std::uint64_t source, merge_counts& counts);
   status accept_ban(record_kind kind, bytes content, std::uint64_t source, merge_counts& counts);
@@ -90,6 +101,10 @@ struct replica_state {
   template <class Entry>
   status write(Entry entry);
   status write_all(const entry_lists& entries);
+  /// Adds observations to the own pattern.
+  status write_experience(const pattern_entry& added);
+  /// Repeats recent experience on top of the patterns of an own batch from an earlier process.
+  status continue_patterns(const batch& earlier);
   void hold_unsigned(const entry_lists& entries);
   template <class Entry>
   void hold_unsigned(Entry entry);
@@ -138,6 +153,7 @@ struct replica_state {
   std::tuple<unsigned_entries<pattern_entry>, unsigned_entries<memory_entry>,
              unsigned_entries<field_entry>>
       pending;
+  std::map<std::pair<std::string, std::string>, recent_experience> recent;
   pattern_view patterns;
   memory_view memories;
   graph_view graph;

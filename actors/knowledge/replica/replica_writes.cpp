@@ -163,6 +163,49 @@ status replica_state::write_all(const entry_lists& entries) {
   return wrong;
 }
 
+status replica_state::write_experience(const pattern_entry& added) {
+  const pattern_entry* live = patterns.find(key_of(added), own.first);
+  if (live != nullptr && live->time >= added.time) return {};
+  const double base_time = live != nullptr ? live->time : -1;
+  pattern_entry entry = live != nullptr ? *live : added;
+  if (live != nullptr) add_experience(entry, added);
+  if (auto wrong = write(std::move(entry))) return wrong;
+  recent_experience& known = recent[{added.state, added.action}];
+  if (known.added.visits > 0 && known.added.time == base_time) {
+    add_experience(known.added, added);
+  } else {
+    known = {added, added.time, base_time};
+  }
+  if (recent.size() > 2 * options.quota.patterns) {
+    std::erase_if(recent, [&](const auto& one) {
+      return patterns.find(key_of(one.second.added), own.first) == nullptr;
+    });
+  }
+  return {};
+}
+
+status replica_state::continue_patterns(const batch& earlier) {
+  bool changed = false;
+  for (const pattern_entry& old : earlier.entries.patterns) {
+    const auto found = recent.find({old.state, old.action});
+    const pattern_entry* live = patterns.find(key_of(old), own.first);
+    if (found == recent.end() || live == nullptr) continue;
+    recent_experience& known = found->second;
+    if (live->time != known.added.time || old.time <= known.base_time || old.time >= known.since)
+      continue;
+    pattern_entry entry = old;
+    add_experience(entry, known.added);
+    const double time = std::max(now, just_after(latest_own_time));
+    entry.time = time;
+    if (auto wrong = write(std::move(entry))) return wrong;
+    known.added.time = time;
+    known.base_time = old.time;
+    changed = true;
+  }
+  // At once, so that the logs do not look complete to `sync` before they are.
+  return changed ? seal() : status();
+}
+
 status replica_state::sign(entry_lists entries, std::vector<log_position> replaces) {
   // Entries that were written before the ticket expired are still signed after it.
   const double expiry =
@@ -246,12 +289,7 @@ status replica::learn(std::string_view state, std::string_view action, double re
   entry.next.emplace_back(next_state, 1);
   if (auto wrong = check(entry)) return wrong;
   if (auto wrong = self.check_writer()) return wrong;
-  if (const pattern_entry* live = self.patterns.find({state, action}, self.own.first)) {
-    entry = *live;
-    entry.time = time;
-    observe(entry, reward, next_state);
-  }
-  return self.write(std::move(entry));
+  return self.write_experience(entry);
 }
 
 messages::result<memory_id, error> replica::remember(std::string_view text,

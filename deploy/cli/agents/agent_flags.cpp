@@ -107,7 +107,7 @@ void add_knowledge_flags(CLI::App& command, knowledge::agent_options& into) {
   command
       .add_option("--byzantine", into.byzantine,
                   "Number of agents that may lie about patterns. Default: the coordinator's "
-                  "number, or 0")
+                  "number, the one that the folder has kept, or 0")
       ->check(whole_number(0, knowledge::byzantine_authors_max))
       ->type_name("N");
   command

@@ -1,5 +1,5 @@
 // The public interface; starling-agent.d.mts describes each call.
-import {AgentError} from './bytes.mjs';
+import {AgentError, toHex} from './bytes.mjs';
 import {Connection, SWARM_SETTINGS, channelUrl} from './connection.mjs';
 import {checkReward, checkText, checkVector, invalid} from './entries.mjs';
 import {Identity, parseTicket, randomBytes, subtle} from './identity.mjs';
@@ -14,6 +14,8 @@ import {Writer} from './writer.mjs';
 
 const QUOTA = {patterns: 10_000, memories: 10_000, fields: 100_000, bytes: 128 * 2 ** 20};
 const PROBE_INTERVAL_MS = 50;
+/** How long `close` waits for the coordinator to confirm the latest writes. */
+const CLOSE_WAIT_MS = {withFolder: 1000, withoutFolder: 5000};
 const OPENING = Symbol('opening');
 
 /** The identity of an agent without a ticket stays in its folder. */
@@ -28,6 +30,8 @@ export class Agent extends EventTarget {
   #watches = new Set();
   #connection = null;
   #closing = null;
+  #isDisconnecting = false;
+  #confirmedWrites = 0;
   #reported = '';
   #options; #replica; #writer; #timer;
 
@@ -70,7 +74,7 @@ export class Agent extends EventTarget {
     const replica = agent.#replica;
     agent.#connection = new Connection({url: address, WebSocket, replica, onWarning,
       ticket: {identity: replica.identity, invitation: replica.invitation},
-      run: (step) => agent.#closing ?? agent.#run(step),
+      run: (step) => agent.#runForLink(step),
       onSettings: (settings) => agent.#takeSettings(settings),
       onChange: () => agent.#report()});
     return agent;
@@ -87,11 +91,16 @@ export class Agent extends EventTarget {
     this.#writer = new Writer(replica);
     if (last && stored.has('has-memories')) this.#checkVectorSpace(last, 'the folder');
     await replica.save([['settings',
-      encode(SWARM_SETTINGS, {dimension, embedder, byzantine: last?.byzantine ?? 0})]]);
+      encode(SWARM_SETTINGS, {dimension, embedder, byzantine: settings.byzantine})]]);
     await replica.load(stored);
+    const lastOwner = stored.has('owner') ? toHex(stored.get('owner')) : this.id;
+    const former = [...stored.keys()].filter((key) => key.startsWith('former/'));
+    replica.formerIds =
+      [lastOwner, ...former.map((key) => key.slice('former/'.length)), ...this.#options.formerIds];
+    if (lastOwner !== this.id) await replica.save([[`former/${lastOwner}`, new Uint8Array()]]);
     const hadNoTicket = ticket && stored.has('secret');
     await this.#writer.load(stored,
-      hadNoTicket ? (await loneTicket(store, stored)).identity.name : null);
+      hadNoTicket ? (await loneTicket(store, stored)).identity.name : null, lastOwner);
   }
 
   #checkVectorSpace({dimension, embedder}, whose) {
@@ -102,11 +111,12 @@ export class Agent extends EventTarget {
       'dimension and embedder');
   }
 
-  /** The coordinator's `byzantine` is stored, so that it also holds after a start offline. */
+  /** The `byzantine` in effect is stored, so that it also holds after a start offline. */
   async #takeSettings(settings) {
     this.#checkVectorSpace(settings, 'the swarm');
-    await this.#replica.save([['settings', encode(SWARM_SETTINGS, settings)]]);
-    this.#replica.settings.byzantine = this.#options.byzantine ?? settings.byzantine;
+    const byzantine = this.#options.byzantine ?? settings.byzantine;
+    await this.#replica.save([['settings', encode(SWARM_SETTINGS, {...settings, byzantine})]]);
+    this.#replica.settings.byzantine = byzantine;
     ++this.#replica.revision;
   }
 
@@ -120,8 +130,20 @@ export class Agent extends EventTarget {
     return this.#steps.add(step).finally(() => this.#report());
   }
 
+  /** The link's steps go on while `close` waits for the coordinator. */
+  #runForLink(step) {
+    if (this.#isDisconnecting) return null;
+    return this.#steps.add(async () => {
+      await step();
+      // At once, so that the logs do not look complete to `sync` before they are.
+      if (await this.#writer.continuePatterns()) await this.#flush();
+    }).finally(() => this.#report());
+  }
+
   #write(step) {
     return this.#run(async () => {
+      // A coordinator disconnects a banned agent, so the record of the ban may never arrive.
+      if (this.#connection?.problem?.code === 'banned') throw this.#connection.problem;
       const result = await step();
       if (this.#options.syncIntervalMs === 0) await this.#flush();
       return result;
@@ -204,13 +226,13 @@ export class Agent extends EventTarget {
 
   recall(query, count = 5, options = {}) {
     this.#checkOpen();
-    const {authors, perAuthorMax} = withDefaults(options, {authors: [], perAuthorMax: 0});
+    const {authors, perAuthorMax} = withDefaults(options, {authors: null, perAuthorMax: 0});
     checkInteger('count', count, 1, 10_000);
     checkInteger('perAuthorMax', perAuthorMax, 0, Number.MAX_SAFE_INTEGER);
-    if (!Array.isArray(authors)) throw invalid('authors must be an array of ids');
-    authors.forEach(checkAuthorId);
+    if (!Array.isArray(authors ?? [])) throw invalid('authors must be an array of ids');
+    authors?.forEach(checkAuthorId);
     const admitted = this.#replica.sortedAuthors()
-      .filter(({name}) => authors.length === 0 || authors.includes(name));
+      .filter(({name}) => authors === null || authors.includes(name));
     const vector = typeof query === 'string' ? this.#embed(query) : this.#vectorFrom(query);
     return searchMemories(admitted, vector, count, perAuthorMax);
   }
@@ -294,6 +316,7 @@ export class Agent extends EventTarget {
       const counts = noCounts();
       for (const record of records) await this.#replica.accept(record, counts);
       await this.#replica.save();
+      await this.#writer.continuePatterns();
       return counts;
     });
   }
@@ -305,25 +328,48 @@ export class Agent extends EventTarget {
   }
 
   async sync(timeoutMs = 30_000) {
-    const connection = this.#connection;
-    if (!connection) throw invalid('only an agent that has joined a swarm can sync');
+    if (!this.#connection) throw invalid('only an agent that has joined a swarm can sync');
     checkInteger('timeoutMs', timeoutMs, 0, Number.MAX_SAFE_INTEGER);
-    const deadline = performance.now() + timeoutMs;
     await this.#run(() => this.#tick());
+    return this.#confirm(timeoutMs);
+  }
+
+  /** Waits until the coordinator holds the same logs. */
+  async #confirm(timeoutMs) {
+    const connection = this.#connection;
+    const deadline = performance.now() + timeoutMs;
+    const signedWrites = this.#replica.unsigned.size === 0 ? this.#writer.writes : 0;
     const first = connection.probe();
     do {
       if (connection.ended) throw connection.problem;
       await new Promise((resolve) => setTimeout(resolve, PROBE_INTERVAL_MS));
-      if (connection.hasMatched(first)) return true;
+      if (connection.hasMatched(first)) {
+        this.#confirmedWrites = Math.max(this.#confirmedWrites, signedWrites);
+        return true;
+      }
       connection.probe();
     } while (performance.now() < deadline);
     return false;
   }
 
+  async #deliverLastWrites() {
+    await this.#steps.add(() => this.#flush());
+    if (!this.#connection || this.#confirmedWrites === this.#writer.writes) return;
+    const hasFolder = this.#options.folder !== null;
+    const waitMs = hasFolder ? CLOSE_WAIT_MS.withFolder : CLOSE_WAIT_MS.withoutFolder;
+    if (await this.#confirm(waitMs).catch(() => false) || hasFolder) return;
+    const {problem} = this.#connection;
+    this.#options.onWarning(new AgentError('disconnected', 'the coordinator has not confirmed ' +
+      'the latest writes, and without a folder they may be lost' +
+      (problem ? `: ${problem.message}` : '')));
+  }
+
   close() {
     clearInterval(this.#timer);
     this.#watches.clear();
-    this.#closing ??= this.#steps.add(() => this.#flush()).finally(async () => {
+    this.#closing ??= this.#deliverLastWrites().finally(async () => {
+      this.#isDisconnecting = true;
+      await this.#steps.add(() => {});
       await this.#connection?.close();
       this.#replica.store.close();
     });

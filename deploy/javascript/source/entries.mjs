@@ -159,22 +159,39 @@ export function compareAge(a, b) {
   return compareUtf8(left[0], right[0]) || compareUtf8(left[1], right[1]);
 }
 
-/** Returns the visits, reward and next states of `pattern` after one more observation. */
-export function observe(pattern, reward, nextState) {
-  const visits = Math.min((pattern?.visits ?? 0) + 1, COUNT_MAX);
-  const mean = pattern?.reward ?? 0;
-  const next = (pattern?.next ?? []).map((one) => ({...one}));
-  const known = next.find((one) => one.state === nextState);
-  if (known) {
-    known.count = Math.min(known.count + 1, COUNT_MAX);
-  } else {
+/** Adds the observations of `later` to a pattern, as if each had earned their mean reward. */
+export function addExperience(pattern, later) {
+  if (!pattern) return later;
+  let reward = pattern.reward;
+  // Further steps change nothing.
+  for (let step = 1; step <= Math.min(later.visits, 400); ++step) {
+    reward += (later.reward - reward) * Math.max(1 / (pattern.visits + step), 0.1);
+  }
+  const next = pattern.next.map((one) => ({...one}));
+  for (const {state, count} of later.next) {
+    const known = next.find((one) => one.state === state);
+    if (known) {
+      known.count = Math.min(known.count + count, COUNT_MAX);
+      continue;
+    }
     if (next.length === NEXT_STATES_MAX) {
       const rarest = Math.min(...next.map((one) => one.count));
       next.splice(next.findIndex((one) => one.count === rarest), 1);
     }
-    next.push({state: nextState, count: 1});
+    next.push({state, count});
     next.sort((a, b) => compareUtf8(a.state, b.state));
   }
-  const updated = mean + (reward - mean) * Math.max(1 / visits, 0.1);
-  return {visits, next, reward: Math.min(Math.max(updated, -REWARD_MAX), REWARD_MAX)};
+  return {time: later.time, state: later.state, action: later.action, next,
+    visits: Math.min(pattern.visits + later.visits, COUNT_MAX),
+    reward: Math.min(Math.max(reward, -REWARD_MAX), REWARD_MAX)};
+}
+
+/** Removes the visits and next states of `earlier`, which `pattern` continues. */
+export function removeExperience(pattern, earlier) {
+  if (!earlier) return pattern;
+  const next = pattern.next.map(({state, count}) =>
+    ({state, count: count - (earlier.next.find((one) => one.state === state)?.count ?? 0)}))
+    .filter(({count}) => count > 0);
+  return {...pattern, visits: Math.max(1, pattern.visits - earlier.visits),
+    next: next.length > 0 ? next : pattern.next};
 }

@@ -27,13 +27,15 @@ export function withDefaults(given, defaults) {
 export function agentOptions(given) {
   const options = withDefaults(given, {ticket: null, folder: null, byzantine: null, discount: 0.95,
     dimension: 384, embedder: 'hashing', syncIntervalMs: 1000, WebSocket: globalThis.WebSocket,
-    onWarning: (error) => console.warn(`starling: ${error.message}`)});
+    formerIds: [], onWarning: (error) => console.warn(`starling: ${error.message}`)});
   if (options.folder !== null) checkText('folder', options.folder);
   if (options.byzantine !== null) checkInteger('byzantine', options.byzantine, 0, 1000);
   if (typeof options.discount !== 'number' ||
     !(options.discount >= 0 && options.discount <= 0.999)) {
     throw invalid('discount must be a number from 0 to 0.999');
   }
+  if (!Array.isArray(options.formerIds)) throw invalid('formerIds must be an array of ids');
+  options.formerIds.forEach(checkAuthorId);
   checkInteger('dimension', options.dimension, 1, DIMENSION_MAX);
   checkText('embedder', options.embedder, 256);
   if (options.syncIntervalMs !== 0) {

@@ -22,20 +22,23 @@ function nextStateWeights(entries, byzantine) {
       [state, sum(ascending(claimed).slice(0, claimed.length - byzantine))]);
 }
 
+function weighByVisits(entries) {
+  const visits = sum(entries.map((entry) => entry.visits));
+  return {visits, reward: sum(entries.map((entry) => entry.visits * entry.reward)) / visits};
+}
+
 /** `entries` are sorted by author. Returns null if too few authors know the action. */
 function combine(entries, own, byzantine) {
   let weights = nextStateWeights(entries, byzantine);
-  if (weights.length === 0 && own) weights = nextStateWeights([own], 0);
+  if (weights.length === 0) weights = nextStateWeights(own, 0);
   const total = sum(weights.map(([, weight]) => weight));
   const next = weights.map(([state, weight]) => ({state, probability: weight / total}));
   const authors = entries.length;
-  if (byzantine === 0) {
-    const visits = sum(entries.map((entry) => entry.visits));
-    const reward = sum(entries.map((entry) => entry.visits * entry.reward)) / visits;
-    return {reward, visits, authors, next};
-  }
+  if (byzantine === 0) return {...weighByVisits(entries), authors, next};
   if (authors <= 2 * byzantine) {
-    return own ? {reward: own.reward, visits: own.visits, authors: 1, next} : null;
+    if (own.length === 0) return null;
+    const {reward, visits} = own.length === 1 ? own[0] : weighByVisits(own);
+    return {reward, visits, authors: 1, next};
   }
   const rewards = ascending(entries.map((entry) => entry.reward));
   const middle = (authors - 1) >> 1;
@@ -45,17 +48,18 @@ function combine(entries, own, byzantine) {
 
 /**
  * Returns a map from each state to its estimates, sorted by action. `authors` are sorted, and
- * `self` names the one whose experience holds where too few others have any.
+ * `selves` names those whose experience holds where too few others have any.
  */
-export function estimateActions(authors, self, {byzantine, discount}) {
+export function estimateActions(authors, selves, {byzantine, discount}) {
   const byKey = new Map();
   for (const author of authors) {
     for (const entry of author.entries('patterns')) append(byKey, entry.key, entry);
   }
-  const own = authors.find((author) => author.name === self);
+  const own = authors.filter((author) => selves.includes(author.name));
   const states = new Map();
   for (const [key, entries] of byKey) {
-    const model = combine(entries, own?.entry('patterns', key), byzantine);
+    const ownEntries = own.flatMap((author) => author.entry('patterns', key) ?? []);
+    const model = combine(entries, ownEntries, byzantine);
     if (model) append(states, entries[0].state, {action: entries[0].action, ...model});
   }
   const models = [...states.values()];

@@ -31,6 +31,10 @@ export class Replica {
   /** Rises whenever a view or a head may have changed. */
   revision = 0;
   rejectedRecords = 0;
+  /** The ids that this agent has had before. Their experience counts as its own. */
+  formerIds = [];
+  /** Patterns that another process has signed with this agent's key, for the writer. */
+  arrivedOwnPatterns = [];
   #unsaved = new Map();
   #clock = 0;
   #estimates = {revision: -1};
@@ -151,6 +155,8 @@ export class Replica {
     }
     this.#unsaved.set(batchKey(batch), bytes);
     this.addBatch(batch, counts);
+    if (batch.author !== this.identity.name) return;
+    for (const entry of entries) if (entry.kind === 'patterns') this.arrivedOwnPatterns.push(entry);
   }
 
   /** Applies a batch that has passed all checks. */
@@ -227,7 +233,8 @@ export class Replica {
   estimates(state) {
     if (this.#estimates.revision !== this.revision) {
       this.#estimates = {revision: this.revision,
-        states: estimateActions(this.sortedAuthors(), this.identity.name, this.settings)};
+        states: estimateActions(this.sortedAuthors(), [this.identity.name, ...this.formerIds],
+          this.settings)};
     }
     return this.#estimates.states.get(state) ?? [];
   }

@@ -1,7 +1,7 @@
 // An agent's own log: its writes, batches and snapshots.
 import {AgentError, fromHex, viewOf} from './bytes.mjs';
-import {ENTRY_KINDS, ENTRY_LISTS, KIND_NAMES, compareAge, completeEntry, keyOf, noEntries, observe}
-  from './entries.mjs';
+import {ENTRY_KINDS, ENTRY_LISTS, KIND_NAMES, addExperience, compareAge, completeEntry, keyOf,
+  noEntries, removeExperience} from './entries.mjs';
 import {randomBytes} from './identity.mjs';
 import {decode, encode, wire} from './msgpack.mjs';
 import {REPLACED_LOGS_MAX, readBatch, signBatch} from './records.mjs';
@@ -33,11 +33,19 @@ function splitIntoBatches(entries) {
 
 /** A write is in the store and in the views when it resolves. Calls must not overlap. */
 export class Writer {
+  /** How many writes there have been. */
+  writes = 0;
   #replica;
   #incarnation = Number(viewOf(randomBytes(8)).getBigUint64(0) >> 11n);
   #sequence = 0;
   #previous = new Uint8Array(32);
   #unsent = [];
+  /**
+   * What this process has added to each own pattern: `{added, since, baseTime}`. `added` has the
+   * time of the live entry, nothing from before `since` includes it, and `baseTime` is the time of
+   * the entry that it was added to.
+   */
+  #recent = new Map();
 
   constructor(replica) {
     this.#replica = replica;
@@ -59,34 +67,85 @@ export class Writer {
   }
 
   /** Takes the store's unsigned entries, and what its owner has signed without a ticket. */
-  async load(stored, loneOwner) {
+  async load(stored, loneOwner, lastOwner) {
     const replica = this.#replica;
     const found = [];
     const adopted = [];
+    const inherited = [];
+    const isNewOwner = lastOwner !== replica.identity.name;
+    const signed = replica.author(lastOwner);
     for (const [key, bytes] of stored) {
       if (key.startsWith('unsigned/')) {
         const lists = decode(UNSIGNED_ENTRIES, bytes);
         const kind = KIND_NAMES.find((name) => lists[name].length > 0);
-        found.push(await completeEntry(kind, lists[kind][0]));
+        const entry = await completeEntry(kind, lists[kind][0]);
+        if (kind !== 'patterns' || !isNewOwner) found.push(entry);
+        // What the last owner has signed stays its own, and must not count twice.
+        else inherited.push(removeExperience(entry, signed.entry(kind, entry.key)));
       } else if (loneOwner && key.startsWith('batch/')) {
         const batch = await readBatch(bytes);
         if (batch.author !== loneOwner) continue;
         adopted.push([key, null]);
-        for (const entry of batch.entries) found.push(entry);
+        for (const entry of batch.entries) {
+          (entry.kind === 'patterns' ? inherited : found).push(entry);
+        }
       }
     }
-    if (found.length === 0 || replica.bans.has(replica.identity.name)) return;
+    if (replica.bans.has(replica.identity.name)) return;
+    inherited.sort(ENTRY_KINDS.patterns.compare);
+    for (const added of new Map(inherited.map((entry) => [entry.key, entry])).values()) {
+      const live = this.#own.entry('patterns', added.key);
+      if (live?.time >= added.time) continue;
+      const {time, state, action, visits, reward, next} = addExperience(live, added);
+      found.push(await completeEntry('patterns', {time, state, action, visits, reward, next}));
+      this.#noteExperience(added, live);
+    }
     // Of those with one key, the last remains.
     found.sort((a, b) => a.kind.localeCompare(b.kind) || ENTRY_KINDS[a.kind].compare(a, b));
-    await replica.save(adopted.length > 0 ? [...adopted, ...found.map(unsignedRecord)] : []);
-    this.#take(found);
+    const owner = ['owner', fromHex(replica.identity.name)];
+    await replica.save([...adopted, ...found.map(unsignedRecord), owner]);
+    if (found.length > 0) this.#take(found);
+  }
+
+  #nextPatternTime() {
+    return Math.max(this.#replica.now(), justAfter(this.#own.latestPatternTime));
+  }
+
+  #noteExperience(added, base) {
+    const key = keyOf(added.state, added.action);
+    const known = this.#recent.get(key);
+    if (known && known.added.time === base?.time) known.added = addExperience(known.added, added);
+    else this.#recent.set(key, {added, since: added.time, baseTime: base?.time ?? -1});
   }
 
   async learn(state, action, reward, nextState) {
-    const own = this.#own;
-    await this.#write('patterns', {state, action,
-      time: Math.max(this.#replica.now(), justAfter(own.latestPatternTime)),
-      ...observe(own.entry('patterns', keyOf(state, action)), reward, nextState)});
+    const live = this.#own.entry('patterns', keyOf(state, action));
+    const added = {time: this.#nextPatternTime(), state, action, visits: 1, reward: reward + 0,
+      next: [{state: nextState, count: 1}]};
+    await this.#write('patterns', {...addExperience(live, added)});
+    this.#noteExperience(added, live);
+    if (this.#recent.size <= 2 * this.#replica.settings.quota.patterns) return;
+    for (const key of this.#recent.keys()) {
+      if (!this.#own.entry('patterns', key)) this.#recent.delete(key);
+    }
+  }
+
+  /**
+   * Repeats recent experience on top of the own patterns that have arrived from an earlier process.
+   * Returns whether it has written.
+   */
+  async continuePatterns() {
+    let changed = false;
+    for (const old of this.#replica.arrivedOwnPatterns.splice(0)) {
+      const known = this.#recent.get(old.key);
+      if (!known || this.#own.entry('patterns', old.key)?.time !== known.added.time ||
+          old.time <= known.baseTime || old.time >= known.since) continue;
+      const added = {...known.added, time: this.#nextPatternTime()};
+      await this.#write('patterns', addExperience(old, added));
+      Object.assign(known, {added, baseTime: old.time});
+      changed = true;
+    }
+    return changed;
   }
 
   async remember(text, vector) {
@@ -119,6 +178,7 @@ export class Writer {
     const mark = kind === 'memories' ? [['has-memories', new Uint8Array()]] : [];
     await replica.save([unsignedRecord(entry), ...mark]);
     this.#take([entry]);
+    ++this.writes;
     return entry;
   }
 

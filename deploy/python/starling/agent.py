@@ -177,7 +177,7 @@ class Agent:
     folder: keeps what the agent knows. A write is there when its call returns.
     ticket: a ticket, or a file (mode 0600) with one. It holds the key and the role.
     name: shown on the coordinator's page.
-    byzantine: how many authors may lie about patterns. By default the coordinator's number, or 0.
+    byzantine: how many authors may lie about patterns. Default: coordinator's, folder's, or 0.
     discount: the weight of later rewards, from 0 to 0.999.
     model: an ONNX model that embeds texts. By default the hashing embedder.
     dimension: the length of the vectors; 0 for the embedder's own.
@@ -319,7 +319,11 @@ class Agent:
                                     _path(certificate, "certificate"), _path(tls_key, "tls_key"))
 
     def close(self) -> None:
-        """Signs and sends pending writes, and disconnects."""
+        """Sends pending writes, and disconnects.
+
+        Waits up to 5 s (1 s with a folder) for the coordinator to confirm them. Without a folder,
+        unconfirmed writes cause a warning.
+        """
         _native.agent_close(self._handle)
 
     def _report(self, part: str) -> Any:

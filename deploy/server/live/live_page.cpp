@@ -29,7 +29,8 @@ std::string reason_row(const web_json& row, std::size_t columns) {
 
 /// Its first twelve rows; `keys` are the columns.
 std::string live_table(const char* title, const std::string& sentence, const web_json& rows,
-                       const std::vector<std::string>& keys, const char* if_none) {
+                       const std::vector<std::string>& keys, const char* if_none,
+                       const char* size = "") {
   if (rows.empty())
     return figure_block(title, "", "", std::string("<p class=\"empty\">") + if_none + "</p>");
   std::string out = "<div class=\"scroll\"><table class=\"audit\"><tr>";
@@ -47,7 +48,7 @@ std::string live_table(const char* title, const std::string& sentence, const web
     }
     out += reason_row(rows[i], keys.size());
   }
-  return figure_block(title, sentence, "", out + "</tr></table></div>");
+  return figure_block(title, sentence, "", out + "</tr></table></div>", size);
 }
 
 std::string state_legend(const std::string& states) {
@@ -111,12 +112,15 @@ std::string training_tiles(const swarm_view& view, const std::string& states) {
 void add_agent_parts(const web_json& known, std::map<std::string, std::string>& parts) {
   const auto& stats = known["stats"];
   const auto count = [&](const char* name) { return grouped(stats[name].get<std::uint64_t>()); };
+  const auto counted = [&](const char* plural, const char* singular) {
+    return count(plural) + ' ' + (stats[plural].get<std::uint64_t>() == 1 ? singular : plural);
+  };
   parts["title"] = "<h1>" + escaped(printable(known.value("name", ""))) + "</h1>";
   parts["tiles"] = tile("Agents", count("agents"),
                         count("connected") + " connected, " + count("banned") + " banned") +
-                   tile("Patterns", count("patterns"), count("visits") + " visits") +
+                   tile("Patterns", count("patterns"), counted("visits", "visit")) +
                    tile("Memories", count("memories")) +
-                   tile("Graph nodes", count("nodes"), count("fields") + " fields") +
+                   tile("Graph nodes", count("nodes"), counted("fields", "field")) +
                    tile("Sync lag", fixed(stats.value("lag_seconds", 0.0) * 1000, 0) + " ms",
                         "of the last batch");
   auto rows = known["agents"];
@@ -124,9 +128,9 @@ void add_agent_parts(const web_json& known, std::map<std::string, std::string>& 
     row["state"] = row.value("connected", false) ? "connected" : "offline";
     if (row["cpu_percent"].is_null()) row["cpu_percent"] = "";
   }
-  parts["agents"] =
-      live_table("Agents", "Connected agents first.", rows,
-                 {"id", "name", "role", "state", "cpu_percent", "patterns", "memories"}, "");
+  parts["agents"] = live_table(
+      "Agents", "Connected agents first.", rows,
+      {"id", "name", "role", "state", "cpu_percent", "patterns", "memories"}, "", "wide");
 }
 
 }  // namespace
@@ -137,7 +141,7 @@ std::map<std::string, std::string> live_parts(const swarm_view& view, const web_
   if (!jobs.is_null()) {
     const auto count = [&](const char* name) { return grouped(jobs["counts"].value(name, 0U)); };
     parts["workers"] =
-        live_table("Workers", count("workers") + " there and believed.", jobs["workers"],
+        live_table("Workers", count("workers") + " connected and trusted.", jobs["workers"],
                    {"id", "name", "state", "cpu_percent", "free_mb", "reputation"},
                    "Start one with <code>starling worker</code>");
     parts["jobs"] =

@@ -1,7 +1,9 @@
 #include "actors/knowledge/agent/agent_driver.hpp"
 
+#include <atomic>
 #include <cmath>
 #include <future>
+#include <mutex>
 
 #include <doctest/doctest.h>
 
@@ -72,7 +74,75 @@ TEST_CASE("agents agree over WebSocket and over shared memory, until one is bann
     CHECK_FALSE(reader.best("s"));
     CHECK(reader.recall("door").empty());
     CHECK(fault_of_agent_call([&] { writer.sync(); }) == fault::not_authorised);
+    CHECK(fault_of_agent_call([&] { writer.remember("late"); }) == fault::banned);
   }
+}
+
+TEST_CASE("an observation adds to the history of a ticket, however the agent restarts") {
+  auto hub = agent::coordinator();
+  const auto url = hub.listen("127.0.0.1:0");
+  for (const std::string way : {"folder", "folder opened alone", "no folder"}) {
+    CAPTURE(way);
+    const support::scratch_folder folder;
+    agent_options options{.ticket = hub.invite()};
+    if (way != "no folder") options.folder = folder.path();
+    auto me = agent::join(url, options);
+    for (int i = 0; i < 10; ++i) me.learn(way, "a", 1);
+    REQUIRE(me.sync());
+    me.close();
+    if (way == "folder opened alone") agent({.folder = folder.path()}).learn(way, "a", 0);
+    me = agent::join(url, options);
+    if (way != "folder opened alone") me.learn(way, "a", 0);
+    REQUIRE(me.sync());
+    CHECK(hub.best(way).value().visits == 11);
+    CHECK(hub.best(way).value().value == doctest::Approx(0.9));
+  }
+}
+
+TEST_CASE("closing delivers the last writes, or warns that they may be lost") {
+  auto hub = agent::coordinator();
+  const auto url = hub.listen("127.0.0.1:0");
+  std::atomic<int> warnings = 0;
+  const auto log = [&](const std::string& line) {
+    if (line.find("may be lost") != std::string::npos) ++warnings;
+  };
+  agent::join(url, {.ticket = hub.invite(), .log = log}).remember("a short program");
+  CHECK(hub.stats().memories == 1);
+  CHECK(warnings == 0);
+  agent::join(url, {.ticket = hub.invite(), .dimension = 8, .log = log}).learn("s", "a", 1);
+  CHECK(warnings == 1);
+}
+
+TEST_CASE("a folder keeps its number of liars, and its own experience under a new key") {
+  const support::scratch_folder hub_folder;
+  const support::scratch_folder folder;
+  agent::coordinator({.folder = hub_folder.path(), .byzantine = 1}).close();
+  auto hub = agent::coordinator({.folder = hub_folder.path()});
+  CHECK(hub.stats().byzantine == 1);
+  const auto url = hub.listen("127.0.0.1:0");
+  for (std::uint64_t visits = 1; visits <= 2; ++visits) {
+    auto me = agent::join(url, {.ticket = hub.invite(), .folder = folder.path()});
+    me.learn("mine", "a", 1);
+    REQUIRE(me.sync());
+    CHECK(me.best("mine").value().visits == visits);
+    CHECK(hub.stats().visits == visits);
+  }
+  CHECK(agent({.folder = folder.path()}).stats().byzantine == 1);
+  CHECK(agent({.folder = folder.path()}).best("mine").value().visits == 2);
+  CHECK(agent({.folder = folder.path(), .byzantine = 0}).stats().byzantine == 0);
+}
+
+TEST_CASE("an agent warns if its coordinator does not offer shared memory") {
+  auto hub = agent::coordinator();
+  std::promise<std::string> first;
+  std::once_flag once;
+  const auto log = [&](const std::string& line) {
+    std::call_once(once, [&] { first.set_value(line); });
+  };
+  const auto me = agent::join(
+      hub.listen("127.0.0.1:0"),
+      {.ticket = hub.invite(), .transport = agent_transport::shared_memory, .log = log});
+  CHECK(first.get_future().get().starts_with("warning: no coordinator answers over shared"));
 }
 
 TEST_CASE("an agent with another dimension than its swarm is told so") {
@@ -108,6 +178,11 @@ TEST_CASE("the MCP server tells faults of the protocol from those of a tool") {
   CHECK_FALSE(alone.best("s"));
   CHECK(answer_has(learn("1"), R"("isError":false)"));
   CHECK(alone.best("s"));
+  alone.remember("a secret note");
+  const std::string recall = R"({"jsonrpc":"2.0","id":1,"method":"tools/call","params":)"
+                             R"({"name":"recall","arguments":{"query":"note")";
+  CHECK(answer_has(recall + "}}}", "secret"));
+  CHECK(answer_has(recall + R"(,"authors":[]}}})", R"("memories":[])"));
 }
 
 }  // namespace

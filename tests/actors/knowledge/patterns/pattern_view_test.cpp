@@ -196,6 +196,10 @@ maze_steps median_steps(const maze_swarm& setup, bool loops) {
 
 TEST_CASE("an author's reward is a mean whose step is at least 0.1, with 64 next states at most") {
   pattern_entry entry;
+  const auto observe = [](pattern_entry& into, double reward, const std::string& next) {
+    add_experience(
+        into, {.state = "s", .action = "a", .visits = 1, .reward = reward, .next = {{next, 1}}});
+  };
   for (int i = 1; i <= 10; ++i) observe(entry, i, "often");
   CHECK(entry.reward == doctest::Approx(5.5));
   observe(entry, 15.5, "often");

@@ -138,6 +138,23 @@ TEST_CASE("the samples of format 1 are read, and an export still has the sample'
   CHECK(agent.bans().at(0).author == id_of(2));
 }
 
+TEST_CASE("an unsigned pattern counts once when its folder passes to another key and back") {
+  const support::scratch_folder folder;
+  {
+    replica member = opened(stored_in(folder.path(), 1));
+    must(member.learn("s", "a", 1, "", at(1)));
+    must(member.seal(at(1)));
+    must(member.learn("s", "a", 1, "", at(2)));
+  }
+  {
+    replica alone = opened(replica_options{
+        .identity = identity_of(7), .dimension = 3, .store = must(open_store(folder.path()))});
+    CHECK(alone.best("s").value().visits == 2);
+    must(alone.learn("s", "a", 1, "", at(3)));
+  }
+  CHECK(opened(stored_in(folder.path(), 2)).best("s").value().visits == 3);
+}
+
 TEST_CASE("what an agent wrote alone joins the swarm with it") {
   const support::scratch_folder folder;
   {

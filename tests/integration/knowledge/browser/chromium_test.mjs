@@ -97,6 +97,28 @@ await runTests({
     assert.equal((await callsOf(next)('recall', [1, 2]))[0].text, 'The east door sticks');
   },
 
+  async 'a folder keeps its experience and its number of liars when its key changes'() {
+    const coordinator = await new Coordinator('--byzantine', '1').start();
+    const {page} = await openPage();
+    await page.goto(`${coordinator.url}/agent/`);
+    const run = (ticket, rewards) => page.evaluate(async (given) => {
+      const {Agent} = await import('/agent/starling-agent.mjs');
+      const options = {folder: 'keys', ticket: given.ticket};
+      const me = await (given.ticket ? Agent.join(given.url, options) : Agent.open(options));
+      for (const reward of given.rewards) await me.learn('s', 'a', reward);
+      if (given.ticket) await me.sync();
+      const {visits, value} = me.best('s');
+      const {byzantine} = me.stats();
+      await me.close();
+      return [visits, value.toFixed(3), byzantine];
+    }, {url: coordinator.url, ticket, rewards});
+    const ticket = coordinator.invite();
+    assert.deepEqual(await run(ticket, Array(10).fill(1)), [10, '1.000', 1]);
+    assert.deepEqual(await run(undefined, [0]), [11, '0.909', 1]);
+    assert.deepEqual(await run(ticket, []), [11, '0.900', 1]);
+    assert.deepEqual(await run(coordinator.invite(), []), [11, '0.900', 1]);
+  },
+
   async 'the guide\'s page, of another origin, shares patterns within two intervals'() {
     const coordinator = await new Coordinator().start();
     const cpp = cppAgent({url: coordinator.url, ticket: coordinator.invite()});

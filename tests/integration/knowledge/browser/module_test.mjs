@@ -84,6 +84,7 @@ await runTests({
     assert.equal(me.recall('which door is broken?')[0].text, 'The east door sticks');
     assert.equal(me.recall('door', 5, {perAuthorMax: 1}).length, 1);
     assert.deepEqual(me.recall('door', 5, {authors: ['0'.repeat(64)]}), []);
+    assert.deepEqual(me.recall('door', 5, {authors: []}), []);
     const [node, seen] = [me.graph('doors/east'), []];
     const stop = node.watch((...change) => seen.push(change));
     await node.put('open', false);
@@ -246,5 +247,35 @@ await runTests({
     await eventually(() => witness.best('s'), null);
     await eventually(() => banned.stats().connected, 0);
     await assert.rejects(banned.sync(), {code: 'banned'});
+    await assert.rejects(banned.remember('late'), {code: 'banned'});
+  },
+
+  async 'short programs with one ticket deliver their writes and add up their visits'() {
+    const coordinator = await new Coordinator().start();
+    const [ticket, warnings] = [coordinator.invite(), []];
+    const onWarning = ({message}) => warnings.push(message);
+    for (const rewards of [Array(10).fill(1), [0]]) {
+      const me = await coordinator.join({ticket, onWarning});
+      for (const reward of rewards) await me.learn('s', 'a', reward);
+      await me.close();
+    }
+    assert.deepEqual(warnings, []);
+    const witness = await coordinator.join();
+    assert(await witness.sync());
+    assert.equal(witness.best('s').visits, 11);
+    assert(Math.abs(witness.best('s').value - 0.9) < 1e-12);
+    const narrow = await coordinator.join({dimension: 8, onWarning});
+    await narrow.learn('s', 'a', 1);
+    await narrow.close();
+    assert.match(warnings.at(-1), /may be lost/);
+  },
+
+  async 'the patterns of a former id count as an agent\'s own'() {
+    const before = await open({byzantine: 1});
+    await before.learn('s', 'a', 1);
+    const me = await open({byzantine: 1, formerIds: [before.id]});
+    await me.merge(await before.exportState());
+    await me.learn('s', 'a', 0);
+    assert.deepEqual([me.best('s').visits, me.best('s').value], [2, 0.5]);
   },
 });

@@ -70,6 +70,8 @@ class Agents(Standing):
         page.request("GET", "/api/v1/events")
         parts = json.loads(page.getresponse().readline()[len("data: "):])
         self.assertIn("&lt;hub&gt;", parts["title"])
+        self.assertIn("1 visit<", parts["tiles"])
+        self.assertIn('class="wide"', parts["agents"])
         self.assertIn("&lt;east&gt;", parts["agents"])
         self.assertIn("Sync lag", parts["tiles"])
         self.assertIn(f"{author} scout connected, 1 patterns", self.agent("list", self.at))
