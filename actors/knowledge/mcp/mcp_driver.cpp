@@ -120,7 +120,8 @@ mcp_json call_mcp_tool(agent& local, const std::string& tool, const mcp_json& ar
   }
   const auto best =
       local.best(text("state"), arguments.value("actions", std::vector<std::string>()));
-  if (!best) return {{"action", nullptr}};
+  const bool offers_none = arguments.contains("actions") && arguments.at("actions").empty();
+  if (!best || offers_none) return {{"action", nullptr}};
   return {{"action", best->action},
           {"value", best->value},
           {"confidence", best->confidence},

@@ -187,12 +187,12 @@ export class Agent extends EventTarget {
     await this.#write(() => this.#writer.learn(state, action, reward, nextState));
   }
 
-  best(state, actions = []) {
+  best(state, actions = null) {
     this.#checkOpen();
     checkText('a state', state);
-    if (!Array.isArray(actions)) throw invalid('actions must be an array of texts');
+    if (!Array.isArray(actions ?? [])) throw invalid('actions must be an array of texts');
     const known = this.#replica.estimates(state);
-    const offered = actions.length === 0 ? known
+    const offered = actions === null ? known
       : actions.flatMap((action) => known.filter((estimate) => estimate.action === action));
     return offered.reduce((best, one) =>
       (best === null || one.value > best.value ? one : best), null);

@@ -178,6 +178,9 @@ TEST_CASE("the MCP server tells faults of the protocol from those of a tool") {
   CHECK_FALSE(alone.best("s"));
   CHECK(answer_has(learn("1"), R"("isError":false)"));
   CHECK(alone.best("s"));
+  CHECK(answer_has(R"({"jsonrpc":"2.0","id":1,"method":"tools/call","params":)"
+                   R"({"name":"best","arguments":{"state":"s","actions":[]}}})",
+                   R"("action":null)"));
   alone.remember("a secret note");
   const std::string recall = R"({"jsonrpc":"2.0","id":1,"method":"tools/call","params":)"
                              R"({"name":"recall","arguments":{"query":"note")";

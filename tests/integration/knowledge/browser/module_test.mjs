@@ -77,6 +77,7 @@ await runTests({
     await me.learn('goal', 'stop', 1);
     assert.deepEqual(me.best('start'),
       {action: 'go', value: 0.95, confidence: 0.5, authors: 1, reward: 0, visits: 1});
+    assert.equal(me.best('start', []), null);
     assert.equal(me.best('start', ['wait', 'unknown']).action, 'wait');
     assert.equal(await me.remember('The east door sticks'),
       await me.remember('The east door sticks'));
