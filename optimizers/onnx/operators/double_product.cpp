@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <type_traits>
 #include <vector>
 
 #include "messages/instruction_sets.hpp"
@@ -24,7 +25,7 @@ struct double_operands {
 template <class Pack, std::size_t Rows, std::size_t Packs>
 [[gnu::always_inline]] inline void double_tile(const double_operands& p, std::size_t row,
                                                std::size_t column) {
-  constexpr std::size_t lanes = sizeof(Pack) / sizeof(*p.b);
+  constexpr std::size_t lanes = std::is_same_v<Pack, double> ? 1 : 4;
   std::size_t first[Packs];
 #pragma GCC unroll 3
   for (std::size_t j = 0; j < Packs; ++j)

@@ -5,7 +5,9 @@
 #include "actors/knowledge/agent/agent_report.hpp"
 #include "actors/peer/interface/peer_ticket.hpp"
 
-namespace starling::knowledge {
+using namespace starling;
+using namespace starling::knowledge;
+
 namespace {
 
 using namespace std::chrono_literals;
@@ -156,4 +158,3 @@ TEST_CASE("an agent's messages have fixed bytes and limits") {
 }
 
 }  // namespace
-}  // namespace starling::knowledge

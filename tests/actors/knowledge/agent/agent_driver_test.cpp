@@ -11,7 +11,9 @@
 #include "actors/knowledge/mcp/mcp_driver.hpp"
 #include "tests/support/scratch_folder.hpp"
 
-namespace starling::knowledge {
+using namespace starling;
+using namespace starling::knowledge;
+
 namespace {
 
 std::optional<fault> fault_of_agent_call(const std::function<void()>& call) {
@@ -189,4 +191,3 @@ TEST_CASE("the MCP server tells faults of the protocol from those of a tool") {
 }
 
 }  // namespace
-}  // namespace starling::knowledge
