@@ -241,6 +241,6 @@ nav:
           - docs/decisions/0028-a-part-keeps-its-own-inbox-and-timers.md
           - docs/decisions/0029-knowledge-travels-in-messages.md
           - docs/decisions/0030-agents-meet-at-a-coordinator.md
-          - docs/decisions/0032-an-hnsw-graph-of-our-own.md
+          - docs/decisions/0031-an-hnsw-graph-of-our-own.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md
