@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include "messages/text/listed.hpp"
 #include "optimizers/programs/analysis/derived_part.hpp"
 #include "optimizers/programs/analysis/inlining.hpp"
@@ -49,14 +51,15 @@ void check_binding(const node& user, role kind, const std::vector<binding>& bind
   const auto& slot = text_of(user, "slot");
   const auto name = "the " + to_string(kind) + " slot \"" + slot + '"';
   const auto use = "; it is used by " + describe(user);
+  const auto mistaken = std::find_if(bindings.begin(), bindings.end(), [&](const binding& each) {
+    return each.slot == slot && each.kind != kind;
+  });
+  if (mistaken != bindings.end())
+    throw program_error(fault::wrong_role, name + " is bound to " + mistaken->component +
+                                               " in the role " + to_string(mistaken->kind) + use);
   std::vector<std::string> components;
-  for (const auto& each : bindings) {
-    if (each.slot != slot) continue;
-    if (each.kind != kind)
-      throw program_error(fault::wrong_role, name + " is bound to " + each.component +
-                                                 " in the role " + to_string(each.kind) + use);
-    components.push_back(each.component);
-  }
+  for (const auto& each : bindings)
+    if (each.slot == slot) components.push_back(each.component);
   if (components.empty()) throw program_error(fault::unbound_slot, name + " is not bound" + use);
   if (components.size() > 1)
     throw program_error(fault::doubly_bound_slot,
