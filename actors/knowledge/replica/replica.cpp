@@ -48,9 +48,9 @@ std::string_view replica_options_problem(const replica_options& options) {
 
 void memory_view::before_change(const author_id& author, const memory_entry* from,
                                 const memory_entry* to) {
-  if (from != nullptr && to != nullptr) return;
-  const auto [place, is_new] =
-      added_.try_emplace({(to != nullptr ? to : from)->id, author}, to != nullptr);
+  const auto* changed = to != nullptr ? to : from;
+  if (changed == nullptr || (from != nullptr && to != nullptr)) return;
+  const auto [place, is_new] = added_.try_emplace({changed->id, author}, to != nullptr);
   if (!is_new) added_.erase(place);
 }
 
