@@ -86,7 +86,7 @@ TEST_CASE("an observation adds to the history of a ticket, however the agent res
   for (const std::string way : {"folder", "folder opened alone", "no folder"}) {
     CAPTURE(way);
     const support::scratch_folder folder;
-    agent_options options{.ticket = hub.invite()};
+    knowledge::agent_options options{.ticket = hub.invite()};
     if (way != "no folder") options.folder = folder.path();
     auto me = agent::join(url, options);
     for (int i = 0; i < 10; ++i) me.learn(way, "a", 1);
