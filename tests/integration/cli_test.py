@@ -548,7 +548,8 @@ class Bench(Cli):
                 self.assertLessEqual(case["min"], case["value"])
                 self.assertLessEqual(case["value"], case["max"])
             text = self.call("bench", *words).stdout
-            self.assertEqual(text.count("; limit "), lines)
+            # The limits of `knowledge` are other libraries, which need --beside.
+            self.assertEqual(text.count("; limit "), 0 if words[0] == "knowledge" else lines)
 
 
 class Documents(Cli):
