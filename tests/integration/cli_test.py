@@ -547,9 +547,8 @@ class Bench(Cli):
                 self.assertEqual(case["bench"], words[0])
                 self.assertLessEqual(case["min"], case["value"])
                 self.assertLessEqual(case["value"], case["max"])
-            text = self.call("bench", *words).stdout
-            # The limits of `knowledge` are other libraries, which need --beside.
-            self.assertEqual(text.count("; limit "), 0 if words[0] == "knowledge" else lines)
+            limits = 0 if words[0] == "knowledge" else lines  # its limits need --beside
+            self.assertEqual(self.call("bench", *words).stdout.count("; limit "), limits)
 
 
 class Documents(Cli):
