@@ -199,6 +199,7 @@ starling_library(optimizers
     problems/tsplib.cpp
     problems/tsplib_matrix.cpp
     problems/tsplib_text.cpp
+    reinforcement/environments/robot_world.cpp
     search_space.cpp
     server/server_step.cpp
     swarm/ant_colony.cpp

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "optimizers/data_options.hpp"
+#include "optimizers/reinforcement_options.hpp"
 
 // How a node improves, and on what: what a user writes down. Defaults are those of the swarm file.
 
@@ -302,9 +303,10 @@ using gradient = std::variant<sgd, adam, adamw, fedprox>;
 /// … or as a population of particles.
 using swarm =
     std::variant<pso, firefly, ant_colony, differential_evolution, cma_es, bee_colony, grey_wolf>;
-using options =
-    std::variant<sgd, adam, adamw, fedprox, pso, firefly, ant_colony, differential_evolution,
-                 cma_es, bee_colony, grey_wolf, process, scaffold, fednova, feddyn>;
+using options = std::variant<sgd, adam, adamw, fedprox, pso, firefly, ant_colony,
+                             differential_evolution, cma_es, bee_colony, grey_wolf, process,
+                             scaffold, fednova, feddyn, q_learning, sarsa, double_q, monte_carlo,
+                             td_lambda, actor_critic, dqn, ppo, decision_transformer>;
 
 /// The choice as one of the kind `Family`; none where it is of the other kind.
 template <class Family>

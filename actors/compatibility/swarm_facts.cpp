@@ -13,10 +13,11 @@ swarm_facts::swarm_facts(const plan& described, const plug_ins& plugged, const r
       context(known),
       tree(run.graph->aggregators() > 0),
       asynchronous(options.rounds.mode == round_mode::asynchronous),
+      reinforcement(strategy::as<strategy::reinforcement>(options.strategy).has_value()),
       searches(!own.strategies &&
                (own.objective || !std::holds_alternative<objective::none>(options.objective))),
       particles(searches && (own.population || !optimizers::local_optimizer(options.strategy))),
-      learns(!own.strategies && !searches),
+      learns(!own.strategies && !searches && !reinforcement),
       external(own.external_clients || strategy_is<strategy::process>()),
       gradients(searches ? !particles : learns && !own.learner) {
   if (const auto how = optimizers::local_optimizer(options.strategy)) {

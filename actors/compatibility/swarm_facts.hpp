@@ -37,6 +37,7 @@ struct swarm_facts {
   const run_context& context;
   bool tree;                    ///< A star or a hierarchy.
   bool asynchronous;            ///< Rounds wait for nobody.
+  bool reinforcement;           ///< The strategy is one of the library's reinforcement learners.
   bool searches;                ///< An objective is minimised, by particles or by gradient descent.
   bool particles;               ///< By a swarm optimizer.
   bool learns;                  ///< The library holds a model and data, and nodes train on these.

@@ -33,7 +33,7 @@ value_check check_rate(const char* key, float rate, bool adaptive, float largest
 
 template <class Optimizer>
 void check_local_optimizer(const Optimizer& how, value_checks& checks) {
-  if constexpr (requires { how.learning_rate; }) {
+  if constexpr (requires { how.weight_decay; }) {
     constexpr bool adaptive = requires {
       how.beta2;
     };

@@ -28,6 +28,10 @@
 #include "optimizers/server/server_step.hpp"
 #include "optimizers/strategy.hpp"
 
+namespace starling::optimizers {
+struct fleet_replay;
+}  // namespace starling::optimizers
+
 namespace starling::actors {
 
 /// In larger swarms nobody tells where its particles are.
@@ -167,6 +171,9 @@ struct plan {
   std::function<void(std::uint64_t round, const messages::tensor&)> on_round_model{};
   /// The federated program whose parts are the members; null where they train or search.
   std::shared_ptr<program_run> program{};
+  bool reinforcement = false;  ///< The nodes learn from reward.
+  /// Records the robots' paths under the first policy and under this one; empty without robots.
+  std::function<std::shared_ptr<const optimizers::fleet_replay>(const messages::tensor&)> replay{};
 
   [[nodiscard]] optimizers::fragments fragments() const {
     return {options.exchange.fragments, dimension};

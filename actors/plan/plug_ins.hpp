@@ -16,6 +16,7 @@
 #include "optimizers/gradient/gradient_learner.hpp"
 #include "optimizers/models/model.hpp"
 #include "optimizers/population.hpp"
+#include "optimizers/reinforcement/environment.hpp"
 #include "optimizers/server/server_step.hpp"
 #include "optimizers/strategy.hpp"
 
@@ -109,6 +110,8 @@ struct plug_ins {
   std::shared_ptr<ledger_store> ledger{};
   /// A federated program or its tables in memory, instead of the files that the options name.
   std::shared_ptr<const program_inputs> program{};
+  /// Where a reinforcement learner acts, instead of the environment that the options name.
+  optimizers::environment_factory environment{};
 };
 
 }  // namespace starling::actors

@@ -47,6 +47,7 @@ struct round_options {
   /// The swarm file sets `deadline`, if only to its default. Otherwise the default deadline does
   /// not pass while an external member is working.
   bool deadline_given = false;
+  std::optional<double> until_return{};  ///< Reinforcement learning stops at this mean return.
 };
 
 /// What a combination does to the model.
@@ -304,8 +305,8 @@ struct swarm_options {
   supervision_options supervision;
   heartbeat_options heartbeat;
   hosts_options hosts;
-  /// By section of the swarm file: model, strategy, objective, data or topology. A rule of the
-  /// program's own is `rule::registered`.
+  /// By section of the swarm file: model, strategy, objective, data, environment or topology. A
+  /// rule of the program's own is `rule::registered`.
   std::map<std::string, own_choice> own{};
   server_options server{};
   exchange_options exchange{};
@@ -316,6 +317,7 @@ struct swarm_options {
   privacy_options privacy{};
   compliance_options compliance{};
   program_options program{};
+  environment::options environment{};
 };
 
 }  // namespace starling

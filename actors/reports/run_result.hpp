@@ -16,6 +16,10 @@
 #include "messages/types/tensor.hpp"
 #include "optimizers/inference/metrics/held_out_figures.hpp"
 
+namespace starling::optimizers {
+struct fleet_replay;
+}  // namespace starling::optimizers
+
 namespace starling {
 
 /// How often a proposal was not used, or counted for less; indexed by `messages::refusal`.
@@ -178,6 +182,8 @@ struct round_report {
   std::uint64_t live_elsewhere = 0;  ///< The part of `live_nodes` that is on other hosts.
   std::uint64_t bytes_encoded = 0;   ///< See `run_result::bytes_encoded`.
   std::vector<host_state> hosts{};   ///< In the order of `hosts.list`.
+
+  bool reinforcement = false;  ///< See `run_result::reinforcement`.
 };
 
 struct program_outcome;
@@ -239,6 +245,11 @@ struct run_result {
   std::optional<secure_aggregation_summary> secure_aggregation{};  ///< None where it is off.
   /// Of a federated program, see actors/reports/program_outcome.hpp; null for other runs.
   std::shared_ptr<const program_outcome> program{};
+  /// The nodes learned from reward. Losses are then negative mean returns, accuracies are success
+  /// rates, and samples are environment steps.
+  bool reinforcement = false;
+  /// The paths of simulated robots before and after training; null for other runs.
+  std::shared_ptr<const optimizers::fleet_replay> replay{};
 
   [[nodiscard]] bool succeeded() const {
     return stopped_by == stop_reason::rounds_done || stopped_by == stop_reason::loss_reached ||

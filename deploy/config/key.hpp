@@ -80,7 +80,10 @@ std::vector<std::string> kinds_of(std::string_view path);
 std::vector<key> swarm_keys();
 std::vector<key> learning_keys();
 std::vector<key> swarm_strategy_keys();  ///< The rest of the section that learning_keys() begins.
-std::vector<key> federated_strategy_keys();  ///< The same.
+std::vector<key> federated_strategy_keys();      ///< The same.
+std::vector<key> reinforcement_strategy_keys();  ///< The same.
+std::vector<key> environment_keys();
+key until_return_key();
 std::vector<key> data_keys();
 std::vector<key> by_loss_keys();
 std::vector<key> server_keys();

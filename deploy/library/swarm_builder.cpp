@@ -55,6 +55,16 @@ training swarm::minimise(objective_choice what, optimizer_choice how) const {
   return make(std::move(options), std::move(own));
 }
 
+training swarm::learn(environment_choice where, strategy::options how) const {
+  auto options = options_;
+  auto own = own_;
+  options.environment = environment::none{};
+  choose(std::move(where), options, "environment", options.environment, own.environment);
+  options.own.erase("strategy");
+  options.strategy = std::move(how);
+  return make(std::move(options), std::move(own));
+}
+
 training swarm::train() const {
   return make(options_, own_);
 }
@@ -282,6 +292,8 @@ swarm swarm_builder::build() const {
   for (const auto* section : {"model", "strategy", "data", "objective"}) options.own.erase(section);
   options.strategy = strategy::sgd{};
   options.objective = objective::none{};
+  options.own.erase("environment");
+  options.environment = environment::none{};
   const auto own = deploy::plug_ins_for(options, own_);
   actors::plan_swarm(std::move(options), own, {.known = actors::run_context::stage::swarm});
   return {options_, own_, links_};

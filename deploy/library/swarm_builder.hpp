@@ -18,6 +18,7 @@ using objective_choice =
     std::variant<objective::options, std::shared_ptr<const optimizers::objective>>;
 using optimizer_choice = std::variant<strategy::options, actors::population_factory>;
 using data_choice = std::variant<dataset::options, optimizers::data_split>;
+using environment_choice = std::variant<environment::options, optimizers::environment_factory>;
 
 /// Nodes, topology, rule and links that a training can run on, any number of times.
 class swarm {
@@ -45,6 +46,11 @@ class swarm {
   /// `strategy::pso{}` or a population_factory.
   [[nodiscard]] training minimise(objective_choice what,
                                   optimizer_choice how = strategy::pso{}) const;
+
+  /// Learns a policy from reward, in `environment::cart_pole{}`, for example, or in the
+  /// environments that a factory makes.
+  [[nodiscard]] training learn(environment_choice where,
+                               strategy::options how = strategy::ppo{}) const;
 
   /// Runs a federated program, with its file or its sites' tables in memory: see
   /// actors/program/swarm/program_inputs.hpp. `train()` runs one that the options name.

@@ -16,6 +16,10 @@ training& training::until_accuracy(double accuracy) & {
   options_.rounds.until_accuracy = accuracy;
   return *this;
 }
+training& training::until_return(double mean_return) & {
+  options_.rounds.until_return = mean_return;
+  return *this;
+}
 training& training::patience(std::uint64_t rounds, double min_delta) & {
   options_.rounds.patience = rounds;
   options_.rounds.min_delta = min_delta;
@@ -100,6 +104,9 @@ training training::until_loss_below(double loss) && {
 }
 training training::until_accuracy(double accuracy) && {
   return std::move(until_accuracy(accuracy));
+}
+training training::until_return(double mean_return) && {
+  return std::move(until_return(mean_return));
 }
 training training::patience(std::uint64_t rounds, double min_delta) && {
   return std::move(patience(rounds, min_delta));

@@ -45,6 +45,8 @@ class training {
   training& max_rounds(std::uint64_t rounds) &;
   training& until_loss_below(double loss) &;
   training& until_accuracy(double accuracy) &;
+  /// Ends reinforcement learning when the mean return of an evaluation reaches this.
+  training& until_return(double mean_return) &;
   /// Ends the run when no evaluated round has been better than the best by `min_delta` for so many
   /// rounds; the result is the best one's model.
   training& patience(std::uint64_t rounds, double min_delta = 0) &;
@@ -90,6 +92,7 @@ class training {
   training max_rounds(std::uint64_t rounds) &&;
   training until_loss_below(double loss) &&;
   training until_accuracy(double accuracy) &&;
+  training until_return(double mean_return) &&;
   training patience(std::uint64_t rounds, double min_delta = 0) &&;
   training on_round(actors::round_callback callback) &&;
   training own_metrics(actors::own_metrics metrics) &&;

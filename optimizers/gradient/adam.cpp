@@ -35,6 +35,11 @@ double adam::step(const model& learned, std::span<float> parameters,
   const gradient_workspace memory(parameters.size());
   const std::span<float> g = memory.values();
   const double loss = learned.gradient(parameters, examples, g);
+  apply(parameters, g);
+  return loss;
+}
+
+void adam::apply(std::span<float> parameters, std::span<const float> g) {
   first_.resize(g.size());
   second_.resize(g.size());
   beta1_power_ *= static_cast<double>(beta1_);
@@ -54,7 +59,6 @@ double adam::step(const model& learned, std::span<float> parameters,
     v[i] = keep2 * v[i] + (1 - keep2) * slope * slope;
     w[i] = shrunk * w[i] - rate * m[i] / (std::sqrt(v[i] * correction) + epsilon);
   }
-  return loss;
 }
 
 void adam::exchange(state& s, std::size_t dimension) {

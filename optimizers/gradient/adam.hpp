@@ -19,6 +19,8 @@ class adam final : public update_rule {
   void begin(messages::round_number round) override;
   double step(const model& learned, std::span<float> parameters, std::span<const float> adopted,
               const batch& examples) override;
+  /// One step along a gradient that the caller has computed.
+  void apply(std::span<float> parameters, std::span<const float> gradient);
   void exchange(state& s, std::size_t dimension) override;
 
  private:

@@ -19,6 +19,8 @@ struct predictions {
   /// Reasons to doubt the answers, such as inputs far outside the training range.
   std::vector<std::string> warnings{};
   std::vector<std::string> remarks{};  ///< What was assumed in reading a file.
+  /// Numbers in `answers` for each example. Above 1 only for a policy's continuous actions.
+  std::size_t width = 1;
 };
 predictions predict(const trained_model& model, const dataset& examples);
 

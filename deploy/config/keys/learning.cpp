@@ -116,7 +116,17 @@ void add_steps(std::vector<key>& all) {
           "scaffold", "SCAFFOLD: local SGD with control variates that correct client drift"},
       kind<strategy::fednova>{
           "fednova", "FedNova: local epochs, normalised to `local_steps` steps on every node"},
-      kind<strategy::feddyn>{"feddyn", "FedDyn: local SGD with a dynamic regulariser"}));
+      kind<strategy::feddyn>{"feddyn", "FedDyn: local SGD with a dynamic regulariser"},
+      kind<strategy::q_learning>{"q_learning", "tabular Q-learning"},
+      kind<strategy::sarsa>{"sarsa", "tabular SARSA"},
+      kind<strategy::double_q>{"double_q", "tabular double Q-learning"},
+      kind<strategy::monte_carlo>{"monte_carlo", "tabular first-visit Monte Carlo control"},
+      kind<strategy::td_lambda>{"td_lambda", "tabular TD(λ) on action values"},
+      kind<strategy::actor_critic>{"actor_critic", "advantage actor-critic (A2C)"},
+      kind<strategy::dqn>{"dqn", "deep Q-learning"},
+      kind<strategy::ppo>{"ppo", "proximal policy optimization"},
+      kind<strategy::decision_transformer>{
+          "decision_transformer", "a transformer that learns actions from logged episodes"}));
   all.push_back(held_key("strategy.learning_rate", real<float>({0, float_max, true}),
                          "The learning rate (step size).", member,
                          [](auto& s) -> decltype(&s.learning_rate) { return &s.learning_rate; }));
@@ -175,10 +185,10 @@ void add_work(std::vector<key>& all) {
   all.push_back(held_key("strategy.batch", whole<std::size_t>(1, count_max),
                          "The batch size: examples per step.", member,
                          [](auto& s) -> decltype(&s.work.batch) { return &s.work.batch; }));
-  all.push_back(
-      held_key("strategy.local_steps", whole<std::size_t>(1, count_max),
-               "The number of local steps per round.", member,
-               [](auto& s) -> decltype(&s.work.local_steps) { return &s.work.local_steps; }));
+  all.push_back(held_key(
+      "strategy.local_steps", whole<std::size_t>(1, count_max),
+      "The number of local steps per round; in reinforcement learning, environment steps.", member,
+      [](auto& s) -> decltype(&s.work.local_steps) { return &s.work.local_steps; }));
   all.push_back(held_key(
       "strategy.local_epochs", whole<std::size_t>(0, count_max),
       "The number of passes over the node's data per round. If not 0, it replaces `local_steps`.",

@@ -146,6 +146,20 @@ class extensions {
                               [make](const nothing&) { return make(); });
   }
 
+  /// `make(settings)`: a std::unique_ptr to a new optimizers::environment.
+  template <class Settings, std::invocable<const Settings&> Make>
+  extensions& environment(std::string name, std::string sentence, keys<Settings> all, Make make) {
+    return add<Settings>("environment", std::move(name), std::move(sentence), std::move(all),
+                         [make](const Settings& with, const auto&, actors::plug_ins& own) {
+                           own.environment = [=] { return make(with); };
+                         });
+  }
+  template <std::invocable<> Make>
+  extensions& environment(std::string name, std::string sentence, Make make) {
+    return environment<nothing>(std::move(name), std::move(sentence), {},
+                                [make](const nothing&) { return make(); });
+  }
+
   /// `make(settings, seed of the swarm)`: an optimizers::data_split.
   template <class Settings, std::invocable<const Settings&, std::uint64_t> Make>
   extensions& data(std::string name, std::string sentence, keys<Settings> all, Make make) {

@@ -35,7 +35,8 @@ struct trained_model {
   std::filesystem::path folder{};                 ///< Where its safetensors file is, if it has one.
   /// How the training table was written, as far as its swarm file had to say it.
   starling::dataset::csv table_format{};
-  std::string privacy{};  ///< What its file says of differential privacy; empty: nothing.
+  std::string privacy{};         ///< What its file says of differential privacy; empty: nothing.
+  std::size_t answer_width = 1;  ///< See `predictions::width`.
 };
 
 }  // namespace starling::optimizers
