@@ -13,7 +13,7 @@ namespace starling {
 /// Firmware that does the work of one node, and the radio that reaches it.
 struct agent_options : link::radio {
   std::string name{};
-  /// "/dev/ttyUSB0", "tcp://HOST:PORT", "unix:PATH", "mqtt://HOST:PORT/TOPIC"; or emulated:
+  /// "/dev/ttyUSB0", "tcp://HOST:PORT", "unix:PATH", "mqtt[s]://HOST:PORT/TOPIC"; or emulated:
   /// "qemu:BOARD", and "native" for the same sources in this process.
   std::string port = "native";
   bool signs = false;                  ///< Its profile is embedded_alloc, not embedded_min.
@@ -30,6 +30,9 @@ struct agent_options : link::radio {
   bool lies = false;  ///< It learns wrong labels.
 
   [[nodiscard]] bool emulated() const { return port == "native" || port.starts_with("qemu:"); }
+  [[nodiscard]] bool uses_mqtt() const {
+    return port.starts_with("mqtt:") || port.starts_with("mqtts:");
+  }
 };
 
 /// Firmware at the leaves.
@@ -40,6 +43,7 @@ struct radio_options {
   double speed = 1;                ///< How much faster the clock of emulated agents runs.
   std::filesystem::path key{};     ///< The gateway's key file.
   std::filesystem::path images{};  ///< Empty: where deploy/firmware/build.sh puts them.
+  link::mqtt_options mqtt{};
 };
 
 }  // namespace starling

@@ -2,11 +2,15 @@
 
 #include <chrono>
 #include <cstddef>
+#include <filesystem>
+#include <string>
 
 namespace starling::link {
 
 enum class radio_class : unsigned char { wire, lora, ble, wifi };
 enum class lora_region : unsigned char { eu868, us915 };
+/// The LoRaWAN network server whose MQTT messages carry an agent's packets.
+enum class network_server : unsigned char { none, chirpstack, things_stack };
 
 /// What lies between a gateway and one agent.
 struct radio {
@@ -25,6 +29,19 @@ struct radio {
   std::chrono::microseconds gap{};  ///< Without a connection, as when roaming …
   std::chrono::microseconds gap_every =
       std::chrono::minutes(1);  ///< … at the end of each of these.
+
+  std::size_t baud = 115'200;  ///< The speed of a serial line.
+  link::network_server network_server = link::network_server::none;
+  std::size_t f_port = 1;  ///< With a network server: the LoRaWAN port of the packets.
+};
+
+/// How a gateway logs in to its MQTT broker. The options never hold the password itself.
+struct mqtt_options {
+  std::string user{};
+  std::filesystem::path password_file{};  ///< Empty: the variable STARLING_MQTT_PASSWORD.
+  std::filesystem::path ca_file{};        ///< Empty: the system's certificate authorities.
+  std::filesystem::path cert_file{};      ///< A client certificate.
+  std::filesystem::path key_file{};       ///< Its private key.
 };
 
 }  // namespace starling::link
