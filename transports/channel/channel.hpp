@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -84,6 +85,15 @@ struct channel_events {
   std::function<void(std::string why)> closed{};
 };
 
+/// The number of channels for which a broadcast had each `send_status`.
+struct broadcast_counts {
+  std::size_t accepted = 0;
+  std::size_t full = 0;
+  std::size_t too_long = 0;
+
+  bool operator==(const broadcast_counts&) const = default;
+};
+
 /// Accepts channels until it is destroyed; those that it has accepted live on. As with a channel,
 /// not to be destroyed by a thread that holds what an event waits for.
 class listener {
@@ -97,6 +107,15 @@ class listener {
   [[nodiscard]] virtual std::string address() const = 0;
   /// Strangers that were turned away before they had a channel.
   [[nodiscard]] virtual std::uint64_t refused() const = 0;
+  /// Sends the frame, as `channel::send` does, on every channel that this listener has accepted and
+  /// that is still open. A channel with a full queue misses the frame and delays no other. May be
+  /// called from any thread, and from an event.
+  ///
+  /// Returns nothing if the listener does not support broadcast. All those of `listen` support it.
+  [[nodiscard]] virtual std::optional<broadcast_counts> broadcast(
+      std::span<const std::byte> /*frame*/) {
+    return std::nullopt;
+  }
 };
 
 /// Takes a channel that has opened and answers what to tell about it; on a thread of the driver.

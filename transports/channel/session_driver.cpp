@@ -136,8 +136,30 @@ std::unique_ptr<channel> make_channel(std::shared_ptr<session> of) {
 bool acceptor_gate::accept(const std::shared_ptr<session>& of) {
   const std::scoped_lock lock(mutex_);
   if (stopped_ || !accept_) return false;
+  {
+    const std::scoped_lock accepted_lock(accepted_mutex_);
+    std::erase_if(accepted_, [](const auto& entry) { return entry.expired(); });
+    accepted_.push_back(of);
+  }
   of->tell(accept_(make_channel(of)));
   return true;
+}
+
+broadcast_counts acceptor_gate::broadcast(std::span<const std::byte> frame) {
+  std::unique_lock lock(accepted_mutex_);
+  const auto receivers = accepted_;
+  lock.unlock();
+
+  broadcast_counts counts;
+  for (const auto& entry : receivers) {
+    const auto receiver = entry.lock();
+    if (!receiver || receiver->abandoned()) continue;
+    const auto status = receiver->send(frame);
+    if (status == send_status::accepted) ++counts.accepted;
+    if (status == send_status::full) ++counts.full;
+    if (status == send_status::too_long) ++counts.too_long;
+  }
+  return counts;
 }
 
 void acceptor_gate::stop() {

@@ -37,6 +37,7 @@ class session : public std::enable_shared_from_this<session> {
   }
   /// The owner is gone: no event from now on; what is queued is still sent.
   void abandon();
+  [[nodiscard]] bool abandoned() const { return abandoned_; }
   /// Before the session starts, or from the driver's thread.
   void tell(channel_events events);
 
@@ -71,7 +72,7 @@ class session : public std::enable_shared_from_this<session> {
   std::atomic<bool> refusing_ = false;
   std::recursive_mutex events_mutex_;  ///< Held while an event runs, so that `abandon` waits.
   channel_events events_;
-  bool abandoned_ = false;
+  std::atomic<bool> abandoned_ = false;
 };
 
 /// The owner's handle of a session.
@@ -84,15 +85,20 @@ class acceptor_gate {
   /// Hands the session to the owner and tells it the owner's events; false where it is too late.
   bool accept(const std::shared_ptr<session>& of);
   void stop();
+  /// Implements `listener::broadcast` for the accepted sessions.
+  broadcast_counts broadcast(std::span<const std::byte> frame);
   std::atomic<std::uint64_t> refused = 0;
 
  private:
   std::recursive_mutex mutex_;
   accept_callback accept_;
   bool stopped_ = false;
+  std::mutex accepted_mutex_;  ///< Never held during a callback, so `broadcast` waits for none.
+  std::vector<std::weak_ptr<session>> accepted_;
 };
 
-/// The owner's handle of what accepts sessions. `Host` has `stop` and `refused`.
+/// The owner's handle of what accepts sessions. `Host` has `stop` and `refused`. Broadcast also
+/// needs its `acceptor_gate` as the public member `gate`.
 template <class Host>
 class listener_of final : public listener {
  public:
@@ -101,6 +107,14 @@ class listener_of final : public listener {
   ~listener_of() override { of_->stop(); }
   [[nodiscard]] std::string address() const override { return address_; }
   [[nodiscard]] std::uint64_t refused() const override { return of_->refused(); }
+  [[nodiscard]] std::optional<broadcast_counts> broadcast(
+      std::span<const std::byte> frame) override {
+    if constexpr (requires { of_->gate.broadcast(frame); }) {
+      return of_->gate.broadcast(frame);
+    } else {
+      return listener::broadcast(frame);
+    }
+  }
 
  private:
   std::shared_ptr<Host> of_;

@@ -59,6 +59,9 @@ class nat_host final : public std::enable_shared_from_this<nat_host> {
   }
 
   [[nodiscard]] std::uint64_t refused() const { return of_->gate.refused; }
+  broadcast_counts broadcast(std::span<const std::byte> frame) {
+    return of_->gate.broadcast(frame);
+  }
   /// Has the gateway let others in at `port`, where it does.
   void ask_gateway(std::uint16_t port) {
     mapping_ =
@@ -160,6 +163,10 @@ class nat_listener final : public listener {
   }
   [[nodiscard]] std::string address() const override { return address_; }
   [[nodiscard]] std::uint64_t refused() const override { return of_->refused(); }
+  [[nodiscard]] std::optional<broadcast_counts> broadcast(
+      std::span<const std::byte> frame) override {
+    return of_->broadcast(frame);
+  }
 
  private:
   std::shared_ptr<nat_host> of_;
