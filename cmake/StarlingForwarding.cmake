@@ -32,6 +32,8 @@ starling_forward(starling.hpp deploy/library/starling.hpp
   deploy/model/predictions.hpp deploy/model/trained_model.hpp)
 starling_forward(extensions.hpp deploy/library/extension/extensions.hpp deploy/sandbox/task_run.hpp)
 starling_forward(agent.hpp deploy/library/agents/agent.hpp)
+starling_forward(channels.hpp transports/catalogue/channels.hpp)
+starling_forward(drift.hpp optimizers/embedded/drift_detector.hpp)
 starling_forward(jobs.hpp deploy/jobs/job_client_driver.hpp)
 starling_forward(layers.hpp optimizers/models/all_layers.hpp)
 starling_forward(peer.hpp deploy/library/peers/peer.hpp)

@@ -9,6 +9,8 @@ starling_library(transports
     datagram/datagram_receiver.cpp
     datagram/datagram_sender.cpp
     datagram/datagram_session.cpp
+    discovery/announcement.cpp
+    discovery/listener_directory.cpp
     emulation/emulated_link.cpp
     fallback/fallback_session.cpp
     channel/route_choice.cpp
@@ -24,6 +26,7 @@ starling_library(transports
   SHELLS
     catalogue/catalogue_driver.cpp
     channel/session_driver.cpp
+    discovery/discovery_driver.cpp
     fallback/multi_driver.cpp
     fallback/multi_session_driver.cpp
     ip/byte_stream_driver.cpp

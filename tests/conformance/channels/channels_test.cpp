@@ -13,6 +13,7 @@
 
 #include "messages/types/random.hpp"
 #include "tests/conformance/channels/certificates.hpp"
+#include "tests/conformance/channels/discovery_probe.hpp"
 #include "tests/conformance/channels/probe.hpp"
 #include "tests/conformance/channels/stranger.hpp"
 #include "transports/ip/io_thread_driver.hpp"
@@ -22,6 +23,7 @@
 using namespace starling::conformance;
 using starling::messages::byte_count;
 using starling::messages::random_source;
+using starling::transports::broadcast_counts;
 using starling::transports::channel;
 using starling::transports::channel_options;
 using starling::transports::channel_statistics;
@@ -35,21 +37,30 @@ struct kind {
   channel_options options{};
 };
 
+/// An emulated radio that loses 1 % of its packets to fading and 1 % to collisions.
+channel_options over_radio(starling::link::radio radio, double clock_speed) {
+  radio.loss = 0.01;
+  radio.load = 0.005;
+  channel_options options;
+  options.linger_max = std::chrono::seconds(5);  // The first retransmission can take a second.
+  options.emulate = [radio, clock_speed] {
+    return starling::transports::make_radio_link({radio, {}}, clock_speed, 7);
+  };
+  return options;
+}
+
 std::vector<kind> make_kinds() {
   channel_options tls;
   tls.tls = make_certificates("mutual-" + std::to_string(getpid()));
   static const auto meeting = starling::transports::rendezvous_server::open(
       starling::transports::parse_endpoint("udp://127.0.0.1:0").value(), {});
-  channel_options radio;
-  radio.emulate = [] {
-    const starling::link::radio wifi{
-        .kind = starling::link::radio_class::wifi, .loss = 0.01, .load = 0.005};
-    return starling::transports::make_radio_link({wifi, {}}, 100, 7);
-  };
+  using enum starling::link::radio_class;
   return {
       {"tcp", "tcp://127.0.0.1:0"},
       {"udp", "udp://127.0.0.1:0"},
-      {"radio", "udp://127.0.0.1:0", radio},
+      {"wifi", "udp://127.0.0.1:0", over_radio({.kind = wifi}, 100)},
+      {"ble", "udp://127.0.0.1:0", over_radio({.kind = ble}, 1'000)},
+      {"lora", "udp://127.0.0.1:0", over_radio({.kind = lora, .data_rate = 5}, 10'000)},
       {"shm", "shm:///conformance-" + std::to_string(getpid())},
       {"ws", "ws://127.0.0.1:0/swarm"},
       {"wss", "wss://127.0.0.1:0/swarm", tls},
@@ -161,6 +172,7 @@ TEST_CASE("frames arrive whole and once, in order where the traits say so") {
     check_all(at.seen.frames(), count, 1, other.traits().ordered);
     check_all(from.seen.frames(), count, 2, from.link->traits().ordered);
     const auto said = from.link->statistics();
+    if (k.options.emulate) CHECK(said.retransmitted > 0);
     CHECK(said.frames_sent == count);
     CHECK(said.frames_received == count);
     CHECK(said.bytes_sent == other.statistics().bytes_received);
@@ -356,6 +368,89 @@ TEST_CASE("a listener turns away more channels than it may have") {
     guest three(at.address(), hasty);
     CHECK(three.seen.wait_closed() != "");
     CHECK(at.listening->refused() > 0);
+  }
+}
+
+TEST_CASE("a broadcast reaches every accepted channel once, in order with its other frames") {
+  for (const auto& k : kinds()) {
+    CAPTURE(k.name);
+    host at(k.at, k.options);
+    CHECK(at.listening->broadcast(frame(1)) == broadcast_counts{});
+    guest first(at.address(), k.options);
+    auto& to_first = at.accepted(0);
+    guest second(at.address(), k.options);
+    at.accepted(1);
+    const auto model = numbered_frame(1, 20'000, 1);
+    CHECK(at.listening->broadcast(model) == broadcast_counts{.accepted = 2});
+    CHECK(to_first.send(frame(2)) == send_status::accepted);
+    CHECK(at.listening->broadcast({}) == broadcast_counts{.accepted = 2});
+    first.seen.wait_frames(3);
+    second.seen.wait_frames(2);
+    CHECK(first.seen.frames() == std::vector{model, frame(2), frame()});
+    CHECK(second.seen.frames() == std::vector{model, frame()});
+  }
+}
+
+TEST_CASE("a broadcast counts the channels that miss it, and still reaches the others") {
+  for (const auto& k : kinds()) {
+    CAPTURE(k.name);
+    channel_options options = k.options;
+    options.frame_max = options.queue_max = byte_count{100'000};
+    host at(k.at, options);
+    guest stalled(at.address(), options);
+    stalled.link->pause();
+    auto& to_stalled = at.accepted(0);
+    guest reading(at.address(), options);
+    at.accepted(1);
+    CHECK(at.listening->broadcast(frame(100'001)) == broadcast_counts{.too_long = 2});
+
+    // The queue drains until the buffers behind it are full as well.
+    const frame block(40'000);
+    broadcast_counts counts;
+    for (std::size_t sent = 1; sent <= 2000 && counts.full == 0; ++sent) {
+      while (to_stalled.send(block) == send_status::accepted) std::this_thread::yield();
+      counts = at.listening->broadcast(block).value();
+      reading.seen.wait_frames(sent);
+    }
+    CHECK(counts == broadcast_counts{.accepted = 1, .full = 1});
+    to_stalled.close();
+    CHECK(at.listening->broadcast(frame(1)) == broadcast_counts{.accepted = 1});
+  }
+}
+
+TEST_CASE("a listener broadcasts from inside an event") {
+  for (const auto& k : kinds()) {
+    CAPTURE(k.name);
+    host at(k.at, k.options);
+    at.seen.on_received = [&](const frame& f) { CHECK(at.listening->broadcast(f)); };
+    guest sender(at.address(), k.options);
+    at.accepted(0);
+    guest receiver(at.address(), k.options);
+    at.accepted(1);
+    CHECK(sender.link->send(frame(7)) == send_status::accepted);
+    at.seen.wait_frames(1);
+    receiver.seen.wait_frames(1);
+    CHECK(receiver.seen.frames()[0] == frame(7));
+  }
+}
+
+TEST_CASE("an announced listener is discovered, reached, and lost when it withdraws") {
+  for (const auto& k : kinds()) {
+    CAPTURE(k.name);
+    loopback_group group;
+    group.options.emulate = k.options.emulate;
+    discovery_probe early(group.options);
+    host at(k.at, k.options);
+    auto announced = starling::transports::announce(*at.listening, group.options);
+    REQUIRE(announced);
+    REQUIRE(early.next_found() == at.address());
+    discovery_probe late(group.options);
+    guest from(late.next_found(), k.options);
+    CHECK(from.link->send(frame(3)) == send_status::accepted);
+    at.seen.wait_frames(1);
+    announced->reset();
+    CHECK(early.next_lost() == at.address());
+    CHECK(late.next_lost() == at.address());
   }
 }
 

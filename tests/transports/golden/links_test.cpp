@@ -12,6 +12,7 @@
 #include "transports/channel/frame_reader.hpp"
 #include "transports/datagram/datagram_gate.hpp"
 #include "transports/datagram/datagram_session.hpp"
+#include "transports/discovery/announcement.hpp"
 #include "transports/fallback/fallback_session.hpp"
 #include "transports/fallback/route_hello.hpp"
 
@@ -37,7 +38,7 @@ std::map<std::string, bytes> golden() {
     all[name].resize(digits.size() / 2);
     REQUIRE(starling::messages::from_hex(digits, all[name]));
   }
-  REQUIRE(all.size() == 27);
+  REQUIRE(all.size() == 28);
   return all;
 }
 
@@ -143,4 +144,9 @@ TEST_CASE("what is said about ways has the bytes of its page") {
     CAPTURE(message.first);
     CHECK(encode(message.second) == expected.at("nat_" + message.first));
   }
+}
+
+TEST_CASE("an announcement has the documented bytes") {
+  const announcement message{"farm", parse_endpoint("udp://0.0.0.0:7600").value(), 10s};
+  CHECK(encode_announcement(message) == golden().at("announcement"));
 }

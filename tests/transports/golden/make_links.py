@@ -89,7 +89,8 @@ def ways():
 
 def main():
     stream = {"stream": struct.pack("<I", len(PIECE)) + PIECE + b"\xff" * 4}
-    for name, content in {**stream, **datagrams(), **several(), **ways()}.items():
+    discovery = {"announcement": struct.pack("<BIB", 0xa1, 10_000, 4) + b"farmudp://0.0.0.0:7600"}
+    for name, content in {**stream, **datagrams(), **several(), **ways(), **discovery}.items():
         print(name, content.hex())
 
 
