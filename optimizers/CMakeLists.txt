@@ -199,7 +199,28 @@ starling_library(optimizers
     problems/tsplib.cpp
     problems/tsplib_matrix.cpp
     problems/tsplib_text.cpp
+    reinforcement/environment.cpp
+    reinforcement/environments/cart_pole.cpp
+    reinforcement/environments/grid_world.cpp
+    reinforcement/environments/robot_trips.cpp
     reinforcement/environments/robot_world.cpp
+    reinforcement/episode_runner.cpp
+    reinforcement/evaluation/fleet_evaluation.cpp
+    reinforcement/evaluation/policy_evaluation.cpp
+    reinforcement/learners/catalogue.cpp
+    reinforcement/learners/clipped_adam.cpp
+    reinforcement/learners/decision_transformer.cpp
+    reinforcement/learners/dqn.cpp
+    reinforcement/learners/episode_table.cpp
+    reinforcement/learners/policy_gradient.cpp
+    reinforcement/learners/reinforcement_learner.cpp
+    reinforcement/learners/rollout.cpp
+    reinforcement/learners/tabular.cpp
+    reinforcement/policies/policy.cpp
+    reinforcement/policies/policy_layers.cpp
+    reinforcement/policies/policy_metadata.cpp
+    reinforcement/policies/policy_networks.cpp
+    reinforcement/policies/trajectory.cpp
     search_space.cpp
     server/server_step.cpp
     swarm/ant_colony.cpp

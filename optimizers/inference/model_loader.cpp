@@ -17,12 +17,14 @@
 #include "optimizers/inference/model/model_notes.hpp"
 #include "optimizers/inference/model/own_model.hpp"
 #include "optimizers/inference/model/safetensors.hpp"
+#include "optimizers/inference/model/stored_parameters.hpp"
 #include "optimizers/models/catalogue.hpp"
 #include "optimizers/models/mlp.hpp"
 #include "optimizers/models/picture_inputs.hpp"
 #include "optimizers/onnx/onnx_embedder.hpp"
 #include "optimizers/onnx/onnx_import.hpp"
 #include "optimizers/pretrained/transformers_folder.hpp"
+#include "optimizers/reinforcement/policies/policy_metadata.hpp"
 
 namespace starling::optimizers {
 
@@ -55,12 +57,6 @@ bool is_of_python_members(std::string_view bytes) {
   return header.is_object() && header.contains(members) && header[members] == "python";
 }
 
-const parameter_block* find_block(const safetensors_model& file, const std::string& name) {
-  const auto found =
-      std::ranges::find_if(file.layout, [&](const auto& block) { return block.name == name; });
-  return found == file.layout.end() ? nullptr : &*found;
-}
-
 /// Inputs, hidden layers, outputs; empty where the tensors are others.
 std::vector<std::size_t> layers_of(const safetensors_model& file) {
   std::vector<std::size_t> sizes;
@@ -76,26 +72,6 @@ std::vector<std::size_t> layers_of(const safetensors_model& file) {
     sizes.push_back(outputs);
   }
   return file.layout.size() % 2 == 0 ? sizes : std::vector<std::size_t>();
-}
-
-/// The parameters in the order of a model's blocks; empty where the file has others. `without`:
-/// what adapters hold that the file has not; empty: it has to have them.
-messages::tensor in_order(const safetensors_model& file, const optimizers::model& of,
-                          messages::tensor without = {}) {
-  const bool adapts = !without.empty();
-  if (!adapts && file.parameters.size() != of.dimension()) return {};
-  auto out = adapts ? std::move(without) : messages::tensor::uninitialised(of.dimension());
-  const auto to = out.mutate();
-  std::size_t taken = 0;
-  for (const auto& block : of.layout()) {
-    const auto* found = find_block(file, block.name);
-    if (found == nullptr && adapts && block.name.find(".lora_") != std::string::npos) continue;
-    ++taken;
-    if (found == nullptr || found->shape != block.shape) return {};
-    const auto from = file.parameters.values().subspan(found->offset, block.size());
-    std::ranges::copy(from, to.begin() + static_cast<std::ptrdiff_t>(block.offset));
-  }
-  return taken == file.layout.size() ? out : messages::tensor();
 }
 
 /// `name` becomes the file's own where `path` is a folder.
@@ -282,6 +258,27 @@ result<trained_model, std::string> to_library_model(const safetensors_model& fil
   return out;
 }
 
+result<trained_model, std::string> to_policy(const safetensors_model& file) {
+  const auto shape = read_policy_shape(file.metadata.at(policy_metadata_key));
+  if (!shape) return failure{shape.error()};
+  trained_model out;
+  set_network(std::make_shared<const policy>(*shape), out);
+  out.parameters = in_order(file, *out.network);
+  if (out.parameters.empty()) {
+    return failure{std::string("its tensors are not those of the policy in its metadata")};
+  }
+  auto notes = read_model_notes(file.metadata, out.network->features());
+  if (!notes) return failure{notes.error()};
+  const bool discrete = !shape->spaces.continuous();
+  notes->classes = discrete;
+  const auto named = name_outputs(*notes, discrete ? shape->outputs() : 1);
+  if (!named) return failure{named.error()};
+  if (!discrete) out.answer_width = shape->outputs();
+  notes->range = {};  // a policy has no training set whose range could be known
+  take_notes(file, *std::move(notes), out);
+  return out;
+}
+
 std::vector<std::string> tokenizer_warnings(const std::filesystem::path& path,
                                             const data_split& data) {
   if (!data.train || !data.train->tokenizer) return {};
@@ -303,6 +300,7 @@ result<trained_model, std::string> to_trained_model(const safetensors_model& fil
   if (!file.parameters.all_finite()) {
     return failure{std::string("the model holds numbers that are not finite: its run diverged")};
   }
+  if (file.metadata.contains(policy_metadata_key)) return to_policy(file);
   auto model = to_own_model(file, own);
   if (model && !model->network) return to_library_model(file, folder);
   return model;

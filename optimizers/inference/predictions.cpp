@@ -56,12 +56,21 @@ std::span<const float> probabilities_of(const predictions& said, std::size_t exa
   return std::span(said.probabilities).subspan(example * classes, classes);
 }
 
+/// The `width` numbers that are predicted for one example.
+void append_numbers(std::string& out, const predictions& said, std::size_t example) {
+  for (std::size_t k = 0; k < said.width; ++k) {
+    if (k > 0) out += ',';
+    append_number(out, said.answers[example * said.width + k]);
+  }
+}
+
 }  // namespace
 
 predictions predict(const trained_model& model, const dataset& examples) {
   predictions out;
   out.target = model.schema.label;
   out.classes = model.schema.classes;
+  out.width = model.answer_width;
   const batch all{examples.inputs, examples.targets};
   out.answers = model.answers->predict(model.parameters.values(), all);
   out.probabilities = model.answers->probabilities(model.parameters.values(), all);
@@ -87,15 +96,17 @@ predictions predict(const trained_model& model, const dataset& examples) {
 
 std::string to_csv(const predictions& said) {
   std::string out = said.files.empty() ? "predicted" : "file,predicted";
+  if (said.width > 1) out += "_0";
+  for (std::size_t k = 1; k < said.width; ++k) out += ",predicted_" + std::to_string(k);
   if (said.answers.empty() || !said.probabilities.empty()) {
     for (const auto& name : said.classes) out += ',' + messages::csv_field("p_" + name);
   }
   out += '\n';
   const auto names = quoted_classes(said, messages::csv_field);
-  for (std::size_t i = 0; i < said.answers.size(); ++i) {
+  for (std::size_t i = 0; i < said.answers.size() / said.width; ++i) {
     if (!said.files.empty()) out += messages::csv_field(said.files[i]) + ',';
     if (names.empty()) {
-      append_number(out, said.answers[i]);
+      append_numbers(out, said, i);
     } else {
       out += names[static_cast<std::size_t>(said.answers[i])];
       for (const float p : probabilities_of(said, i)) {
@@ -115,12 +126,14 @@ std::string to_json(const predictions& said) {
     out += (i == 0 ? ", \"classes\": [" : ", ") + names[i];
   }
   out += names.empty() ? ", \"rows\": [" : "], \"rows\": [";
-  for (std::size_t i = 0; i < said.answers.size(); ++i) {
+  for (std::size_t i = 0; i < said.answers.size() / said.width; ++i) {
     out += i == 0 ? "\n  {" : ",\n  {";
     if (!said.files.empty()) out += "\"file\": " + json_text(said.files[i]) + ", ";
     out += "\"predicted\": ";
     if (names.empty()) {
-      append_number(out, said.answers[i]);
+      if (said.width > 1) out += '[';
+      append_numbers(out, said, i);
+      if (said.width > 1) out += ']';
     } else {
       out += names[static_cast<std::size_t>(said.answers[i])] + ", \"probabilities\": [";
       const char* before = "";

@@ -44,6 +44,38 @@ HWY_INLINE float sum_over(std::size_t size, const Value& value) {
   return hn::GetLane(hn::SumOfLanes(wide, sums)) + rest;
 }
 
+/// x P(x²) / Q(x²), a minimax fit on [-9, 9], which is cheaper than an exponential.
+void make_tanh(const float* x, std::size_t size, float* y) {
+  over(size, [=](auto d, std::size_t at) {
+    const auto in = hn::Clamp(hn::LoadU(d, x + at), hn::Set(d, -9), hn::Set(d, 9));
+    const auto square = hn::Mul(in, in);
+    auto p = hn::MulAdd(square, hn::Set(d, 1.33380776e-8F), hn::Set(d, 2.05961084e-5F));
+    p = hn::MulAdd(square, p, hn::Set(d, 0.00349476023F));
+    p = hn::MulAdd(square, p, hn::Set(d, 0.133803192F));
+    p = hn::MulAdd(square, p, hn::Set(d, 1));
+    auto q = hn::MulAdd(square, hn::Set(d, 7.76946951e-7F), hn::Set(d, 0.000328430735F));
+    q = hn::MulAdd(square, q, hn::Set(d, 0.0258737994F));
+    q = hn::MulAdd(square, q, hn::Set(d, 0.467136367F));
+    q = hn::MulAdd(square, q, hn::Set(d, 1));
+    hn::StoreU(hn::Div(hn::Mul(in, p), q), d, y + at);
+  });
+}
+
+void differentiate_tanh(const float* y, const float* deltas, std::size_t size, float* to) {
+  over(size, [=](auto d, std::size_t at) {
+    const auto out = hn::LoadU(d, y + at);
+    hn::StoreU(hn::Mul(hn::LoadU(d, deltas + at), hn::NegMulAdd(out, out, hn::Set(d, 1))), d,
+               to + at);
+  });
+}
+
+float add_squares(const float* x, std::size_t size) {
+  return sum_over(size, [=](auto d, std::size_t at) {
+    const auto in = hn::LoadU(d, x + at);
+    return hn::Mul(in, in);
+  });
+}
+
 constexpr float gelu_root = 0.7978845608F;  // √(2/π)
 constexpr float gelu_cubic = 0.044715F;
 
@@ -230,6 +262,9 @@ HWY_EXPORT(make_gelu);
 HWY_EXPORT(unmake_gelu);
 HWY_EXPORT(make_silu);
 HWY_EXPORT(unmake_silu);
+HWY_EXPORT(make_tanh);
+HWY_EXPORT(differentiate_tanh);
+HWY_EXPORT(add_squares);
 HWY_EXPORT(soften);
 HWY_EXPORT(unsoften);
 HWY_EXPORT(normalise);
@@ -246,6 +281,15 @@ void silu(const float* x, std::size_t size, float* y) {
 }
 void silu_back(const float* x, const float* deltas, std::size_t size, float* to) {
   HWY_DYNAMIC_DISPATCH(unmake_silu)(x, deltas, size, to);
+}
+void tanh_forward(const float* x, std::size_t size, float* y) {
+  HWY_DYNAMIC_DISPATCH(make_tanh)(x, size, y);
+}
+void tanh_backward(const float* y, const float* deltas, std::size_t size, float* to) {
+  HWY_DYNAMIC_DISPATCH(differentiate_tanh)(y, deltas, size, to);
+}
+float sum_of_squares(const float* x, std::size_t size) {
+  return HWY_DYNAMIC_DISPATCH(add_squares)(x, size);
 }
 void causal_softmax(float* rows, std::size_t side, float scale) {
   HWY_DYNAMIC_DISPATCH(soften)(rows, side, scale);

@@ -16,6 +16,13 @@ void silu(const float* x, std::size_t size, float* y);
 /// to = deltas times the derivative of the same at x.
 void silu_back(const float* x, const float* deltas, std::size_t size, float* to);
 
+/// y = tanh(x), within 5e-7. `y` may be `x`.
+void tanh_forward(const float* x, std::size_t size, float* y);
+/// to = deltas (1 − y²), from the outputs `y`. `to` may be `deltas`.
+void tanh_backward(const float* y, const float* deltas, std::size_t size, float* to);
+
+float sum_of_squares(const float* x, std::size_t size);
+
 /// Each row i of side × side numbers times `scale` becomes the softmax of its first i + 1; the
 /// others become 0.
 void causal_softmax(float* rows, std::size_t side, float scale);

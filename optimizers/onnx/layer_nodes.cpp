@@ -20,6 +20,7 @@
 #include "optimizers/layers/text/linear.hpp"
 #include "optimizers/layers/text/low_rank.hpp"
 #include "optimizers/layers/text/silu.hpp"
+#include "optimizers/reinforcement/policies/policy_layers.hpp"
 #include "optimizers/stack/residual.hpp"
 #include "optimizers/stack/tied_embedding.hpp"
 
@@ -88,6 +89,15 @@ struct translation {
     return reshape(y, {-1, 1, 1, onnx_size(units)});
   }
   [[nodiscard]] std::string operator()(const relu& /*r*/) const { return to.add("Relu", {x}); }
+  [[nodiscard]] std::string operator()(const hyperbolic_tangent& /*t*/) const {
+    return to.add("Tanh", {x});
+  }
+  [[nodiscard]] std::string operator()(const action_table& t) const {
+    const auto [tables, states, actions] = t.extent();
+    std::vector<float> sums(states * actions);
+    for (std::size_t i = 0; i < tables * sums.size(); ++i) sums[i % sums.size()] += w[i];
+    return to.add("MatMul", {x, to.constant({onnx_size(states), onnx_size(actions)}, sums)});
+  }
   [[nodiscard]] std::string operator()(const dropout& /*d*/) const { return x; }
   [[nodiscard]] std::string operator()(const max_pooling& p) const {
     const sizes square{onnx_size(p.side()), onnx_size(p.side())};
@@ -241,7 +251,8 @@ std::string add_layer(const layer& one, const layer_shape& inputs, const std::st
   auto made =
       first_of<convolution, dense, relu, dropout, max_pooling, mean_pooling, planes, group_norm,
                batch_norm, layer_norm, gelu, silu, linear, low_rank, attention, embedding, chain,
-               residual, tied_embedding>(one, {inputs, input, parameters, to});
+               residual, tied_embedding, hyperbolic_tangent, action_table>(
+          one, {inputs, input, parameters, to});
   if (made.empty())
     throw std::invalid_argument("there is nothing like '" + one.name() + "' in ONNX");
   return made;

@@ -14,6 +14,7 @@
 #include "optimizers/onnx/format/onnx_hash.hpp"
 #include "optimizers/onnx/layer_nodes.hpp"
 #include "optimizers/onnx/onnx_form.hpp"
+#include "optimizers/reinforcement/policies/policy.hpp"
 
 namespace starling::optimizers {
 
@@ -57,6 +58,7 @@ model_metadata onnx_notes(const trained_model& model, bool text,
   auto notes = notes_on_inputs(model.units, model.range);
   notes.merge(notes_on_table_format(model.table_format));
   notes["graph_factors"] = as_json(graph_factors);
+  if (model.answer_width > 1) notes["continuous_actions"] = "true";
   if (model.wants_planes) notes["channels_first"] = "true";
   if (!schema.inputs.empty()) notes["inputs"] = as_json(schema.inputs);
   if (!schema.classes.empty() && !text) notes["classes"] = as_json(schema.classes);
@@ -87,6 +89,20 @@ std::string of_mlp(const mlp& net, std::string x, const float* w, onnx_graph& to
     if (!last) x = to.add(net.hidden() == starling::model::activation::relu ? "Relu" : "Tanh", {x});
   }
   return x;
+}
+
+/// The actor alone: its scores for the last step, or its continuous action within the bounds.
+std::string of_policy(const policy& acting, std::string x, const float* w, onnx_graph& to) {
+  const policy_shape& shape = acting.shape();
+  const auto context = onnx_size(shape.context);
+  const auto outputs = onnx_size(shape.outputs());
+  x = to.add("Reshape", {x, to.constant(sizes{-1, 1, context, onnx_size(shape.step_size())})});
+  x = add_layer(acting.actor(), {1, shape.context, shape.step_size()}, x, w, to);
+  x = to.add("Gather", {x, to.constant(sizes{context - 1})}, {{"axis", std::int64_t{2}}});
+  x = to.add("Reshape", {x, to.constant(sizes{-1, outputs})});
+  if (!shape.spaces.continuous()) return x;
+  x = to.add("Max", {x, to.constant({outputs}, shape.spaces.action_low)});
+  return to.add("Min", {x, to.constant({outputs}, shape.spaces.action_high)});
 }
 
 }  // namespace
@@ -127,6 +143,9 @@ messages::result<std::string, std::string> to_onnx(const trained_model& model,
   } else if (const auto* net = dynamic_cast<const mlp*>(model.network.get())) {
     x = of_mlp(*net, x, w, to);
     shape.push_back(onnx_size(net->layout().back().shape.front()));
+  } else if (const auto* acting = dynamic_cast<const policy*>(model.network.get())) {
+    x = of_policy(*acting, x, w, to);
+    shape.push_back(onnx_size(acting->shape().outputs()));
   } else if (const auto* own = dynamic_cast<const onnx_form*>(&without_predictor(*model.network))) {
     x = own->add_nodes(to, x, model.parameters.values());
     shape.push_back(onnx_size(std::max<std::size_t>(1, model.schema.classes.size())));

@@ -59,6 +59,10 @@ class imported_network final : public optimizers::model, public predictor {
     return shape_.size() == 4 && shape_[1] == 3 && shape_[3] != 3;
   }
   [[nodiscard]] std::size_t outputs() const { return outputs_; }
+  /// Whether its outputs are the prediction itself, and not scores of classes.
+  [[nodiscard]] bool predicts_numbers() const {
+    return outputs_ == 1 || asks_.file().notes.contains("continuous_actions");
+  }
   [[nodiscard]] std::size_t dimension() const override { return 0; }
   [[nodiscard]] std::size_t features() const override { return features_; }
   void initialise(std::span<float> /*parameters*/,
@@ -69,7 +73,7 @@ class imported_network final : public optimizers::model, public predictor {
   }
   [[nodiscard]] evaluation evaluate(std::span<const float> parameters,
                                     const batch& examples) const override {
-    const auto said = outputs_ > 1 ? probabilities(parameters, examples) : ask(examples);
+    const auto said = predicts_numbers() ? ask(examples) : probabilities(parameters, examples);
     double loss = 0;
     std::size_t right = 0;
     for (std::size_t i = 0; i < examples.size(); ++i) {
@@ -90,7 +94,7 @@ class imported_network final : public optimizers::model, public predictor {
   [[nodiscard]] std::vector<float> predict(std::span<const float> /*parameters*/,
                                            const batch& examples) const override {
     auto said = ask(examples);
-    if (outputs_ == 1) return said;
+    if (predicts_numbers()) return said;
     std::vector<float> out;
     for (std::size_t i = 0; i < said.size(); i += outputs_) {
       const auto one = std::span(said).subspan(i, outputs_);
@@ -100,7 +104,7 @@ class imported_network final : public optimizers::model, public predictor {
   }
   [[nodiscard]] std::vector<float> probabilities(std::span<const float> /*parameters*/,
                                                  const batch& examples) const override {
-    if (outputs_ == 1) return {};
+    if (predicts_numbers()) return {};
     auto said = ask(examples);
     if (gives_probabilities_) return said;
     for (std::size_t i = 0; i < said.size(); i += outputs_) {
@@ -220,9 +224,12 @@ messages::result<trained_model, std::string> from_onnx(std::string_view bytes,
     if (inputs.size() == net->features()) out.schema.inputs = std::move(inputs);
     out.schema.unnamed = out.schema.inputs.empty() ? net->features() : 0;
     auto& classes = out.schema.classes;
-    if (net->outputs() == 1) classes.clear();
+    if (net->predicts_numbers()) {
+      classes.clear();
+      out.answer_width = net->outputs();
+    }
     if (classes.size() > net->outputs()) classes.resize(net->outputs());
-    while (net->outputs() > 1 && classes.size() < net->outputs()) {
+    while (!net->predicts_numbers() && classes.size() < net->outputs()) {
       classes.push_back(std::to_string(classes.size()));
     }
     out.wants_planes = planes || net->wants_planes();

@@ -1,0 +1,20 @@
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "messages/types/result.hpp"
+#include "optimizers/reinforcement/policies/policy.hpp"
+
+namespace starling::optimizers {
+
+/// The entry of a model file's metadata that marks it as a policy.
+inline constexpr const char* policy_metadata_key = "policy";
+
+/// The metadata of a policy's model file: its shape, and the names and scaling of its inputs.
+std::map<std::string, std::string> policy_metadata(const policy_shape& shape);
+
+/// Reads the entry `policy_metadata_key`. A policy can be built from every shape that it returns.
+messages::result<policy_shape, std::string> read_policy_shape(const std::string& text);
+
+}  // namespace starling::optimizers
