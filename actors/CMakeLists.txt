@@ -55,6 +55,7 @@ starling_library(actors
     gateway/agent_dialogue.cpp
     compatibility/bucket_rejections.cpp
     compatibility/privacy_rejections.cpp
+    compatibility/reinforcement.cpp
     compatibility/rejections.cpp
     compatibility/rule_limits.cpp
     compatibility/swarm_facts.cpp
@@ -149,6 +150,7 @@ starling_library(actors
     ranges/range_pull.cpp
     ranges/range_result.cpp
     ranges/range_source.cpp
+    reinforcement/policy_task.cpp reinforcement/reinforcement_plan.cpp
     resources/activation_memory.cpp
     resources/memory_check.cpp
     resources/memory_estimate.cpp

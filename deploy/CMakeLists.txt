@@ -26,6 +26,7 @@ starling_library(deploy
     config/keys/privacy/privacy.cpp
     config/keys/programs/program.cpp
     config/keys/radio.cpp
+    config/keys/reinforcement/reinforcement.cpp
     config/keys/swarm.cpp
     config/keys/table_column.cpp
     config/lasting_keys.cpp
@@ -84,6 +85,8 @@ starling_library(deploy
     report/tiles.cpp
     report/page/topology_drawing.cpp
     report/progress.cpp
+    report/reinforcement/reinforcement_figures.cpp
+    report/reinforcement/reinforcement_json.cpp
     report/rounds_csv.cpp
     report/run_directory.cpp
     report/privacy/privacy_forecast.cpp
@@ -259,6 +262,8 @@ starling_optional_part(starling_program STARLING_BENCHMARKS
     experiments/bench/link/raw_socket.cpp
     experiments/bench/masking/bench_masking.cpp
     experiments/bench/membership/simulated_swarm.cpp
+    experiments/bench/peers/peer_libraries.cpp
+    experiments/bench/reinforcement/bench_reinforcement.cpp
     experiments/bench/scaling/bench_scaling.cpp
     cli/bench_command.cpp
   OTHERWISE cli/left_out/no_benchmarks.cpp)
@@ -268,7 +273,6 @@ if(STARLING_BENCHMARKS)
       experiments/bench/knowledge/bench_agents.cpp
       experiments/bench/knowledge/bench_knowledge.cpp
       experiments/bench/knowledge/bench_vectors.cpp
-      experiments/bench/knowledge/peer_libraries.cpp
     OTHERWISE experiments/bench/knowledge/no_bench_knowledge.cpp)
 endif()
 starling_optional_part(starling_program STARLING_JOBS

@@ -31,6 +31,7 @@ if(STARLING_KNOWLEDGE)
   starling_example(sharing FOLDER agents/)
 endif()
 starling_example(tampering FOLDER audit/)
+starling_example(own_environment FOLDER robots/)
 starling_example(peers FOLDER topics/)
 starling_example(sightings FOLDER topics/)
 add_executable(planes codec/planes.cpp)  # tests/integration/own_codec_test.py runs it

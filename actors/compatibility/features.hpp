@@ -57,7 +57,7 @@ inline constexpr feature own_strategies{
     [](facts f) { return static_cast<bool>(f.own.strategies); }};
 inline constexpr feature no_library_model{
     "objective.kind other than none, strategy.kind: process or the program's own clients",
-    [](facts f) { return !f.learns; }};
+    [](facts f) { return !f.learns && !f.reinforcement; }};
 inline constexpr feature no_library_learner{
     "objective.kind other than none, strategy.kind: process or the program's own learners",
     [](facts f) { return !f.learns || f.own.learner; }};

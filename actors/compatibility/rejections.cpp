@@ -10,6 +10,7 @@
 #include "actors/compatibility/external.hpp"
 #include "actors/compatibility/features.hpp"
 #include "actors/compatibility/privacy_rejections.hpp"
+#include "actors/compatibility/reinforcement.hpp"
 #include "actors/compatibility/shard_rejections.hpp"
 #include "aggregation/catalogue/attacks.hpp"
 
@@ -194,7 +195,7 @@ void reject_attacks(rejection_rows& rows) {
           return f.runs_adversary() && !by_clients && (poison.flip_labels || poison.trigger > 0);
         }},
        {"objective.kind other than none, strategy.kind: process or the program's own clients",
-        [](facts f) { return !f.learns || f.external; }},
+        [](facts f) { return (!f.learns && !f.reinforcement) || f.external; }},
        "it poisons a node's training data, which Starling does not hand out here",
        "poison the data in the client, or use an attack on updates such as sign_flip; a Python "
        "client that obeys config[\"flip_labels\"] adds \"label_flip\" to its supports"});
@@ -357,6 +358,7 @@ void reject_operation(rejection_rows& rows) {
 std::span<const incompatibility> rejected_combinations() {
   static const auto table = [] {
     std::vector<incompatibility> rows;
+    features::reject_with_reinforcement(rows);
     features::reject_with_clients(rows);
     features::reject_with_privacy(rows);
     features::reject_buckets(rows);

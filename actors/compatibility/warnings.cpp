@@ -10,6 +10,7 @@
 #include "actors/compatibility/external.hpp"
 #include "actors/compatibility/features.hpp"
 #include "actors/compatibility/privacy_rejections.hpp"
+#include "actors/compatibility/reinforcement.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
 #include "optimizers/datasets/schema/member_tables.hpp"
@@ -122,7 +123,8 @@ void warn_of_rounds(warning_rows& rows) {
 }
 
 void warn_of_evaluation(warning_rows& rows) {
-  constexpr feature stopping{"rounds.until_loss_below, rounds.until_accuracy, rounds.patience"};
+  constexpr feature stopping{
+      "rounds.until_loss_below, rounds.until_accuracy, rounds.until_return, rounds.patience"};
   rows.push_back({{"rounds.min_delta"},
                   {"rounds.patience: 0", [](facts f) { return f.options.rounds.patience == 0; }},
                   "the run does not stop early"});
@@ -365,6 +367,7 @@ void warn_of_operation(warning_rows& rows) {
 std::span<const incompatibility> ineffective_combinations() {
   static const auto table = [] {
     std::vector<incompatibility> rows;
+    features::warn_with_reinforcement(rows);
     features::warn_of_rounds(rows);
     features::warn_of_evaluation(rows);
     features::warn_of_data(rows);

@@ -60,6 +60,13 @@ void require_memory_for_model(const swarm_options& options, std::size_t paramete
                  "a model of " + std::to_string(parameters) + " parameters");
 }
 
+void require_memory_for_learners(const swarm_options& options, std::uint64_t bytes_each) {
+  const auto nodes = fewest_nodes_here(options);
+  require_memory(optimizers::saturating_product({nodes, bytes_each}), "strategy",
+                 "training on " + std::to_string(nodes) +
+                     " nodes (see its hidden_layers, batch, local_steps and replay_size)");
+}
+
 void require_memory_for_round(const plan& run) {
   if (run.codec) return;  // updates are kept packed
   const auto& options = run.options;

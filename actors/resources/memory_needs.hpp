@@ -14,6 +14,9 @@ void require_memory_for_nodes(const swarm_options& options);
 /// One model of so many parameters, and its gradient.
 void require_memory_for_model(const swarm_options& options, std::size_t parameters);
 
+/// Reinforcement learners, each of which grows to `bytes_each`.
+void require_memory_for_learners(const swarm_options& options, std::uint64_t bytes_each);
+
 /// An update, or a population of points, of `run.dimension` for each node that works in a round.
 void require_memory_for_round(const plan& run);
 

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "actors/compatibility/unusual_values.hpp"
+#include "actors/reinforcement/policy_task.hpp"
 #include "actors/resources/memory_check.hpp"
 #include "actors/resources/training_memory.hpp"
 #include "actors/shards/exchange_choice.hpp"
@@ -78,6 +79,15 @@ workload find_workload(prepared& known, const plug_ins& own, const forecast_opti
                         "the members bring their own model, so its number of parameters has to be "
                         "given for an estimate");
   }
+  if (strategy::as<strategy::reinforcement>(options.strategy)) {
+    const auto task = policy_task_of(options, own);
+    known.learned = task.learned;
+    known.run.reinforcement = true;
+    auto sizes = workload_of_clients(task.learned->dimension());
+    sizes.data_bytes =
+        static_cast<double>(task.bytes_per_node()) * static_cast<double>(options.nodes);
+    return sizes;
+  }
   if (optimises(options, own)) {
     add_searchers(known, own);
     auto sizes = workload_of_clients(known.run.objective ? 0 : known.run.dimension);
@@ -106,6 +116,10 @@ memory_forecast forecast_memory(const swarm_options& options, const plug_ins& ow
     for (std::size_t host = 0; host < options.hosts.list.size(); ++host) {
       auto sizes = forecast.sizes;
       sizes.data_bytes *= share_of_data(forecast.known.data, options.hosts.list[host].name);
+      if (run.reinforcement) {
+        sizes.data_bytes *= static_cast<double>(options.hosts.list[host].nodes) /
+                            static_cast<double>(options.nodes);
+      }
       forecast.hosts.push_back(estimate_memory(run, sizes, {host, how.threads}));
     }
   } catch (const invalid_swarm& error) {  // such a file still runs in one process

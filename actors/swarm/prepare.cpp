@@ -14,6 +14,7 @@
 #include "actors/jury/suspicion.hpp"
 #include "actors/plan/round_roster.hpp"
 #include "actors/privacy/private_training.hpp"
+#include "actors/reinforcement/reinforcement_plan.hpp"
 #include "actors/shards/exchange_choice.hpp"
 #include "actors/shards/shard_layout.hpp"
 #include "actors/task/learning.hpp"
@@ -229,6 +230,8 @@ prepared prepare(swarm_options options, plug_ins own) {
     run.precision.reset();
     run.evaluate = own.evaluate;
     if (!facts.external && facts.nodes_evaluate_for_root()) let_nodes_evaluate(run);
+  } else if (facts.reinforcement) {
+    add_reinforcement_learners(out, own);
   } else if (facts.searches) {
     add_searchers(out, own);
   } else {
@@ -244,9 +247,11 @@ prepared prepare(swarm_options options, plug_ins own) {
                         "or layer normalisation");
   }
   if (own.metrics) {
-    run.metrics = [metrics = own.metrics, learned = out.learned,
+    run.metrics = [metrics = own.metrics, of_policy = run.metrics, learned = out.learned,
                    held_out = out.data.test](const messages::tensor& model) {
-      return metrics({model, learned.get(), held_out.get()});
+      auto all = of_policy ? of_policy(model) : std::map<std::string, double>();
+      all.merge(metrics({model, learned.get(), held_out.get()}));
+      return all;
     };
   }
   if (run.objective && !(facts.tree && facts.asynchronous)) {

@@ -110,7 +110,7 @@ learner_factory library_learner(prepared& out, const strategy::gradient& how,
       };
 }
 
-learner_factory with_exchange(plan& run, learner_factory learner) {
+exchange_wrapper plan_exchange(plan& run) {
   const auto& how = run.options.exchange;
   if (how.fragments == 0 || how.fragments > std::max<std::size_t>(1, run.dimension)) {
     throw invalid_swarm("exchange.fragments", "must be from 1 to " + std::to_string(run.dimension) +
@@ -125,15 +125,22 @@ learner_factory with_exchange(plan& run, learner_factory learner) {
   const auto downlink = choose_downlink(run.options, run.dimension);
   if (!downlink) throw invalid_swarm("exchange.compression_down", downlink.error());
   run.downlink = *downlink;
-  return [learner = std::move(learner), parts = run.fragments(), overlap = how.overlap,
-          codec = run.codec](learning_task task, const learner_options& o) {
-    const optimizers::streamed_learner::options streamed{parts, overlap, {task.examples.size()}};
-    made_learner made = learner(std::move(task), o);
+  return [parts = run.fragments(), overlap = how.overlap, codec = run.codec](
+             made_learner made, messages::node_id node, messages::sample_count samples) {
+    const optimizers::streamed_learner::options streamed{parts, overlap, samples};
     if (parts.count > 1 || overlap) {
       made = std::make_unique<optimizers::streamed_learner>(std::move(made), streamed);
     }
-    if (codec) made = optimizers::with_error_feedback(std::move(made), *codec, parts, o.node);
+    if (codec) made = optimizers::with_error_feedback(std::move(made), *codec, parts, node);
     return made;
+  };
+}
+
+learner_factory with_exchange(plan& run, learner_factory learner) {
+  return [learner = std::move(learner), wrap = plan_exchange(run)](learning_task task,
+                                                                   const learner_options& o) {
+    const messages::sample_count samples{task.examples.size()};
+    return wrap(learner(std::move(task), o), o.node, samples);
   };
 }
 

@@ -14,6 +14,12 @@ namespace starling::actors {
 learner_factory library_learner(prepared& out, const strategy::gradient& how,
                                 std::shared_ptr<const optimizers::shares> shares);
 
+/// Adds fragments, overlap and compression to the strategy of a node with so many samples.
+using exchange_wrapper = std::function<std::unique_ptr<optimizers::strategy>(
+    std::unique_ptr<optimizers::strategy>, messages::node_id, messages::sample_count)>;
+/// Plans the section `exchange`. `run` needs its dimension.
+exchange_wrapper plan_exchange(plan& run);
+
 /// Any learner, with fragments, overlap and compression as `exchange` says.
 learner_factory with_exchange(plan& run, learner_factory learner);
 

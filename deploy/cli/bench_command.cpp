@@ -1,53 +1,22 @@
-#include <functional>
-#include <iostream>
 #include <memory>
 
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "actors/swarm/prepare.hpp"
 #include "aggregation/secure/secure_session.hpp"
-#include "deploy/cli/flags/build_kind.hpp"
+#include "deploy/cli/flags/bench_output.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/experiments/bench/bench.hpp"
 #include "deploy/experiments/bench/knowledge/bench_knowledge.hpp"
 #include "deploy/experiments/bench/masking/bench_masking.hpp"
+#include "deploy/experiments/bench/reinforcement/bench_reinforcement.hpp"
 #include "deploy/experiments/bench/scaling/bench_scaling.hpp"
 
 namespace starling::deploy {
 
 namespace {
-
-struct output {
-  bool json = false;
-  int* status = nullptr;
-
-  void show(const std::function<std::vector<measurement>()>& measure) const {
-    if (is_quick_build) {
-      std::cerr << "starling: warning: this is a quick build, which is slower than the published "
-                   "figures; deploy/build.sh builds the optimised program\n";
-    }
-    try {
-      for (const auto& m : measure()) std::cout << (json ? to_json(m) : to_text(m)) << std::endl;
-    } catch (const invalid_swarm& e) {
-      std::cerr << "starling: " << e.key() << ": " << e.what() << '\n';
-      *status = exit_usage;
-    }
-  }
-};
-
-/// One benchmark: its options fill `Case`, its callback measures and prints.
-template <class Case>
-void add(CLI::App& bench, const std::shared_ptr<output>& out, const char* name, const char* what,
-         std::vector<measurement> (*measure)(const Case&), void (*options)(CLI::App&, Case&)) {
-  auto* command = bench.add_subcommand(name, what);
-  auto c = std::make_shared<Case>();
-  options(*command, *c);
-  command->add_flag("--json", out->json, "Print each measurement as one line of JSON");
-  command->callback([out, c, measure] { out->show([&] { return measure(*c); }); });
-}
 
 constexpr std::uint64_t nodes_max = 10'000'000;
 constexpr std::uint64_t steps_max = 1'000'000;
@@ -325,12 +294,22 @@ void knowledge_bench_options(CLI::App& command, knowledge_case& c) {
             runs_max);
 }
 
+void reinforcement_bench_options(CLI::App& command, reinforcement_case& c) {
+  command.add_option("--group", c.groups, "Group to run. Default: all, which takes minutes")
+      ->type_name("NAME")
+      ->check(one_word_of({"speed", "solve", "fleet", "grid"}));
+  command.add_option("--beside", c.beside, "Program that measures another library in alternation")
+      ->type_name("COMMAND");
+  add_count(command, "--seeds", c.seeds,
+            "Number of runs, each with a different seed. The median is reported", 1, runs_max);
+}
+
 }  // namespace
 
 void add_bench(CLI::App& program, int& status) {
   auto* bench = program.add_subcommand("bench", "Run a benchmark on this machine");
   bench->require_subcommand(1);
-  auto out = std::make_shared<output>();
+  auto out = std::make_shared<bench_output>();
   out->status = &status;
   add<train_case>(*bench, out, "train",
                   "Measure training throughput of a 784-128-10 MLP on random data", bench_train,
@@ -387,6 +366,9 @@ void add_bench(CLI::App& program, int& status) {
   add<knowledge_case>(*bench, out, "knowledge",
                       "Measure vector search, embeddings, and how agents merge and sync",
                       bench_knowledge, knowledge_bench_options);
+  add<reinforcement_case>(*bench, out, "reinforcement",
+                          "Measure the speed and the results of reinforcement learning",
+                          bench_reinforcement, reinforcement_bench_options);
 }
 
 }  // namespace starling::deploy

@@ -105,6 +105,8 @@ int describe_options(const swarm_options& options, const describe_arguments& a) 
                                .client_parameters = a.parameters});
   const auto learned = forecast.known.learned;
   if (a.measure && !learned) return refuse("--measure: " + a.file + " has no model to train here");
+  if (a.measure && forecast.known.run.reinforcement)
+    return refuse("--measure times a step on examples, and " + a.file + " learns from reward");
   print_warnings(forecast.warnings);
   auto& run = forecast.known.run;
   if (options.privacy.enabled()) actors::open_privacy_account(run, own);
@@ -120,7 +122,9 @@ int describe_options(const swarm_options& options, const describe_arguments& a) 
     return std::cout ? exit_success : exit_failed;
   }
   std::string text;
-  if (learned) {
+  if (run.reinforcement) {
+    text = summary_of(*learned) + '\n';
+  } else if (learned) {
     forecast.known.data = {};  // a step loads them again
     text = summary_of(*learned) + '\n' + step_text(options, own, forecast.sizes, a.measure) + '\n';
   }

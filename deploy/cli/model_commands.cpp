@@ -117,6 +117,9 @@ int show_judgement(model_arguments& a) {
   const auto both = read_both(a);
   if (!both) return both.error();
   const auto& [model, rows] = *both;
+  if (model.answer_width > 1) {
+    return refuse(a.model + ": an action of several numbers cannot be compared with one label");
+  }
   if (rows.label.empty()) {
     const auto& wanted = a.from.label.empty() ? model.schema.label : a.from.label;
     return refuse(a.from.file + ": has no column " + (wanted.empty() ? "" : "'" + wanted + "' ") +

@@ -73,8 +73,8 @@ key described(std::string path, std::string type, std::string accepted, std::str
 
 std::vector<key> library_keys() {
   std::vector<key> all = swarm_keys();
-  for (auto more : {coordination_keys(), objective_keys(), learning_keys(), belief_keys(),
-                    suspicion_keys(), by_loss_keys(), server_keys(), exchange_keys(),
+  for (auto more : {coordination_keys(), objective_keys(), environment_keys(), learning_keys(),
+                    belief_keys(), suspicion_keys(), by_loss_keys(), server_keys(), exchange_keys(),
                     privacy_keys(), secure_aggregation_keys(), adversary_keys(), link_keys(),
                     operation_keys(), radio_keys(), host_keys(), program_keys()}) {
     std::ranges::move(more, std::back_inserter(all));
@@ -99,6 +99,7 @@ std::span<const section> sections() {
       section{"coordination", "Whether the nodes agree on one model per round."},
       section{"objective",
               "The function to minimise, for runs that optimize instead of training a model."},
+      section{"environment", "The world in which nodes act, for reinforcement learning."},
       section{"model", "The model to train."},
       section{"strategy", "How each node trains or searches locally between two exchanges."},
       section{"data", "The training and test data."},

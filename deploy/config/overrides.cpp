@@ -12,10 +12,11 @@ namespace {
 constexpr std::string_view prefix = "STARLING_";
 
 /// Variables of the build and the tests, which begin like a section or resemble a key.
-constexpr std::array<std::string_view, 8> unrelated{
-    "STARLING_DATA",  // `starling node --data`
-    "STARLING_PROGRAM",  "STARLING_TEST_DATA",  "STARLING_SHELLS",    "STARLING_TESTS",
-    "STARLING_EXAMPLES", "STARLING_SOURCE_DIR", "STARLING_BINARY_DIR"};
+constexpr std::array<std::string_view, 9> unrelated{
+    "STARLING_ENVIRONMENT",  // a common name for "staging" or "production"
+    "STARLING_DATA",         // `starling node --data`
+    "STARLING_PROGRAM",     "STARLING_TEST_DATA",  "STARLING_SHELLS",    "STARLING_TESTS",
+    "STARLING_EXAMPLES",    "STARLING_SOURCE_DIR", "STARLING_BINARY_DIR"};
 
 /// Kubernetes tells each pod of the services beside it, Docker of linked containers: a service
 /// called starling-hosts sets STARLING_HOSTS_SERVICE_HOST, STARLING_HOSTS_PORT=tcp://10.0.0.7:7600

@@ -260,7 +260,8 @@ messages::result<swarm_file, config_error> read_swarm_file(
 std::string to_yaml(const swarm_options& options) {
   std::vector<const key*> all;
   // Written out, the default deadline would no longer wait for a program that is working.
-  const bool waits = std::holds_alternative<strategy::process>(options.strategy) &&
+  const bool waits = (std::holds_alternative<strategy::process>(options.strategy) ||
+                      strategy::as<strategy::reinforcement>(options.strategy)) &&
                      !options.rounds.deadline_given &&
                      options.rounds.deadline == round_options{}.deadline;
   for (const key& one : keys()) {
@@ -325,7 +326,8 @@ std::vector<std::string> file_marks(const swarm_options& options) {
       }
     }
     for (const key* one : all) {  // a registration has no room for one more mark
-      if (section != "strategy" || one->section != "privacy" || one->is_place()) continue;
+      const bool with_strategy = one->section == "privacy" || one->section == "environment";
+      if (section != "strategy" || !with_strategy || one->is_place()) continue;
       values += one->path + ": " + one->write(options).value_or("") + '\n';
     }
     if (section == "model")

@@ -13,6 +13,7 @@
 #include "optimizers/inference/model/model_notes.hpp"
 #include "optimizers/inference/model/own_model.hpp"
 #include "optimizers/inference/model/safetensors.hpp"
+#include "optimizers/reinforcement/policies/policy_metadata.hpp"
 
 namespace starling::deploy {
 
@@ -48,6 +49,10 @@ void record_model(const swarm_options& options, const actors::plug_ins& own,
   report.inputs = optimizers::notes_on_data(data);
   // A model that is served during the run has spent no more than this.
   if (ready.run.privacy) record_privacy(ready.run.privacy->forecast(), report);
+  if (ready.run.reinforcement) {
+    const auto& trained = static_cast<const optimizers::policy&>(*ready.learned);
+    report.inputs.merge(optimizers::policy_metadata(trained.shape()));
+  }
   if (!ready.learned || !data.train) return;
   const auto& train = *data.train;
   if (!own.learned && !own.make_learned) {

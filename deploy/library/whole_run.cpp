@@ -202,6 +202,9 @@ void whole_run::check_and_record_names(const data_names& recorded) {
 /// Where each host has data of its own, they agree on them before there is a run.
 void whole_run::make_ready(const actors::plug_ins& own) {
   const auto& host = wishes_.host;
+  if (host && !host->data.empty() && strategy::as<strategy::reinforcement>(options_.strategy)) {
+    throw invalid_swarm("--data", "a reinforcement learner reads no training data");
+  }
   if (!host || (host->data.empty() && !actors::hosts_have_own_data(options_))) {
     ready_ = actors::prepare(options_, own);
     return;

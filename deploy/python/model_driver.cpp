@@ -51,7 +51,9 @@ object predictions_of(const Compute& compute) {
   result.set("classes", predicted.classes);
   result.set("warnings", printable_texts(predicted.warnings));
   result.set("remarks", printable_texts(predicted.remarks));
-  result.set("answers", array_of<float>(predicted.answers, {predicted.answers.size()}));
+  std::vector<std::size_t> shape{predicted.answers.size() / predicted.width};
+  if (predicted.width > 1) shape.push_back(predicted.width);
+  result.set("answers", array_of<float>(predicted.answers, shape));
   result.set("probabilities",
              array_of<float>(predicted.probabilities, {predicted.probabilities.size()}));
   return result;

@@ -20,6 +20,7 @@
 #include "deploy/report/page/search/tour_drawing.hpp"
 #include "deploy/report/page/topology_drawing.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
+#include "deploy/report/reinforcement/reinforcement_figures.hpp"
 #include "deploy/report/tiles.hpp"
 
 namespace starling::deploy {
@@ -47,11 +48,15 @@ std::string facts(const report_input& input) {
       return value && value.IsScalar() ? value.Scalar() : "";
     };
     const bool found = looked_for_least(input);
-    const bool learned = !found || word("objective", "kind") == "training_loss";
+    const bool learned =
+        (!found && !r.reinforcement) || word("objective", "kind") == "training_loss";
     if (found && input.objective) {
       fact("Objective", input.objective->name);
     } else if (found) {
       fact("Objective", word("objective", "kind"));
+    }
+    if (const auto named = word("environment", "kind"); r.reinforcement && named != "none") {
+      fact("Environment", named == "gymnasium" ? word("environment", "id") : named);
     }
     fact("Topology", word("topology", "kind"));
     if (learned) fact("Model", word("model", "kind"));
@@ -148,6 +153,7 @@ std::set<std::string> seat_names(const report_input& input) {
 /// The figures that tell what came of the run.
 std::string figures_of(const report_input& input) {
   const run_result& r = input.result;
+  if (r.reinforcement) return reinforcement_figures(r) + counted_figure(r, seat_names(input));
   if (!looked_for_least(input))
     return learning_figures(r) + counted_figure(r, seat_names(input)) +
            held_out_figure(r.held_out.get()) + personal_figure(r.personal);

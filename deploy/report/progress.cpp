@@ -59,6 +59,11 @@ bool of_particles(const round_report& r) {
 }
 
 std::string figures(const round_report& r) {
+  if (r.reinforcement) {
+    return "return " + ascii(measure::real, 0 - r.loss) +
+           (std::isnan(r.accuracy) ? "" : "  success " + ascii(measure::fraction, r.accuracy)) +
+           (std::isnan(r.epsilon) ? "" : "  " + round_epsilon_text(r));
+  }
   if (!of_particles(r)) {
     return "loss " + ascii(measure::real, r.loss) + "  accuracy " +
            ascii(measure::fraction, r.accuracy) +
@@ -158,7 +163,11 @@ std::vector<std::string> progress::figures(const round_report& report,
   std::vector<std::string> all{
       std::to_string(report.round) + of,
       (of_particles(report) ? "best " : "loss ") + ascii(measure::real, loss_)};
-  if (std::isfinite(accuracy_)) all.push_back("acc " + ascii(measure::fraction, accuracy_));
+  if (report.reinforcement) all.back() = "return " + ascii(measure::real, 0 - loss_);
+  if (std::isfinite(accuracy_)) {
+    all.push_back((report.reinforcement ? "success " : "acc ") +
+                  ascii(measure::fraction, accuracy_));
+  }
   if (!std::isnan(report.epsilon)) all.push_back(round_epsilon_text(report));
   if (refused_ > 0) all.push_back("refused " + count(refused_));
   if (!(seconds_ > 0)) return all;

@@ -11,6 +11,7 @@
 #include "deploy/report/held_out/held_out_json.hpp"
 #include "deploy/report/members/counted_json.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
+#include "deploy/report/reinforcement/reinforcement_json.hpp"
 
 namespace starling::deploy {
 
@@ -328,7 +329,7 @@ std::string to_json(const run_result& result, std::string_view diagnosis) {
           [](const refusal_counts& counts) { return to_object(counts, false); });
   by_peer(",\n  \"unused_by_peer\": {", any_unused, unused);
   text += counted_members(result.counted) + held_out_member(result.held_out.get()) +
-          personal_member(result.personal);
+          personal_member(result.personal) + reinforcement_member(result);
   if (!result.reputation.empty()) {
     append_lines(text, ",\n  \"reputation\": {", result.reputation, "}", [&](const auto& entry) {
       text += '"' + std::to_string(entry.first.value) +
@@ -370,6 +371,7 @@ messages::result<run_result, std::string> from_json(std::string_view text, std::
   if (root.is_object() && !complaint) complaint = read_held_out(root, out.held_out);
   if (root.is_object() && !complaint) complaint = read_personal(root, out.personal);
   if (root.is_object() && !complaint) complaint = read_privacy(root, out.privacy);
+  if (root.is_object() && !complaint) complaint = read_reinforcement(root, out);
   for (auto& round : out.per_round) round.seeded_noise = out.privacy && out.privacy->seeded;
   if (complaint) return failure{*complaint};
   return out;

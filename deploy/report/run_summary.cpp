@@ -188,6 +188,46 @@ std::string secure_sums_text(const secure_aggregation_summary& sums) {
   return text + ", " + grouped(sums.values_clipped) + " values outside secure_aggregation.range";
 }
 
+std::string quality_lines(const run_result& result, bool particles) {
+  std::string out;
+  out += summary_line(particles ? "best" : "loss", summary_text(measure::real, result.loss));
+  if (particles) {
+    out += summary_line("at", shown_point(result.model.doubles()));
+    out += summary_line("claims", grouped(result.claims_checked) + " checked");
+  }
+  if (result.held_out && result.held_out->labels.empty()) {
+    out += summary_line("error", summary_text(measure::real, result.held_out->rmse) +
+                                     " root mean square, in the target's unit");
+  } else if (!particles || !std::isnan(result.accuracy)) {
+    out += summary_line("accuracy", summary_text(measure::fraction, result.accuracy) +
+                                        (particles ? "" : beside_accuracy(result)));
+  }
+  if (const auto own = positive_class_summary(result); !own.empty())
+    out += summary_line("class", own);
+  for (const auto& [name, value] : result.metrics) {
+    out += summary_line(printable(name), summary_text(measure::real, value));
+  }
+  return out;
+}
+
+std::string policy_lines(const run_result& result) {
+  std::string out = summary_line("return", summary_text(measure::real, 0 - result.loss));
+  if (!std::isnan(result.accuracy)) {
+    out += summary_line("success",
+                        summary_text(measure::fraction, result.accuracy) + beside_accuracy(result));
+  }
+  for (const auto& [name, value] : result.metrics) {
+    if (name == "collision_rate") {
+      out += summary_line("collisions", summary_text(measure::fraction, value) + " of the trips");
+    } else if (name == "episode_length") {
+      out += summary_line("episodes", summary_text(measure::real, value) + " steps on average");
+    } else if (name != "return") {
+      out += summary_line(printable(name), summary_text(measure::real, value));
+    }
+  }
+  return out;
+}
+
 std::string summary_title(const run_result& result) {
   return printable(result.name) + ": " + grouped(result.nodes) +
          (result.nodes == 1 ? " node" : " nodes") + ", seed " + std::to_string(result.seed) + "\n";
@@ -234,29 +274,15 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
                                    : "   the result is from round " + grouped(result.best_round)));
   if (result.privacy) out += privacy_lines(*result.privacy);
   const bool particles = result.model.precision() == messages::precision::float64;
-  line(particles ? "best" : "loss", summary_text(measure::real, result.loss));
-  if (particles) {
-    line("at", shown_point(result.model.doubles()));
-    line("claims", grouped(result.claims_checked) + " checked");
-  }
-  if (result.held_out && result.held_out->labels.empty()) {
-    line("error", summary_text(measure::real, result.held_out->rmse) +
-                      " root mean square, in the target's unit");
-  } else if (!particles || !std::isnan(result.accuracy)) {
-    line("accuracy", summary_text(measure::fraction, result.accuracy) +
-                         (particles ? "" : beside_accuracy(result)));
-  }
-  if (const auto own = positive_class_summary(result); !own.empty()) line("class", own);
-  for (const auto& [name, value] : result.metrics) {
-    line(printable(name), summary_text(measure::real, value));
-  }
+  out += result.reinforcement ? policy_lines(result) : quality_lines(result, particles);
   if (result.held_out && !result.held_out->members.empty()) {
     line("members", by_member_text(*result.held_out));
   }
   if (!result.personal.empty()) line("personal", own_beside_joint(result.personal));
   for (const auto& [name, counted] : result.agents)
     line("agent", agent_name(result, name) + ": " + agent_in_words(counted));
-  line(particles ? "evaluations" : "examples",
+  const char* const samples = result.reinforcement ? "steps" : "examples";
+  line(particles ? "evaluations" : samples,
        summary_text(measure::count, static_cast<double>(result.samples)) + "   " +
            summary_text(measure::count, result.samples_per_second) + " a second");
   line("time", summary_text(measure::seconds, result.seconds) +

@@ -95,7 +95,18 @@ std::string how_good(const run_result& r) {
               pooled ? "accuracy on the data of all" : "accuracy");
 }
 
+std::string policy_tiles(const run_result& r) {
+  auto out = tile("Return", describe(measure::real, 0 - r.loss), "mean of the evaluation episodes");
+  if (!std::isnan(r.accuracy))
+    out += tile("Success", describe(measure::fraction, r.accuracy), "of those episodes");
+  if (const auto rate = r.metrics.find("collision_rate"); rate != r.metrics.end()) {
+    out += tile("Collisions", describe(measure::fraction, rate->second), "of the fleet's trips");
+  }
+  return out + tile("Environment steps", number_of(r.samples), speed(r, "a second"));
+}
+
 std::string learned(const run_result& r) {
+  if (r.reinforcement) return policy_tiles(r);
   return how_good(r) +
          tile("Loss", describe(measure::real, r.loss),
               r.host.empty() ? "on held-out data" : "on held-out data, here") +

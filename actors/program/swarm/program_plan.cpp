@@ -78,8 +78,9 @@ void check_site_count(const swarm_options& options, std::size_t sites) {
 
 void check_program_plug_ins(const actors::plug_ins& own) {
   const bool trains = own.graph || own.rules || own.attack || own.learned || own.data ||
-                      own.learner || own.objective || own.population || own.strategies ||
-                      own.metrics || own.make_learned || own.start || own.server || own.ledger;
+                      own.environment || own.learner || own.objective || own.population ||
+                      own.strategies || own.metrics || own.make_learned || own.start ||
+                      own.server || own.ledger;
   if (!trains) return;
   throw invalid_swarm("program.file",
                       "a federated program runs instead of training, so it takes no clients, "

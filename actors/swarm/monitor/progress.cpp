@@ -32,6 +32,7 @@ progress::progress(std::shared_ptr<const plan> shared, time_point now)
   result_.name = plan_->options.name;
   result_.seed = plan_->options.seed;
   result_.nodes = plan_->graph->nodes();
+  result_.reinforcement = plan_->reinforcement;
   result_.loss = result_.accuracy = result_.accuracy_min = unknown_figure;
   for (std::uint32_t i = 0; i < result_.nodes; ++i) {
     if (plan_->lies(node_id{i})) result_.adversaries.push_back(node_id{i});
@@ -278,6 +279,7 @@ void progress::close_front(time_point now, std::vector<round_report>& closed) {
   open_.pop_front();
   round_report report;
   report.round = first_open_++;
+  report.reinforcement = plan_->reinforcement;
   report.loss = report.accuracy = report.loss_min = report.loss_max = unknown_figure;
   report.accuracy_min = report.accuracy_max = unknown_figure;
   report.accepted = r.accepted;
@@ -379,6 +381,7 @@ run_result progress::result(time_point now) const {
     hash.add(r.model.bytes());
     r.model_hash = hash.hex();
     if (plan_->examine) r.held_out = plan_->examine(r.model);
+    if (plan_->replay) r.replay = plan_->replay(r.model);
     if (plan_->backdoor) r.backdoor_success = plan_->backdoor(r.model).accuracy;
   }
   return r;

@@ -109,7 +109,9 @@ void progress::check_goal(const round_report& report) {
   const auto& rounds = plan_->options.rounds;
   const bool low = rounds.until_loss_below > 0 && report.loss < rounds.until_loss_below;
   const bool good = rounds.until_accuracy > 0 && report.accuracy >= rounds.until_accuracy;
-  if (low || good) stopped_by_ = stop_reason::loss_reached;
+  const bool earned =
+      plan_->reinforcement && rounds.until_return && -report.loss >= *rounds.until_return;
+  if (low || good || earned) stopped_by_ = stop_reason::loss_reached;
 }
 
 /// As in Keras and PyTorch Lightning: only what is better by more than `min_delta` counts.

@@ -265,6 +265,7 @@ std::vector<key> learning_keys() {
   add_schedule(all);
   for (auto& more : federated_strategy_keys()) all.push_back(std::move(more));
   for (auto& more : swarm_strategy_keys()) all.push_back(std::move(more));
+  for (auto& more : reinforcement_strategy_keys()) all.push_back(std::move(more));
   for (auto& more : data_keys()) all.push_back(std::move(more));
   return all;
 }

@@ -112,6 +112,7 @@ void add_round_closing(std::vector<key>& all) {
       make_key("rounds.until_accuracy", fraction<double>(),
                "The run stops when the accuracy reaches this value. 0 disables the check.",
                [](auto& o) { return &o.rounds.until_accuracy; }));
+  all.push_back(until_return_key());
   all.push_back(
       make_key("rounds.patience", whole<std::uint64_t>(0, count_max),
                "Early stopping: the run stops after this many evaluations without a lower loss, "

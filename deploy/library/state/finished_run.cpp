@@ -21,7 +21,8 @@ namespace {
 
 bool same_run(const swarm_options& a, const swarm_options& b) {
   const auto ends = [](const round_options& r) {
-    return std::tie(r.max, r.until_loss_below, r.until_accuracy, r.patience, r.min_delta);
+    return std::tie(r.max, r.until_loss_below, r.until_accuracy, r.until_return, r.patience,
+                    r.min_delta);
   };
   return swarm_identity(a) == swarm_identity(b) && ends(a.rounds) == ends(b.rounds);
 }

@@ -34,6 +34,8 @@ std::vector<std::string> replaced(const actors::plug_ins& own, const swarm_optio
   const bool strategies = static_cast<bool>(own.strategies);
   add("topology", own.graph != nullptr);
   add("objective", own.objective != nullptr);
+  add("environment",
+      own.environment && std::holds_alternative<environment::none>(options.environment));
   add("model", own.learned || own.make_learned || strategies);
   add("strategy", own.learner || own.population || strategies);
   add("data", own.data.has_value() || strategies);

@@ -29,11 +29,12 @@ std::string indented(std::string_view path) {
 bool leaves_trajectory(const key& one) {
   constexpr std::array<std::string_view, 6> sections = {"radio",      "checkpoint", "compliance",
                                                         "evaluation", "hosts",      "supervision"};
-  constexpr std::array<std::string_view, 8> names = {
+  constexpr std::array<std::string_view, 9> names = {
       "strategy.device",         "rounds.max",
       "rounds.until_loss_below", "rounds.until_accuracy",
       "rounds.patience",         "rounds.min_delta",
-      "aggregation.threads",     "aggregation.reputation.path"};
+      "aggregation.threads",     "aggregation.reputation.path",
+      "rounds.until_return"};
   // A part's checkpoint holds the hash of its program.
   if (one.section == "program" && one.is_place()) return true;
   return std::ranges::find(sections, one.section) != sections.end() ||

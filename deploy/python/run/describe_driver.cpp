@@ -84,6 +84,9 @@ object description_of(const deploy::swarm_file& file, const std::string& host) {
   out.set("attack", value_of_key(options, "adversaries.attack"));
   out.set("private", options.privacy.enabled());
   out.set("checkpoints", options.checkpoint.every > 0);
+  if (const auto* named = std::get_if<environment::gymnasium>(&options.environment)) {
+    out.set("gymnasium", tuple_of(named->id, named->max_steps));
+  }
   out.set("keys_set", keys_set);
   out.set("hosts", hosts);
   out.set("host", host);

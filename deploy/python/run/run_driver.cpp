@@ -14,6 +14,7 @@
 #include "deploy/python/options_driver.hpp"
 #include "deploy/python/results_driver.hpp"
 #include "deploy/python/run/describe_driver.hpp"
+#include "deploy/python/run/python_environment_driver.hpp"
 #include "deploy/python/run/python_member_driver.hpp"
 #include "deploy/python/run/python_objective_driver.hpp"
 #include "deploy/python/run/run_thread_driver.hpp"
@@ -81,6 +82,8 @@ actors::plug_ins plug_ins_of(const object& options, const std::shared_ptr<troubl
         optimizers::search_space{numbers_of(bounds[0]), numbers_of(bounds[1])},
         options.at("batched").as_bool(), told);
   }
+  if (options.has("environment"))
+    own.environment = python_environments(options.at("environment"), told);
   if (options.has("member")) add_members(own, options, told);
   return own;
 }
@@ -189,10 +192,11 @@ object estimate_memory(const object& arguments) {
                                      .client_parameters = arguments[3].as_count()};
   try {
     const auto& options = given.file.options;
+    const auto own = plug_ins_of(given.options, std::make_shared<trouble>());
     const auto json = [&] {
       const gil_release unlocked;
       return deploy::memory_json(
-          actors::forecast_memory(options, deploy::plug_ins_for(options), how));
+          actors::forecast_memory(options, deploy::plug_ins_for(options, own), how));
     }();
     return to_python(json);
   } catch (const invalid_swarm& error) {

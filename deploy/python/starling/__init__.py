@@ -12,11 +12,12 @@ from starling.data import Examples, load_data
 from starling.jobs import JobClient, JobFailed
 from starling.model import Model, load
 from starling.peers import Peer, PeerEvent, PeerHost
+from starling.policy import Policy
 from starling.result import Result, RunFailed
 from starling.swarm import Swarm, join
 from starling.verification import Verification, verify
 
 __all__ = ["Agent", "Client", "Examples", "JobClient", "JobFailed", "Link", "Model", "NumPyClient",
-           "Peer", "PeerEvent", "PeerHost", "Result", "RunFailed", "Swarm", "Verification",
-           "aggregate", "join", "load", "load_data", "privacy", "sea_decrypt", "sea_encrypt",
-           "verify"]
+           "Peer", "PeerEvent", "PeerHost", "Policy", "Result", "RunFailed", "Swarm",
+           "Verification", "aggregate", "join", "load", "load_data", "privacy", "sea_decrypt",
+           "sea_encrypt", "verify"]

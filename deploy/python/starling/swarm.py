@@ -7,10 +7,11 @@ from typing import Any, Callable, Mapping, Sequence, Union
 
 from starling import _native
 from starling import callbacks as _callbacks
+from starling._gymnasium import adapters_for
 from starling._members import settings
 from starling._members.keywords import reject_unknown, whole_number
 from starling._members.options import HOST_KEYWORDS, RUN_KEYWORDS, read_bounds, read_options
-from starling._members.run import Run
+from starling._members.run import Run, Warner
 from starling.client import Array, Config, NumPyClient, Parameters
 from starling.result import Result
 
@@ -24,6 +25,7 @@ _SWARM = ("file", *settings.SHORTCUTS, *settings.SECTIONS)
 _TRAIN = ("client", "rounds", *RUN_KEYWORDS, "host", *HOST_KEYWORDS)
 _MINIMISE = ("objective", "low", "high", "batched", "rounds", "on_round", "threads", "callbacks",
              "progress")
+_LEARN = ("environment", *(name for name in _TRAIN if name != "client"))
 _JOIN = ("client", *RUN_KEYWORDS, *(name for name in HOST_KEYWORDS if name != "key"))
 
 
@@ -124,6 +126,44 @@ class Swarm:
             client is not None)
         return Run(self._text(rounds), self._file or "", options).execute(client)
 
+    def learn(self, environment: str | Callable[[], Any] | None = None, *,
+              rounds: int | None = None, **options: Any) -> Result:
+        """Learns a policy from reward.
+
+        The section `strategy` names the learner; without a swarm file, the default is PPO.
+
+        Args:
+            environment: The id of a Gymnasium environment, or a function that returns a new one.
+                Default: what the section `environment` names.
+            rounds: Overrides `rounds.max`.
+            **options: The keywords of `train`, except those for clients. `report` saves the
+                policy, for `starling.Policy`.
+
+        Returns:
+            The mean return as `figures["metrics"]["return"]`, its negative as `loss`, and the
+            success rate as `accuracy`.
+
+        Raises:
+            TypeError: A keyword is unknown, or the environment has the wrong form.
+            ValueError: A setting is wrong, or the learner does not fit the environment's spaces.
+            RunFailed: The run ended before its work was done.
+        """
+        reject_unknown("learn", options, _LEARN, dict.fromkeys(_SWARM, "Swarm"))
+        more: dict[str, Any] = {}
+        if isinstance(environment, str):
+            more["environment"] = {"kind": "gymnasium", "id": environment}
+        elif environment is not None and not callable(environment):
+            raise TypeError("environment: expected an id, or a function that returns a new "
+                            f"environment for each node; found {environment!r:.60}")
+        if self._file is None and "kind" not in (self._sections.get("strategy") or {}):
+            more["strategy"] = {"kind": "ppo"}
+        run = Run(self._text(rounds, more), self._file or "", read_options(options, False))
+        if environment is None:
+            described = _native.describe(run.text, run.file, run.options.native)
+            if "environment.kind" not in described["keys_set"]:
+                raise ValueError("environment: pass one, or set environment.kind")
+        return run.execute(None, environment if callable(environment) else None)
+
     def minimise(self, objective: Callable[[Array], Any], low: Sequence[float],
                  high: Sequence[float], *, batched: bool = False, rounds: int | None = None,
                  on_round: Callback | None = None, threads: int = 0,
@@ -184,6 +224,7 @@ class Swarm:
         """
         count = 0 if parameters is None else whole_number("parameters", parameters, 1, 10**12)
         native = read_options(dict(threads=threads), False).native
+        native["environment"] = adapters_for(None, self._describe(), Warner())
         return dict(json.loads(_native.estimate_memory(self._text(None), self._file or "", native,
                                                        count)))
 

@@ -109,6 +109,21 @@ diagnosis grown(const run_result& result, const swarm_options& options,
           calmer(options)};
 }
 
+diagnosis diagnose_policy(const run_result& result, const swarm_options& options) {
+  if (auto wrong = grown(result, options, {}); wrong.found()) return wrong;
+  if (!result.succeeded()) return {};
+  if (options.rounds.until_accuracy > 0 && std::isnan(result.accuracy)) {
+    return {"rounds.until_accuracy had no effect, because the environment reports no success",
+            {"use rounds.until_return"}};
+  }
+  if (result.accuracy != 0) return {};
+  auto advice = against_adversaries(options);
+  if (advice.empty())
+    advice = "raise " + with_value("rounds.max", options) + ", or try another " +
+             with_value("strategy.learning_rate", options);
+  return {"the policy succeeded in no evaluation episode", {std::move(advice)}};
+}
+
 /// Why a model may have learned nothing, as its figures have it.
 std::vector<std::string> likeliest(const run_result& result, const swarm_options& options,
                                    const guessing& blind, const std::vector<double>& losses) {
@@ -228,6 +243,7 @@ guessing guessing_of(const optimizers::data_split& data, const swarm_options& op
 diagnosis diagnose(const run_result& result, const swarm_options& options, const guessing& blind) {
   const bool particles = result.model.precision() == messages::precision::float64;
   if (particles || result.rounds == 0) return {};
+  if (result.reinforcement) return diagnose_policy(result, options);
   const auto losses = losses_of(result);
   if (auto wrong = grown(result, options, losses); wrong.found()) return wrong;
   if (!result.succeeded() || blind.classes < 2 || std::isnan(result.accuracy)) return {};

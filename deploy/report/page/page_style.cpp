@@ -124,6 +124,8 @@ svg { display: block; width: 100%; height: auto; overflow: visible; font-family:
 .trail { fill: none; stroke: var(--c); stroke-opacity: .45; stroke-width: 1.2;
   stroke-linejoin: round; }
 .particle, .city { fill: var(--c); stroke: var(--card); stroke-width: 1; }
+svg.arena { max-width: 480px; margin: auto auto 6px; }
+@media print, (prefers-reduced-motion: reduce) { .robot { display: none; } }
 .best { fill: none; stroke: var(--ink); stroke-width: 2; } .best.halo { stroke: var(--card);
   stroke-width: 5; }
 .tour { fill: var(--c); fill-opacity: .07; stroke: var(--c); stroke-width: 1.8;

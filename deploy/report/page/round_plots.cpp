@@ -90,6 +90,7 @@ std::string own_figures(const run_result& r) {
   std::string rest;
   std::size_t shown = 0;
   for (const auto& [name, last] : r.metrics) {
+    if (r.reinforcement && name == "return") continue;
     if (++shown > shown_max) {
       rest += "<li>" + escaped(name) + ": " + escaped(describe(measure::real, last)) + "</li>";
       continue;

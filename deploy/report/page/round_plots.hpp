@@ -12,6 +12,9 @@ std::string accuracy_figure(const run_result& result);
 /// Accuracy and loss over rounds; the loss alone where the target is a number.
 std::string learning_figures(const run_result& result);
 
+/// A figure for each metric, except a return, which has its own.
+std::string own_figures(const run_result& result);
+
 /// Refusals by reason, over rounds; empty where there were none.
 std::string refusals_figure(const run_result& result);
 

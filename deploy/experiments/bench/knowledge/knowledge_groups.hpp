@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "deploy/experiments/bench/knowledge/bench_knowledge.hpp"
-#include "deploy/experiments/bench/knowledge/peer_libraries.hpp"
+#include "deploy/experiments/bench/peers/peer_libraries.hpp"
 
 // The groups of `starling bench knowledge`, one function each.
 

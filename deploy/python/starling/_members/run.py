@@ -10,6 +10,7 @@ from typing import Any, Callable, Mapping
 import numpy as np
 
 from starling import _native, calls, progress
+from starling._gymnasium import adapters_for
 from starling._members import tensor_file
 from starling._members.factory import Factory
 from starling._members.local_members import LocalMembers, Plan
@@ -51,7 +52,7 @@ class Run:
     options: Options
     warn: Warner = dataclasses.field(default_factory=Warner)
 
-    def execute(self, client: Any) -> Result:
+    def execute(self, client: Any, make_environment: Callable[[], Any] | None = None) -> Result:
         native = {**self.options.native, "on_warning": self.warn}
         info = _native.describe(self.text, self.file, native)
         if client is not None and {"program.file", "program.hash"} & set(info["keys_set"]):
@@ -72,6 +73,9 @@ class Run:
             def end(callback: Callback) -> None:
                 callback.on_end(result)
 
+            if adapters := adapters_for(make_environment, info, self.warn):
+                native["environment"] = adapters
+                stack.callback(adapters.close)
             for callback in callbacks:
                 stack.callback(end, callback)
                 callback.on_start(info)

@@ -12,7 +12,7 @@ SHORTCUTS = ("nodes", "seed", "name")  # keys of the section `swarm`
 SECTIONS = ("swarm", "topology", "rounds", "coordination", "objective", "model", "strategy", "data",
             "aggregation", "server", "exchange", "secure_aggregation", "privacy", "adversaries",
             "links", "population", "checkpoint", "compliance", "faults", "evaluation",
-            "supervision", "heartbeat", "radio", "hosts", "program")
+            "supervision", "heartbeat", "radio", "hosts", "program", "environment")
 
 
 def plain(value: Any, key: str = "a setting") -> Any:

@@ -77,7 +77,7 @@ curve curve_of(const run_result& run, bool of_particles, double least) {
     const double at = of_particles ? evaluations : static_cast<double>(r.round);
     if (!out.at.empty() && at < out.at.back()) continue;
     out.at.push_back(at);
-    out.reached.push_back(r.loss - least);
+    out.reached.push_back(run.reinforcement ? -r.loss : r.loss - least);
   }
   return out;
 }
@@ -144,6 +144,9 @@ std::string why_incomparable(const compared_runs& runs) {
            grouped(runs.size());
   }
   for (const report_input* run : runs) {
+    if (run->result.reinforcement != runs[0]->result.reinforcement) {
+      return "a return cannot be compared with a loss";
+    }
     if (looked_for_least(*run) != looked_for_least(*runs[0])) {
       return "runs of particles and runs of models have no figure in common";
     }
@@ -191,7 +194,10 @@ std::string comparison_figure(const compared_runs& runs, const std::string& titl
                    describe(measure::real,
                             curves[i].reached.empty() ? not_reached : curves[i].reached.back())});
   }
-  return figure_block(title, sentence_for(of_particles, minimum), draw_legend(legend), draw(plot));
+  const auto sentence = runs[0]->result.reinforcement
+                            ? "The mean return in evaluation; higher is better."
+                            : sentence_for(of_particles, minimum);
+  return figure_block(title, sentence, draw_legend(legend), draw(plot));
 }
 
 }  // namespace starling::deploy

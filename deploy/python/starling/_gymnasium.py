@@ -1,0 +1,122 @@
+"""Presents Gymnasium environments to the runtime."""
+from __future__ import annotations
+
+import functools
+import math
+import weakref
+from typing import Any, Callable, Mapping
+
+import numpy as np
+
+from starling._spaces import Actions, Observations, import_gymnasium
+
+_STEPS_WITHOUT_LIMIT = 1000
+_SEEDS = 2**32  # many environments pass the seed on to generators of 32 bits
+
+
+class Adapter:
+    """One instance, as python_environment_driver.cpp calls it. Arrays are bytes of float32."""
+
+    def __init__(self, environment: Any, warn: Callable[[str], None]) -> None:
+        self._environment = environment
+        self._warn = warn
+        self.close = weakref.finalize(self, environment.close)
+        self._observations = Observations(environment.observation_space)
+        self._actions = Actions(environment.action_space)
+
+    def spec(self) -> dict[str, Any]:
+        registered = self._environment.spec
+        return {"observations": self._observations.size,
+                "discrete_states": self._observations.discrete,
+                "actions": self._actions.count,
+                "action_low": self._actions.low.tobytes(),
+                "action_high": self._actions.high.tobytes(),
+                "max_steps": self._step_limit(),
+                "target_return": registered and registered.reward_threshold,
+                "replayable": self._environment.metadata.get(
+                    "replayable", not (registered and registered.nondeterministic))}
+
+    def reset(self, seed: int) -> bytes:
+        returned = self._environment.reset(seed=seed % _SEEDS)
+        if not (isinstance(returned, tuple) and len(returned) == 2):
+            raise TypeError("the environment's reset must return (observation, info)")
+        return self._encode(returned[0])
+
+    def step(self, index: int, values: bytes) -> tuple[bytes, float, bool, bool, bool | None]:
+        action = (self._actions.of_values(np.frombuffer(values, np.float32)) if values
+                  else self._actions.of_index(index))
+        returned = self._environment.step(action)
+        if not (isinstance(returned, tuple) and len(returned) == 5):
+            raise TypeError("the environment's step must return "
+                            "(observation, reward, terminated, truncated, info)")
+        observation, reward, terminated, truncated, info = returned
+        reward = float(reward.item() if isinstance(reward, np.ndarray) else reward)
+        if not math.isfinite(reward):
+            raise ValueError(f"the environment returned the reward {reward}")
+        success = info.get("is_success")
+        return (self._encode(observation), reward, bool(terminated), bool(truncated),
+                None if success is None else bool(success))
+
+    def _encode(self, observation: Any) -> bytes:
+        numbers = self._observations.encode(observation)
+        if numbers.size != self._observations.size or not np.isfinite(numbers).all():
+            raise ValueError(f"the environment returned the observation {observation!r:.60}; "
+                             f"expected {self._observations.size} finite numbers")
+        return numbers.tobytes()
+
+    def _step_limit(self) -> int:
+        try:
+            return int(self._environment.get_wrapper_attr("_max_episode_steps"))
+        except AttributeError:
+            self._warn(f"the environment has no time limit, so episodes are truncated after "
+                       f"{_STEPS_WITHOUT_LIMIT} steps; set environment.max_steps, or wrap it in "
+                       "gymnasium.wrappers.TimeLimit")
+            return _STEPS_WITHOUT_LIMIT
+
+
+class Adapters:
+    """Creates an adapter around a new environment whenever it is called."""
+
+    def __init__(self, make: Callable[[], Any], warn: Callable[[str], None]) -> None:
+        self._make = make
+        self._warn = warn
+        self._seen: weakref.WeakValueDictionary[int, Any] = weakref.WeakValueDictionary()
+        self._open: weakref.WeakSet[Adapter] = weakref.WeakSet()
+
+    def __call__(self) -> Adapter:
+        environment = self._make()
+        if not isinstance(environment, import_gymnasium().Env):
+            raise TypeError(f"environment: expected a gymnasium.Env, found {environment!r:.60}")
+        if id(environment.unwrapped) in self._seen:
+            raise ValueError("environment: the function must return a new environment each time, "
+                             "because nodes and evaluations play separate episodes")
+        self._seen[id(environment.unwrapped)] = environment.unwrapped
+        adapter = Adapter(environment, self._warn)
+        self._open.add(adapter)
+        return adapter
+
+    def close(self) -> None:
+        for adapter in list(self._open):
+            adapter.close()
+
+
+def adapters_for(make: Callable[[], Any] | None, swarm: Mapping[str, Any],
+                 warn: Callable[[str], None]) -> Adapters | None:
+    """Returns the environments of the user's function, or those that `swarm` names, if any."""
+    named = swarm.get("gymnasium")
+    if named and make:
+        raise ValueError("environment: the swarm names one already; remove either")
+    if named:
+        make = functools.partial(_make_registered, *named)
+    return Adapters(make, warn) if make else None
+
+
+def _make_registered(name: str, max_steps: int) -> Any:
+    gymnasium = import_gymnasium()
+    if ":" in name:  # Gymnasium would import it, and a guest gets its swarm file from others
+        raise ValueError(f"environment.id: {name!r} names a module; import that yourself, and "
+                         "give only the part after the colon")
+    try:
+        return gymnasium.make(name, max_episode_steps=max_steps or None)
+    except gymnasium.error.Error as error:
+        raise ValueError(f"environment.id: {error}") from error

@@ -1,0 +1,91 @@
+"""Policies that reinforcement learning has saved."""
+from __future__ import annotations
+
+import json
+import os
+from typing import Any
+
+import numpy as np
+
+from starling._members import tensor_file
+from starling._spaces import Actions, Observations
+from starling.client import Array
+from starling.model import Model
+
+
+class Policy:
+    """A saved policy that acts in a Gymnasium environment, without exploration.
+
+    Args:
+        path: A run's `report` directory or its model.safetensors. Except for a decision
+            transformer, the exported .onnx file works too.
+        environment: An environment with the spaces that the policy was trained on.
+
+    Raises:
+        RuntimeError: The file is missing, damaged or not a model.
+        ValueError: The policy does not fit the environment's spaces.
+    """
+
+    def __init__(self, path: str | os.PathLike[str], environment: Any) -> None:
+        path = os.fspath(path)
+        self._model = Model(path)
+        self._classes = self._model.classes
+        self._observations = Observations(environment.observation_space)
+        self._actions = Actions(environment.action_space)
+        metadata = {} if path.endswith(".onnx") else tensor_file.read(path).metadata
+        self._shape: dict[str, Any] = json.loads(metadata.get("policy", "{}"))
+        self.reset()
+        try:
+            answer = self._model.predict(self._inputs(np.zeros(self._observations.size)))
+        except ValueError as error:
+            raise ValueError(f"{path} does not fit {environment.observation_space}") from error
+        if (len(self._classes) != self._actions.count
+                or np.size(answer) != max(1, self._actions.low.size)):
+            raise ValueError(f"{path} does not fit {environment.action_space}")
+        self.reset()
+
+    def reset(self, target_return: float | None = None) -> None:
+        """Begins an episode. Only a decision transformer needs this.
+
+        Args:
+            target_return: The return to aim for. Default: that of the training run.
+        """
+        trained = float(self._shape.get("target_return", 0))
+        self._remaining = trained if target_return is None else target_return
+        self._step = 0
+        self._previous_action = np.zeros(self._actions.count)
+        self._context = np.zeros((self._shape.get("context", 0),
+                                  2 + self._observations.size + self._actions.count))
+
+    def act(self, observation: Any, reward: float | None = None) -> Any:
+        """Chooses an action.
+
+        Args:
+            observation: As the environment returned it.
+            reward: That of the previous action. Only a decision transformer needs it.
+
+        Returns:
+            An element of the environment's action space.
+
+        Raises:
+            ValueError: The observation is not in its space, or a needed reward is missing.
+        """
+        if self._context.size and self._step > 0:
+            if reward is None:
+                raise ValueError("a decision transformer needs the previous action's reward, "
+                                 "or reset() before a new episode")
+            self._remaining -= reward
+        answer = self._model.predict(self._inputs(self._observations.encode(observation)))
+        self._step += 1
+        if not self._classes:
+            return self._actions.of_values(np.ravel(answer))
+        index = self._classes.index(answer[0])
+        self._previous_action[:] = np.arange(self._actions.count) == index
+        return self._actions.of_index(index)
+
+    def _inputs(self, seen: Array) -> Array:
+        if not self._context.size:
+            return seen.reshape(1, -1)
+        self._context[:-1] = self._context[1:]
+        self._context[-1] = [self._remaining, self._step, *seen, *self._previous_action]
+        return self._context.reshape(1, -1)
