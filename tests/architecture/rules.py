@@ -69,6 +69,25 @@ EXCEPTIONS = {
 
 # Units that are tables or parts, tested where their whole is: unit -> test.
 TESTED_AT = {
+    **{f"optimizers/reinforcement/{unit}.cpp": f"tests/optimizers/reinforcement/{test}_test.cpp"
+       for test, units in {
+           "environments": "environment episode_runner environments/cart_pole "
+                           "environments/grid_world environments/robot_trips "
+                           "environments/robot_world",
+           "learners/rollout": "policies/policy policies/policy_layers policies/policy_networks",
+           "learners/catalogue": "evaluation/policy_evaluation learners/clipped_adam "
+                                 "learners/decision_transformer learners/dqn "
+                                 "learners/episode_table learners/policy_gradient "
+                                 "learners/reinforcement_learner learners/tabular "
+                                 "policies/trajectory"}.items() for unit in units.split()},
+    **{f"{unit}.cpp": "tests/simulation/reinforcement_test.cpp"
+       for unit in ("actors/compatibility/reinforcement", "actors/reinforcement/policy_task",
+                    "actors/reinforcement/reinforcement_plan",
+                    "deploy/config/keys/reinforcement/reinforcement",
+                    "deploy/report/reinforcement/reinforcement_figures",
+                    "deploy/report/reinforcement/reinforcement_json",
+                    "optimizers/reinforcement/evaluation/fleet_evaluation",
+                    "optimizers/reinforcement/policies/policy_metadata")},
     **{f"optimizers/vectors/{unit}.cpp": "tests/optimizers/vectors/vector_store_test.cpp"
        for unit in ("code_products", "hnsw_graph", "vector_code")},
     **{f"optimizers/vectors/text/{unit}.cpp": "tests/optimizers/vectors/text/text_embedder_test.cpp"

@@ -46,6 +46,24 @@ inline const std::vector<parameters> all_parameters{
     {"topology.kind=star; privacy.epsilon=30; privacy.danger_seeded_noise=true; "
      "privacy.unit=member",
      "privacy.clip_quantile=0.9"},
+    // Reinforcement learning.
+    {"environment.kind=grid; strategy.kind=td_lambda; strategy.local_steps=30",
+     "environment.side=4; environment.slip=0.5; environment.max_steps=7; strategy.discount=0.5; "
+     "strategy.lambda=0.2; strategy.exploration=0.9; strategy.learning_rate=0.3; "
+     "rounds.until_return=-100"},
+    {"environment.kind=robots; environment.max_steps=9; environment.evaluation_steps=9; "
+     "strategy.kind=ppo; strategy.local_steps=16",
+     "environment.count=30; environment.arena=6; strategy.entropy=0.5; strategy.value_weight=2; "
+     "strategy.clip_range=0.001; strategy.epochs=2; strategy.hidden_layers=[3]; "
+     "strategy.discount=0.5; strategy.lambda=0.2; strategy.batch=8; strategy.clip=0.01"},
+    {"environment.kind=cart_pole; strategy.kind=dqn; strategy.local_steps=16; "
+     "strategy.hidden_layers=[4]",
+     "strategy.exploration_steps=5; strategy.replay_size=5; strategy.target_interval=5; "
+     "strategy.gradient_steps=5; strategy.discount=0.5; strategy.batch=8; strategy.clip=0.01"},
+    {"environment.kind=cart_pole; strategy.kind=decision_transformer; strategy.local_steps=16; "
+     "strategy.gradient_steps=1",
+     "strategy.target_return=20; strategy.context=2; strategy.width=8; strategy.heads=1; "
+     "strategy.blocks=2; strategy.replay_size=5"},
     // Models, data and training.
     {"",
      "model.layers=[16, 5, 10]; model.hidden=relu; data.samples=150; data.test_fraction=0.3; "
@@ -148,6 +166,7 @@ inline const std::vector<other_keys> keys_not_tried{
      "rounds.deadlines_missed_max supervision.restarts_max supervision.window "
      "strategy.answer_within"},
     {"it needs a node that stops attacking", "aggregation.reputation.parole"},
+    {"they need Python or a file, and have their own tests", "environment.id strategy.episodes"},
     {"every case sets it", "checkpoint.every"},
     {"they name a file, a device or a rule of the program's own",
      "topology.file model.path model.embedder strategy.device aggregation.name "

@@ -106,7 +106,7 @@ inline actors::plug_ins plug_ins_of(const swarm_options& o, const settings& all)
   }
   if (!own.initial.empty() || std::holds_alternative<strategy::process>(o.strategy)) {
     add_clients(own, o, clients == "supporting");
-  } else if (deploy::keys_set(o, "data.kind").empty()) {
+  } else if (deploy::keys_set(o, "data.kind").empty() && !all.contains("environment.kind")) {
     // Drawing the digits would take longer than the run.
     const auto& digits = std::get<dataset::digits>(o.data);
     static std::map<std::tuple<std::size_t, std::size_t, double>, optimizers::data_split> drawn;

@@ -73,13 +73,27 @@ const feature& feature_named(const std::string& name) {
 }  // namespace
 
 TEST_CASE("pairs on two hosts end with the bits of one process") {
-  for (const char* names :
-       {"star,clients,median", "mesh,clients,nesterov", "star,sample,scaffold",
-        "star,compression,krum", "star,adamw,fragments", "star,particles,retire",
-        "mesh,vote,sign_flip", "mesh,foolsgold,batch_norm", "mesh,overlap,yogi", "mesh,shards,yogi",
-        "mesh,shards,clients", "mesh,personal,label_flip", "mesh,by_loss,non_iid",
-        "hierarchy,centered,fedprox", "hierarchy,supporting_python,fedprox", "star,python,yogi",
-        "mesh,pretrained,nesterov"}) {
+  for (const char* names : {"star,clients,median",
+                            "mesh,clients,nesterov",
+                            "star,sample,scaffold",
+                            "star,compression,krum",
+                            "star,adamw,fragments",
+                            "star,particles,retire",
+                            "mesh,vote,sign_flip",
+                            "mesh,foolsgold,batch_norm",
+                            "mesh,overlap,yogi",
+                            "mesh,shards,yogi",
+                            "mesh,shards,clients",
+                            "mesh,personal,label_flip",
+                            "mesh,by_loss,non_iid",
+                            "hierarchy,centered,fedprox",
+                            "hierarchy,supporting_python,fedprox",
+                            "star,python,yogi",
+                            "mesh,pretrained,nesterov",
+                            "mesh,ppo,median",
+                            "star,dqn,compression",
+                            "hierarchy,td_lambda,label_flip",
+                            "mesh,decision_transformer,shards"}) {
     pair_case one;
     for (const auto& name : split_at(names, ",")) one.push_back(&feature_named(name));
     if (!selected(one)) continue;

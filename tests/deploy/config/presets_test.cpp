@@ -20,7 +20,7 @@ TEST_CASE("every preset is a swarm file, alone and in the folder of examples") {
     CAPTURE(preset.name);
     const auto alone = deploy::read_swarm_text(preset.text, std::string(preset.name), "/x");
     REQUIRE_MESSAGE(alone, deploy::to_string(alone.error()));
-    CHECK(alone->options.name == preset.name);
+    CHECK(alone->options.name == std::filesystem::path(preset.name).filename());
     const auto path = folder / (std::string(preset.name) + ".yaml");
     CHECK(deploy::read_swarm_file(path));
     std::ifstream stream(path);

@@ -1,0 +1,150 @@
+"""Reinforcement learning in Gymnasium's environments."""
+import os
+import subprocess
+
+import numpy as np
+import pytest
+
+import starling
+
+gymnasium = pytest.importorskip("gymnasium")
+spaces = gymnasium.spaces
+
+
+def swarm(nodes=2, **sections):
+    defaults = {"topology": {"kind": "mesh"}, "evaluation": {"every": 0, "samples": 5}}
+    return starling.Swarm(nodes=nodes, **{**defaults, **sections})
+
+
+def play(policy, environment, seed=0, **wanted):
+    seen, _ = environment.reset(seed=seed)
+    policy.reset(**wanted)
+    total, reward, ended = 0, None, False
+    while not ended:
+        seen, reward, terminated, truncated, _ = environment.step(policy.act(seen, reward))
+        total, ended = total + reward, terminated or truncated
+    return total
+
+
+class Echo(gymnasium.Env):
+    """Rewards the action that equals the observation."""
+
+    open = 0
+
+    def __init__(self, space, fault=None):
+        self.observation_space = self.action_space = space
+        self.fault = fault
+        Echo.open += 1
+
+    def reset(self, seed=None, options=None):
+        self.observation_space.seed(seed)
+        self.seen = self.observation_space.sample()
+        return self.seen, {}
+
+    def step(self, action):
+        assert action in self.action_space
+        if self.fault:
+            return self.fault()
+        given, wanted = (spaces.flatten(self.action_space, one) for one in (action, self.seen))
+        error = np.abs(given - wanted).mean()
+        return self.seen, -error, True, False, {"is_success": error < 0.2}
+
+    def close(self):
+        Echo.open -= 1
+
+
+def echo(make_space, fault=None):
+    return lambda: gymnasium.wrappers.TimeLimit(Echo(make_space(), fault), 5)
+
+
+def test_a_policy_from_the_bundled_cart_pole_balances_gymnasiums_also_in_onnx_runtime(tmp_path):
+    runtime = pytest.importorskip("onnxruntime")
+    swarm(environment={"kind": "cart_pole"}).learn(rounds=20, report=tmp_path / "run")
+    exported = tmp_path / "policy.onnx"
+    subprocess.run([os.environ["STARLING_PROGRAM"], "export", tmp_path / "run", "-o", exported],
+                   check=True)
+    environment = gymnasium.make("CartPole-v1")
+    assert play(starling.Policy(exported, environment), environment) == 500
+    seen = np.random.default_rng(0).normal(size=(50, 4)).astype(np.float32)
+    theirs, = runtime.InferenceSession(exported).run(None, {"inputs": seen})
+    assert np.allclose(theirs, starling.load(tmp_path / "run").probabilities(seen), atol=1e-5)
+    with pytest.raises(ValueError, match="does not fit"):
+        starling.Policy(exported, gymnasium.make("Acrobot-v1"))
+
+
+def test_q_learning_finds_the_path_along_the_cliff_despite_an_attacker():
+    result = swarm(5, environment={"max_steps": 100}, adversaries={"count": 1},
+                   strategy={"kind": "q_learning", "learning_rate": 1},
+                   aggregation={"rule": "median"}, topology={"kind": "star"}
+                   ).learn("CliffWalking-v1", rounds=40, virtual_time=True)
+    assert result.figures["metrics"]["return"] == -13
+
+
+@pytest.mark.parametrize("make_space", [
+    lambda: spaces.Discrete(3, start=-1),
+    lambda: spaces.Tuple([spaces.MultiBinary(1), spaces.MultiDiscrete([2, 2], start=[5, 0])]),
+    lambda: spaces.Dict(arm=spaces.Box(-0.7, 0.7, (1, 2), np.float64), grip=spaces.Box(0, 1))])
+def test_each_kind_of_space_is_learned_and_every_instance_is_closed(make_space, tmp_path):
+    before = Echo.open
+    how = {"local_steps": 256, "learning_rate": 0.003}
+    result = swarm(strategy=how).learn(echo(make_space), rounds=20, virtual_time=True,
+                                       report=tmp_path / "run")
+    assert result.accuracy == 1 and Echo.open == before
+    environment = echo(make_space)()
+    assert play(starling.Policy(tmp_path / "run", environment), environment) > -0.2
+
+
+def test_a_run_resumes_in_the_middle_of_an_episode_with_the_same_bits(tmp_path):
+    how = {"local_steps": 70}
+    whole = swarm(strategy=how).learn("Pendulum-v1", rounds=4)
+    saving = swarm(strategy=how, checkpoint={"every": 2, "path": tmp_path / "state"})
+    saving.learn("Pendulum-v1", rounds=2)
+    resumed = saving.learn("Pendulum-v1", rounds=4, resume=tmp_path / "state")
+    assert resumed.figures["model_hash"] == whole.figures["model_hash"]
+
+
+def test_a_decision_transformer_learns_from_a_log_and_follows_the_wanted_return(tmp_path):
+    def lake():
+        return gymnasium.make("FrozenLake-v1", is_slippery=False)
+
+    rows = ["episode,state,action,reward"]
+    for episode, actions in enumerate([[1, 1, 2, 1, 2, 2], [1, 1, 1], [2, 1]]):
+        environment = lake()
+        state, _ = environment.reset()
+        for action in actions:
+            following, reward, *_ = environment.step(action)
+            rows.append(f"{episode},{state},{action},{reward}")
+            state = following
+    (tmp_path / "log.csv").write_text("\n".join(rows))
+    how = {"kind": "decision_transformer", "episodes": tmp_path / "log.csv", "target_return": 1}
+    assert swarm(strategy=how).learn(lake, rounds=10, report=tmp_path / "run").loss == -1
+    policy = starling.Policy(tmp_path / "run", lake())
+    assert (play(policy, lake()), play(policy, lake(), target_return=0)) == (1, 0)
+
+
+@pytest.mark.parametrize("topology", ["mesh", "star"])
+@pytest.mark.parametrize("fault, error, words", [
+    (lambda: 1 / 0, ZeroDivisionError, "zero"),
+    (lambda: (0, 1, True, {}), TypeError, "terminated, truncated"),
+    (lambda: (0, np.nan, True, False, {}), ValueError, "reward nan"),
+    (lambda: (-1, 0, True, False, {}), ValueError, "is not in Discrete")])
+def test_a_fault_of_the_environment_is_raised(fault, error, words, topology):
+    with pytest.raises(error, match=words):
+        swarm(topology={"kind": topology}).learn(echo(lambda: spaces.Discrete(2), fault), rounds=2)
+
+
+def test_wrong_environments_are_rejected():
+    single = gymnasium.make("CartPole-v1")
+    mixed = echo(lambda: spaces.Tuple([spaces.Discrete(2), spaces.Box(0, 1)]))
+    for environment, error, words in [
+            (single, TypeError, "a function"), (lambda: single, ValueError, "new environment"),
+            ("CartPol-v1", ValueError, "CartPole"), ("os:X-v0", ValueError, "names a module"),
+            (None, ValueError, "pass one"), (mixed, ValueError, "only of boxes")]:
+        with pytest.raises(error, match=words):
+            swarm().learn(environment, rounds=1)
+    with pytest.raises(ValueError, match="continuous"):
+        swarm(strategy={"kind": "dqn"}).learn("Pendulum-v1")
+    with pytest.raises(ValueError, match="remove either"):
+        swarm(environment={"kind": "grid"}).learn(lambda: gymnasium.make("CartPole-v1"))
+    with pytest.warns(UserWarning, match="no time limit"):
+        swarm(strategy={"kind": "sarsa"}).learn(lambda: Echo(spaces.Discrete(2)), rounds=1)
