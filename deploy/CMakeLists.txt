@@ -180,6 +180,7 @@ starling_optional_part(starling_deploy STARLING_ONNX
   OTHERWISE library/extension/no_program_extensions.cpp)
 starling_optional_part(starling_deploy STARLING_RADIO
   SHELLS gateway/agent_lines_driver.cpp gateway/emulator_driver.cpp gateway/enrolment_driver.cpp
+    gateway/mqtt_login_driver.cpp
   OTHERWISE gateway/no_radio_driver.cpp)
 starling_optional_part(starling_deploy STARLING_JOBS
   SHELLS

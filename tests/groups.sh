@@ -54,7 +54,7 @@ group ssh 2 \
 group network 7 \
   '^(transports|actors/host)/|/(nat|network|listening)_test|/emulated_network' \
   'iproute2 iptables nftables miniupnpd'
-group firmware 4 \
+group firmware 6 \
   'firmware|^(messages|transports/radio|optimizers/embedded|actors/(agent|gateway))/|/gateway/' \
   "${packages_firmware[*]} mosquitto libmosquitto1 python3-paho-mqtt python3-msgpack"
 group docs 3 \

@@ -22,7 +22,9 @@ starling_library(transports
     nat/format/nat_format.cpp
     radio/bridge.cpp
     radio/lora.cpp
+    radio/mqtt_format.cpp
     radio/radio.cpp
+    radio/round_trip.cpp
   SHELLS
     catalogue/catalogue_driver.cpp
     channel/session_driver.cpp
@@ -43,6 +45,8 @@ starling_library(transports
     ip/nat_address_driver.cpp
   DEPENDS starling::messages
   SHELL_DEPENDS Threads::Threads OpenSSL::SSL ${CMAKE_DL_LIBS})
+find_package(nlohmann_json CONFIG REQUIRED)
+target_link_libraries(starling_transports PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 
 starling_optional_part(starling_transports STARLING_NAT
   CORES
@@ -60,7 +64,7 @@ starling_optional_part(starling_transports STARLING_WEBSOCKET
   SHELLS websocket/ws_driver.cpp websocket/ws_session_driver.cpp websocket/ws_upgrade_driver.cpp
   OTHERWISE websocket/no_websocket_driver.cpp)
 starling_optional_part(starling_transports STARLING_RADIO
-  SHELLS radio/mqtt_driver.cpp radio/serial_driver.cpp)
+  SHELLS radio/mosquitto_driver.cpp radio/mqtt_driver.cpp radio/serial_driver.cpp)
 
 # These throw exceptions, so firmware leaves them out.
 starling_optional_part(starling_transports STARLING_DEPLOY

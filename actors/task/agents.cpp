@@ -72,7 +72,7 @@ std::string refuse_agent(const agent_options& one, const radio_options& all,
       one.silent_from > 0) {
     return "adaptive, loss, load, gap, reboots_in and silent_from are for emulated agents";
   }
-  if (one.streamed && (one.kind != link::radio_class::wire || one.port.starts_with("mqtt:"))) {
+  if (one.streamed && (one.kind != link::radio_class::wire || one.uses_mqtt())) {
     return "samples are streamed in the clear, so over a wire alone (accepted: samples: own)";
   }
   return {};

@@ -131,6 +131,7 @@ std::span<const section> sections() {
       section{"supervision", "Restarts of crashed nodes. Other nodes keep running."},
       section{"heartbeat", "Heartbeats between nodes."},
       section{"radio", "Firmware agents at the leaves of the swarm, and their radio links."},
+      section{"radio.mqtt", "How a gateway logs in to the MQTT broker of its agents."},
       section{"hosts", "The processes of a distributed swarm. `starling node` starts one host."},
       section{"program", "A federated program, which runs instead of a training."}};
   return all;

@@ -10,6 +10,7 @@
 #include "actors/plan/plug_ins.hpp"
 #include "deploy/gateway/emulator_driver.hpp"
 #include "deploy/gateway/enrolment_driver.hpp"
+#include "deploy/gateway/mqtt_login_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "transports/radio/mqtt_driver.hpp"
 #include "transports/radio/serial_driver.hpp"
@@ -33,17 +34,29 @@ actors::agent_line emulated_line(const agent_options& agent, const radio_options
       keys};
 }
 
-actors::agent_line real_line(const agent_options& agent, const radio_options& radio) {
-  auto pipe = agent.port.starts_with("mqtt:") ? transports::open_mqtt(agent.port)
-                                              : transports::open_serial(agent.port);
+actors::agent_line real_line(const agent_options& agent, const radio_options& radio,
+                             const transports::mqtt_line_options& mqtt) {
+  auto pipe = agent.uses_mqtt() ? transports::open_mqtt(agent.port, mqtt)
+                                : transports::open_serial(agent.port, agent.baud);
   if (!pipe) {
-    throw invalid_swarm("radio.agents", agent.name + ": " + pipe.error() +
-                                            " (accepted: /dev/TTY, tcp://HOST:PORT, unix:PATH, "
-                                            "mqtt://HOST:PORT/TOPIC, qemu:BOARD, native)");
+    const bool kind_is_known = agent.uses_mqtt() || agent.port.starts_with('/');
+    const char* const accepted =
+        " (accepted: /dev/TTY, tcp://HOST:PORT, unix:PATH, "
+        "mqtt[s]://HOST:PORT/TOPIC, qemu:BOARD, native)";
+    throw invalid_swarm("radio.agents",
+                        agent.name + ": " + pipe.error() + (kind_is_known ? "" : accepted));
   }
   std::string public_text(messages::key_text_max, ' ');
   std::ifstream(agent.public_key).read(public_text.data(), messages::key_text_max);
   return {*std::move(pipe), credentials_of(agent, gateway_seeds(radio), public_text)};
+}
+
+std::vector<agent_options> agents_of_this_process(const actors::plan& run) {
+  std::vector<agent_options> agents;
+  for (std::uint32_t i = 0; i < run.agents.size(); ++i) {
+    if (run.lives_here({i})) agents.push_back(run.options.radio.agents[i]);
+  }
+  return agents;
 }
 
 }  // namespace
@@ -53,19 +66,31 @@ std::shared_ptr<actors::agent_metrics> attach_agents(
   constexpr int log_lines_max = 100;  // of each agent: nothing vouches for them
   const auto& radio = run.options.radio;
   auto metrics = std::make_shared<actors::agent_metrics>();
+  if (run.agents.empty()) return metrics;  // the quick start does not link what follows
   const auto telling = std::make_shared<std::mutex>();
+  const auto password = prepare_mqtt_login(radio, agents_of_this_process(run),
+                                           [&](const std::string& text) { tell(text, true); });
+  // All agents share this wait, so a silent broker delays the start only once.
+  const auto connect_by = std::chrono::steady_clock::now() + std::chrono::seconds(10);
   bool emulates = false;
   for (std::uint32_t i = 0; i < run.agents.size(); ++i) {
     if (!run.lives_here({i})) continue;
     const auto& agent = radio.agents[i];
     emulates = emulates || agent.emulated();
-    auto line = agent.emulated() ? emulated_line(agent, radio) : real_line(agent, radio);
-    randombytes_buf(line.entropy.data(), line.entropy.size());
     const auto say = [tell, telling, who = "agent " + agent.name](const std::string& text,
                                                                   bool problem) {
       const std::scoped_lock lock(*telling);
       tell(who + text, problem);
     };
+    const transports::mqtt_line_options mqtt{
+        .radio = agent,
+        .login = radio.mqtt,
+        .password = password,
+        .wait = std::chrono::ceil<std::chrono::milliseconds>(connect_by -
+                                                             std::chrono::steady_clock::now()),
+        .on_problem = [say](const std::string& text) { say(": " + text, true); }};
+    auto line = agent.emulated() ? emulated_line(agent, radio) : real_line(agent, radio, mqtt);
+    randombytes_buf(line.entropy.data(), line.entropy.size());
     line.on_log = [say, lines = 0](const std::string& text) mutable {
       if (lines == log_lines_max) return;
       ++lines;

@@ -20,7 +20,7 @@ override_value harmless_override(const std::string& path, const web_json& value)
                          (near.empty() ? "" : "; did you mean " + near + '?'));
   }
   if (one->is_place() || one->name == "command" || one->section == "hosts" ||
-      one->section == "radio") {
+      one->path.starts_with("radio.")) {
     throw http_error(403, "not_settable",
                      path + ": paths, programs and addresses are set in the file alone");
   }

@@ -89,6 +89,7 @@ nav:
           - docs/guides/browser-agent.md
           - docs/guides/gun.md
           - docs/guides/firmware.md
+          - docs/guides/lorawan.md
   - Reference:
       - docs/reference/README.md
       - General:

@@ -185,6 +185,9 @@ inline const std::vector<other_keys> keys_not_tried{
     {"a federated program replaces the training; program_test.cpp pairs it with every feature",
      "program.file program.hash program.policy program.approvals program.log program.noise"},
     {"they describe radios", "radio.region radio.megahertz radio.key radio.images"},
+    {"they log in to a broker",
+     "radio.mqtt.user radio.mqtt.password_file radio.mqtt.ca_file radio.mqtt.cert_file "
+     "radio.mqtt.key_file"},
     {"they describe the network between hosts; pairs_on_hosts_test.cpp runs pairs there",
      "hosts.list hosts.start_within hosts.finish_within hosts.return_within hosts.heartbeat "
      "hosts.silence_max hosts.queue_max hosts.compression hosts.bandwidth hosts.beacon "

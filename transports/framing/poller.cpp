@@ -32,7 +32,7 @@ poller::turn poller::next(const limits& link) {
                            static_cast<std::uint8_t>(each)};
   wanted_ += poll.symbols;
   const auto bytes = std::as_bytes(std::span(&poll, 1));
-  return {{bytes.begin(), bytes.end()}, (count + each - 1) / each};
+  return {{bytes.begin(), bytes.end()}, (count + each - 1) / each, poll};
 }
 
 reassembler::outcome poller::hear(std::span<const std::byte> packet) {

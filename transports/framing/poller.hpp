@@ -21,6 +21,7 @@ class poller {
   struct turn {
     std::vector<std::byte> packet;
     std::size_t answers = 0;  ///< How many packets it allows the other side.
+    fragment_poll poll{};     ///< What the packet asks for, if it allows answers.
   };
 
   explicit poller(bool ts004) : code_(ts004 ? fragment_head::ts004 : 0) {}

@@ -8,6 +8,7 @@
 #include "transports/radio/airtime_scheduler.hpp"
 #include "transports/radio/byte_pipe.hpp"
 #include "transports/radio/radio.hpp"
+#include "transports/radio/round_trip.hpp"
 
 namespace starling::transports {
 
@@ -38,6 +39,9 @@ class bridge {
   /// Half an answer is dropped once its agent is `silent` and was last heard so long ago. Time
   /// alone says nothing: a duty cycle may stretch a block over hours.
   static constexpr std::chrono::hours reassembly_timeout{1};
+  /// The time allowed for each downlink in a network server's queue. By default ChirpStack leaves
+  /// 5 s between a device's Class C downlinks, and checks its queue once a second.
+  static constexpr std::chrono::seconds queue_time_per_downlink{6};
 
   explicit bridge(parts given);
 
@@ -55,9 +59,24 @@ class bridge {
   [[nodiscard]] byte_pipe& line() const { return *parts_.line; }
 
  private:
+  /// The wait for the answers to the latest poll.
+  struct pending_poll {
+    fragment_poll poll;
+    std::size_t answers_left = 0;
+    radio_time window_end{};  ///< Of the listening window on the air.
+    radio_time deadline{};
+    bool heard = false;
+    bool backing_off = false;  ///< It timed out, and `deadline` is the time of the next poll.
+  };
+
+  [[nodiscard]] bool uses_network_server() const;
   void reserve(radio_time now);
   void transmit(radio_time now);
+  void await_answers(radio_time window_end);
   bool collect(radio_time now);
+  bool read_packets(radio_time now);
+  void match_answer(const fragment_head& head, radio_time now);
+  void back_off(radio_time now);
   bool carry(std::size_t from, std::size_t bytes);
   void put(line_port port, std::span<const std::byte> payload);
 
@@ -72,6 +91,9 @@ class bridge {
   radio_time next_packet_{};  ///< When it begins, within the turn.
   radio_time heard_at_{};
   unsigned unanswered_ = 0;
+  pending_poll pending_;
+  round_trip round_trip_;
+  int downlinks_since_poll_ = 0;
   bridge_counts counts_;
 };
 

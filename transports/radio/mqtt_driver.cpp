@@ -1,102 +1,136 @@
 #include "transports/radio/mqtt_driver.hpp"
 
+#include <algorithm>
+#include <condition_variable>
+#include <mutex>
+#include <set>
+#include <thread>
 #include <utility>
 
-#include <dlfcn.h>
-
-#include "transports/channel/endpoint.hpp"
+#include "transports/radio/mosquitto_driver.hpp"
 
 namespace starling::transports {
 
 namespace {
 
-void* mosquitto_library() {
-  static void* const library = ::dlopen("libmosquitto.so.1", RTLD_NOW | RTLD_LOCAL);
-  return library;
-}
-
-/// The arguments have the types that mosquitto.h gives them.
-template <class Result = int, class... Arguments>
-Result mosquitto(const std::string& name, Arguments... arguments) {
-  return reinterpret_cast<Result (*)(Arguments...)>(
-      ::dlsym(mosquitto_library(), ("mosquitto_" + name).c_str()))(arguments...);
-}
-
-/// The front of `mosquitto_message`.
-struct mqtt_message {
-  int id;
-  const char* topic;
-  const std::byte* payload;
-  int size;
-};
-
+/// A duty cycle can leave the line unused for an hour, so a thread serves the connection.
 class mqtt_line final : public byte_pipe {
  public:
-  explicit mqtt_line(endpoint broker) : broker_(std::move(broker)), topic_(broker_.path.substr(1)) {
-    mosquitto("lib_init");
-    client_ = mosquitto<void*>("new", static_cast<const char*>(nullptr), true, this);
-    constexpr int no_delay = 11;
-    mosquitto("int_option", client_, no_delay, 1);
-    mosquitto<void>(
-        "connect_callback_set", client_, +[](void* client, mqtt_line* self, int) {
-          mosquitto("subscribe", client, no_id, (self->topic_ + "/up").c_str(), 0);
-          self->connected_ = true;
-        });
-    mosquitto<void>(
-        "message_callback_set", client_, +[](void*, mqtt_line* self, const mqtt_message* came) {
-          auto& all = self->received_;
-          if (all.size() + came->size <= queue_bytes_max)
-            all.insert(all.end(), came->payload, came->payload + came->size);
-        });
-    poll();
-  }
+  mqtt_line(mqtt_address address, mqtt_line_options options)
+      : address_(std::move(address)),
+        options_(std::move(options)),
+        format_(address_, options_.radio),
+        thread_([this] { run(); }) {}
   ~mqtt_line() override {
-    mosquitto<void>("destroy", client_);
-    mosquitto("lib_cleanup");
+    {
+      const std::scoped_lock lock(mutex_);
+      stopping_ = true;
+    }
+    changed_.notify_all();
+    thread_.join();
+  }
+
+  /// Waits for the first attempt to connect, and returns its error if that is permanent.
+  std::optional<std::string> wait_for_refusal() {
+    std::unique_lock lock(mutex_);
+    changed_.wait_for(lock, options_.wait, [this] { return connection_ != nullptr || error_; });
+    if (!error_ || !error_->permanent) return std::nullopt;
+    return address_.broker() + ": " + error_->reason;
   }
 
   void write(std::span<const std::byte> bytes) override {
-    poll();
-    if (!connected_ || mosquitto<bool>("want_write", client_)) return;  // nothing piles up
-    mosquitto("publish", client_, no_id, (topic_ + "/down").c_str(), static_cast<int>(bytes.size()),
-              bytes.data(), 0, false);
+    report_problems();
+    const std::scoped_lock lock(mutex_);
+    for (const auto& message : format_.encode(bytes)) {
+      if (connection_ != nullptr) connection_->publish(format_.downlink_topic(), message);
+    }
   }
   std::vector<std::byte> read() override {
-    for (std::size_t before = queue_bytes_max + 1;
-         std::exchange(before, received_.size()) != received_.size();)
-      poll();
+    report_problems();
+    const std::scoped_lock lock(mutex_);
     return std::exchange(received_, {});
   }
 
  private:
-  static constexpr int* no_id = nullptr;
+  static constexpr std::chrono::milliseconds stop_check_interval{100};
+  static constexpr std::chrono::milliseconds retry_min{250};
+  static constexpr std::chrono::milliseconds retry_max{30'000};
+  static constexpr std::size_t problems_max = 100;
 
-  void poll() {
-    constexpr int keep_alive_seconds = 7200;  // a duty cycle may leave the line alone for an hour
-    if (mosquitto("loop", client_, 0, 1) == 0) return;
-    connected_ = false;
-    mosquitto("connect_async", client_, broker_.host.c_str(), int{broker_.port},
-              keep_alive_seconds);
+  void run() {
+    for (auto retry = retry_min;; retry = std::min(2 * retry, retry_max)) {
+      if (serve_connection()) retry = retry_min;
+      std::unique_lock lock(mutex_);
+      if (changed_.wait_for(lock, retry, [this] { return stopping_; })) return;
+    }
   }
 
-  endpoint broker_;
-  std::string topic_;
-  void* client_ = nullptr;
-  bool connected_ = false;
+  /// Serves one connection until it ends or the line closes. Returns whether it was ever usable.
+  bool serve_connection() {
+    mosquitto_connection connection(
+        {address_, options_.login, options_.password, format_.uplink_topic(), format_.error_topic(),
+         [this](std::string_view topic, std::string_view message) { receive(topic, message); }});
+    for (bool ended = false; !ended; changed_.notify_all()) {
+      const auto error = connection.serve(stop_check_interval);
+      const std::scoped_lock lock(mutex_);
+      ended = error || stopping_;
+      connection_ = !ended && connection.subscribed() ? &connection : nullptr;
+      if (error) {
+        error_ = error;
+        add_problem("no connection to " + address_.broker() + ", retrying: " + error->reason);
+      }
+    }
+    return connection.subscribed();
+  }
+
+  void receive(std::string_view topic, std::string_view message) {
+    const std::scoped_lock lock(mutex_);
+    const auto bytes = format_.decode(topic, message);
+    if (!bytes) {
+      add_problem(bytes.error());
+    } else if (received_.size() + bytes->size() <= queue_bytes_max) {
+      received_.insert(received_.end(), bytes->begin(), bytes->end());
+    }
+  }
+
+  /// Each distinct problem is reported once. The caller holds the mutex.
+  void add_problem(const std::string& text) {
+    if (known_problems_.size() < problems_max && known_problems_.insert(text).second)
+      new_problems_.push_back(text);
+  }
+
+  void report_problems() {
+    std::unique_lock lock(mutex_);
+    const auto problems = std::exchange(new_problems_, {});
+    lock.unlock();
+    for (const auto& text : problems) options_.on_problem(text);
+  }
+
+  const mqtt_address address_;
+  const mqtt_line_options options_;
+  std::mutex mutex_;  ///< Guards the members below.
+  std::condition_variable changed_;
+  mqtt_format format_;
+  mosquitto_connection* connection_ = nullptr;  ///< Set while it is subscribed.
+  std::optional<mosquitto_connection::error> error_;
   std::vector<std::byte> received_;
+  std::set<std::string> known_problems_;
+  std::vector<std::string> new_problems_;
+  bool stopping_ = false;
+  std::thread thread_;  ///< Last, because it uses all other members.
 };
 
 }  // namespace
 
-messages::result<std::unique_ptr<byte_pipe>, std::string> open_mqtt(const std::string& address) {
-  const auto broker = parse_endpoint(address.starts_with("mqtt:") ? "ws" + address.substr(4)
-                                                                  : "");  // of the same form
-  if (!broker || broker->path.size() < 2 || broker->path.find_first_of("+#") != std::string::npos) {
-    return messages::failure{"'" + address + "' is not mqtt://HOST:PORT/TOPIC"};
-  }
-  if (mosquitto_library() == nullptr)
+messages::result<std::unique_ptr<byte_pipe>, std::string> open_mqtt(
+    const std::string& address, const mqtt_line_options& options) {
+  const auto parsed = parse_mqtt_address(address, options.radio.network_server);
+  if (!parsed) return messages::failure{parsed.error()};
+  if (!load_mosquitto())
     return messages::failure<std::string>{"MQTT needs a library: apt install libmosquitto1"};
-  return std::unique_ptr<byte_pipe>(std::make_unique<mqtt_line>(*broker));
+  auto line = std::make_unique<mqtt_line>(*parsed, options);
+  if (const auto refusal = line->wait_for_refusal()) return messages::failure{*refusal};
+  return std::unique_ptr<byte_pipe>(std::move(line));
 }
 
 }  // namespace starling::transports

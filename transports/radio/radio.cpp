@@ -70,7 +70,8 @@ radio_time radio::airtime(std::size_t bytes) const {
     case radio_class::wire:
       break;
   }
-  return radio_time(87 * (bytes + 9));  // 115,200 baud, in a frame
+  const auto byte_microseconds = (10'000'000 + options_.baud - 1) / options_.baud;  // 8N1: ten bits
+  return radio_time(byte_microseconds * (bytes + 9));                               // in a frame
 }
 
 radio_time radio::turnaround() const {

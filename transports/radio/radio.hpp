@@ -19,7 +19,7 @@ class radio {
   [[nodiscard]] std::size_t symbol_bytes_max() const;
   /// Of a packet. BLE is paced at four notifications in a connection event.
   [[nodiscard]] radio_time airtime(std::size_t bytes) const;
-  /// From the end of a poll to the answer.
+  /// From the end of a poll to the earliest answer. `round_trip` measures what a real line adds.
   [[nodiscard]] radio_time turnaround() const;
   [[nodiscard]] bool too_weak(double snr_db) const;
 

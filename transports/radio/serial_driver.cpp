@@ -7,6 +7,9 @@
 #include <boost/asio/local/stream_protocol.hpp>
 #include <boost/asio/serial_port.hpp>
 
+#include <fcntl.h>
+#include <sys/file.h>
+
 namespace starling::transports {
 
 namespace {
@@ -15,10 +18,35 @@ namespace asio = boost::asio;
 using boost::system::error_code;
 using any_stream = asio::generic::stream_protocol;
 
-void open_line(asio::serial_port& line, const std::string& path, auto done) {
+struct serial_device {
+  std::string path;
+  unsigned baud;
+};
+
+/// Takes the advisory lock that terminal programs use. Child processes do not inherit it.
+error_code lock_serial_device(int descriptor) {
+  if (::fcntl(descriptor, F_SETFD, FD_CLOEXEC) == 0 && ::flock(descriptor, LOCK_EX | LOCK_NB) == 0)
+    return {};
+  return {errno, boost::system::system_category()};
+}
+
+std::string describe_serial_error(const error_code& error, std::size_t baud) {
+  if (error == asio::error::would_block) return "another program or agent is using it";
+  if (error == asio::error::invalid_argument) {
+    return "it does not support " + std::to_string(baud) +
+           " baud (accepted: a standard rate, such as 9600, 57600 or 921600)";
+  }
+  return error.message();
+}
+
+void open_line(asio::serial_port& line, const serial_device& device, auto done) {
+  using port = asio::serial_port;
   error_code error;
-  line.open(path, error);  // raw, eight bits, no parity
-  if (!error) line.set_option(asio::serial_port::baud_rate(115'200), error);
+  line.open(device.path, error);  // raw, eight bits, no parity
+  if (!error) error = lock_serial_device(line.native_handle());
+  if (!error) line.set_option(port::baud_rate(device.baud), error);
+  if (!error) line.set_option(port::stop_bits(port::stop_bits::one), error);
+  if (!error) line.set_option(port::flow_control(port::flow_control::none), error);
   done(error);
 }
 
@@ -106,10 +134,13 @@ std::unique_ptr<byte_pipe> socket_line(const any_stream::endpoint& to) {
 
 }  // namespace
 
-messages::result<std::unique_ptr<byte_pipe>, std::string> open_serial(const std::string& port) {
+messages::result<std::unique_ptr<byte_pipe>, std::string> open_serial(const std::string& port,
+                                                                      std::size_t baud) {
   if (port.starts_with('/')) {
-    auto line = std::make_unique<serial_line<asio::serial_port, std::string>>(port);
-    if (line->error()) return messages::failure{port + ": " + line->error().message()};
+    auto line = std::make_unique<serial_line<asio::serial_port, serial_device>>(
+        serial_device{port, static_cast<unsigned>(baud)});
+    if (line->error())
+      return messages::failure{port + ": " + describe_serial_error(line->error(), baud)};
     return std::unique_ptr<byte_pipe>(std::move(line));
   }
   if (port.starts_with("unix:") && port.size() < sizeof(sockaddr_un::sun_path)) {

@@ -8,10 +8,12 @@
 
 namespace starling::transports {
 
-/// "/dev/ttyUSB0" (115,200 baud, 8N1), "tcp://HOST:PORT" or "unix:PATH". A line that is not there
-/// yet, or breaks, is opened again at the next write; nothing waits.
+/// "/dev/ttyUSB0" (8N1 at `baud`, locked), "tcp://HOST:PORT" or "unix:PATH". A line that is not
+/// there yet, or breaks, is opened again at the next write; nothing waits.
 ///
-/// Errors: a sentence, where the text is none of these, or the terminal cannot be opened.
-messages::result<std::unique_ptr<byte_pipe>, std::string> open_serial(const std::string& port);
+/// Errors: a sentence, where the text is none of these, or the terminal cannot be opened, is in
+///         use, or does not support the speed.
+messages::result<std::unique_ptr<byte_pipe>, std::string> open_serial(const std::string& port,
+                                                                      std::size_t baud = 115'200);
 
 }  // namespace starling::transports

@@ -190,6 +190,10 @@ std::optional<path_use> use_of_path_key(std::string_view name) {
       {"radio.agents.public_key", required},
       {"radio.images", if_present},
       {"radio.key", secret},
+      {"radio.mqtt.ca_file", required},
+      {"radio.mqtt.cert_file", required},
+      {"radio.mqtt.key_file", secret},
+      {"radio.mqtt.password_file", secret},
       {"strategy.command", if_present},
       {"topology.file", required}};
   const auto found = uses.find(name);

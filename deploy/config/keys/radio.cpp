@@ -1,5 +1,6 @@
 #include "deploy/config/key.hpp"
 #include "deploy/config/keys/bounds.hpp"
+#include "transports/radio/mqtt_format.hpp"
 
 // Firmware at the leaves.
 
@@ -26,9 +27,9 @@ std::vector<record_part<agent_options>> firmware_parts() {
       part("name", text(64, false), &a::name,
            "The agent's name in metrics. The key of an `embedded_min` agent is derived from it."),
       part("port", text(255, false), &a::port,
-           "The connection: `/dev/TTY`, `tcp://HOST:PORT`, `unix:PATH` or "
-           "`mqtt://HOST:PORT/TOPIC`. For an emulated agent: `qemu:BOARD`, or `native` to run the "
-           "firmware code in this process."),
+           "The connection: `/dev/TTY`, `tcp://HOST:PORT`, `unix:PATH`, `mqtt://HOST:PORT/TOPIC`, "
+           "or `mqtts://HOST:PORT/TOPIC` for TLS. For an emulated agent: `qemu:BOARD`, or `native` "
+           "to run the firmware code in this process."),
       agent_part("profile", either("embedded_min", "embedded_alloc"), &a::signs,
                  "The profile of the firmware image. For this and the other enum fields except "
                  "`coding`, the first value is the default."),
@@ -87,17 +88,64 @@ std::vector<record_part<agent_options>> radio_parts() {
                  "Emulation: the interval between outages. Default: 1min.")};
 }
 
+std::vector<record_part<agent_options>> connection_parts() {
+  using a = agent_options;
+  using server = link::network_server;
+  return {
+      agent_part("baud", whole<std::size_t>(300, 4'000'000), &a::baud,
+                 "The speed of a serial device, and the pace of `link: wire`. Default: 115200."),
+      agent_part("network_server",
+                 one_of<server>({{"none", server::none},
+                                 {"chirpstack", server::chirpstack},
+                                 {"things_stack", server::things_stack}}),
+                 &a::network_server,
+                 "The LoRaWAN network server behind an MQTT `port`: ChirpStack v4 or The Things "
+                 "Stack v3."),
+      agent_part("f_port", whole<std::size_t>(1, 223), &a::f_port,
+                 "With a network server: the LoRaWAN port of the agent's packets. Default: 1.")};
+}
+
+/// Returns why the fields of an agent do not fit together, or an empty string.
+std::string agent_conflict(const agent_options& one) {
+  const link::radio defaults;
+  if (one.interval > std::chrono::seconds(4)) return "interval is at most 4s";
+  if (one.baud != defaults.baud && one.kind != link::radio_class::wire &&
+      !one.port.starts_with('/'))
+    return "baud needs a serial device as port, or link: wire";
+  if (one.network_server == link::network_server::none) {
+    if (one.f_port != defaults.f_port) return "f_port needs a network_server";
+  } else if (!one.uses_mqtt() || one.kind != link::radio_class::lora) {
+    return "network_server needs link: lora, and mqtt:// or mqtts:// as port";
+  }
+  if (!one.uses_mqtt()) return {};
+  const auto address = transports::parse_mqtt_address(one.port, one.network_server);
+  return address ? "" : address.error();
+}
+
+/// A swarm's identity is a hash of its text, so the connection parts are written only if they are
+/// set.
+value<agent_options> agent_record() {
+  auto parts = firmware_parts();
+  for (auto& more : radio_parts()) parts.push_back(std::move(more));
+  const auto write_short = record<agent_options>(parts, agent_conflict).write;
+  const auto connection = connection_parts();
+  parts.insert(parts.end(), connection.begin(), connection.end());
+  auto agent = record<agent_options>(std::move(parts), agent_conflict);
+  agent.write = [connection, write_short, write_all = agent.write](const agent_options& one) {
+    for (const auto& field : connection) {
+      if (field.write(one) != field.write(agent_options())) return write_all(one);
+    }
+    return write_short(one);
+  };
+  return agent;
+}
+
 }  // namespace
 
 std::vector<key> radio_keys() {
-  auto parts = firmware_parts();
-  for (auto& more : radio_parts()) parts.push_back(std::move(more));
-  const auto sound = [](const agent_options& one) -> std::string {
-    return one.interval > std::chrono::seconds(4) ? "interval is at most 4s" : "";
-  };
   using link::lora_region;
   return {
-      make_key("radio.agents", list(record<agent_options>(std::move(parts), sound), 0, 1000),
+      make_key("radio.agents", list(agent_record(), 0, 1000),
                "The firmware agents. They train in place of the first nodes, in this order.",
                [](auto& o) { return &o.radio.agents; }),
       make_key("radio.region",
@@ -117,7 +165,24 @@ std::vector<key> radio_keys() {
       make_key("radio.images", path(true),
                "The directory that contains `BOARD/PROFILE.elf`. If empty, it is the output "
                "directory of `deploy/firmware/build.sh`.",
-               [](auto& o) { return &o.radio.images; })};
+               [](auto& o) { return &o.radio.images; }),
+      make_key("radio.mqtt.user", text(255, true),
+               "The user name. If empty, the gateway sends none.",
+               [](auto& o) { return &o.radio.mqtt.user; }),
+      make_key("radio.mqtt.password_file", path(true),
+               "A file whose first line is the password or API key. If empty, the password comes "
+               "from the environment variable `STARLING_MQTT_PASSWORD`.",
+               [](auto& o) { return &o.radio.mqtt.password_file; }),
+      make_key("radio.mqtt.ca_file", path(true),
+               "The PEM file of the authorities that may sign the broker's certificate. If empty, "
+               "the system's authorities are trusted.",
+               [](auto& o) { return &o.radio.mqtt.ca_file; }),
+      make_key("radio.mqtt.cert_file", path(true),
+               "The gateway's client certificate as a PEM file, if the broker requires one.",
+               [](auto& o) { return &o.radio.mqtt.cert_file; }),
+      make_key("radio.mqtt.key_file", path(true),
+               "The unencrypted private key of `cert_file`, as a PEM file.",
+               [](auto& o) { return &o.radio.mqtt.key_file; })};
 }
 
 }  // namespace starling::deploy

@@ -13,5 +13,18 @@ add_test(NAME ${fleet} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/../firmware_test.py
 set_tests_properties(${boards} ${fleet}
   PROPERTIES FIXTURES_REQUIRED images TIMEOUT 900 PROCESSORS 2)
 
+if(STARLING_RADIO)
+  add_executable(serial_test serial_test.cpp $<TARGET_OBJECTS:starling_test_main>)
+  target_link_libraries(serial_test PRIVATE starling_build doctest::doctest starling::transports)
+  add_executable(agent_process agent_process.cpp)
+  target_link_libraries(agent_process PRIVATE starling_build starling::actors)
+  set(serial "firmware: a serial device is configured and locked")
+  set(mqtt "firmware: agents train through Mosquitto, with logins, TLS and LoRaWAN formats")
+  add_test(NAME ${serial} COMMAND serial_test)
+  add_test(NAME ${mqtt} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/mqtt_test.py
+    $<TARGET_FILE:starling> $<TARGET_FILE:agent_process>)
+  set_tests_properties(${serial} ${mqtt} PROPERTIES TIMEOUT 900)
+endif()
+
 get_property(tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${tests} PROPERTIES LABELS firmware)

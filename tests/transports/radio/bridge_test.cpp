@@ -95,6 +95,68 @@ std::size_t a_day(lora_region region, double duty, std::size_t rate, std::size_t
   return echoed;
 }
 
+struct line_faults {
+  radio_time delay{};    ///< Of each answer.
+  radio_time spacing{};  ///< Between downlinks, which wait in a queue.
+  double loss = 0;       ///< Of downlinks.
+};
+
+struct slow_line : byte_pipe {
+  line_faults faults;
+  echoing_agent agent;
+  starling::messages::random_source random{1};
+  radio_time now{}, queue_end{};
+  std::multimap<radio_time, std::vector<std::byte>> arrivals;
+
+  void write(std::span<const std::byte> bytes) override {
+    queue_end = std::max(now, queue_end + faults.spacing);
+    if (random.uniform() < faults.loss) return;
+    agent.write(bytes);
+    arrivals.emplace(queue_end + faults.delay, agent.read());
+  }
+  std::vector<std::byte> read() override {
+    std::vector<std::byte> bytes;
+    while (!arrivals.empty() && arrivals.begin()->first <= now) {
+      for (const auto b : arrivals.begin()->second) bytes.push_back(b);
+      arrivals.erase(arrivals.begin());
+    }
+    return bytes;
+  }
+};
+
+struct echo_cost {
+  std::uint64_t packets_up, polls_unanswered;
+  radio_time time;
+};
+
+/// Echoes two short blocks, as the start of a session does. Returns the cost of 20 long ones more.
+echo_cost echo_over(const starling::link::radio& options, const line_faults& faults) {
+  auto owned = std::make_unique<slow_line>();
+  auto& line = *owned;
+  line.faults = faults;
+  bridge gateway({{options, lora_region::us915},
+                  256,
+                  std::make_shared<airtime_scheduler>(1),
+                  std::move(owned)});
+  const auto echo = [&](std::size_t size) {
+    const auto block = support::noise(size, line.random);
+    gateway.ask(block, line.now);
+    std::optional<std::span<std::byte>> answer;
+    while (!answer && line.now < 24h) {
+      line.now = gateway.next_deadline().value();
+      answer = gateway.step(line.now);
+    }
+    CHECK(std::ranges::equal(answer.value(), block));
+  };
+  echo(17);
+  echo(30);
+  const auto before = gateway.counts();
+  const auto start = line.now;
+  for (int i = 0; i < 20; ++i) echo(1000);
+  return {gateway.counts().packets_up - before.packets_up,
+          gateway.counts().polls_unanswered - before.polls_unanswered, line.now - start};
+}
+
 }  // namespace
 
 TEST_CASE(
@@ -138,4 +200,31 @@ TEST_CASE("half an answer outlasts a short silence, and is fetched anew after a 
   CHECK(resumed.answers_timed_out == 0);
   CHECK(anew.answers_timed_out == 1);
   CHECK(anew.packets_up == resumed.packets_up + 1);
+}
+
+TEST_CASE("an agent behind a slow line sends each packet once") {
+  for (const auto delay : {0ms, 100ms, 300ms, 3000ms}) {
+    CAPTURE(delay.count());
+    const auto cost = echo_over({.kind = starling::link::radio_class::wifi}, {.delay = delay});
+    CHECK(cost.packets_up == 20 * 4);  // 1,000 bytes in symbols of at most 252
+    CHECK(cost.polls_unanswered == 0);
+    // A block takes two polls, and the line is read at most an eighth late.
+    CHECK(cost.time <= 20 * 2 * (delay * 9 / 8 + 15ms));
+  }
+}
+
+TEST_CASE("a poll in a network server's queue is not repeated") {
+  const auto cost = echo_over({.kind = starling::link::radio_class::lora,
+                               .data_rate = 1,
+                               .network_server = starling::link::network_server::chirpstack},
+                              {.delay = 2s, .spacing = 6s});
+  CHECK(cost.packets_up == 20 * 21);  // 1,000 bytes in symbols of at most 49
+  CHECK(cost.polls_unanswered == 0);
+}
+
+TEST_CASE("blocks cross a slow line that loses a fifth of the downlinks") {
+  const auto cost =
+      echo_over({.kind = starling::link::radio_class::wifi}, {.delay = 300ms, .loss = 0.2});
+  CHECK(cost.polls_unanswered > 0);
+  CHECK(cost.packets_up <= 20 * (4 + 2));  // on average, under two reports of missing symbols
 }

@@ -32,3 +32,8 @@ TEST_CASE("on virtual time BLE is paced, and its MTU rises after the first packe
   edge->carry({{0}, {1}, {1}}, 1s, arrivals);
   CHECK(arrivals.at(0) == 37500us);
 }
+
+TEST_CASE("a wire is paced at ten bits a byte at its baud rate") {
+  CHECK(radio({}, {}).airtime(91) == 100 * 87us);
+  CHECK(radio({.baud = 9600}, {}).airtime(91) == 100 * 1042us);
+}
