@@ -96,9 +96,9 @@ std::string how_good(const run_result& r) {
 }
 
 std::string policy_tiles(const run_result& r) {
-  auto out = tile("Return", describe(measure::real, 0 - r.loss), "mean of the evaluation episodes");
+  auto out = tile("Return", describe(measure::real, 0 - r.loss), "mean in evaluation");
   if (!std::isnan(r.accuracy))
-    out += tile("Success", describe(measure::fraction, r.accuracy), "of those episodes");
+    out += tile("Success", describe(measure::fraction, r.accuracy), "of the episodes");
   if (const auto rate = r.metrics.find("collision_rate"); rate != r.metrics.end()) {
     out += tile("Collisions", describe(measure::fraction, rate->second), "of the fleet's trips");
   }

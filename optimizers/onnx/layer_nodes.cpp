@@ -89,7 +89,7 @@ struct translation {
     return reshape(y, {-1, 1, 1, onnx_size(units)});
   }
   [[nodiscard]] std::string operator()(const relu& /*r*/) const { return to.add("Relu", {x}); }
-  [[nodiscard]] std::string operator()(const hyperbolic_tangent& /*t*/) const {
+  [[nodiscard]] std::string operator()(const tanh_layer& /*t*/) const {
     return to.add("Tanh", {x});
   }
   [[nodiscard]] std::string operator()(const action_table& t) const {
@@ -248,11 +248,10 @@ std::string first_of(const layer& one, const translation& into) {
 std::string add_layer(const layer& one, const layer_shape& inputs, const std::string& input,
                       const float* parameters, onnx_graph& to) {
   using namespace optimizers;
-  auto made =
-      first_of<convolution, dense, relu, dropout, max_pooling, mean_pooling, planes, group_norm,
-               batch_norm, layer_norm, gelu, silu, linear, low_rank, attention, embedding, chain,
-               residual, tied_embedding, hyperbolic_tangent, action_table>(
-          one, {inputs, input, parameters, to});
+  auto made = first_of<convolution, dense, relu, dropout, max_pooling, mean_pooling, planes,
+                       group_norm, batch_norm, layer_norm, gelu, silu, linear, low_rank, attention,
+                       embedding, chain, residual, tied_embedding, tanh_layer, action_table>(
+      one, {inputs, input, parameters, to});
   if (made.empty())
     throw std::invalid_argument("there is nothing like '" + one.name() + "' in ONNX");
   return made;

@@ -153,7 +153,7 @@ class Words(Cli):
                 (["rendezvous", "--listen", "127.0.0.1:0", "--allow", "x"], "'x' is no peer id"),
                 (["bench"], "(accepted: train, models, actors, virtual-time, gossip, fedavg, "
                             "federated, aggregation, optimize, compress, envelope, masking, "
-                            "firmware, link, membership, scaling, knowledge)"),
+                            "firmware, link, membership, scaling, knowledge, reinforcement)"),
                 (["bench", "frob"], "no subcommand frob"),
                 (["run"], ("FILE is required: Swarm file", "\nTry: starling run --help")),
                 (["run", "small.yaml", "--frob"], "--frob"),

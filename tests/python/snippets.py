@@ -24,7 +24,7 @@ def folder_for(code):
     torch, flower = names(r"torch\b"), names(r"\bflwr\b|starling\.flower|import.*\bflower\b")
     if names(r"transformers|\bpeft\b|tensorboard|mlflow|\bray\b") or (torch and flower):
         return "extras"
-    if names(r"(import|from) safetensors"):  # which Debian lacks
+    if names(r"(import|from) (safetensors|gymnasium)"):  # which Debian lacks
         return "extras" if torch else "flower"
     return "torch" if torch else "flower" if flower else "numpy"
 

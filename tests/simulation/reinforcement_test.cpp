@@ -7,6 +7,7 @@
 #include "actors/reinforcement/policy_task.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/saved_model.hpp"
 #include "deploy/library/swarm_builder.hpp"
 #include "deploy/report/reinforcement/reinforcement_figures.hpp"
@@ -124,6 +125,28 @@ TEST_CASE("PPO balances the pole, and a run that starts from its policy does so 
                           .max_rounds(1)
                           .run();
   CHECK(second.metrics.at("return") > 450);
+}
+
+TEST_CASE("the other learners with networks balance the pole for half an episode") {
+  const auto swarm =
+      swarm_builder().nodes(4).topology(topology::mesh{}).evaluation({.every = 10}).build();
+  for (const auto& how : std::vector<strategy::options>{strategy::actor_critic{}, strategy::dqn{},
+                                                        strategy::decision_transformer{}}) {
+    CAPTURE(how.index());
+    const auto result = swarm.learn(environment::cart_pole{}, how)
+                            .until_return(250)
+                            .max_rounds(300)
+                            .virtual_time()
+                            .run();
+    CHECK(result.stopped_by == stop_reason::loss_reached);
+  }
+}
+
+TEST_CASE("a swarm file names a program's own environment") {
+  extensions().environment("aiming", "aims", [] { return std::make_unique<aiming>(); }).install();
+  const auto options = options_in("environment: {kind: aiming}\nstrategy: {kind: actor_critic}");
+  CHECK(training(options, {}, {}).max_rounds(1).run().metrics.at("episode_length") == 1);
+  extensions().install();
 }
 
 TEST_CASE("a learner that does not fit its environment is rejected with the key") {

@@ -88,7 +88,7 @@ figure svg.rows, figure svg.matrix { margin: 0 0 auto; }
 figure.tall svg { margin-bottom: auto; }
 @media (min-width: 1022px) { figure.tall { grid-row: span 2; } }
 figure.tall ~ figure { align-self: start; }
-figure.wide { grid-column: 1 / -1; }
+figure.wide, .plots .plots { grid-column: 1 / -1; }
 figcaption { margin-bottom: 8px; }
 figcaption h2 { margin: 0; font-size: 16px; font-weight: 640; letter-spacing: -.005em; }
 figcaption p { margin: 1px 0 0; color: var(--soft); font-size: 13px; overflow-wrap: anywhere; }

@@ -145,8 +145,9 @@ std::string fleet_figure(const std::string& title, const std::vector<recorded_tr
 std::string reinforcement_figures(const run_result& result) {
   std::string all = return_figure(result) + success_figure(result);
   if (const auto& replay = result.replay) {
+    all += "<div class=\"plots\">";  // keeps the two side by side
     all += fleet_figure("The fleet before training", replay->before, replay->arena);
-    all += fleet_figure("The fleet after training", replay->after, replay->arena);
+    all += fleet_figure("The fleet after training", replay->after, replay->arena) + "</div>";
   }
   return all + own_figures(result);
 }

@@ -78,12 +78,20 @@ class decision_transformer_learner final : public reinforcement_learner {
     logged_.resize(kept);
   }
 
+  /// Given episodes are equally likely. Of its own it prefers the best, or it would not improve.
+  std::size_t draw_episode(std::size_t count) {
+    const std::size_t tournament = task().episodes ? 1 : 8;
+    std::size_t best = count;
+    for (std::size_t i = 0; i < tournament; ++i) best = std::min(best, random().below(count));
+    return best;
+  }
+
   void update(std::span<float> parameters, const std::vector<trajectory>& episodes) {
     std::vector<float> inputs;
     std::vector<std::vector<float>> labels(how_.work.batch);  // of the steps that are not padding
     std::size_t labelled = 0;
     for (auto& actions : labels) {
-      const trajectory& episode = episodes[random().below(episodes.size())];
+      const trajectory& episode = episodes[draw_episode(episodes.size())];
       const std::size_t last = random().below(episode.size());
       append_context(learned().shape(), episode, last, episode.total_return(), inputs);
       const auto window =

@@ -97,7 +97,7 @@ class dqn_learner final : public reinforcement_learner {
       const float next = next_values[i * values.size() + next_actions[i]];
       const float error = values[drawn[i].action] - drawn[i].reward - drawn[i].discount * next;
       std::ranges::fill(values, 0.0F);
-      values[drawn[i].action] = std::clamp(error, -1.0F, 1.0F) / static_cast<float>(count);
+      values[drawn[i].action] = error / static_cast<float>(count);
     }
     pass.backward(optimizer_.gradient());
     optimizer_.step(parameters);

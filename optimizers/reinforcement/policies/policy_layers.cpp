@@ -6,11 +6,11 @@
 
 namespace starling::optimizers {
 
-void hyperbolic_tangent::forward(const step& s) const {
+void tanh_layer::forward(const step& s) const {
   kernels::tanh_forward(s.inputs, s.examples * shape_.size(), s.outputs);
 }
 
-void hyperbolic_tangent::backward(const step& s, const step_back& d) const {
+void tanh_layer::backward(const step& s, const step_back& d) const {
   if (d.input_deltas == nullptr) return;
   kernels::tanh_backward(s.outputs, d.output_deltas, s.examples * shape_.size(), d.input_deltas);
 }

@@ -4,9 +4,9 @@
 
 namespace starling::optimizers {
 
-class hyperbolic_tangent final : public layer {
+class tanh_layer final : public layer {
  public:
-  explicit hyperbolic_tangent(layer_shape inputs) : shape_(inputs) {}
+  explicit tanh_layer(layer_shape inputs) : shape_(inputs) {}
 
   [[nodiscard]] std::string name() const override { return "tanh"; }
   [[nodiscard]] layer_shape outputs() const override { return shape_; }

@@ -69,7 +69,7 @@ std::vector<std::vector<double>> orthonormal_vectors(std::size_t count, std::siz
 
 std::unique_ptr<const layer> make_actor(const policy_shape& shape) {
   if (shape.kind == policy_kind::actor_critic)
-    return make_perceptron<hyperbolic_tangent>(shape, shape.outputs());
+    return make_perceptron<tanh_layer>(shape, shape.outputs());
   if (shape.kind == policy_kind::q_network) return make_perceptron<relu>(shape, shape.outputs());
   if (shape.kind == policy_kind::transformer) return make_transformer(shape);
   const std::size_t tables = shape.kind == policy_kind::double_table ? 2 : 1;
@@ -79,7 +79,7 @@ std::unique_ptr<const layer> make_actor(const policy_shape& shape) {
 
 std::unique_ptr<const layer> make_critic(const policy_shape& shape) {
   if (shape.kind != policy_kind::actor_critic) return nullptr;
-  return make_perceptron<hyperbolic_tangent>(shape, 1);
+  return make_perceptron<tanh_layer>(shape, 1);
 }
 
 void initialise_orthogonal(const layer& perceptron, double output_gain, std::span<float> parameters,

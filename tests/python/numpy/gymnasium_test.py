@@ -125,7 +125,7 @@ def test_a_decision_transformer_learns_from_a_log_and_follows_the_wanted_return(
 @pytest.mark.parametrize("topology", ["mesh", "star"])
 @pytest.mark.parametrize("fault, error, words", [
     (lambda: 1 / 0, ZeroDivisionError, "zero"),
-    (lambda: (0, 1, True, {}), TypeError, "terminated, truncated"),
+    (lambda: (0, 1, True, {}), ValueError, "expected 5"),
     (lambda: (0, np.nan, True, False, {}), ValueError, "reward nan"),
     (lambda: (-1, 0, True, False, {}), ValueError, "is not in Discrete")])
 def test_a_fault_of_the_environment_is_raised(fault, error, words, topology):
