@@ -71,6 +71,7 @@ nav:
           - docs/guides/statistics.md
           - docs/guides/large-models.md
           - docs/guides/optimizing.md
+          - docs/guides/reinforcement.md
       - Your own code:
           - docs/guides/python.md
           - docs/guides/python-integrations.md
@@ -134,6 +135,7 @@ nav:
           - docs/reference/commands/bench.md
       - File formats:
           - docs/reference/model-file.md
+          - docs/reference/reinforcement.md
           - docs/reference/audit-log.md
           - docs/reference/compliance-files.md
           - docs/reference/job-store.md
@@ -173,6 +175,7 @@ nav:
       - docs/benchmarks/aggregation.md
       - docs/benchmarks/attacks.md
       - docs/benchmarks/optimizers.md
+      - docs/benchmarks/reinforcement.md
       - docs/benchmarks/particles.md
       - docs/benchmarks/scaling.md
       - docs/benchmarks/link.md
@@ -243,5 +246,6 @@ nav:
           - docs/decisions/0029-knowledge-travels-in-messages.md
           - docs/decisions/0030-agents-meet-at-a-coordinator.md
           - docs/decisions/0031-an-hnsw-graph-of-our-own.md
+          - docs/decisions/0032-each-node-simulates-its-own-environment.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

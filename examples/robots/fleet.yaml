@@ -42,4 +42,4 @@ links:
     bandwidth: 8Mbit/s
 
 evaluation:
-  every: 25
+  every: 10

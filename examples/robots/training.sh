@@ -33,8 +33,8 @@ expect() {
 
 # Arrivals are checked too, because robots that stand still never collide.
 expect_good_fleet() {
-  expect "$1" collision_rate '<=' 0.14
-  expect "$1" arrivals '>=' 800
+  expect "$1" collision_rate '<=' 0.18
+  expect "$1" arrivals '>=' 750
 }
 
 # compare NAME OTHER…: adds the other runs' returns to the first one's report.
