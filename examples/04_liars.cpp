@@ -2,7 +2,8 @@
 //
 // Run:    ./04_liars
 // Prints: how far each rule gets, and how many of the proposals of liars and of honest nodes it
-//         gave no weight. Status 0 when the mean collapses and every robust rule holds.
+//         gave no weight. Status 0 when the mean stays under 30 % and the defences reach 90 %.
+//         Krum keeps only one update of the ten, and must reach 80 %.
 
 #include <cstdint>
 #include <iomanip>
@@ -24,7 +25,7 @@ run_result train_with(const rule::options& whom_to_believe) {
       .adversaries(2, attack::sign_flip{.scale = 4})
       .build()
       .train(model::mlp{{784, 32, 10}}, strategy::sgd{}, dataset::digits{.samples = 8'000})
-      .max_rounds(50)
+      .max_rounds(100)
       .run();
 }
 
@@ -58,7 +59,8 @@ int main() {
               << std::setw(16) << outvoted(result, true) << std::setw(17) << outvoted(result, false)
               << '\n';
     const bool robust = !std::holds_alternative<rule::mean>(believed);
-    as_expected = as_expected && (robust ? result.accuracy > 0.8 : result.accuracy < 0.3);
+    const double required = std::holds_alternative<rule::krum>(believed) ? 0.8 : 0.9;
+    as_expected = as_expected && (robust ? result.accuracy >= required : result.accuracy < 0.3);
   }
   return as_expected ? 0 : 1;
 }

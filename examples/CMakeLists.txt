@@ -32,6 +32,11 @@ if(STARLING_KNOWLEDGE)
 endif()
 starling_example(tampering FOLDER audit/)
 starling_example(own_environment FOLDER robots/)
+starling_example(drift FOLDER continual/)
+if(STARLING_RADIO)
+  starling_example(mixed_precision FOLDER continual/
+    ARGUMENTS ${CMAKE_CURRENT_SOURCE_DIR}/continual/mixed_precision.yaml)
+endif()
 starling_example(peers FOLDER topics/)
 starling_example(sightings FOLDER topics/)
 add_executable(planes codec/planes.cpp)  # tests/integration/own_codec_test.py runs it

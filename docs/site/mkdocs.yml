@@ -89,6 +89,7 @@ nav:
           - docs/guides/agents.md
           - docs/guides/browser-agent.md
           - docs/guides/gun.md
+          - docs/guides/continual.md
           - docs/guides/firmware.md
           - docs/guides/lorawan.md
   - Reference:
