@@ -248,5 +248,6 @@ nav:
           - docs/decisions/0030-agents-meet-at-a-coordinator.md
           - docs/decisions/0031-an-hnsw-graph-of-our-own.md
           - docs/decisions/0032-each-node-simulates-its-own-environment.md
+          - docs/decisions/0033-listeners-broadcast-and-announce.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md
