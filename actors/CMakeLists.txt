@@ -389,6 +389,7 @@ endif()
 # The headers of wabt are not valid C++20 for g++ 12.
 set_source_files_properties(${wabt_sources} PROPERTIES COMPILE_OPTIONS -std=c++17)
 
+include(ros/sources.cmake)
 include(knowledge/sources.cmake)
 include(program/sources.cmake)
 

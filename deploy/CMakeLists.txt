@@ -310,6 +310,16 @@ starling_optional_part(starling_program STARLING_NAT
 starling_optional_part(starling_program STARLING_RADIO
   SHELLS cli/identity/enroll_command.cpp
   OTHERWISE cli/left_out/no_radio.cpp)
+starling_optional_part(starling_program STARLING_ROS
+  SHELLS
+    cli/ros/dds/participant_driver.cpp
+    cli/ros/dds/wire_types.cpp
+    cli/ros/drive_command.cpp
+    cli/ros/ros_command.cpp
+    cli/ros/simulate_command.cpp
+    cli/ros/topics_command.cpp
+  OTHERWISE cli/left_out/no_ros.cpp)
+include(cli/ros/dds/types.cmake)
 target_link_libraries(starling_program
   PUBLIC starling::deploy PRIVATE $<BUILD_INTERFACE:starling_build> $<BUILD_INTERFACE:CLI11::CLI11>)
 target_compile_definitions(starling_program PRIVATE STARLING_VERSION="${PROJECT_VERSION}")

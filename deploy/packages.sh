@@ -14,7 +14,10 @@ packages_libraries=(
   prometheus-cpp-dev libcli11-dev libyaml-cpp-dev nlohmann-json3-dev
   libsqlite3-dev wabt
 )
-packages_build=("${packages_compiler[@]}" cmake ninja-build ccache "${packages_libraries[@]}")
+packages_build=(
+  "${packages_compiler[@]}" cmake ninja-build ccache "${packages_libraries[@]}"
+  cyclonedds-dev cyclonedds-tools  # without them, `pip install` leaves out the ROS 2 bridge
+)
 packages_python=(python3-dev python3-numpy python3-venv ca-certificates)  # of the Python package
 packages_firmware=(  # the images, and what runs them
   cmake ninja-build python3 dpkg-dev libsodium-dev

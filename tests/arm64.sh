@@ -10,7 +10,7 @@ root=$PWD/build/arm64/root
 packages=(g++-aarch64-linux-gnu qemu-user-static)
 for package in "${packages_build[@]}"; do
   case $package in
-    g++ | ccache) ;;
+    g++ | ccache | cyclonedds-*) ;;
     # Headers and sources, the same for every processor.
     librust-* | libcli11-dev | libmsgpack-cxx-dev | libboost-dev) packages+=("$package") ;;
     lib* | zlib* | prometheus* | wabt) packages+=("$package:arm64") ;;
@@ -25,7 +25,7 @@ if [ ! -d "$root/source" ]; then
 fi
 git ls-files -z | tar --null -T - -c | tar -x -C "$root/source"
 chroot "$root" cmake -G Ninja -S /source -B /build "${options_program[@]}" \
-  --toolchain /source/deploy/toolchains/aarch64.cmake
+  -DSTARLING_ROS=OFF --toolchain /source/deploy/toolchains/aarch64.cmake
 chroot "$root" cmake --build /build --target starling
 cp "$root/build/bin/starling" build/arm64/
 tests/integration/arm64_test.py build/release/bin/starling "$root"

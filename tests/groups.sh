@@ -57,6 +57,9 @@ group network 7 \
 group firmware 6 \
   'firmware|^(messages|transports/radio|optimizers/embedded|actors/(agent|gateway))/|/gateway/' \
   "${packages_firmware[*]} mosquitto libmosquitto1 python3-paho-mqtt python3-msgpack"
+group robots 2 \
+  '/(ros|robots)/|/robot_world|/ros\.txt$' \
+  'iproute2 libfastrtps-dev python3-venv'
 group docs 3 \
   '^(docs/|[A-Z]+\.md|deploy/(site|reference|environment)\.sh|tests/integration/docs/)' \
   'chromium doxygen python3-venv'

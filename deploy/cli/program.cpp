@@ -52,6 +52,7 @@ int run_program(int count, char** arguments, const extensions& own) {
   deploy::add_job(app, status);
   deploy::add_coordinator(app);
   deploy::add_agent(app, tasks);
+  deploy::add_ros(app);
   deploy::add_verify(app, status);
   deploy::add_decrypt(app, status);
   deploy::add_expire(app, status);

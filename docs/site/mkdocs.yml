@@ -90,6 +90,7 @@ nav:
           - docs/guides/browser-agent.md
           - docs/guides/gun.md
           - docs/guides/continual.md
+          - docs/guides/ros.md
           - docs/guides/firmware.md
           - docs/guides/lorawan.md
   - Reference:
@@ -249,5 +250,6 @@ nav:
           - docs/decisions/0031-an-hnsw-graph-of-our-own.md
           - docs/decisions/0032-each-node-simulates-its-own-environment.md
           - docs/decisions/0033-listeners-broadcast-and-announce.md
+          - docs/decisions/0034-the-ros-bridge-speaks-dds.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

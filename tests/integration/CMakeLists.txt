@@ -206,6 +206,7 @@ add_subdirectory(docs)
 add_subdirectory(install)
 if(TARGET starling)
   add_subdirectory(firmware)
+  add_subdirectory(robots)
 endif()
 if(TARGET starling AND STARLING_JOBS)
   starling_script_test("integration: a job simulation has its exit statuses and repeats its trace"

@@ -31,6 +31,7 @@ void add_serve(CLI::App& program, const std::vector<std::string>& tasks, int& st
 /// `tasks`: the names of the program's own.
 void add_worker(CLI::App& program, const std::vector<std::string>& tasks);
 void add_coordinator(CLI::App& program);
+void add_ros(CLI::App& program);
 void add_agent(CLI::App& program, const std::vector<std::string>& tasks);
 void add_job(CLI::App& program, int& status);
 void add_verify(CLI::App& program, int& status);

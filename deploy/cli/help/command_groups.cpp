@@ -61,6 +61,8 @@ constexpr auto command_group_rows = std::to_array<command_group_row>({
     {"Agents", "coordinator", "../guides/agents.md"},
     {"Agents", "agent", "../guides/agents.md"},
 
+    {"Robots", "ros", "../guides/ros.md"},
+
     {"Help and version", "help", ""},
     {"Help and version", "manual", ""},
     {"Help and version", "completion", ""},
