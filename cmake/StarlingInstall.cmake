@@ -78,6 +78,8 @@ if(TARGET starling)
       PATTERN "codec" EXCLUDE PATTERN "topics" EXCLUDE
       PATTERN "*.yaml" PATTERN "*.tsp" PATTERN "*.wat" PATTERN "README.md"
       REGEX "/jobs/[^/]+$")
+  file(GLOB starling_robot_scripts CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/examples/robots/*.sh)
+  install(PROGRAMS ${starling_robot_scripts} DESTINATION ${starling_examples}/robots)
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR}
     REGEX "/docs/site$" EXCLUDE)
   install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/CHANGELOG.md

@@ -111,15 +111,15 @@ class drive_loop {
   void poll() {
     node_.wait(std::min(drive_poll_interval, controller_.next_deadline() - steady_clock::now()));
     // Scans are taken first and handled last, so that each sees all that arrived before it.
-    auto scans = scans_.take();
+    const auto scans = scans_.take();
     for (auto& message : static_transforms_.take()) {
       message.is_static = true;
-      step(std::move(message));
+      step(message);
     }
-    for (auto& message : transforms_.take()) step(std::move(message));
-    for (auto& message : odometry_.take()) step(std::move(message));
-    for (auto& message : goals_.take()) step(std::move(message));
-    for (auto& message : scans) step(std::move(message));
+    for (const auto& message : transforms_.take()) step(message);
+    for (const auto& message : odometry_.take()) step(message);
+    for (const auto& message : goals_.take()) step(message);
+    for (const auto& message : scans) step(message);
     step(ros::deadline_passed{});
     print_warnings(node_.take_warnings());
   }
