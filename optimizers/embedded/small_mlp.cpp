@@ -2,13 +2,15 @@
 
 #include <algorithm>
 #include <array>
+#include <type_traits>
+
+#include "optimizers/embedded/fixed_kernels.hpp"
 
 namespace starling::optimizers {
 
 namespace {
 
 using messages::q20;
-using messages::q20_bits;
 using messages::q20_one;
 
 template <class Number>
@@ -30,7 +32,7 @@ struct arithmetic<q20> {
   using sum = std::int64_t;
   static constexpr q20 of(double x) { return static_cast<q20>(x * q20_one); }
   static sum product(q20 a, q20 b) { return sum{a} * b; }
-  static q20 plus(q20 a, sum b) { return messages::saturated(a + ((b + q20_one / 2) >> q20_bits)); }
+  static q20 plus(q20 a, sum b) { return fixed_kernels::add_rounded(a, b); }
   static q20 times(q20 a, q20 b) { return plus(0, product(a, b)); }
   static q20 inverse(q20 a) { return static_cast<q20>(product(q20_one, q20_one) / a); }
 };
@@ -84,9 +86,15 @@ struct small_pass : arithmetic<Number> {
 
   static void layer(const Number* weights, std::span<const Number> x, std::span<Number> y) {
     const Number* bias = weights + x.size() * y.size();
-    std::size_t j = 0;
-    for (; j + 8 <= y.size(); j += 8) rows<8>(weights + j * x.size(), bias + j, x, &y[j]);
-    for (; j < y.size(); ++j) rows<1>(weights + j * x.size(), bias + j, x, &y[j]);
+    if constexpr (std::is_same_v<Number, q20>) {
+      // One row at a time: the 64-bit sums of eight rows do not fit the registers.
+      for (std::size_t j = 0; j < y.size(); ++j)
+        y[j] = plus(bias[j], fixed_kernels::dot(weights + j * x.size(), x));
+    } else {
+      std::size_t j = 0;
+      for (; j + 8 <= y.size(); j += 8) rows<8>(weights + j * x.size(), bias + j, x, &y[j]);
+      for (; j < y.size(); ++j) rows<1>(weights + j * x.size(), bias + j, x, &y[j]);
+    }
   }
 
   /// e^x for x ≤ 0: a series for x / 8, squared three times.
@@ -108,10 +116,14 @@ struct small_pass : arithmetic<Number> {
 
   static void move_row(Number* row, Number& bias, Number by, std::span<const Number> x) {
     bias = plus(bias, product(by, of(1)));
+    if constexpr (std::is_same_v<Number, q20>) {
+      fixed_kernels::add_scaled(row, by, x);
+    } else {
 #pragma GCC unroll 4
-    for (const Number input : x) {
-      *row = plus(*row, product(by, input));
-      ++row;
+      for (const Number input : x) {
+        *row = plus(*row, product(by, input));
+        ++row;
+      }
     }
   }
 };
