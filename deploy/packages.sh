@@ -23,6 +23,7 @@ packages_firmware=(  # the images, and what runs them
   cmake ninja-build python3 dpkg-dev libsodium-dev
   gcc-arm-none-eabi libnewlib-arm-none-eabi libstdc++-arm-none-eabi-dev qemu-system-arm
 )
+packages_firmware_riscv=(gcc-riscv64-unknown-elf picolibc-riscv64-unknown-elf qemu-system-misc)
 # What the default test suite needs besides; tests/groups.sh has the packages of each group.
 packages_test=(
   doctest-dev doxygen python3 prometheus openssl nodejs spin

@@ -54,9 +54,10 @@ group ssh 2 \
 group network 7 \
   '^(transports|actors/host)/|/(nat|network|listening)_test|/emulated_network' \
   'iproute2 iptables nftables miniupnpd'
-group firmware 6 \
+group firmware 9 \
   'firmware|^(messages|transports/radio|optimizers/embedded|actors/(agent|gateway))/|/gateway/' \
-  "${packages_firmware[*]} mosquitto libmosquitto1 python3-paho-mqtt python3-msgpack"
+  "${packages_firmware[*]} mosquitto libmosquitto1 python3-paho-mqtt python3-msgpack \
+${packages_firmware_riscv[*]} arduino-builder xxd"
 group robots 2 \
   '/(ros|robots)/|/robot_world|/ros\.txt$' \
   'iproute2 libfastrtps-dev python3-venv'

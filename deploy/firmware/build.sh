@@ -60,6 +60,7 @@ fetch_sodium() (
 )
 
 install_missing "${packages_firmware[@]}"
+[[ " ${boards[*]} " != *" rv32imc "* ]] || install_missing "${packages_firmware_riscv[@]}"
 if [ -z "$sodium$symmetric" ]; then
   sodium=$root/build/firmware/libsodium
   if [ ! -d "$sodium" ] && ! fetch_sodium "$sodium"; then

@@ -13,6 +13,7 @@ import sys
 
 ALLOCATOR = re.compile(r"_*(malloc|calloc|realloc|free|sbrk)(_r)?$|_Z(n[wa]|d[la])|__cxa_")
 INTERRUPT_BYTES = 108  # what the processor pushes, with floating point and alignment
+ELF_MACHINE_RISCV = 243
 
 
 @dataclasses.dataclass
@@ -21,10 +22,16 @@ class Function:
     frame: int = 0  # all that it pushes and reserves, on whichever path
     targets: set[int] = dataclasses.field(default_factory=set)
     calls_pointers: bool = False
+    addresses: set[int] = dataclasses.field(default_factory=set)  # computed by RISC-V instructions
 
 
-def tool(name: str, *words: object) -> str:
-    return subprocess.check_output([f"arm-none-eabi-{name}", *map(str, words)], text=True)
+def is_riscv(image: pathlib.Path) -> bool:
+    return int.from_bytes(image.read_bytes()[18:20], "little") == ELF_MACHINE_RISCV
+
+
+def tool(name: str, image: pathlib.Path, *words: object) -> str:
+    target = "riscv64-unknown-elf" if is_riscv(image) else "arm-none-eabi"
+    return subprocess.check_output([f"{target}-{name}", str(image), *map(str, words)], text=True)
 
 
 def pushed(operation: str, operands: str) -> int:
@@ -42,31 +49,54 @@ def pushed(operation: str, operands: str) -> int:
     return int(stored[1]) if stored else 0
 
 
+def read_arm(one: Function, operation: str, operands: str) -> None:
+    one.frame += pushed(operation, operands)
+    if operation.startswith("b") and (to := re.match(r"([0-9a-f]+) <(.*)>", operands)):
+        if operation == "bl" and to[2] == one.name:
+            raise ValueError(f"{one.name} calls itself")
+        one.targets.add(int(to[1], 16))
+    one.calls_pointers |= bool(re.match("bl?x", operation)) and operands != "lr"
+
+
+def read_riscv(one: Function, operation: str, operands: str) -> None:
+    if operands.startswith("sp,"):
+        if not (change := re.match(r"sp,sp,(-?\d+)", operands)) or not operation.startswith("add"):
+            raise ValueError(f"{one.name} has a frame of no fixed size, or of about 4 KiB or more")
+        one.frame += max(0, -int(change[1]))
+    elif not (to := re.search(r"([0-9a-f]+) <(.*)>", operands)):
+        one.calls_pointers |= operation in ("jr", "jalr")
+    elif operation.startswith("jal") and to[2] == one.name:
+        raise ValueError(f"{one.name} calls itself")
+    elif operation.startswith(("j", "b")):
+        one.targets.add(int(to[1], 16))
+    else:
+        one.addresses.add(int(to[1], 16))
+
+
 def functions_of(image: pathlib.Path) -> dict[int, Function]:
     found: dict[int, Function] = {}
-    for line in tool("objdump", "-d", "--no-show-raw-insn", "-j.text", image).splitlines():
+    read = read_riscv if is_riscv(image) else read_arm
+    for line in tool("objdump", image, "-d", "--no-show-raw-insn", "-j.text").splitlines():
         if head := re.match(r"([0-9a-f]+) <(.*)>:", line):
             one = found[int(head[1], 16)] = Function(head[2])
         elif line.count("\t") >= 2:
             operation, operands = line.split("\t")[1:3]
-            one.frame += pushed(operation, operands)
-            if operation.startswith("b") and (to := re.match(r"([0-9a-f]+) <(.*)>", operands)):
-                if operation == "bl" and to[2] == one.name:
-                    raise ValueError(f"{one.name} calls itself")
-                one.targets.add(int(to[1], 16))
-            one.calls_pointers |= bool(re.match("bl?x", operation)) and operands != "lr"
+            read(one, operation, operands)
     for start, one in found.items():
         one.targets = {max((at for at in found if at <= to), default=start)
                        for to in one.targets} - {start}
     return found
 
 
-def worst_stack(functions: dict[int, Function], flash: bytes, vector_bytes: int) -> int:
+def worst_stack(image: pathlib.Path, flash: bytes, vector_bytes: int) -> int:
     """The deepest chain from reset, and the deepest interrupt upon it. A call by pointer may reach
     each function whose address is in the image, but not by way of itself."""
-    words = [word - 1 for word in struct.unpack_from(f"<{len(flash) // 4}I", flash)]
+    functions = functions_of(image)
+    thumb_bit, interrupt_bytes = (0, 0) if is_riscv(image) else (1, INTERRUPT_BYTES)
+    words = [word - thumb_bit for word in struct.unpack_from(f"<{len(flash) // 4}I", flash)]
     reset, *handlers = words[1:vector_bytes // 4]
-    pointed_at = functions.keys() & words[vector_bytes // 4:]
+    computed = [address for one in functions.values() for address in one.addresses]
+    pointed_at = functions.keys() & (words[vector_bytes // 4:] + computed)
 
     def depth(at: int, callers: frozenset[int], by_name: frozenset[int]) -> int:
         one, callers, by_name = functions[at], callers | {at}, by_name | {at}
@@ -79,26 +109,27 @@ def worst_stack(functions: dict[int, Function], flash: bytes, vector_bytes: int)
         return one.frame + max(below, default=0)
 
     first, *others = (depth(at, frozenset(), frozenset()) for at in (reset, *handlers))
-    return first + INTERRUPT_BYTES + max(others)
+    return first + interrupt_bytes + max(others)
 
 
 def check(image: pathlib.Path) -> None:
-    symbols = [line.split() for line in tool("nm", "-S", image).splitlines()]
+    symbols = [line.split() for line in tool("nm", image, "-S").splitlines()]
     if found := [words[-1] for words in symbols if ALLOCATOR.match(words[-1])]:
         raise ValueError(f"it has an allocator: {' '.join(found)}")
     sections = {name: int(size) for name, size in
-                re.findall(r"^\.(\w+) +(\d+)", tool("size", "-A", image), re.M)}
+                re.findall(r"^\.(\w+) +(\d+)", tool("size", image, "-A"), re.M)}
     binary = image.with_suffix(".bin")
-    tool("objcopy", "-Obinary", image, binary)
+    tool("objcopy", image, "-Obinary", binary)
     sizes = {"flash": binary.stat().st_size, "allocator_symbols": len(found),
              "static_ram": sections.get("data", 0) + sections.get("bss", 0)}
     if sections["vectors"] > 4:  # it boots
-        worst = worst_stack(functions_of(image), binary.read_bytes(), sections["vectors"])
+        table = (sections.get("start", 0) + 3) // 4 * 4
+        worst = worst_stack(image, binary.read_bytes()[table:], sections["vectors"])
         if worst > sections["stack"]:
             raise ValueError(f"it may need {worst} bytes of stack, and has {sections['stack']}")
         binary.write_bytes(struct.pack("<I", worst))
-        tool("objcopy", f"--update-section=.stack_worst={binary}", image)
-        tool("objcopy", "-Obinary", image, binary)
+        tool("objcopy", image, f"--update-section=.stack_worst={binary}")
+        tool("objcopy", image, "-Obinary", binary)
         sizes |= {"stack": sections["stack"], "worst_stack": worst, "model_buffers":
                   sum(int(words[1], 16) for words in symbols if "model_buffers" in words[-1])}
     image.with_suffix(".txt").write_text("".join(f"{what} {n}\n" for what, n in sizes.items()))

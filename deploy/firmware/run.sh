@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds the agent for a board and has it learn in QEMU, beside two nodes of a local swarm.
 # Usage: deploy/firmware/run.sh BOARD [OPTION OF starling run]…
-#   BOARD   mps2-an500 (Cortex-M7), mps2-an386 (M4) or mps2-an385 (M3)
+#   BOARD   stm32f405, rv32imc, mps2-an500 (Cortex-M7), mps2-an386 (M4) or mps2-an385 (M3)
 set -euo pipefail
 root=$(realpath "$(dirname "$(readlink -f "$0")")/../..")
 case ${1:--h} in

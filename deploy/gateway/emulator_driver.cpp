@@ -13,6 +13,28 @@ namespace starling::deploy {
 
 namespace {
 
+/// How QEMU runs the images of one board.
+struct qemu_machine {
+  std::vector<std::string> command;
+  std::string identity_address;  ///< `identity_start` in the board's linker script.
+};
+
+/// A board that is not listed is an Arm machine of the same name, with the MPS2's memory map.
+qemu_machine machine_for(const std::filesystem::path& image) {
+  const std::string board = image.parent_path().filename();
+  if (board == "stm32f405") return {{"qemu-system-arm", "-M", "netduinoplus2"}, "0x080e0000"};
+  if (board == "rv32imc") {
+    // This processor has only the extensions I, M and C, so any other instruction faults.
+    return {{"qemu-system-riscv32", "-M", "virt", "-cpu", "lowrisc-ibex", "-bios", "none"},
+            "0x80100000"};
+  }
+  if (board == "stm32h743") {
+    throw invalid_swarm("radio.agents",
+                        "QEMU cannot emulate an stm32h743; qemu:mps2-an500 has the same processor");
+  }
+  return {{"qemu-system-arm", "-M", board}, "0x100000"};
+}
+
 class emulated_board final : public transports::byte_pipe {
  public:
   emulated_board(const std::filesystem::path& image, const messages::agent_identity& page)
@@ -21,7 +43,9 @@ class emulated_board final : public transports::byte_pipe {
       throw std::runtime_error("there is no temporary folder for an agent's keys");
     const auto file = folder_.path() / "identity.bin";
     std::ofstream(file, std::ios::binary).write(reinterpret_cast<const char*>(&page), sizeof page);
-    command_.insert(command_.end(), {"-device", "loader,addr=0x100000,force-raw=on,file="});
+    command_.insert(
+        command_.end(),
+        {"-device", "loader,addr=" + machine_for(image).identity_address + ",force-raw=on,file="});
     for (const char c : file.string()) command_.back().append(c == ',' ? 2 : 1, c);
     write_cobs_frame(transports::line_port::echo, {},
                      [this](std::byte b) { echo_ += static_cast<char>(b); });
@@ -46,7 +70,8 @@ class emulated_board final : public transports::byte_pipe {
     qemu_ = *std::move(started);
     // Bytes that come before the UART is on would wait in the emulator.
     if (!hear_until(std::string(1, '\0')) || !work_off()) {
-      throw std::runtime_error("an agent does not boot in qemu-system-arm: " + qemu_->read_err());
+      throw std::runtime_error("an agent does not boot in " + command_.front() + ": " +
+                               qemu_->read_err());
     }
   }
 
@@ -88,16 +113,17 @@ std::filesystem::path find_image(std::filesystem::path folder, const std::string
   }
   auto image = folder / board / (std::string(name) + ".elf");
   if (exists(image, none)) return image;
-  throw invalid_swarm(key, "there is no image " + image.string() +
-                               "; deploy/firmware/build.sh in a clone of Starling builds those of "
-                               "mps2-an500, mps2-an386 and mps2-an385");
+  throw invalid_swarm(key,
+                      "there is no image " + image.string() +
+                          "; deploy/firmware/build.sh in a clone of Starling builds those of "
+                          "stm32f405, stm32h743, rv32imc, mps2-an500, mps2-an386 and mps2-an385");
 }
 
 std::vector<std::string> emulator_command(const std::filesystem::path& image) {
-  return {"qemu-system-arm", "-M",          image.parent_path().filename(),
-          "-kernel",         image,         "-nodefaults",
-          "-display",        "none",        "-serial",
-          "stdio",           "-semihosting"};
+  auto command = machine_for(image).command;
+  command.insert(command.end(), {"-kernel", image, "-nodefaults", "-display", "none", "-serial",
+                                 "stdio", "-semihosting"});
+  return command;
 }
 
 std::unique_ptr<transports::byte_pipe> emulate_board(const std::filesystem::path& image,

@@ -15,6 +15,7 @@ std::filesystem::path find_image(std::filesystem::path folder, const std::string
                                  std::string_view name, const char* key);
 
 /// The command that runs such an image in QEMU, with the serial line on its standard streams.
+/// Throws: invalid_swarm if QEMU has no model of the board.
 std::vector<std::string> emulator_command(const std::filesystem::path& image);
 
 /// A board in QEMU that has booted. Throws: std::runtime_error where it does not.

@@ -92,6 +92,7 @@ nav:
           - docs/guides/continual.md
           - docs/guides/ros.md
           - docs/guides/firmware.md
+          - docs/guides/boards.md
           - docs/guides/lorawan.md
   - Reference:
       - docs/reference/README.md

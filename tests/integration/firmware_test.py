@@ -258,6 +258,7 @@ class Firmware(unittest.TestCase):
                 f'void on_reset(void) {body}\n__attribute__((section(".vectors"))) '
                 "void (*const vectors[])(void) = {on_reset, on_reset};")
             self.call("arm-none-eabi-gcc", "-mcpu=cortex-m3", "-nostdlib", "a.c", "-oa.elf",
+                      "-L", ROOT / "deploy/firmware/boards/runtime",
                       "-T", ROOT / "deploy/firmware/boards/mps2/mps2.ld")
             self.call(ROOT / "deploy/firmware/check_image.py", "a.elf", status=1)
             self.assertIn(says, self.said)

@@ -34,9 +34,15 @@ void sense([[maybe_unused]] actors::agent& member) {
 }  // namespace
 
 void board::run() {
-  asm(".global ram_bytes_max, stack_bytes; ram_bytes_max = %c0; stack_bytes = %c1" ::"i"(
-          profile.ram_bytes_max),
-      "i"(profile.stack_bytes));
+  // Passes the profile's limits to the linker. The targets differ in how they print a constant.
+  asm(".global ram_bytes_max, stack_bytes;"
+#ifdef __riscv
+      "ram_bytes_max = %0; stack_bytes = %1"
+#else
+      "ram_bytes_max = %c0; stack_bytes = %c1"
+#endif
+      :
+      : "i"(profile.ram_bytes_max), "i"(profile.stack_bytes));
   feed_watchdog();
   firmware::log_line("starling " STARLING_VERSION ", ", profile.name, ", static RAM ",
                      static_ram_bytes(), " B, worst stack ", worst_stack_bytes(), " B, room for ",

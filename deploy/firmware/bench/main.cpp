@@ -23,6 +23,16 @@ std::array<std::byte, 1 + large.inputs> sample;
 alignas(4) std::array<std::byte, messages::agent_part_bytes_max> packed;
 alignas(4) std::array<std::byte, messages::agent_block_bytes_max> block;
 
+#ifdef __riscv
+/// Logs the mean of 40 turns, as on Arm.
+void count(std::string_view name, auto work) {
+  std::size_t before = 0, after = 0;
+  asm volatile("csrr %0, minstret" : "=r"(before)::"memory");
+  for (int turn = 0; turn < 40; ++turn) work();
+  asm volatile("csrr %0, minstret" : "=r"(after)::"memory");
+  firmware::log_line(name, " ", (after - before) / 40);
+}
+#else
 /// A tick of the timer is 40 instructions, so the ticks of 40 turns are the instructions of one.
 void count(std::string_view name, auto work) {
   auto* timer = reinterpret_cast<volatile std::uint32_t*>(0x40000000);
@@ -32,6 +42,7 @@ void count(std::string_view name, auto work) {
   for (int turn = 0; turn < 40; ++turn) work();
   firmware::log_line(name, " ", std::size_t{before - timer[1]});
 }
+#endif
 
 void step_and_serialise() {
   large.descend(reals.data(), sample.data(), 0.001F);

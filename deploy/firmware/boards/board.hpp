@@ -17,7 +17,8 @@ void put(std::byte next);
 std::optional<std::byte> take();
 /// Bytes that nobody can guess, and others at each start. False: there are none.
 [[nodiscard]] bool entropy(std::span<unsigned char> out);
-/// From the first call on, the board resets when a minute passes without another.
+/// From the first call on, the board resets when a minute passes without another; an STM32 after
+/// half a minute.
 void feed_watchdog();
 [[noreturn]] void reset();
 

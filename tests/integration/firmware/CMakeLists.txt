@@ -26,5 +26,21 @@ if(STARLING_RADIO)
   set_tests_properties(${serial} ${mqtt} PROPERTIES TIMEOUT 900)
 endif()
 
+add_executable(stm32_test stm32_test.cpp $<TARGET_OBJECTS:starling_test_main>)
+target_link_libraries(stm32_test PRIVATE starling_build doctest::doctest starling::deploy)
+add_test(NAME "firmware: STM32 drivers obey a register model" COMMAND stm32_test)
+
+set(chips "firmware: STM32 and RISC-V images fit their chips and train in a swarm")
+set(library "firmware: the ESP-IDF and Arduino examples train in a swarm")
+add_test(NAME ${chips} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/chips_test.py $<TARGET_FILE:starling>)
+add_test(NAME ${library}
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/library_test.py $<TARGET_FILE:starling>)
+set_tests_properties(${chips} ${library} PROPERTIES FIXTURES_REQUIRED images TIMEOUT 900)
+
+add_executable(agent_api_test agent_api_test.cpp $<TARGET_OBJECTS:starling_test_main>
+  ${PROJECT_SOURCE_DIR}/deploy/firmware/library/starling_agent_driver.cpp)
+target_link_libraries(agent_api_test PRIVATE starling_build doctest::doctest starling::deploy)
+add_test(NAME "firmware: the library's C interface" COMMAND agent_api_test)
+
 get_property(tests DIRECTORY PROPERTY TESTS)
 set_tests_properties(${tests} PROPERTIES LABELS firmware)

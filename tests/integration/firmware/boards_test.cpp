@@ -21,7 +21,7 @@ test_rig on_host() {
 }  // namespace
 
 TEST_CASE("each board's update is the host's: to the bit in fixed point, to 1e-5 in float32") {
-  for (const char* board : {"mps2-an500", "mps2-an386", "mps2-an385"}) {
+  for (const char* board : {"mps2-an500", "mps2-an386", "mps2-an385", "stm32f405", "rv32imc"}) {
     for (std::uint32_t coding = 0; coding < 3; ++coding) {
       const messages::train_agent fixed{1, 200, 5000, 1, coding, 1024};
       CHECK(on_board(board).work(fixed).at(0) == on_host().work(fixed).at(0));

@@ -37,8 +37,13 @@ std::string counted_by(const std::filesystem::path& image) {
 }  // namespace
 
 std::vector<measurement> bench_firmware(const firmware_case& c) {
+  const auto folder =
+      find_image(c.images, "mps2-an500", "bench", "--images").parent_path().parent_path();
   std::vector<measurement> all;
-  for (const char* board : {"mps2-an500", "mps2-an386", "mps2-an385"}) {
+  for (const std::string board :
+       {"mps2-an500", "mps2-an386", "mps2-an385", "stm32f405", "stm32h743", "rv32imc"}) {
+    const bool mps2 = board.starts_with("mps2");
+    if (!mps2 && !exists(folder / board)) continue;  // only the MPS2 boards are required
     std::string figure;
     double value = 0;
     const auto add = [&](const char* image, const char* unit) -> measurement& {
@@ -50,14 +55,18 @@ std::vector<measurement> bench_firmware(const firmware_case& c) {
           "",
           0});
     };
-    for (const char* image : {"codec", "link", "embedded_min", "embedded_alloc"}) {
+    std::vector images{"embedded_min", "embedded_alloc"};
+    if (mps2) images.insert(images.begin(), {"codec", "link"});
+    for (const char* image : images) {
       std::ifstream sizes(find_image(c.images, board, image, "--images").replace_extension("txt"));
       while (sizes >> figure >> value)
         add(image, figure.ends_with("symbols") ? "symbols" : "bytes");
     }
+    if (board.starts_with("stm32")) continue;  // the MPS2 boards have the same processors
     std::istringstream counts(counted_by(find_image(c.images, board, "bench", "--images")));
     while (counts >> figure >> value) {
       auto& row = add("bench", "instructions");
+      if (!mps2) continue;
       row.limit_what = "computed, not timed: µs at 480 MHz and one a cycle";
       row.limit_value = value / 480;
     }
