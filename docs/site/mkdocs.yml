@@ -252,5 +252,6 @@ nav:
           - docs/decisions/0032-each-node-simulates-its-own-environment.md
           - docs/decisions/0033-listeners-broadcast-and-announce.md
           - docs/decisions/0034-the-ros-bridge-speaks-dds.md
+          - docs/decisions/0035-images-and-one-library.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md
