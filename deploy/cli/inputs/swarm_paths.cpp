@@ -195,6 +195,7 @@ std::optional<path_use> use_of_path_key(std::string_view name) {
       {"radio.mqtt.key_file", secret},
       {"radio.mqtt.password_file", secret},
       {"strategy.command", if_present},
+      {"strategy.episodes", required},
       {"topology.file", required}};
   const auto found = uses.find(name);
   return found == uses.end() ? std::nullopt : std::optional(found->second);

@@ -55,7 +55,9 @@ messages::result<std::vector<trajectory>, std::string> read_episodes(
   std::set<double> begun;
   for (std::size_t row = 0; row < values->rows; ++row) {
     const auto reject = [&](const std::string& why) {
-      return messages::failure{file + ", data row " + std::to_string(row + 1) + ": " + why};
+      std::string text = file;
+      text.append(", data row ").append(std::to_string(row + 1)).append(": ").append(why);
+      return messages::failure{std::move(text)};
     };
     for (std::size_t column = 0; column < cells.size(); ++column) {
       if (const auto expected = expected_instead(cells[column][row], column, spaces)) {

@@ -38,7 +38,7 @@ TEST_CASE("a kind is named for each alternative of its variant") {
 
 TEST_CASE("a key knows the kinds it belongs to and its default beside each") {
   const auto* rate = deploy::find_key("strategy.learning_rate");
-  REQUIRE(rate->defaults.size() == 7);
+  REQUIRE(rate->defaults.size() == 16);
   CHECK(rate->defaults[0].kind == "sgd");
   CHECK(rate->defaults[0].value == "0.1");
   CHECK(rate->defaults[1].value == "0.001");
