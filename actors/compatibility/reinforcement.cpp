@@ -22,6 +22,16 @@ bool plants_backdoor(facts f) {
   return f.options.adversaries.count > 0 && poison.trigger > 0;
 }
 
+template <class... Kinds>
+bool rate_exceeds_one(const strategy::options& how) {
+  return ((std::holds_alternative<Kinds>(how) && std::get<Kinds>(how).learning_rate > 1) || ...);
+}
+
+bool table_overshoots(facts f) {
+  return rate_exceeds_one<strategy::q_learning, strategy::sarsa, strategy::double_q,
+                          strategy::monte_carlo, strategy::td_lambda>(f.options.strategy);
+}
+
 bool reads_episodes(facts f) {
   const auto* how = std::get_if<strategy::decision_transformer>(&f.options.strategy);
   return how != nullptr && !how->episodes.empty();
@@ -63,6 +73,15 @@ void reject_with_reinforcement(std::vector<incompatibility>& rows) {
                    [](facts f) { return static_cast<bool>(f.own.environment); }},
                   "a swarm has one environment",
                   "remove either"});
+  rows.push_back(
+      {{"rounds.until_loss_below", [](facts f) { return f.options.rounds.until_loss_below > 0; }},
+       policy_learner,
+       "the loss is the negative return",
+       "use rounds.until_return"});
+  rows.push_back({{"strategy.learning_rate above 1", table_overshoots},
+                  policy_learner,
+                  "each update of a table would overshoot its target",
+                  "use at most 1"});
   rows.push_back({agents, policy_learner, "firmware trains on labelled examples", "remove either"});
   rows.push_back({by_loss, policy_learner, "there are no held-out examples",
                   "use a robust aggregation.rule instead"});

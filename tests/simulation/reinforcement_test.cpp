@@ -162,6 +162,7 @@ TEST_CASE("a learner that does not fit its environment is rejected with the key"
     return "none";
   };
   CHECK(rejected_key("none", "ppo") == "strategy.kind");
+  CHECK(rejected_key("grid", "sarsa, learning_rate: 50") == "strategy.learning_rate");
   CHECK(rejected_key("grid", "sgd") == "environment.kind");
   CHECK(rejected_key("cart_pole", "sarsa") == "strategy.kind");
   CHECK(rejected_key("gymnasium, id: Acrobot-v1", "ppo") == "environment.kind");

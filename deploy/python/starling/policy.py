@@ -39,7 +39,7 @@ class Policy:
             answer = self._model.predict(self._inputs(np.zeros(self._observations.size)))
         except ValueError as error:
             raise ValueError(f"{path} does not fit {environment.observation_space}") from error
-        if (len(self._classes) != self._actions.count
+        if (len(self._classes) != self._actions.count or not self._has_same_bounds()
                 or np.size(answer) != max(1, self._actions.low.size)):
             raise ValueError(f"{path} does not fit {environment.action_space}")
         self.reset()
@@ -68,20 +68,29 @@ class Policy:
             An element of the environment's action space.
 
         Raises:
-            ValueError: The observation is not in its space, or a needed reward is missing.
+            ValueError: The observation is invalid or not finite, or a needed reward is missing.
         """
+        seen = self._observations.encode(observation)
+        if not np.isfinite(seen).all():
+            raise ValueError(f"the observation {observation!r:.60} is not finite")
         if self._context.size and self._step > 0:
             if reward is None:
                 raise ValueError("a decision transformer needs the previous action's reward, "
                                  "or reset() before a new episode")
             self._remaining -= reward
-        answer = self._model.predict(self._inputs(self._observations.encode(observation)))
+        answer = self._model.predict(self._inputs(seen))
         self._step += 1
         if not self._classes:
             return self._actions.of_values(np.ravel(answer))
         index = self._classes.index(answer[0])
         self._previous_action[:] = np.arange(self._actions.count) == index
         return self._actions.of_index(index)
+
+    def _has_same_bounds(self) -> bool:
+        """An .onnx file does not list them. An infinite bound is stored as null."""
+        bounds = {"action_low": self._actions.low, "action_high": self._actions.high}
+        return all(self._shape[name] == [x if np.isfinite(x) else None for x in given.tolist()]
+                   for name, given in bounds.items() if name in self._shape)
 
     def _inputs(self, seen: Array) -> Array:
         if not self._context.size:

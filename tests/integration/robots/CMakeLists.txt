@@ -21,3 +21,9 @@ set(name "robots: the bridge works with ROS 2's rclpy")
 dds_test(${name} ${PROJECT_SOURCE_DIR}/build/environments/ros/bin/python
   ${CMAKE_CURRENT_SOURCE_DIR}/rclpy_test.py)
 set_tests_properties(${name} PROPERTIES FIXTURES_REQUIRED rclpy)
+
+foreach(example IN ITEMS fleet topologies byzantine out_of_range)
+  starling_script_test("robots: the example ${example} holds its claim" /usr/bin/env
+    STARLING=$<TARGET_FILE:starling> ${PROJECT_SOURCE_DIR}/examples/robots/${example}.sh
+    GROUP robots)
+endforeach()

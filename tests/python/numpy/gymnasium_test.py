@@ -133,6 +133,16 @@ def test_a_fault_of_the_environment_is_raised(fault, error, words, topology):
         swarm(topology={"kind": topology}).learn(echo(lambda: spaces.Discrete(2), fault), rounds=2)
 
 
+def test_a_policy_rejects_nan_and_other_bounds(tmp_path):
+    swarm(strategy={"local_steps": 8}).learn("Pendulum-v1", rounds=1, report=tmp_path / "run")
+    environment = gymnasium.make("Pendulum-v1")
+    with pytest.raises(ValueError, match="not finite"):
+        starling.Policy(tmp_path / "run", environment).act([0, np.nan, 0])
+    environment.action_space = spaces.Box(10, 20)
+    with pytest.raises(ValueError, match="does not fit"):
+        starling.Policy(tmp_path / "run", environment)
+
+
 def test_wrong_environments_are_rejected():
     single = gymnasium.make("CartPole-v1")
     mixed = echo(lambda: spaces.Tuple([spaces.Discrete(2), spaces.Box(0, 1)]))
