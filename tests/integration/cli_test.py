@@ -140,7 +140,7 @@ class Words(Cli):
         for words, says in (
                 ([], "a subcommand is missing (accepted: run, node, invite, join, ban, up, status, "
                      "serve, worker, job, coordinator, agent, "
-                     "verify, decrypt, expire, standby, approve, rendezvous, "
+                     "ros, verify, decrypt, expire, standby, approve, rendezvous, "
                      "keygen, provision, "
                      "request, enroll, evidence, aggregate, program, predict, evaluate, "
                      "generate, embed, export, describe, config, privacy, "
@@ -284,7 +284,7 @@ class Overrides(Cli):
     def test_config_prints_what_would_run(self):
         names = [line.split()[0] for line in self.call("config").stdout.splitlines()]
         examples = (self.source / "examples").glob("*.yaml")
-        self.assertEqual(sorted(names), sorted(path.stem for path in examples))
+        self.assertEqual(sorted(names), sorted(["robots/fleet", *(path.stem for path in examples)]))
         for name in names:
             text = self.call("config", name).stdout
             self.assertEqual(text, (self.source / f"examples/{name}.yaml").read_text("utf-8"))
