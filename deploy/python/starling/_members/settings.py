@@ -9,10 +9,10 @@ from typing import Any, Iterator, Mapping
 import numpy as np
 
 SHORTCUTS = ("nodes", "seed", "name")  # keys of the section `swarm`
-SECTIONS = ("swarm", "topology", "rounds", "coordination", "objective", "model", "strategy", "data",
-            "aggregation", "server", "exchange", "secure_aggregation", "privacy", "adversaries",
-            "links", "population", "checkpoint", "compliance", "faults", "evaluation",
-            "supervision", "heartbeat", "radio", "hosts", "program", "environment")
+SECTIONS = ("swarm", "topology", "rounds", "coordination", "objective", "environment", "model",
+            "strategy", "data", "aggregation", "server", "exchange", "secure_aggregation",
+            "privacy", "adversaries", "links", "population", "checkpoint", "compliance", "faults",
+            "evaluation", "supervision", "heartbeat", "radio", "hosts", "program")
 
 
 def plain(value: Any, key: str = "a setting") -> Any:
