@@ -126,8 +126,10 @@ void show(const sweep& s, const sweep_run& run, std::size_t done) {
   std::cerr << "run " << done << '/' << s.runs.size() << "  "
             << printable(in_words(s.over, run.values)) << "  ";
   if (run.found) {
-    std::cerr << "loss " << describe(measure::real, run.found->result.loss) << "  accuracy "
-              << describe(measure::fraction, run.found->result.accuracy);
+    const auto figures = figure_names_of(run.found->result);
+    std::cerr << figures.loss << ' '
+              << describe(measure::real, figures.shown(run.found->result.loss)) << "  "
+              << figures.accuracy << ' ' << describe(measure::fraction, run.found->result.accuracy);
   }
   std::cerr << (run.succeeded() ? "" : (run.found ? "  " : "") + printable(run.why)) << std::endl;
 }

@@ -25,11 +25,12 @@ constexpr double right = 546;
 /// The losses of all runs in which a key had one of its values.
 struct column {
   std::string value;
-  std::vector<double> losses;  ///< Finite, in rising order.
+  std::vector<double> losses;  ///< Finite, as they are shown, the best first.
 };
 
 std::vector<column> columns_of(const sweep& s, std::size_t key) {
   std::vector<column> all;
+  const auto figures = figure_names_of(s);
   for (const auto& value : s.over[key].values) {
     all.push_back({printable(value), {}});
     for (const auto& run : s.runs) {
@@ -39,6 +40,7 @@ std::vector<column> columns_of(const sweep& s, std::size_t key) {
       }
     }
     std::ranges::sort(all.back().losses);
+    for (double& loss : all.back().losses) loss = figures.shown(loss);
   }
   return all;
 }
@@ -53,13 +55,16 @@ std::string shortened(const std::string& text, std::size_t room) {
   return text;
 }
 
-std::string tip(const std::vector<column>& columns, const std::string& name, double slot) {
+std::string tip(const std::vector<column>& columns, const std::string& name, double slot,
+                const figure_names& figures) {
   nlohmann::json points = nlohmann::json::array();
   for (std::size_t i = 0; i < columns.size(); ++i) {
     nlohmann::json point = {px(left + slot * (static_cast<double>(i) + 0.5)),
                             name + ' ' + columns[i].value};
     const auto& losses = columns[i].losses;
-    if (!losses.empty()) point.push_back("best loss: " + describe(measure::real, losses.front()));
+    if (!losses.empty()) {
+      point.push_back("best " + figures.loss + ": " + describe(measure::real, losses.front()));
+    }
     if (losses.size() > 1) point.push_back("worst: " + describe(measure::real, losses.back()));
     points.push_back(std::move(point));
   }
@@ -67,21 +72,22 @@ std::string tip(const std::vector<column>& columns, const std::string& name, dou
 }
 
 /// A dot for each run, and a line through the best one of each value.
-std::string effect(const std::vector<column>& columns, const std::string& name) {
+std::string effect(const std::vector<column>& columns, const std::string& name,
+                   const figure_names& figures) {
   double low = std::numeric_limits<double>::infinity();
   double high = -low;
   for (const auto& one : columns) {
     if (one.losses.empty()) continue;
-    low = std::min(low, one.losses.front());
-    high = std::max(high, one.losses.back());
+    low = std::min(low, std::ranges::min(one.losses));
+    high = std::max(high, std::ranges::max(one.losses));
   }
-  if (low > high) return "<p class=\"empty\">No run has a loss.</p>";
+  if (low > high) return "<p class=\"empty\">No run has a " + figures.loss + ".</p>";
   const axis losses(low, high, {.unit = measure::real, .may_be_log = low > 0});
   const double slot = (right - left) / static_cast<double>(columns.size());
   const auto y = [&](double loss) { return bottom - losses.position(loss) * (bottom - top); };
   std::string out = "<svg viewBox=\"0 0 " + px(width) + ' ' + px(height) +
-                    "\" role=\"img\" aria-label=\"Loss by " + escaped(name) + '"' +
-                    tip(columns, name, slot) + '>';
+                    "\" role=\"img\" aria-label=\"" + figures.title + " by " + escaped(name) + '"' +
+                    tip(columns, name, slot, figures) + '>';
   for (const auto& mark : losses.ticks()) {
     out += svg_line(left, y(mark.value), right, y(mark.value), "grid") +
            svg_text(left - 8, y(mark.value) + 3.8, "tick end", mark.label);
@@ -111,12 +117,15 @@ std::string effect(const std::vector<column>& columns, const std::string& name) 
 
 std::string effects(const sweep& s) {
   const auto names = short_names(s.over);
+  const auto figures = figure_names_of(s);
+  const std::string better = figures.higher_is_better ? "Higher" : "Lower";
   std::string out;
   for (std::size_t key = 0; key < s.over.size(); ++key) {
     if (s.over[key].values.size() < 2) continue;
-    out += figure_block("Loss by " + printable(names[key]),
-                        "Each dot is a run; the line joins the best ones. Lower is better.", "",
-                        effect(columns_of(s, key), printable(names[key])));
+    out +=
+        figure_block(figures.title + " by " + printable(names[key]),
+                     "Each dot is a run; the line joins the best ones. " + better + " is better.",
+                     "", effect(columns_of(s, key), printable(names[key]), figures));
   }
   return out;
 }
@@ -142,7 +151,7 @@ std::string row_of(const sweep_run& run) {
     return out + "</td><td></td></tr>\n";
   }
   const run_result& r = run.found->result;
-  cell(escaped(describe(measure::real, r.loss)));
+  cell(escaped(describe(measure::real, figure_names_of(r).shown(r.loss))));
   cell(escaped(describe(measure::fraction, r.accuracy)));
   cell(grouped(r.rounds) + (r.succeeded() ? "" : ", " + std::string(to_string(r.stopped_by))));
   cell(escaped(describe(measure::seconds, r.seconds)));
@@ -153,12 +162,14 @@ std::string row_of(const sweep_run& run) {
 std::string table(const sweep& s) {
   std::string out = "<div class=\"scroll\"><table class=\"audit\"><thead><tr>";
   for (const auto& name : short_names(s.over)) out += "<th>" + escaped(printable(name)) + "</th>";
-  for (const char* head : {"loss", "accuracy", "rounds", "time", "report"}) {
+  const auto figures = figure_names_of(s);
+  for (const char* head :
+       {figures.loss.c_str(), figures.accuracy.c_str(), "rounds", "time", "report"}) {
     out += std::string("<th>") + head + "</th>";
   }
   out += "</tr></thead><tbody>\n";
   for (const auto i : best_first(s)) out += row_of(s.runs[i]);
-  return figure_block("All runs", "Best first, by the loss on held-out data.", "",
+  return figure_block("All runs", "Best first, by the " + figures.loss + " on held-out data.", "",
                       out + "</tbody></table></div>", "wide");
 }
 

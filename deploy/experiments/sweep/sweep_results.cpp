@@ -36,6 +36,17 @@ std::string remark(const sweep_run& run) {
 
 }  // namespace
 
+figure_names figure_names_of(const run_result& result) {
+  return result.reinforcement ? figure_names{"return", "Return", "success", true} : figure_names{};
+}
+
+figure_names figure_names_of(const sweep& s) {
+  for (const auto& run : s.runs) {
+    if (run.found) return figure_names_of(run.found->result);
+  }
+  return {};
+}
+
 std::vector<std::size_t> best_first(const sweep& s) {
   std::vector<std::size_t> order(s.runs.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
@@ -48,7 +59,8 @@ std::string sweep_table(const sweep& s) {
   const std::string none = "–";
   const bool remarks = std::ranges::any_of(s.runs, [](const auto& r) { return !r.succeeded(); });
   std::vector<std::vector<std::string>> rows{short_names(s.over)};
-  for (const char* head : {"loss", "accuracy", "rounds", "time"}) rows[0].emplace_back(head);
+  const auto figures = figure_names_of(s);
+  rows[0].insert(rows[0].end(), {figures.loss, figures.accuracy, "rounds", "time"});
   if (remarks) rows[0].emplace_back("remark");
   for (const auto i : best_first(s)) {
     const auto& run = s.runs[i];
@@ -56,7 +68,7 @@ std::string sweep_table(const sweep& s) {
     const auto shown = [&](measure unit, auto figure) {
       row.push_back(run.found ? describe(unit, figure(run.found->result)) : none);
     };
-    shown(measure::real, [](const run_result& r) { return r.loss; });
+    shown(measure::real, [&](const run_result& r) { return figures.shown(r.loss); });
     shown(measure::fraction, [](const run_result& r) { return r.accuracy; });
     row.push_back(run.found ? grouped(run.found->result.rounds) : none);
     shown(measure::seconds, [](const run_result& r) { return r.seconds; });

@@ -26,6 +26,20 @@ struct sweep {
   std::vector<sweep_run> runs;  ///< In the order of `combinations`.
 };
 
+/// What people call the two figures of a run. A policy's return is its negative loss.
+struct figure_names {
+  std::string loss = "loss";
+  std::string title = "Loss";
+  std::string accuracy = "accuracy";
+  bool higher_is_better = false;
+
+  [[nodiscard]] double shown(double of_loss) const {
+    return higher_is_better ? 0 - of_loss : of_loss;
+  }
+};
+figure_names figure_names_of(const run_result& result);
+figure_names figure_names_of(const sweep& s);
+
 /// Places in `runs`: the least loss first; then those without one, in their order.
 std::vector<std::size_t> best_first(const sweep& s);
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "deploy/report/figures/figures.hpp"
 #include "tests/deploy/experiments/sweep/sample_sweep.hpp"
 
 using namespace starling::deploy;
@@ -36,4 +37,16 @@ TEST_CASE("the CSV file quotes what has commas and quotation marks") {
                        "rounds,best_round,stopped_by,seconds\n3,1,\"a,b\",0.125,"));
   CHECK(text.find("\n4,1,\"\"\"c\"\"\",3.5,") != std::string::npos);
   CHECK(text.ends_with("\n2,0.1,\"\"\"c\"\"\",,,,,,,\n"));
+}
+
+TEST_CASE("a sweep of policies lists returns, the highest first") {
+  auto s = starling::deploy::testing::sample_sweep();
+  for (auto& run : s.runs) {
+    if (run.found) run.found->result.reinforcement = true;
+  }
+  const auto text = sweep_table(s);
+  CHECK(text.find("return") < text.find("success"));
+  CHECK(text.find("loss") == std::string::npos);
+  const auto shown = [](double x) { return describe(starling::deploy::measure::real, x); };
+  CHECK(text.find(shown(-0.125)) < text.find(shown(-3.5)));
 }
