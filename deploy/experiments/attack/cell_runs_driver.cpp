@@ -1,6 +1,7 @@
 #include "deploy/experiments/attack/cell_runs_driver.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <exception>
 #include <mutex>
 #include <optional>
@@ -66,7 +67,7 @@ class crew {
         options.aggregation = {};  // the mean is always legal
         try {
           auto own = plug_ins_for(options);
-          if (!own.data) own.data = data_.of(options);
+          if (!own.data && !grid_.learns_from_reward()) own.data = data_.of(options);
           (void)actors::prepare(options, std::move(own));
         } catch (const invalid_swarm& e) {
           throw invalid_swarm(e.key(), std::string(e.what()) + " (attack '" +
@@ -116,7 +117,7 @@ class crew {
     std::optional<actors::prepared> ready;
     try {
       auto own = plug_ins_for(options);
-      if (!own.data) own.data = data_.of(options);
+      if (!own.data && !grid_.learns_from_reward()) own.data = data_.of(options);
       ready = actors::prepare(options, std::move(own));
     } catch (const invalid_swarm& e) {
       if (!e.key().starts_with("aggregation.")) throw;
@@ -131,6 +132,11 @@ class crew {
     settings.interrupt = settings_.interrupt;
     const auto result = actors::run_in_process(std::move(ready->run), settings);
     if (result.stopped_by == stop_reason::interrupted && interrupted()) return std::nullopt;
+    if (result.reinforcement && !std::isnan(result.loss) && std::isnan(result.accuracy)) {
+      throw invalid_swarm("environment",
+                          "a grid compares success rates, and this environment reports none; "
+                          "compare returns with `starling sweep`");
+    }
     return result_of(result, cell, grid_.average_last);
   }
 

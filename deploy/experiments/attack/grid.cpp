@@ -64,8 +64,9 @@ std::string section_in_words(std::string_view section, const swarm_options& opti
     // What is by default differs from kind to kind: then it tells something.
     const bool alike = std::ranges::adjacent_find(one.defaults, std::not_equal_to{},
                                                   &key::kind_default::value) == one.defaults.end();
-    if (alike && is_new_and_unused(one, options)) continue;
     const std::string value = shown_value(one.path, options);
+    const bool unclipped = one.path == "strategy.clip" && value == "0";
+    if ((alike || unclipped) && is_new_and_unused(one, options)) continue;
     if (one.chooses()) {
       kind = value;
     } else if (how == detail::every_key || !is_common(one) ||
@@ -128,7 +129,11 @@ std::vector<grid_fact> facts_of(const grid& g, std::size_t partition) {
        {"Evaluation", "evaluation", detail::telling_keys}}};
   const swarm_options& options = g.cells[g.index(0, 0, partition, 0)].options;
   std::vector<grid_fact> facts;
+  if (g.learns_from_reward()) {
+    facts.push_back({"Environment", section_in_words("environment", options, detail::every_key)});
+  }
   for (const auto& [name, section, how] : sections) {
+    if (g.learns_from_reward() && (section.starts_with("data") || section == "model")) continue;
     facts.push_back({name, section_in_words(section, options, how)});
   }
   facts.push_back(

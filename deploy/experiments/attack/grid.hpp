@@ -43,6 +43,10 @@ struct grid {
   std::vector<grid_cell> cells;  ///< Seed by seed, then partition, rule, attack.
 
   [[nodiscard]] std::size_t size() const { return cells.size(); }
+  /// Such a grid has one partition, which sets nothing, and its accuracies are success rates.
+  [[nodiscard]] bool learns_from_reward() const {
+    return !cells.empty() && strategy::as<strategy::reinforcement>(cells.front().options.strategy);
+  }
   /// The place of a cell in `cells`.
   [[nodiscard]] std::size_t index(std::size_t rule, std::size_t attack, std::size_t partition,
                                   std::size_t seed) const {

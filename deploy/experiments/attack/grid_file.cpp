@@ -45,7 +45,14 @@ class grid_reader {
     problem wrong = check_given();
     if (!wrong) wrong = read_keys(document);
     if (!wrong) wrong = read_base(document);
+    const bool has_partitions = !into_.partitions.empty();
+    if (!has_partitions) into_.partitions.push_back({"own experience", {}});
     if (!wrong) wrong = make_cells();
+    if (!wrong && has_partitions == into_.learns_from_reward()) {
+      wrong = error(document.line, document.column, "partitions",
+                    has_partitions ? "a reinforcement learner has no data to partition; remove it"
+                                   : "missing");
+    }
     if (wrong) return messages::failure{*wrong};
     return std::move(into_);
   }
@@ -86,7 +93,6 @@ class grid_reader {
     const node none;
     for (const auto& [given, name] :
          {std::pair{into_.rules.empty(), "rules"}, std::pair{into_.attacks.empty(), "attacks"},
-          std::pair{into_.partitions.empty(), "partitions"},
           std::pair{into_.seeds.empty(), "seeds"},
           std::pair{byzantine_.what == node::kind::null, "byzantine"}}) {
       if (given) return error(document.line, document.column, name, "missing", "");

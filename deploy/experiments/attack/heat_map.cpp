@@ -101,13 +101,14 @@ std::string heat_table(const grid& g, const score_table& table) {
   return out + "</tbody></table></div>";
 }
 
-std::string scale() {
+std::string scale(const grid& g) {
   std::string gradient;
   for (std::size_t i = 0; i < stops.size(); ++i) {
     gradient += (i == 0 ? "" : ",") + heat_colour(static_cast<double>(i) / (stops.size() - 1.0));
   }
   return "<div class=\"scale\"><span>0 %</span><i style=\"background:linear-gradient(90deg," +
-         gradient + ")\"></i><span>100 % accuracy; framed: best of its column</span></div>";
+         gradient + ")\"></i><span>100 % " + (g.learns_from_reward() ? "success" : "accuracy") +
+         "; framed: best of its column</span></div>";
 }
 
 std::string notes(const grid& g, const score_table& table) {
@@ -131,7 +132,7 @@ std::string map_of(const grid& g, const cell_results& results, std::size_t parti
   for (const auto& one : facts_of(g, partition)) {
     if (!one.value.empty()) out += fact(one.name, one.value);
   }
-  return out + "</ul>" + heat_table(g, table) + scale() + notes(g, table) + "</figure>\n";
+  return out + "</ul>" + heat_table(g, table) + scale(g) + notes(g, table) + "</figure>\n";
 }
 
 }  // namespace

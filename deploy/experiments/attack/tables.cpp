@@ -31,7 +31,9 @@ std::string facts(const grid& g, std::size_t partition) {
   for (std::size_t a = 0; a < g.attacks.size(); ++a) {
     text += (a == 0 ? " " : "; ") + plain(g.attacks[a].name) + " = " + code(attack_in_words(g, a));
   }
-  text += "\n- Figures: accuracy on the test set in percent, mean of the last ";
+  text += "\n- Figures: ";
+  text += g.learns_from_reward() ? "success rate" : "accuracy on the test set";
+  text += " in percent, mean of the last ";
   text += g.average_last == 1 ? "evaluation" : std::to_string(g.average_last) + " evaluations";
   if (g.seeds.size() > 1) {
     text += ", mean over " + std::to_string(g.seeds.size()) + " seeds ± half the range";

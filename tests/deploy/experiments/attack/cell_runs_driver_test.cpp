@@ -112,3 +112,28 @@ TEST_CASE("what the listener throws ends the work and is thrown on") {
   CHECK_THROWS_WITH(run_cells(g, all_cells(g), settings), "disk full");
   CHECK(told == 1);
 }
+
+TEST_CASE("a grid of a reinforcement learner compares success rates, and takes no partitions") {
+  const std::string text = R"(
+swarm:
+  swarm: {nodes: 5}
+  topology: {kind: star}
+  rounds: {max: 40}
+  environment: {kind: grid}
+  strategy: {kind: q_learning}
+byzantine: 1
+rules: [{name: mean, rule: mean}, {name: median, rule: median}]
+attacks: [{name: flip, attack: sign_flip, scale: 5}]
+seeds: [1]
+)";
+  const auto g = grid_of(text);
+  std::vector<double> success(g.size());
+  deploy::cell_run_settings settings;
+  settings.on_cell = [&](const deploy::cell_result& r) { success[r.cell] = r.accuracy; };
+  run_cells(g, all_cells(g), settings);
+  CHECK(success[0] < 0.5);
+  CHECK(success[1] > 0.9);
+  CHECK(facts_of(g, 0).front().value.starts_with("grid"));
+  const auto partitioned = text + "partitions: [{name: iid, kind: iid}]";
+  CHECK(deploy::read_grid_text(partitioned, "grid.yaml", {}).error().key == "partitions");
+}
