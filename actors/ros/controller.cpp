@@ -137,7 +137,20 @@ messages::result<velocity, std::string> controller::decide(const laser_scan& sca
   const robot::pose self{{here.x, here.y}, yaw_of(odometry_->pose.rotation)};
   const auto action = choose_(robot::observe(*ranges, self, {goal->x, goal->y}));
   if (!action) return failure{"the model's output is not finite"};
-  return velocity_of(*action, options_.speed);
+  return without_oscillation(velocity_of(*action, options_.speed));
+}
+
+velocity controller::without_oscillation(velocity wanted) {
+  constexpr int reversals_max = 2;
+  if (wanted.linear != 0) {
+    turn_ = {};
+  } else if (turn_.reversals == reversals_max) {
+    wanted.angular = turn_.angular;
+  } else if (wanted.angular != 0) {
+    if (wanted.angular * turn_.angular < 0) ++turn_.reversals;
+    turn_.angular = wanted.angular;
+  }
+  return wanted;
 }
 
 messages::result<robot::sector_ranges, std::string> controller::measure(const laser_scan& scan,
@@ -178,6 +191,7 @@ std::optional<vector3> controller::locate_goal(time_point now) {
 }
 
 void controller::stop(const std::string& reason, time_point now) {
+  turn_ = {};
   command({}, "stopped: " + reason, now);
 }
 

@@ -52,6 +52,11 @@ class controller {
     messages::time_point time;
   };
 
+  struct turn_on_spot {
+    double angular = 0;
+    int reversals = 0;
+  };
+
   void handle(const laser_scan& scan, messages::time_point now);
   void handle(const odometry& message, messages::time_point now);
   void handle(const goal_pose& goal, messages::time_point now);
@@ -69,6 +74,10 @@ class controller {
   /// In the odometry's frame.
   std::optional<vector3> locate_goal(messages::time_point now);
 
+  /// A policy has no memory, so it can turn left and right on the spot forever. After two
+  /// reversals the turn keeps its direction, until the robot advances or is stopped.
+  velocity without_oscillation(velocity wanted);
+
   void stop(const std::string& reason, messages::time_point now);
   void command(const velocity& twist, const std::string& status, messages::time_point now);
   void warn(const std::string& text);
@@ -81,6 +90,7 @@ class controller {
   std::optional<odometry> odometry_;  ///< Nothing if the latest was invalid.
   std::optional<goal_pose> goal_;
   std::string why_no_goal_ = "waiting for a goal";
+  turn_on_spot turn_{};
   messages::time_point last_command_{};
   std::string status_;
   std::set<std::string> warned_;

@@ -114,6 +114,20 @@ TEST_CASE("the controller scales each action to the robot's speed") {
   CHECK(header.frame == "base");
 }
 
+TEST_CASE("the controller keeps a turn on the spot after two reversals, until the robot advances") {
+  rig robot({.speed = 0.5});
+  std::vector<double> turns;
+  for (const std::size_t action : {0U, 2U, 0U, 2U, 2U, 5U, 2U, 0U, 2U, 0U}) {
+    robot.action = action;
+    turns.push_back(robot.cycle().angular);
+  }
+  CHECK(turns == std::vector<double>{-1, 1, -1, -1, -1, 1, 1, -1, 1, 1});
+  robot.action.reset();
+  CHECK(robot.cycle() == zero);
+  robot.action = 0;
+  CHECK(robot.cycle().angular == -1);
+}
+
 TEST_CASE("the controller stops exactly one timeout after either sensor falls silent or freezes") {
   for (const bool scans_continue : {false, true}) {
     rig robot;
