@@ -226,6 +226,7 @@ add_library(starling_program STATIC
   cli/identity/verify_command.cpp
   cli/inputs/command_inputs.cpp
   cli/inputs/table_format.cpp
+  cli/evaluate_policy.cpp
   cli/model_commands.cpp
   cli/node_command.cpp
   cli/other_commands.cpp

@@ -58,8 +58,8 @@ group firmware 9 \
   'firmware|^(messages|transports/radio|optimizers/embedded|actors/(agent|gateway))/|/gateway/' \
   "${packages_firmware[*]} mosquitto libmosquitto1 python3-paho-mqtt python3-msgpack \
 ${packages_firmware_riscv[*]} arduino-builder xxd"
-group robots 2 \
-  '/(ros|robots)/|/robot_world|/ros\.txt$' \
+group robots 3 \
+  '/(ros|robots|reinforcement)/|/ros\.txt$' \
   'iproute2 libfastrtps-dev python3-venv'
 group docs 3 \
   '^(docs/|[A-Z]+\.md|deploy/(site|reference|environment)\.sh|tests/integration/docs/)' \

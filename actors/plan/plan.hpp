@@ -171,7 +171,9 @@ struct plan {
   std::function<void(std::uint64_t round, const messages::tensor&)> on_round_model{};
   /// The federated program whose parts are the members; null where they train or search.
   std::shared_ptr<program_run> program{};
-  bool reinforcement = false;  ///< The nodes learn from reward.
+  bool reinforcement = false;             ///< The nodes learn from reward.
+  std::string environment_description{};  ///< Its name and spaces, for hosts and checkpoints.
+  std::string episodes_hash{};            ///< Of the logged episodes; empty without any.
   /// Records the robots' paths under the first policy and under this one; empty without robots.
   std::function<std::shared_ptr<const optimizers::fleet_replay>(const messages::tensor&)> replay{};
 

@@ -7,6 +7,7 @@
 #include "actors/resources/memory_needs.hpp"
 #include "actors/task/federated.hpp"
 #include "aggregation/catalogue/attacks.hpp"
+#include "messages/types/content_hash.hpp"
 #include "optimizers/reinforcement/evaluation/fleet_evaluation.hpp"
 #include "optimizers/reinforcement/learners/catalogue.hpp"
 #include "optimizers/reinforcement/learners/episode_table.hpp"
@@ -30,30 +31,50 @@ std::shared_ptr<const std::vector<optimizers::trajectory>> logged_episodes(
   return std::make_shared<const std::vector<optimizers::trajectory>>(*std::move(episodes));
 }
 
+std::string hash_of_episodes(std::span<const optimizers::trajectory> episodes) {
+  messages::content_hash hash;
+  for (const auto& episode : episodes) {
+    hash.add(episode.size());
+    hash.add(std::as_bytes(std::span(episode.observations)));
+    hash.add(std::as_bytes(std::span(episode.actions)));
+    hash.add(std::as_bytes(std::span(episode.earned)));
+  }
+  return hash.hex();
+}
+
 /// Every evaluation of a run plays the same episodes, which training never sees.
-void add_policy_evaluation(plan& run, const policy_task& task) {
+std::uint64_t policy_evaluation_seed(const swarm_options& options) {
+  return messages::substream(options.seed, "policy evaluation");
+}
+
+score_cache::scorer policy_scorer(const swarm_options& options, const policy_task& task) {
   using messages::tensor;
-  const auto seed = messages::substream(run.options.seed, "policy evaluation");
-  score_cache::scorer compute;
-  if (const auto* robots = std::get_if<environment::robots>(&run.options.environment)) {
-    compute = [acting = task.learned, fleet = *robots, seed](const tensor& parameters) {
+  const auto seed = policy_evaluation_seed(options);
+  if (const auto* robots = std::get_if<environment::robots>(&options.environment)) {
+    return [acting = task.learned, fleet = *robots, seed](const tensor& parameters) {
       return optimizers::evaluate_fleet(*acting, parameters.values(), fleet, seed);
     };
-    run.replay = [acting = task.learned, fleet = *robots, seed,
+  }
+  optimizers::episode_draw draw{.seed = seed};
+  if (options.evaluation.samples > 0) draw.episodes = options.evaluation.samples;
+  return [task, draw](const tensor& parameters) {
+    return optimizers::evaluate_policy(*task.learned, parameters.values(), task.make_environment,
+                                       draw);
+  };
+}
+
+void add_policy_evaluation(plan& run, const policy_task& task) {
+  using messages::tensor;
+  if (const auto* robots = std::get_if<environment::robots>(&run.options.environment)) {
+    run.replay = [acting = task.learned, fleet = *robots,
+                  seed = policy_evaluation_seed(run.options),
                   first = run.initial](const tensor& last) {
       return std::make_shared<const optimizers::fleet_replay>(optimizers::fleet_replay{
           fleet.arena, optimizers::record_fleet(*acting, first.values(), fleet, seed),
           optimizers::record_fleet(*acting, last.values(), fleet, seed)});
     };
-  } else {
-    optimizers::episode_draw draw{.seed = seed};
-    if (run.options.evaluation.samples > 0) draw.episodes = run.options.evaluation.samples;
-    compute = [task, draw](const tensor& parameters) {
-      return optimizers::evaluate_policy(*task.learned, parameters.values(), task.make_environment,
-                                         draw);
-    };
   }
-  const auto scores = std::make_shared<score_cache>(std::move(compute));
+  const auto scores = std::make_shared<score_cache>(policy_scorer(run.options, task));
   run.evaluate = [scores](const tensor& parameters) {
     return scores->of(parameters).as_evaluation();
   };
@@ -69,6 +90,9 @@ void add_reinforcement_learners(prepared& out, const plug_ins& own) {
   require_memory_for_learners(options, task.bytes_per_node());
   out.learned = task.learned;
   run.reinforcement = true;
+  const auto& spaces = task.learned->shape().spaces;
+  run.environment_description = (spaces.name.empty() ? "an environment" : spaces.name) + " with " +
+                                optimizers::describe_spaces(spaces);
   run.initial = own.start ? own.start(*task.learned)
                           : optimizers::initial_parameters(*task.learned, options.seed);
   run.dimension = run.initial.size();
@@ -85,6 +109,7 @@ void add_reinforcement_learners(prepared& out, const plug_ins& own) {
                                               .seed = options.seed,
                                               .evaluate = run.evaluate,
                                               .episodes = logged_episodes(task, out.data.remarks)};
+  if (shared.episodes) run.episodes_hash = hash_of_episodes(*shared.episodes);
   run.strategies = [how = task.learner, shared, first_poisoned, steps,
                     wrap = plan_exchange(run)](messages::node_id node) {
     auto of_node = shared;
@@ -92,6 +117,14 @@ void add_reinforcement_learners(prepared& out, const plug_ins& own) {
     of_node.flips_rewards = node.value >= first_poisoned;
     return wrap(optimizers::make_reinforcement_learner(how, std::move(of_node)), node, steps);
   };
+}
+
+optimizers::policy_score evaluate_start_policy(const swarm_options& options, const plug_ins& own) {
+  if (!own.environment && std::holds_alternative<environment::none>(options.environment)) {
+    throw invalid_swarm("environment.kind", "the policy needs an environment to act in");
+  }
+  const policy_task task = policy_task_of(options, own);
+  return policy_scorer(options, task)(own.start(*task.learned));
 }
 
 }  // namespace starling::actors

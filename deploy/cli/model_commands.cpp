@@ -11,6 +11,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "deploy/cli/evaluate_policy.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
@@ -110,7 +111,19 @@ int show_predictions(model_arguments& a) {
   return deliver(a, a.json ? to_json(said) : to_csv(said));
 }
 
+int show_policy_score(const model_arguments& a) {
+  if (a.held_out || !a.from.label.empty() || !a.from.site.empty()) {
+    return refuse("--held-out, --label and --site need labelled data, not a swarm file");
+  }
+  if (const auto why = a.output ? unwritable_file(*a.output) : ""; !why.empty()) {
+    return refuse("-o: " + why);
+  }
+  const auto text = evaluate_saved_policy({a.model, a.from.file, a.sets, a.json});
+  return text ? deliver(a, *text) : text.error();
+}
+
 int show_judgement(model_arguments& a) {
+  if (a.from.file.ends_with(".yaml") || a.from.file.ends_with(".yml")) return show_policy_score(a);
   if (!results_file_of(a.model).empty()) {
     return refuse(a.model + ": only `starling predict` takes the results of a program");
   }
@@ -195,7 +208,9 @@ void add_evaluate(CLI::App& program, int& status) {
                     "the metrics that the run reported");
   command->add_flag("--json", a->json, "Write the metrics as JSON");
   command->footer(
-      "Rows with a missing label, or with a class that the model does not know, are skipped.");
+      "Rows with a missing label, or with a class that the model does not know, are skipped. For a "
+      "policy, FILE can be a swarm file (`.yaml`): the policy then plays in its environment, and "
+      "`--set` overrides its keys.");
   command->callback([a, &status] { status = show_judgement(*a); });
 }
 

@@ -302,7 +302,7 @@ std::optional<config_error> find_fault(const swarm_options& options) {
   return std::move(read).error();
 }
 
-std::vector<std::string> file_marks(const swarm_options& options) {
+std::vector<std::string> file_marks(const swarm_options& options, std::string_view environment) {
   constexpr std::array<std::string_view, 13> alike = {
       "swarm",    "topology",    "rounds",      "coordination", "objective", "model",   "data",
       "strategy", "aggregation", "adversaries", "population",   "server",    "exchange"};
@@ -310,8 +310,11 @@ std::vector<std::string> file_marks(const swarm_options& options) {
   const key* scale = find_key("data.scale");
   const key* shards = find_key("exchange.shards");  // hosts may differ in it
   std::vector<std::string> marks;
-  for (const auto section : alike) {
-    std::string values;
+  const bool reinforcement = strategy::as<strategy::reinforcement>(options.strategy).has_value();
+  for (auto section : alike) {
+    // No swarm has both sections, so they share one place in the registration.
+    if (reinforcement && section == "objective") section = "environment";
+    std::string values(section == "environment" ? environment : "");
     for (const key* one : all) {
       const bool counts = one->path.starts_with(std::string(section) + '.') && one != scale;
       if (!counts || one == shards || !one->is_everywhere_alike()) continue;
@@ -326,8 +329,7 @@ std::vector<std::string> file_marks(const swarm_options& options) {
       }
     }
     for (const key* one : all) {  // a registration has no room for one more mark
-      const bool with_strategy = one->section == "privacy" || one->section == "environment";
-      if (section != "strategy" || !with_strategy || one->is_place()) continue;
+      if (section != "strategy" || one->section != "privacy" || one->is_place()) continue;
       values += one->path + ": " + one->write(options).value_or("") + '\n';
     }
     if (section == "model")

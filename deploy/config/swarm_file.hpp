@@ -58,7 +58,9 @@ std::optional<config_error> find_fault(const swarm_options& options);
 
 /// What a host says of its file to the others, see actors/host/wire/file_marks.hpp: of the sections
 /// that all should have alike, without paths and threads, which are each machine's own.
-std::vector<std::string> file_marks(const swarm_options& options);
+/// `environment` is `plan::environment_description`.
+std::vector<std::string> file_marks(const swarm_options& options,
+                                    std::string_view environment = {});
 
 /// Where a key was set; where it was not, its section; failing that, the file as a whole.
 origin locate(const swarm_file& file, std::string_view key);

@@ -49,12 +49,13 @@ std::string names(const std::vector<host_options>& hosts) {
 }
 
 messages::registration introduction(const messages::identity& self, const host_options& host,
-                                    const swarm_options& options,
+                                    const actors::plan& run,
                                     const std::vector<std::string>& invitation) {
   messages::registration_terms terms;
   terms.roles = actors::roles_of(host);
   // A guest has the file from a member: what it would say of it has no room beside its invitation.
-  terms.capabilities = invitation.empty() ? file_marks(options) : invitation;
+  terms.capabilities =
+      invitation.empty() ? file_marks(run.options, run.environment_description) : invitation;
   terms.capabilities.emplace_back("xchacha20-poly1305");
   terms.capabilities.emplace_back(actors::protocol_v2_capability);
   if (messages::machine_has(messages::aead_suite::aes_256_gcm)) {
@@ -62,7 +63,7 @@ messages::registration introduction(const messages::identity& self, const host_o
   }
   terms.joined =
       std::chrono::time_point_cast<std::chrono::microseconds>(std::chrono::system_clock::now());
-  terms.swarm = options.name;
+  terms.swarm = run.options.name;
   return messages::make_registration(self, std::move(terms));
 }
 
@@ -214,10 +215,11 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
   const auto& hosts = run.options.hosts;
   if (auto wrong = refuse_place(flags, run)) return messages::failure{*std::move(wrong)};
   const auto mine = std::ranges::find(hosts.list, flags.name, &host_options::name);
+  if (flags.key.empty()) return flag("--key", "a host needs its key file");
   const auto seeds = read_key_file(flags.key);
   if (!seeds) return flag("--key", seeds.error());
   messages::identity self(seeds->signing, seeds->agreement);
-  auto introduced = introduction(self, *mine, run.options, flags.invitation);
+  auto introduced = introduction(self, *mine, run, flags.invitation);
   auto settings = std::make_shared<actors::host_settings>();
   settings->self = std::make_shared<const actors::own_identity>(
       actors::own_identity{std::move(self), std::move(introduced)});

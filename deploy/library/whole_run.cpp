@@ -189,13 +189,17 @@ void whole_run::listen() {
 }
 
 void whole_run::check_and_record_names(const data_names& recorded) {
-  const auto& train = ready_.data.train;
-  if (!train) return;
-  data_names now{train->feature_names, train->class_names};
-  if (train->tokenizer) now.inputs = {"tokens of tokenizer " + train->tokenizer->fingerprint()};
-  if (const auto why = difference_in_names(recorded, now); !why.empty()) {
-    throw invalid_swarm("--resume", why);
+  data_names now;
+  std::string why;
+  if (ready_.run.reinforcement) {
+    now.inputs = {ready_.run.environment_description, ready_.run.episodes_hash};
+    why = difference_in_experience(recorded, now);
+  } else if (const auto& train = ready_.data.train) {
+    now = {train->feature_names, train->class_names};
+    if (train->tokenizer) now.inputs = {"tokens of tokenizer " + train->tokenizer->fingerprint()};
+    why = difference_in_names(recorded, now);
   }
+  if (!why.empty()) throw invalid_swarm("--resume", why);
   checkpoints_.record(std::move(now));
 }
 
@@ -357,6 +361,7 @@ void whole_run::complete(run_result outcome, bool external) {
   }
   if (result.privacy) record_privacy(*result.privacy, input_);
   tell(run_news::kind::warning, clipping_warning(result));
+  tell(run_news::kind::warning, success_rate_warning(result, options_));
   const auto found = diagnose(input_.result, options_, guessing_of(ready_.data, options_));
   input_.diagnosis = to_string(external ? for_external_members(found) : found);
   if (wishes_.report && wishes_.model_file) {

@@ -60,7 +60,8 @@ bool of_particles(const round_report& r) {
 
 std::string figures(const round_report& r) {
   if (r.reinforcement) {
-    return "return " + ascii(measure::real, 0 - r.loss) +
+    const bool evaluated = !std::isnan(r.loss);
+    return (evaluated ? "return " + ascii(measure::real, 0 - r.loss) : "not evaluated") +
            (std::isnan(r.accuracy) ? "" : "  success " + ascii(measure::fraction, r.accuracy)) +
            (std::isnan(r.epsilon) ? "" : "  " + round_epsilon_text(r));
   }

@@ -221,6 +221,8 @@ std::string policy_lines(const run_result& result) {
       out += summary_line("collisions", summary_text(measure::fraction, value) + " of the trips");
     } else if (name == "episode_length") {
       out += summary_line("episodes", summary_text(measure::real, value) + " steps on average");
+    } else if (name == "arrivals") {
+      out += summary_line(name, summary_text(measure::count, value));
     } else if (name != "return") {
       out += summary_line(printable(name), summary_text(measure::real, value));
     }

@@ -279,6 +279,17 @@ result<trained_model, std::string> to_policy(const safetensors_model& file) {
   return out;
 }
 
+/// Empty unless both are policies, and differ. Tensors of equal shapes may mean different things.
+std::string policy_mismatch(const safetensors_model& file, const optimizers::model& of) {
+  const auto* wanted = dynamic_cast<const policy*>(&of);
+  if (wanted == nullptr || !file.metadata.contains(policy_metadata_key)) return {};
+  const auto shape = read_policy_shape(file.metadata.at(policy_metadata_key));
+  if (!shape) return shape.error();
+  const auto stored = describe_policy(*shape);
+  const auto needed = describe_policy(wanted->shape());
+  return stored == needed ? "" : "its policy is " + stored + "; this run needs " + needed;
+}
+
 std::vector<std::string> tokenizer_warnings(const std::filesystem::path& path,
                                             const data_split& data) {
   if (!data.train || !data.train->tokenizer) return {};
@@ -340,6 +351,7 @@ result<messages::tensor, std::string> read_parameters(const std::filesystem::pat
   if (!file->parameters.all_finite()) {
     return failure{name + ": the model holds numbers that are not finite: its run diverged"};
   }
+  if (const auto why = policy_mismatch(*file, of); !why.empty()) return failure{name + ": " + why};
   auto found = in_order(*file, of, initial_parameters(of, 1));
   if (found.empty() && of.dimension() > 0) {
     return failure{name + ": it is of another model: this one has " +

@@ -27,6 +27,8 @@ struct environment_spec {
   bool replayable = true;
   std::vector<std::string> observation_names{};  ///< Empty: they are numbered.
   std::vector<std::string> action_names{};
+  /// Hosts and checkpoints compare it, to tell environments with equal spaces apart.
+  std::string name{};
 
   [[nodiscard]] bool continuous() const { return actions == 0; }
 };
@@ -73,6 +75,9 @@ using environment_factory = std::function<std::unique_ptr<environment>()>;
 
 /// Returns `states` zeros with a 1 at `state`. Throws: std::out_of_range.
 std::vector<float> one_hot(std::size_t state, std::size_t states);
+
+/// Such as "16 states and 4 actions". The text differs if the spaces do.
+std::string describe_spaces(const environment_spec& spec);
 
 /// Returns why no learner can use this specification, if there is a reason.
 std::optional<std::string> find_spec_fault(const environment_spec& spec);

@@ -4,6 +4,7 @@
 #include <fstream>
 #include <stdexcept>
 
+#include "actors/host/wire/file_marks.hpp"
 #include "actors/reinforcement/policy_task.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
@@ -175,8 +176,15 @@ TEST_CASE("a learner that does not fit its environment is rejected with the key"
 }
 
 TEST_CASE("hosts whose environments differ do not have the same swarm file") {
-  CHECK(deploy::file_marks(options_in("environment: {kind: grid, slip: 0.2}")) !=
-        deploy::file_marks(options_in("environment: {kind: grid}")));
+  const auto marks = [](const std::string& where, const char* description) {
+    return deploy::file_marks(options_in("strategy: {kind: ppo}\nenvironment: " + where),
+                              description);
+  };
+  using actors::differing_sections;
+  CHECK(differing_sections(marks("{kind: grid, slip: 0.2}", ""), marks("{kind: grid}", "")) ==
+        "environment");
+  CHECK(differing_sections(marks("{}", "lake"), marks("{}", "cliff")) == "environment");
+  CHECK(marks("{}", "lake").size() == deploy::file_marks({}).size());
 }
 
 TEST_CASE("the fleet's replay survives run.json, and a damaged one is rejected") {

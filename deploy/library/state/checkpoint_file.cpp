@@ -161,6 +161,16 @@ std::string difference_in_names(const data_names& recorded, const data_names& no
          "run";
 }
 
+std::string difference_in_experience(const data_names& recorded, const data_names& now) {
+  if (recorded.inputs.empty()) return {};
+  const auto before = checkpoint_json_text(recorded.inputs.front());
+  const auto current = checkpoint_json_text(now.inputs.front());
+  const std::string advice = "; resume with the same, or begin a new run with --start-from";
+  if (before != current) return "the checkpoint is of " + before + ", not of " + current + advice;
+  if (recorded.inputs.back() == now.inputs.back()) return {};
+  return "strategy.episodes holds other episodes than when the checkpoint was written" + advice;
+}
+
 std::string checkpoint_bytes(const actors::checkpoint& what, std::string_view swarm,
                              const data_names& names) {
   json head = {{"swarm", swarm}, {"round", what.round.value}, {"sizes", sizes_of(what.states)}};

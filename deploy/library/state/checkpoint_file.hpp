@@ -26,6 +26,10 @@ struct data_names {
 /// A sentence with the first difference; empty where there is none, or nothing is `recorded`.
 std::string difference_in_names(const data_names& recorded, const data_names& now);
 
+/// The same for reinforcement learning, whose two inputs are the environment's description and the
+/// hash of the logged episodes.
+std::string difference_in_experience(const data_names& recorded, const data_names& now);
+
 /// Version 3 of the format, see docs/reference/checkpoint.md: its name, a hash of all that follows,
 /// a line of JSON, and the parts that the line lists, one after the other.
 std::string checkpoint_bytes(const actors::checkpoint& what, std::string_view swarm,

@@ -43,7 +43,8 @@ class python_environment final : public optimizers::environment {
                                         .action_low = floats_in(given.at("action_low")),
                                         .action_high = floats_in(given.at("action_high")),
                                         .max_steps = given.at("max_steps").as_count(),
-                                        .replayable = given.at("replayable").as_bool()};
+                                        .replayable = given.at("replayable").as_bool(),
+                                        .name = given.at("name").as_text()};
       if (given.has("target_return")) made.target_return = given.at("target_return").as_double();
       return made;
     });

@@ -136,7 +136,9 @@ void set_up(training& t, const object& options, const std::shared_ptr<trouble>& 
              on_warning = share(options.at("on_warning"))](const run_news& news) {
     const auto text = [&] { return to_python(news.text); };
     notify(*on_news, *told, text);
-    if (news.what == run_news::kind::warning) notify(*on_warning, *told, text);
+    const bool hosts_differ =
+        !news.host.empty() && news.text.find("its swarm file differs") != std::string::npos;
+    if (news.what == run_news::kind::warning || hosts_differ) notify(*on_warning, *told, text);
   });
 }
 

@@ -12,6 +12,18 @@ from starling._spaces import Actions, Observations, import_gymnasium
 
 _STEPS_WITHOUT_LIMIT = 1000
 _SEEDS = 2**32  # many environments pass the seed on to generators of 32 bits
+_REWARD_MAX = float(np.finfo(np.float32).max)
+
+
+def _checked_reward(reward: Any) -> float:
+    try:
+        number = float(reward.item() if isinstance(reward, np.ndarray) else reward)
+    except (TypeError, ValueError):
+        number = math.nan
+    if not abs(number) <= _REWARD_MAX:
+        raise ValueError(f"the environment returned the reward {reward!s:.60}; "
+                         "expected one number that is finite in float32")
+    return number
 
 
 class Adapter:
@@ -26,7 +38,8 @@ class Adapter:
 
     def spec(self) -> dict[str, Any]:
         registered = self._environment.spec
-        return {"observations": self._observations.size,
+        return {"name": registered.id if registered else type(self._environment.unwrapped).__name__,
+                "observations": self._observations.size,
                 "discrete_states": self._observations.discrete,
                 "actions": self._actions.count,
                 "action_low": self._actions.low.tobytes(),
@@ -50,9 +63,9 @@ class Adapter:
             raise TypeError("the environment's step must return "
                             "(observation, reward, terminated, truncated, info)")
         observation, reward, terminated, truncated, info = returned
-        reward = float(reward.item() if isinstance(reward, np.ndarray) else reward)
-        if not math.isfinite(reward):
-            raise ValueError(f"the environment returned the reward {reward}")
+        reward = _checked_reward(reward)
+        if not hasattr(info, "get"):
+            raise TypeError(f"the environment returned the info {info!r:.60}; expected a dict")
         success = info.get("is_success")
         return (self._encode(observation), reward, bool(terminated), bool(truncated),
                 None if success is None else bool(success))

@@ -34,6 +34,9 @@ class Policy:
         self._actions = Actions(environment.action_space)
         metadata = {} if path.endswith(".onnx") else tensor_file.read(path).metadata
         self._shape: dict[str, Any] = json.loads(metadata.get("policy", "{}"))
+        discrete = self._observations.discrete
+        if self._shape.get("discrete_states", discrete) != discrete:
+            raise ValueError(f"{path} does not fit {environment.observation_space}")
         self.reset()
         try:
             answer = self._model.predict(self._inputs(np.zeros(self._observations.size)))

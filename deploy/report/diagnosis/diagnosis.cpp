@@ -111,12 +111,7 @@ diagnosis grown(const run_result& result, const swarm_options& options,
 
 diagnosis diagnose_policy(const run_result& result, const swarm_options& options) {
   if (auto wrong = grown(result, options, {}); wrong.found()) return wrong;
-  if (!result.succeeded()) return {};
-  if (options.rounds.until_accuracy > 0 && std::isnan(result.accuracy)) {
-    return {"rounds.until_accuracy had no effect, because the environment reports no success",
-            {"use rounds.until_return"}};
-  }
-  if (result.accuracy != 0) return {};
+  if (!result.succeeded() || result.accuracy != 0) return {};
   auto advice = against_adversaries(options);
   if (advice.empty())
     advice = "raise " + with_value("rounds.max", options) + ", or try another " +
@@ -238,6 +233,14 @@ guessing guessing_of(const optimizers::data_split& data, const swarm_options& op
   return {data.test->classes, asked == 0 ? all : std::min(asked, all),
           static_cast<double>(std::ranges::max(counts)) / static_cast<double>(all),
           std::ranges::any_of(data.members, elsewhere), several};
+}
+
+std::string success_rate_warning(const run_result& result, const swarm_options& options) {
+  const bool has_no_rate =
+      result.reinforcement && !std::isnan(result.loss) && std::isnan(result.accuracy);
+  if (!has_no_rate || options.rounds.until_accuracy <= 0) return {};
+  return "rounds.until_accuracy had no effect, because the environment reports no success; use "
+         "rounds.until_return";
 }
 
 diagnosis diagnose(const run_result& result, const swarm_options& options, const guessing& blind) {

@@ -42,4 +42,7 @@ diagnosis diagnose(const run_result& result, const swarm_options& options, const
 /// The same for Python clients and programs, which do not read `strategy.learning_rate`.
 diagnosis for_external_members(diagnosis found);
 
+/// Empty unless `rounds.until_accuracy` waited for a success rate that the environment lacks.
+std::string success_rate_warning(const run_result& result, const swarm_options& options);
+
 }  // namespace starling::deploy

@@ -50,6 +50,7 @@ policy_shape parse_policy_shape(const json& stored) {
   };
   policy_shape shape{static_cast<policy_kind>(kind - policy_kind_names.begin())};
   shape.spaces.observations = size("observations", 1, count_max);
+  shape.spaces.discrete_states = stored.value("discrete_states", false);
   shape.spaces.actions = size("actions", 0, count_max);
   shape.spaces.action_low = action_bounds(stored.at("action_low"), -infinite);
   shape.spaces.action_high = action_bounds(stored.at("action_high"), infinite);
@@ -81,6 +82,7 @@ std::map<std::string, std::string> policy_metadata(const policy_shape& shape) {
   json stored{{"format", policy_format},
               {"kind", policy_kind_names[static_cast<std::size_t>(shape.kind)]},
               {"observations", spaces.observations},
+              {"discrete_states", spaces.discrete_states},
               {"actions", spaces.actions},
               {"action_low", spaces.action_low},
               {"action_high", spaces.action_high},
@@ -107,6 +109,18 @@ std::map<std::string, std::string> policy_metadata(const policy_shape& shape) {
   }
   metadata[policy_metadata_key] = ascii_json(stored);
   return metadata;
+}
+
+std::string describe_policy(const policy_shape& shape) {
+  std::string text(policy_kind_names[static_cast<std::size_t>(shape.kind)]);
+  if (!shape.hidden_layers.empty())
+    text += " with hidden_layers " + ascii_json(shape.hidden_layers);
+  if (shape.kind == policy_kind::transformer) {
+    text += " with context " + std::to_string(shape.context) + ", width " +
+            std::to_string(shape.width) + ", heads " + std::to_string(shape.heads) +
+            " and blocks " + std::to_string(shape.blocks);
+  }
+  return text + " for " + describe_spaces(shape.spaces);
 }
 
 messages::result<policy_shape, std::string> read_policy_shape(const std::string& text) {

@@ -1,11 +1,15 @@
 """Reinforcement learning in Gymnasium's environments."""
+import json
 import os
 import subprocess
+import sys
 
 import numpy as np
 import pytest
+from hosts import free_ports
 
 import starling
+from starling import calls
 
 gymnasium = pytest.importorskip("gymnasium")
 spaces = gymnasium.spaces
@@ -127,6 +131,9 @@ def test_a_decision_transformer_learns_from_a_log_and_follows_the_wanted_return(
     (lambda: 1 / 0, ZeroDivisionError, "zero"),
     (lambda: (0, 1, True, {}), ValueError, "expected 5"),
     (lambda: (0, np.nan, True, False, {}), ValueError, "reward nan"),
+    (lambda: (0, 1e39, True, False, {}), ValueError, "finite in float32"),
+    (lambda: (0, None, True, False, {}), ValueError, "reward None"),
+    (lambda: (0, 0, True, False, None), TypeError, "info None"),
     (lambda: (-1, 0, True, False, {}), ValueError, "is not in Discrete")])
 def test_a_fault_of_the_environment_is_raised(fault, error, words, topology):
     with pytest.raises(error, match=words):
@@ -158,3 +165,79 @@ def test_wrong_environments_are_rejected():
         swarm(environment={"kind": "grid"}).learn(lambda: gymnasium.make("CartPole-v1"))
     with pytest.warns(UserWarning, match="no time limit"):
         swarm(strategy={"kind": "sarsa"}).learn(lambda: Echo(spaces.Discrete(2)), rounds=1)
+
+
+def test_equal_sizes_do_not_hide_another_environment(tmp_path):
+    class Mirror(Echo):
+        pass
+
+    def make(kind=Echo, high=1):
+        return lambda: gymnasium.wrappers.TimeLimit(kind(spaces.Box(0, high)), 5)
+
+    state, run = tmp_path / "state", tmp_path / "run"
+    saving = swarm(strategy={"local_steps": 8}, checkpoint={"every": 1, "path": state})
+    saving.learn(make(), rounds=1, report=run)
+    with pytest.raises(ValueError, match="checkpoint is of .Echo.* not of .Mirror"):
+        saving.learn(make(Mirror), rounds=2, resume=state)
+    with pytest.raises(ValueError, match=r"to \[1\]; this run needs .* to \[2\]"):
+        swarm().learn(make(high=2), rounds=1, start_from=run)
+    assert swarm().learn(make(Mirror), rounds=1, start_from=run).figures["rounds"] == 1
+    discrete = make()()
+    discrete.observation_space = spaces.Discrete(1)
+    with pytest.raises(ValueError, match="does not fit Discrete"):
+        starling.Policy(run, discrete)
+
+
+def test_a_transformer_rejects_other_episodes_on_resuming_and_other_heads_on_starting(tmp_path):
+    log, state, run = tmp_path / "log.csv", tmp_path / "state", tmp_path / "run"
+    how = {"kind": "decision_transformer", "episodes": log}
+    saving = swarm(strategy=how, checkpoint={"every": 1, "path": state})
+    log.write_text("episode,state,action,reward\n0,0,1,1\n")
+    saving.learn("FrozenLake-v1", rounds=1, report=run)
+    saving.learn("FrozenLake-v1", rounds=2, resume=state)
+    log.write_text("episode,state,action,reward\n0,0,2,1\n")
+    with pytest.raises(ValueError, match="other episodes"):
+        saving.learn("FrozenLake-v1", rounds=3, resume=state)
+    with pytest.raises(ValueError, match="heads 2 .* needs .* heads 4"):
+        swarm(strategy={**how, "heads": 4}).learn("FrozenLake-v1", rounds=1, start_from=run)
+
+
+def test_a_goal_for_a_missing_success_rate_is_warned_of():
+    with pytest.warns(UserWarning, match="until_accuracy had no effect"):
+        swarm(rounds={"max": 1, "until_accuracy": 0.9}).learn("CartPole-v1")
+
+
+def test_evaluate_repeats_the_return_of_a_run_and_takes_overrides(tmp_path):
+    file = tmp_path / "pole.yaml"
+    file.write_text("swarm: {nodes: 2}\nenvironment: {kind: cart_pole}\nstrategy: {kind: ppo}")
+    result = starling.Swarm(file).learn(rounds=2, report=tmp_path / "run")
+
+    def evaluate(*more):
+        command = [os.environ["STARLING_PROGRAM"], "evaluate", tmp_path / "run", file, "--json"]
+        return subprocess.run([*command, *more], capture_output=True, text=True)
+
+    assert json.loads(evaluate().stdout)["return"] == -result.loss
+    assert json.loads(evaluate("--set", "environment.max_steps=5").stdout)["return"] == 5
+    assert "25 states" in evaluate("--set", "environment.kind=grid").stderr
+
+
+@pytest.mark.parametrize("other", ["FrozenLake-v1", "FrozenLake8x8-v1"])
+def test_hosts_warn_if_their_functions_create_different_environments(other, tmp_path):
+    listed = [{"name": name, "address": f"127.0.0.1:{port}", "nodes": 1,
+               "peer": calls.make_key(tmp_path / f"{name}.key")}
+              for name, port in zip("ab", free_ports(2))]
+    (tmp_path / "swarm.yaml").write_text(json.dumps({
+        "swarm": {"nodes": 2}, "topology": {"kind": "mesh"}, "strategy": {"kind": "sarsa"},
+        "rounds": {"max": 1, "deadline": "2s"}, "hosts": {"list": listed}}))
+    script = ("import gymnasium, starling, sys; _, name, id = sys.argv; "
+              "starling.Swarm('swarm.yaml').learn(lambda: gymnasium.make(id), host=name, "
+              "key=name + '.key')")
+    running = [subprocess.Popen([sys.executable, "-c", script, *words], cwd=tmp_path,
+                                stderr=subprocess.PIPE, text=True)
+               for words in (("a", "FrozenLake-v1"), ("b", other))]
+    for process in running:
+        errors = process.communicate(timeout=60)[1]
+        if other == "FrozenLake-v1":
+            assert process.returncode == 0 and "differs" not in errors, errors
+        else:
+            assert "differs in environment" in errors
