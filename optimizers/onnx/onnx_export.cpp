@@ -101,6 +101,13 @@ std::string of_policy(const policy& acting, std::string x, const float* w, onnx_
   x = to.add("Gather", {x, to.constant(sizes{context - 1})}, {{"axis", std::int64_t{2}}});
   x = to.add("Reshape", {x, to.constant(sizes{-1, outputs})});
   if (!shape.spaces.continuous()) return x;
+  std::vector<float> centres, factors;
+  for (std::size_t k = 0; k < shape.outputs(); ++k) {
+    centres.push_back(shape.scale_of_action(k).centre);
+    factors.push_back(shape.scale_of_action(k).factor);
+  }
+  x = to.add("Mul", {x, to.constant({outputs}, factors)});
+  x = to.add("Add", {x, to.constant({outputs}, centres)});
   x = to.add("Max", {x, to.constant({outputs}, shape.spaces.action_low)});
   return to.add("Min", {x, to.constant({outputs}, shape.spaces.action_high)});
 }

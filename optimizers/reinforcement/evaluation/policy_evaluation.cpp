@@ -14,7 +14,7 @@ step_result greedy_step(const policy& acting, std::span<const float> parameters,
                         episode_runner& runner, trajectory& history) {
   const policy_shape& shape = acting.shape();
   if (shape.spaces.continuous()) {
-    const auto means = acting.scores(parameters, runner.observation());
+    const auto means = shape.to_actions(acting.scores(parameters, runner.observation()));
     return runner.step({.values = means});
   }
   if (shape.kind != policy_kind::transformer) {

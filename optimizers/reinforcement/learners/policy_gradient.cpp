@@ -80,7 +80,8 @@ class policy_gradient_learner final : public reinforcement_learner {
     }
     const auto drawn = std::span(actions).last(outputs.size());
     step.log_probability = gaussian_log_density(drawn, outputs, log_deviations);
-    return {.values = drawn};
+    last_action_ = learned().shape().to_actions(drawn);
+    return {.values = last_action_};
   }
 
   [[nodiscard]] network_pass critic_pass(std::span<const float> parameters,
@@ -116,6 +117,7 @@ class policy_gradient_learner final : public reinforcement_learner {
   float discount_;
   float lambda_;
   clipped_adam optimizer_;
+  std::vector<float> last_action_;  ///< What the result of `sample` refers to.
 };
 
 }  // namespace

@@ -16,6 +16,25 @@ float policy_shape::return_factor() const {
   return static_cast<float>(1 / std::max(1.0, std::abs(spaces.target_return.value_or(1))));
 }
 
+action_scale policy_shape::scale_of_action(std::size_t number) const {
+  constexpr float range_max = 1e7F;  // many environments write a huge number for "unbounded"
+  const float low = spaces.action_low[number];
+  const float high = spaces.action_high[number];
+  if (high - low <= range_max) return {low / 2 + high / 2, (high - low) / 2};
+  return {std::clamp(0.0F, low, high), 1};
+}
+
+std::vector<float> policy_shape::to_actions(std::span<const float> of_actor) const {
+  std::vector<float> actions(of_actor.size());
+  for (std::size_t i = 0; i < actions.size(); ++i) {
+    const std::size_t k = i % outputs();
+    const auto [centre, factor] = scale_of_action(k);
+    actions[i] =
+        std::clamp(centre + factor * of_actor[i], spaces.action_low[k], spaces.action_high[k]);
+  }
+  return actions;
+}
+
 policy_shape policy_shape_for(const starling::strategy::reinforcement& learner,
                               environment_spec spaces) {
   namespace kind = starling::strategy;
@@ -132,12 +151,7 @@ std::vector<float> policy::predict(std::span<const float> parameters, const batc
     const auto best = best_actions(parameters, examples.inputs);
     return {best.begin(), best.end()};
   }
-  auto means = scores(parameters, examples.inputs);
-  for (std::size_t i = 0; i < means.size(); ++i) {
-    const std::size_t k = i % shape_.outputs();
-    means[i] = std::clamp(means[i], spaces.action_low[k], spaces.action_high[k]);
-  }
-  return means;
+  return shape_.to_actions(scores(parameters, examples.inputs));
 }
 
 std::vector<float> policy::probabilities(std::span<const float> parameters,

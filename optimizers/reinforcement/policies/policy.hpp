@@ -21,6 +21,13 @@ enum class policy_kind : unsigned char {
   transformer
 };
 
+/// A number of a continuous action is `centre + factor × output`, so that the actor's outputs from
+/// −1 to 1 span the bounds.
+struct action_scale {
+  float centre = 0;
+  float factor = 1;
+};
+
 /// Everything that is needed to build a policy.
 struct policy_shape {
   static constexpr std::size_t units_max = 1024;  ///< Of a hidden layer, a width and a context.
@@ -42,6 +49,9 @@ struct policy_shape {
   [[nodiscard]] std::size_t step_size() const {
     return spaces.observations + (kind == policy_kind::transformer ? 2 + spaces.actions : 0);
   }
+  [[nodiscard]] action_scale scale_of_action(std::size_t number) const;
+  /// The continuous actions that these outputs of the actor stand for, within their bounds.
+  [[nodiscard]] std::vector<float> to_actions(std::span<const float> of_actor) const;
   /// What a transformer's first two inputs are multiplied by.
   [[nodiscard]] float return_factor() const;
   [[nodiscard]] float step_factor() const { return 1 / static_cast<float>(spaces.max_steps); }
