@@ -4,6 +4,13 @@ namespace starling::optimizers {
 
 policy_score evaluate_fleet(const policy& acting, std::span<const float> parameters,
                             const starling::environment::robots& fleet, std::uint64_t seed) {
+  return evaluate_fleet(
+      [&](std::span<const float> seen) { return acting.best_actions(parameters, seen); }, fleet,
+      seed);
+}
+
+policy_score evaluate_fleet(const fleet_control& choose, const starling::environment::robots& fleet,
+                            std::uint64_t seed) {
   robot::world world(fleet, seed);
   std::vector<double> earned(fleet.count);  // on each robot's current trip
   double trips = 0;
@@ -12,7 +19,7 @@ policy_score evaluate_fleet(const policy& acting, std::span<const float> paramet
   double arrivals = 0;
   double collisions = 0;
   for (std::size_t step = 0; step < fleet.evaluation_steps; ++step) {
-    world.step(acting.best_actions(parameters, world.observe_from(0, fleet.count)));
+    world.step(choose(world.observe_from(0, fleet.count)));
     for (std::size_t i = 0; i < fleet.count; ++i) {
       const robot::body& one = world.robots()[i];
       earned[i] += one.reward;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <vector>
 
@@ -13,6 +14,11 @@ namespace starling::optimizers {
 /// in that time is an episode.
 policy_score evaluate_fleet(const policy& acting, std::span<const float> parameters,
                             const starling::environment::robots& fleet, std::uint64_t seed);
+
+/// The same with any choice of actions, from the observations of all robots.
+using fleet_control = std::function<std::vector<std::uint32_t>(std::span<const float>)>;
+policy_score evaluate_fleet(const fleet_control& choose, const starling::environment::robots& fleet,
+                            std::uint64_t seed);
 
 struct recorded_trip {
   std::size_t first_step = 0;

@@ -11,6 +11,7 @@
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/experiments/bench/peers/peer_libraries.hpp"
 #include "deploy/library/training.hpp"
+#include "optimizers/reinforcement/evaluation/fleet_evaluation.hpp"
 #include "optimizers/reinforcement/evaluation/policy_evaluation.hpp"
 
 namespace starling::deploy {
@@ -67,13 +68,39 @@ measurement ppo_steps_to_solve(std::size_t seeds, peer_libraries& peer) {
   return row;
 }
 
+std::map<std::string, double> fleet_with_one_policy(const swarm_options& options,
+                                                    std::uint64_t seed) {
+  return run_with_seed(options, seed).metrics;
+}
+
+/// Each robot follows the policy of a run of its own.
+std::map<std::string, double> fleet_with_own_policies(const swarm_options& options,
+                                                      std::uint64_t seed) {
+  const auto& fleet = std::get<environment::robots>(options.environment);
+  const auto acting = actors::policy_task_of(options, {}).learned;
+  std::vector<messages::tensor> own(fleet.count);
+  for (std::size_t i = 0; i < own.size(); ++i) {
+    own[i] = run_with_seed(options, messages::substream(seed, "robot", i)).model;
+  }
+  const auto choose = [&](std::span<const float> seen) {
+    const std::size_t width = acting->features();
+    std::vector<std::uint32_t> actions(own.size());
+    for (std::size_t i = 0; i < own.size(); ++i) {
+      actions[i] = acting->best_actions(own[i].values(), seen.subspan(i * width, width)).front();
+    }
+    return actions;
+  };
+  return optimizers::evaluate_fleet(choose, fleet, seed).as_metrics();
+}
+
 void add_fleet_rows(std::size_t seeds, std::vector<measurement>& rows) {
-  const auto measure_fleet = [&](const char* what, const swarm_options& options) {
+  const auto measure_fleet = [&](const char* what, const swarm_options& options,
+                                 const auto& train) {
     auto collisions = reinforcement_row("fleet", what, "% of trips collide");
     auto arrivals = reinforcement_row("fleet", what, "arrivals");
     auto returns = reinforcement_row("fleet", what, "mean return");
     for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-      const auto metrics = run_with_seed(options, seed).metrics;
+      const auto metrics = train(options, seed);
       collisions.values.push_back(100 * metrics.at("collision_rate"));
       arrivals.values.push_back(metrics.at("arrivals"));
       returns.values.push_back(metrics.at("return"));
@@ -84,13 +111,14 @@ void add_fleet_rows(std::size_t seeds, std::vector<measurement>& rows) {
   if (!file) throw std::logic_error("the fleet's preset cannot be read");
   auto options = file->options;
   options.nodes = 1;
-  measure_fleet("alone", options);
+  measure_fleet("each alone", options, fleet_with_own_policies);
+  measure_fleet("one alone, copied to all", options, fleet_with_one_policy);
   options = file->options;
-  measure_fleet("together", options);
+  measure_fleet("together", options, fleet_with_one_policy);
   options.adversaries = {3, attack::sign_flip{.scale = 4}};
-  measure_fleet("three Byzantine, mean", options);
+  measure_fleet("three Byzantine, mean", options, fleet_with_one_policy);
   options.aggregation.rule = rule::multi_krum{.byzantine_max = 3};
-  measure_fleet("three Byzantine, multi_krum", options);
+  measure_fleet("three Byzantine, multi_krum", options, fleet_with_one_policy);
 }
 
 measurement grid_success(std::size_t seeds, const strategy::reinforcement& learner) {
