@@ -78,9 +78,10 @@ class cell_progress {
   cell_progress& operator=(const cell_progress&) = delete;
 
  private:
-  static std::string figure(const cell_result& result) {
+  [[nodiscard]] std::string figure(const cell_result& result) const {
     if (result.how == cell_result::outcome::refused) return "refused";
-    const std::string text = "accuracy " + fixed(result.accuracy, 3);
+    const std::string text =
+        (grid_.learns_from_reward() ? "success " : "accuracy ") + fixed(result.accuracy, 3);
     return result.how == cell_result::outcome::stopped ? text + " (stopped)" : text;
   }
 

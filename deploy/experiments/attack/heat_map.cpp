@@ -59,7 +59,7 @@ std::string figure_cell(const std::optional<double>& mean, const std::string& sh
     kind += " none";
   }
   if (best) kind += " best";
-  const std::size_t spread = shown_text.find(" ±");
+  const std::size_t spread = std::min(shown_text.find(" ±"), shown_text.find(" (return"));
   std::string text = escaped(shown_text.substr(0, spread));
   if (spread != std::string::npos) {
     text += "<small>" + escaped(shown_text.substr(spread + 1)) + "</small>";

@@ -12,6 +12,7 @@ namespace {
 score score_of(const grid& g, const cell_results& results, const grid_cell& where) {
   score out;
   double sum = 0;
+  double returns = 0;
   double opened = 0;
   std::size_t count = 0;
   std::size_t doors = 0;
@@ -32,9 +33,11 @@ score score_of(const grid& g, const cell_results& results, const grid_cell& wher
     out.low = count == 0 ? result.accuracy : std::min(out.low, result.accuracy);
     out.high = count == 0 ? result.accuracy : std::max(out.high, result.accuracy);
     sum += result.accuracy;
+    returns -= result.loss;
     ++count;
   }
   if (count > 0) out.mean = sum / static_cast<double>(count);
+  if (count > 0 && g.learns_from_reward()) out.mean_return = returns / static_cast<double>(count);
   if (doors > 0) out.backdoor = opened / static_cast<double>(doors);
   return out;
 }
@@ -65,6 +68,7 @@ std::string shown(const score& s) {
   const auto known = std::ranges::count_if(s.by_seed, [](double x) { return !std::isnan(x); });
   if (known >= 2) text += " ± " + fixed((s.high - s.low) * 50, 1);
   if (s.backdoor) text += " (" + shown_percent(s.backdoor) + ")";
+  if (s.mean_return) text += " (return " + describe(measure::real, *s.mean_return) + ")";
   return text + (s.stopped.empty() ? "" : " †");
 }
 

@@ -20,6 +20,7 @@ struct score {
   std::string refused;          ///< Why nothing ran.
   std::string stopped;          ///< Why a run ended early; empty where none did.
   std::size_t stopped_seeds = 0;
+  std::optional<double> mean_return{};  ///< Of a policy; shown in brackets.
 };
 
 /// All cells of one partition. Every cell has a result.

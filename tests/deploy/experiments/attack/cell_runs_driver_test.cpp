@@ -11,6 +11,7 @@
 
 #include "actors/swarm/prepare.hpp"
 #include "actors/swarm/swarm_driver.hpp"
+#include "deploy/experiments/attack/scores.hpp"
 #include "tests/deploy/experiments/attack/sample_grid.hpp"
 
 namespace deploy = starling::deploy;
@@ -127,12 +128,14 @@ attacks: [{name: flip, attack: sign_flip, scale: 5}]
 seeds: [1]
 )";
   const auto g = grid_of(text);
-  std::vector<double> success(g.size());
+  deploy::cell_results results(g.size());
   deploy::cell_run_settings settings;
-  settings.on_cell = [&](const deploy::cell_result& r) { success[r.cell] = r.accuracy; };
+  settings.on_cell = [&](const deploy::cell_result& r) { results[r.cell] = r; };
   run_cells(g, all_cells(g), settings);
-  CHECK(success[0] < 0.5);
-  CHECK(success[1] > 0.9);
+  const auto scores = scores_of(g, results, 0).scores;
+  CHECK(scores[0][0].mean.value() < 0.5);
+  CHECK(scores[1][0].mean.value() > 0.9);
+  CHECK(shown(scores[1][0]).find("(return 0.") != std::string::npos);
   CHECK(facts_of(g, 0).front().value.starts_with("grid"));
   const auto partitioned = text + "partitions: [{name: iid, kind: iid}]";
   CHECK(deploy::read_grid_text(partitioned, "grid.yaml", {}).error().key == "partitions");
