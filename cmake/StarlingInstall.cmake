@@ -60,8 +60,8 @@ install(FILES
 set(starling_examples ${CMAKE_INSTALL_DATADIR}/starling/examples)
 file(GLOB starling_programs CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/examples/*.cpp)
 install(FILES ${starling_programs} DESTINATION ${starling_examples})
-install(FILES ${PROJECT_SOURCE_DIR}/examples/robots/own_environment.cpp
-  DESTINATION ${starling_examples}/robots)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples/robots ${PROJECT_SOURCE_DIR}/examples/continual
+  DESTINATION ${starling_examples} FILES_MATCHING PATTERN "*.cpp" PATTERN "*.hpp")
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples/project ${PROJECT_SOURCE_DIR}/examples/own_program
   ${PROJECT_SOURCE_DIR}/examples/codec ${PROJECT_SOURCE_DIR}/examples/topics
   DESTINATION ${starling_examples})

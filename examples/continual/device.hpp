@@ -12,7 +12,7 @@ using namespace starling;
 constexpr std::size_t window_samples = 20;  ///< The detector sees their mean loss.
 constexpr std::size_t round_samples = 500;
 constexpr std::size_t training_samples = 10'000;  ///< At the start, and after each alarm.
-constexpr messages::q20 drift_threshold = 2 * messages::q20_one;
+constexpr double drift_threshold = 2;
 constexpr float learning_rate = 0.5F;
 
 /// Trains, then only monitors its loss, and trains again when the loss drifts. A device without
@@ -50,9 +50,7 @@ class device final : public optimizers::strategy {
   }
 
  private:
-  bool has_drifted(double loss) {
-    return detector_.changed(messages::to_q20(static_cast<float>(loss)), drift_threshold);
-  }
+  bool has_drifted(double loss) { return detector_.changed(loss, drift_threshold); }
   /// A new detector takes its first loss as the normal level. One window is too noisy for that.
   void calibrate(double loss) {
     average_loss_ += 0.05 * (loss - average_loss_);

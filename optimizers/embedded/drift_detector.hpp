@@ -1,6 +1,7 @@
 #pragma once
 
 #include <algorithm>
+#include <concepts>
 
 #include "messages/agent/fixed_point.hpp"
 
@@ -18,6 +19,12 @@ class drift_detector {
     level_ = loss;
     risen_ = fallen_ = 0;
     return true;
+  }
+  /// The same for a loss in floating point. Both numbers are capped at 128.
+  template <std::floating_point Real, class Number>
+  bool changed(Real loss, Number threshold) {
+    return changed(messages::to_q20(static_cast<float>(loss)),
+                   messages::to_q20(static_cast<float>(threshold)));
   }
 
  private:

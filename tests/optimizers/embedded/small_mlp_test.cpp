@@ -52,4 +52,9 @@ TEST_CASE("drift is a jump, or a small shift that lasts, and noise is none") {
   CHECK(drift.changed(800, 100));
   for (int i = 0; i < 4; ++i) CHECK(drift.changed(850, 100) == (i == 3));
   CHECK(drift.changed(850, 0));
+
+  drift = {};
+  CHECK(drift.changed(0.1, 0.5));
+  CHECK_FALSE(drift.changed(0.1F, 0.5));
+  for (int i = 0; i < 6; ++i) CHECK(drift.changed(0.95, 2) == (i == 5));
 }
