@@ -4,7 +4,7 @@ from __future__ import annotations
 import functools
 import math
 import weakref
-from typing import Any, Callable, Mapping
+from typing import Any, Callable, Iterator, Mapping
 
 import numpy as np
 
@@ -26,6 +26,15 @@ def _checked_reward(reward: Any) -> float:
     return number
 
 
+def _normalising_wrappers(environment: Any) -> Iterator[str]:
+    gymnasium = import_gymnasium()
+    kinds = gymnasium.wrappers.NormalizeObservation, gymnasium.wrappers.NormalizeReward
+    while isinstance(environment, gymnasium.Wrapper):
+        if isinstance(environment, kinds) and getattr(environment, "update_running_mean", True):
+            yield type(environment).__name__
+        environment = environment.env
+
+
 class Adapter:
     """One instance, as python_environment_driver.cpp calls it. Arrays are bytes of float32."""
 
@@ -35,6 +44,9 @@ class Adapter:
         self.close = weakref.finalize(self, environment.close)
         self._observations = Observations(environment.observation_space)
         self._actions = Actions(environment.action_space)
+        for name in _normalising_wrappers(environment):
+            warn(f"{name} keeps separate statistics in each instance, and they are not saved, so "
+                 "the policy will not repeat the reported return; scale by fixed numbers instead")
 
     def spec(self) -> dict[str, Any]:
         registered = self._environment.spec
@@ -82,8 +94,8 @@ class Adapter:
             return int(self._environment.get_wrapper_attr("_max_episode_steps"))
         except AttributeError:
             self._warn(f"the environment has no time limit, so episodes are truncated after "
-                       f"{_STEPS_WITHOUT_LIMIT} steps; set environment.max_steps, or wrap it in "
-                       "gymnasium.wrappers.TimeLimit")
+                       f"{_STEPS_WITHOUT_LIMIT} steps; wrap it in gymnasium.wrappers.TimeLimit, or "
+                       "set environment.max_steps if you name it by its id")
             return _STEPS_WITHOUT_LIMIT
 
 

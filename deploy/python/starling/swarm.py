@@ -151,6 +151,8 @@ class Swarm:
         reject_unknown("learn", options, _LEARN, dict.fromkeys(_SWARM, "Swarm"))
         more: dict[str, Any] = {}
         if isinstance(environment, str):
+            if (self._sections.get("environment") or {}).get("kind", "gymnasium") != "gymnasium":
+                raise ValueError("environment: the swarm names one already; remove either")
             more["environment"] = {"kind": "gymnasium", "id": environment}
         elif environment is not None and not callable(environment):
             raise TypeError("environment: expected an id, or a function that returns a new "

@@ -163,6 +163,11 @@ def test_wrong_environments_are_rejected():
         swarm(strategy={"kind": "dqn"}).learn("Pendulum-v1")
     with pytest.raises(ValueError, match="remove either"):
         swarm(environment={"kind": "grid"}).learn(lambda: gymnasium.make("CartPole-v1"))
+    with pytest.raises(ValueError, match="remove either"):
+        swarm(environment={"kind": "grid"}).learn("CartPole-v1")
+    with pytest.warns(UserWarning, match="NormalizeObservation keeps"):
+        normalise = gymnasium.wrappers.NormalizeObservation
+        swarm().learn(lambda: normalise(gymnasium.make("CartPole-v1")), rounds=1)
     with pytest.warns(UserWarning, match="no time limit"):
         swarm(strategy={"kind": "sarsa"}).learn(lambda: Echo(spaces.Discrete(2)), rounds=1)
 
@@ -241,3 +246,26 @@ def test_hosts_warn_if_their_functions_create_different_environments(other, tmp_
             assert process.returncode == 0 and "differs" not in errors, errors
         else:
             assert "differs in environment" in errors
+
+
+@pytest.mark.parametrize("low, high", [(10, 20), (-1000, 1000), (0, 0.001)])
+def test_continuous_actions_are_learned_whatever_their_bounds(low, high, tmp_path):
+    class Dial(gymnasium.Env):
+        observation_space, action_space = spaces.Discrete(2), spaces.Box(low, high)
+
+        def reset(self, seed=None, options=None):
+            return 1, {}
+
+        def step(self, action):
+            return 1, -abs((action[0] - low) / (high - low) - 0.8), True, False, {}
+
+    run, exported = tmp_path / "run", tmp_path / "policy.onnx"
+    result = swarm(strategy={"local_steps": 256, "learning_rate": 0.003}).learn(
+        lambda: gymnasium.wrappers.TimeLimit(Dial(), 1), rounds=20, report=run, virtual_time=True)
+    assert result.loss < 0.05
+    subprocess.run([os.environ["STARLING_PROGRAM"], "export", run, "-o", exported], check=True)
+    for path in (run, exported):
+        assert play(starling.Policy(path, Dial()), Dial()) == pytest.approx(-result.loss, abs=1e-4)
+    Dial.action_space = spaces.Box(-2, -1)
+    with pytest.raises(ValueError, match="other bounds"):
+        starling.Policy(exported, Dial()).act(1)
