@@ -53,6 +53,7 @@ starling_library(deploy
     fleet/provision/start_script.cpp
     fleet/provision/tar_archive.cpp
     report/audit_lines.cpp
+    report/diagnosis/agent_warnings.cpp
     report/diagnosis/diagnosis.cpp
     report/diagnosis/imbalance.cpp
     report/held_out/held_out_figure.cpp
@@ -226,7 +227,7 @@ add_library(starling_program STATIC
   cli/identity/verify_command.cpp
   cli/inputs/command_inputs.cpp
   cli/inputs/table_format.cpp
-  cli/evaluate_policy.cpp
+  cli/policies/evaluate_policy.cpp
   cli/model_commands.cpp
   cli/node_command.cpp
   cli/other_commands.cpp

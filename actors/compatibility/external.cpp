@@ -1,5 +1,6 @@
 #include "actors/compatibility/external.hpp"
 
+#include <algorithm>
 #include <string>
 
 #include "actors/compatibility/features.hpp"
@@ -20,6 +21,27 @@ bool keep_unread_keys(facts f, conflict& found) {
   }
   found.key = found.setting.substr(0, found.setting.find(','));
   return !found.setting.empty();
+}
+
+bool sets_lora_fields_in_vain(const agent_options& one) {
+  const link::radio plain;
+  return one.kind != link::radio_class::lora &&
+         (one.data_rate != plain.data_rate || one.snr_db != plain.snr_db || one.adaptive);
+}
+
+bool sets_ble_fields_in_vain(const agent_options& one) {
+  const link::radio plain;
+  return one.kind != link::radio_class::ble &&
+         (one.mtu != plain.mtu || one.interval != plain.interval);
+}
+
+bool lies_in_vain(const agent_options& one) {
+  return one.lies && !one.streamed;
+}
+
+template <auto Holds>
+bool any_agent(const swarm_facts& facts) {
+  return std::ranges::any_of(facts.options.radio.agents, Holds);
 }
 
 }  // namespace
@@ -72,6 +94,31 @@ void warn_with_clients(std::vector<incompatibility>& rows) {
                   {"Python clients that train the file's model, in one process",
                    [](facts f) { return f.own.external_clients && f.learns && !as_host.holds(f); }},
                   "each client brings its own examples"});
+}
+
+void warn_with_agents(std::vector<incompatibility>& rows) {
+  rows.push_back(
+      {{"radio.agents: data_rate, snr_db or adaptive", any_agent<sets_lora_fields_in_vain>},
+       {"a link other than lora", agents.holds},
+       "they describe LoRa"});
+  rows.push_back({{"radio.agents: mtu or interval", any_agent<sets_ble_fields_in_vain>},
+                  {"a link other than ble", agents.holds},
+                  "they describe BLE"});
+  rows.push_back({{"radio.agents: lies", any_agent<lies_in_vain>},
+                  {"samples: own", agents.holds},
+                  "only streamed labels are falsified, so the agent stays honest"});
+  rows.push_back(
+      {{"radio.speed"},
+       {"radio.agents that are all real",
+        [](facts f) { return agents.holds(f) && !any_agent<&agent_options::emulated>(f); }},
+       "only an emulated clock can run faster"});
+  rows.push_back(
+      {{"strategy.momentum, strategy.weight_decay, strategy.clip, strategy.micro_batches"},
+       {"radio.agents for all nodes",
+        [](facts f) {
+          return agents.holds(f) && f.options.radio.agents.size() >= f.options.nodes;
+        }},
+       "firmware trains with plain SGD"});
 }
 
 }  // namespace starling::actors::features

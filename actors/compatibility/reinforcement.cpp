@@ -115,8 +115,16 @@ void warn_with_reinforcement(std::vector<incompatibility>& rows) {
                   "the sections strategy and environment determine the policy and its experience"});
   rows.push_back({{"rounds.until_return"}, no_policy_learner, "there is no return"});
   rows.push_back({{"evaluation.samples"},
-                  {"environment.kind: robots", environment_is<environment::robots>},
+                  {"environment.kind: robots",
+                   [](facts f) {
+                     return environment_is<environment::robots>(f) &&
+                            !f.strategy_is<strategy::decision_transformer>();
+                   }},
                   "environment.evaluation_steps sets the length of an evaluation"});
+  rows.push_back({{"environment.evaluation_steps"},
+                  {"strategy.kind: decision_transformer",
+                   [](facts f) { return f.strategy_is<strategy::decision_transformer>(); }},
+                  "evaluation.samples sets the number of its trips"});
   rows.push_back({{"strategy.local_steps, strategy.replay_size"},
                   episode_file,
                   "the nodes play no training episodes"});

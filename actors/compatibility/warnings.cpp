@@ -376,6 +376,7 @@ std::span<const incompatibility> ineffective_combinations() {
     features::warn_of_rules(rows);
     features::warn_of_defences(rows);
     features::warn_of_operation(rows);
+    features::warn_with_agents(rows);
     features::warn_with_privacy(rows);
     return rows;
   }();

@@ -47,25 +47,31 @@ std::uint64_t policy_evaluation_seed(const swarm_options& options) {
   return messages::substream(options.seed, "policy evaluation");
 }
 
-score_cache::scorer policy_scorer(const swarm_options& options, const policy_task& task) {
+/// Null for a decision transformer, which needs its episode's history and drives a single robot.
+const environment::robots* evaluated_fleet(const swarm_options& options) {
+  if (std::holds_alternative<strategy::decision_transformer>(options.strategy)) return nullptr;
+  return std::get_if<environment::robots>(&options.environment);
+}
+
+score_cache::scorer policy_scorer(const swarm_options& options, const policy_task& task,
+                                  std::shared_ptr<const optimizers::policy> acting) {
   using messages::tensor;
   const auto seed = policy_evaluation_seed(options);
-  if (const auto* robots = std::get_if<environment::robots>(&options.environment)) {
-    return [acting = task.learned, fleet = *robots, seed](const tensor& parameters) {
+  if (const auto* robots = evaluated_fleet(options)) {
+    return [acting = std::move(acting), fleet = *robots, seed](const tensor& parameters) {
       return optimizers::evaluate_fleet(*acting, parameters.values(), fleet, seed);
     };
   }
-  optimizers::episode_draw draw{.seed = seed};
+  optimizers::episode_draw draw{.seed = seed, .max_steps = task.learned->shape().spaces.max_steps};
   if (options.evaluation.samples > 0) draw.episodes = options.evaluation.samples;
-  return [task, draw](const tensor& parameters) {
-    return optimizers::evaluate_policy(*task.learned, parameters.values(), task.make_environment,
-                                       draw);
+  return [acting = std::move(acting), task, draw](const tensor& parameters) {
+    return optimizers::evaluate_policy(*acting, parameters.values(), task.make_environment, draw);
   };
 }
 
 void add_policy_evaluation(plan& run, const policy_task& task) {
   using messages::tensor;
-  if (const auto* robots = std::get_if<environment::robots>(&run.options.environment)) {
+  if (const auto* robots = evaluated_fleet(run.options)) {
     run.replay = [acting = task.learned, fleet = *robots,
                   seed = policy_evaluation_seed(run.options),
                   first = run.initial](const tensor& last) {
@@ -74,7 +80,7 @@ void add_policy_evaluation(plan& run, const policy_task& task) {
           optimizers::record_fleet(*acting, last.values(), fleet, seed)});
     };
   }
-  const auto scores = std::make_shared<score_cache>(policy_scorer(run.options, task));
+  const auto scores = std::make_shared<score_cache>(policy_scorer(run.options, task, task.learned));
   run.evaluate = [scores](const tensor& parameters) {
     return scores->of(parameters).as_evaluation();
   };
@@ -119,12 +125,24 @@ void add_reinforcement_learners(prepared& out, const plug_ins& own) {
   };
 }
 
-optimizers::policy_score evaluate_start_policy(const swarm_options& options, const plug_ins& own) {
+strategy::options learner_for(const optimizers::policy& trained) {
+  if (trained.shape().kind != optimizers::policy_kind::transformer) return strategy::ppo{};
+  return strategy::decision_transformer{.target_return = trained.shape().spaces.target_return};
+}
+
+optimizers::policy_score evaluate_in_environment(const swarm_options& options, const plug_ins& own,
+                                                 std::shared_ptr<const optimizers::policy> trained,
+                                                 const messages::tensor& parameters) {
   if (!own.environment && std::holds_alternative<environment::none>(options.environment)) {
     throw invalid_swarm("environment.kind", "the policy needs an environment to act in");
   }
   const policy_task task = policy_task_of(options, own);
-  return policy_scorer(options, task)(own.start(*task.learned));
+  const auto offered = optimizers::describe_spaces(task.learned->shape().spaces);
+  const auto needed = optimizers::describe_spaces(trained->shape().spaces);
+  if (offered != needed) {
+    throw invalid_swarm("environment", "it has " + offered + ", but the policy needs " + needed);
+  }
+  return policy_scorer(options, task, std::move(trained))(parameters);
 }
 
 }  // namespace starling::actors

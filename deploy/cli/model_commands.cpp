@@ -11,11 +11,11 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "deploy/cli/evaluate_policy.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/cli/inputs/table_format.hpp"
+#include "deploy/cli/policies/evaluate_policy.hpp"
 #include "deploy/cli/programs/predict_results.hpp"
 #include "deploy/config/value.hpp"
 #include "deploy/report/figures/figures.hpp"

@@ -34,8 +34,21 @@ actors::agent_line emulated_line(const agent_options& agent, const radio_options
       keys};
 }
 
+/// An @ after the host may be part of a topic.
+bool has_credentials(std::string_view port) {
+  const auto scheme_end = port.find("://");
+  if (scheme_end == std::string_view::npos) return false;
+  port.remove_prefix(scheme_end + 3);
+  return port.find('@') < port.find('/') || port.find("password=") != std::string_view::npos;
+}
+
 actors::agent_line real_line(const agent_options& agent, const radio_options& radio,
                              const transports::mqtt_line_options& mqtt) {
+  if (has_credentials(agent.port)) {  // the message must not repeat them
+    throw invalid_swarm(
+        "radio.agents",
+        agent.name + ": port must not hold a login; a user and a password belong in radio.mqtt");
+  }
   auto pipe = agent.uses_mqtt() ? transports::open_mqtt(agent.port, mqtt)
                                 : transports::open_serial(agent.port, agent.baud);
   if (!pipe) {

@@ -33,6 +33,7 @@
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/reputation_file.hpp"
 #include "deploy/programs/program_swarm.hpp"
+#include "deploy/report/diagnosis/agent_warnings.hpp"
 #include "deploy/report/diagnosis/diagnosis.hpp"
 #include "deploy/report/members/deployment_view.hpp"
 #include "deploy/report/privacy/privacy_forecast.hpp"
@@ -280,6 +281,7 @@ void whole_run::review_training(actors::run_settings& settings) {
   const auto warn = [this](const std::string& text) { tell(run_news::kind::warning, text); };
   std::ranges::for_each(actors::compatibility_warnings({ready_.run, own_, context}), warn);
   std::ranges::for_each(actors::unusual_value_warnings({ready_.run, own_, context}), warn);
+  std::ranges::for_each(agent_data_warnings(options_.radio, ready_.data), warn);
   const auto threads = settings.threads > 0 ? settings.threads : optimizers::usable_cores();
   warn(memory_.warning(ready_.run, settings.virtual_time ? 1 : threads));
   const auto privacy = forecast_privacy(ready_.run, wishes_.start_from.has_value());
@@ -362,6 +364,7 @@ void whole_run::complete(run_result outcome, bool external) {
   if (result.privacy) record_privacy(*result.privacy, input_);
   tell(run_news::kind::warning, clipping_warning(result));
   tell(run_news::kind::warning, success_rate_warning(result, options_));
+  tell(run_news::kind::warning, idle_agents_warning(result));
   const auto found = diagnose(input_.result, options_, guessing_of(ready_.data, options_));
   input_.diagnosis = to_string(external ? for_external_members(found) : found);
   if (wishes_.report && wishes_.model_file) {

@@ -92,6 +92,7 @@ TESTED_AT = {
        for unit in ("code_products", "hnsw_graph", "vector_code")},
     **{f"optimizers/vectors/text/{unit}.cpp": "tests/optimizers/vectors/text/text_embedder_test.cpp"
        for unit in ("sentence_model", "word_piece")},
+    "deploy/report/diagnosis/agent_warnings.cpp": "tests/simulation/agent_warnings_test.cpp",
     "actors/aggregator/aggregator_async.cpp": "tests/actors/aggregator/aggregator_test.cpp",
     **{f"actors/compatibility/{unit}.cpp": "tests/actors/compatibility/table_test.cpp"
        for unit in ("external", "rejections", "rule_limits", "swarm_facts", "warnings")},

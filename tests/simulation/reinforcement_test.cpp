@@ -205,6 +205,19 @@ TEST_CASE("the fleet's replay survives run.json, and a damaged one is rejected")
   CHECK(deploy::from_json(text).error().starts_with("reinforcement.replay"));
 }
 
+TEST_CASE("a decision transformer drives a single robot") {
+  const auto result =
+      mesh_of(2)
+          .learn(environment::robots{.count = 1, .max_steps = 2},
+                 strategy::decision_transformer{.target_return = 2, .replay_size = 64})
+          .max_rounds(1)
+          .virtual_time()
+          .run();
+  CHECK(result.metrics.at("episode_length") > 1);
+  CHECK(result.accuracy == 0);  // the goal is 15 steps away
+  CHECK(result.replay == nullptr);
+}
+
 TEST_CASE("a policy file of format 1 opens") {
   const saved_model stored(support::source_folder() /
                            "tests/conformance/gymnasium/policy-1.safetensors");

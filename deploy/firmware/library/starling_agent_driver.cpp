@@ -84,6 +84,7 @@ bool starling_agent_observe(const float* inputs, size_t count, int label) {
 int starling_agent_predict(const float* inputs, size_t count) {
   sample_buffer sample{};
   if (!device || !quantize(inputs, count, sample)) return -1;
+  if (device->member.round() == 0) return -1;  // the first model is still arriving
   const auto label = device->member.predict(std::span(sample).first(1 + count));
   return label ? static_cast<int>(*label) : -1;
 }

@@ -246,6 +246,11 @@ std::string success_rate_warning(const run_result& result, const swarm_options& 
 diagnosis diagnose(const run_result& result, const swarm_options& options, const guessing& blind) {
   const bool particles = result.model.precision() == messages::precision::float64;
   if (particles || result.rounds == 0) return {};
+  if (result.agents.size() == options.nodes && result.samples == 0) {
+    return {"nothing was trained, because no agent contributed an update",
+            {"check each agent's port, f_port, keys and samples",
+             "raise " + with_value("rounds.deadline", options)}};
+  }
   if (result.reinforcement) return diagnose_policy(result, options);
   const auto losses = losses_of(result);
   if (auto wrong = grown(result, options, losses); wrong.found()) return wrong;

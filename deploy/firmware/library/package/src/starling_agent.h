@@ -34,7 +34,7 @@ bool starling_agent_receive(const uint8_t* bytes, size_t size);
 bool starling_agent_observe(const float* inputs, size_t count, int label);
 
 /// Returns the class that the swarm's model predicts, or -1 if an input is out of range or there is
-/// no model with `count` inputs yet.
+/// no model with `count` inputs yet. The model is the one with which the latest round began.
 int starling_agent_predict(const float* inputs, size_t count);
 
 /// Returns the last round in which the agent was asked to train, or 0 before the first.

@@ -1,12 +1,12 @@
-#include "deploy/cli/evaluate_policy.hpp"
+#include "deploy/cli/policies/evaluate_policy.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include "actors/reinforcement/reinforcement_plan.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/extension/extensions.hpp"
-#include "deploy/library/extension/start_model.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/figures/text_table.hpp"
 
@@ -37,18 +37,26 @@ messages::result<std::string, int> evaluate_saved_policy(const policy_arguments&
   if (!overrides) return failure{refuse(overrides.error())};
   const auto file = read_swarm_file(given.swarm_file, *overrides);
   if (!file) return failure{refuse(file.error())};
+  const auto model = load_model(given.policy);
+  if (!model) return failure{refuse(model.error())};
+  const auto trained = std::dynamic_pointer_cast<const optimizers::policy>(model->network);
+  if (!trained) {
+    return failure{
+        refuse(given.policy +
+               ": only the run directory or model.safetensors of a reinforcement learner plays in "
+               "an environment; give labelled data for other models and for .onnx files")};
+  }
   try {
-    if (!strategy::as<strategy::reinforcement>(file->options.strategy)) {
-      throw invalid_swarm(
-          "strategy.kind",
-          "only a reinforcement learner's policy is evaluated in a swarm file; give "
-          "labelled data for any other model");
+    auto options = file->options;
+    options.strategy = actors::learner_for(*trained);
+    const auto score =
+        actors::evaluate_in_environment(options, plug_ins_for(options), trained, model->parameters);
+    if (score.arrivals && options.evaluation.samples > 0) {
+      print_warnings(std::vector<std::string>{
+          "evaluation.samples has no effect on a fleet; set environment.evaluation_steps"});
     }
-    auto own = plug_ins_for(file->options);
-    start_from_model(given.policy, file->options, own);
-    return policy_score_text(actors::evaluate_start_policy(file->options, own), given.json);
+    return policy_score_text(score, given.json);
   } catch (const invalid_swarm& error) {
-    if (error.key() == "--start-from") return failure{refuse(std::string(error.what()))};
     return failure{refuse(error_at(*file, error.key(), error.what()))};
   }
 }

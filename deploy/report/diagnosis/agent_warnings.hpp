@@ -1,0 +1,19 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "actors/plan/radio_options.hpp"
+#include "actors/reports/run_result.hpp"
+#include "optimizers/datasets/dataset.hpp"
+
+namespace starling::deploy {
+
+/// Where the samples of an agent would not mean what the swarm's data do.
+std::vector<std::string> agent_data_warnings(const radio_options& radio,
+                                             const optimizers::data_split& data);
+
+/// Names the firmware agents of which no update was used; empty if there is none.
+std::string idle_agents_warning(const run_result& result);
+
+}  // namespace starling::deploy
