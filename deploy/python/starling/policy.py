@@ -84,9 +84,10 @@ class Policy:
         answer = self._model.predict(self._inputs(seen))
         self._step += 1
         if not self._classes:
-            if (answer < self._actions.low).any() or (answer > self._actions.high).any():
+            values = np.ravel(answer)
+            if (values < self._actions.low).any() or (values > self._actions.high).any():
                 raise ValueError("the policy was trained with other bounds for its actions")
-            return self._actions.of_values(np.ravel(answer))
+            return self._actions.of_values(values)
         index = self._classes.index(answer[0])
         self._previous_action[:] = np.arange(self._actions.count) == index
         return self._actions.of_index(index)
