@@ -49,6 +49,7 @@ starling_library(deploy
     server/live/live_page.cpp
     server/live/swarm_view.cpp
     fleet/provision/host_names.cpp
+    fleet/provision/host_placement.cpp
     fleet/provision/hosts_text.cpp
     fleet/provision/start_script.cpp
     fleet/provision/tar_archive.cpp

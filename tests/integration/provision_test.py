@@ -99,6 +99,20 @@ class Provision(unittest.TestCase):
         self.assertEqual(card["subjectAltName"], (("DNS", "localhost"),))
         self.assertEqual(len(self.learn([self.folder / "hosts" / name for name in "abc"])), 1)
 
+    def test_roles_that_the_topology_lacks_are_rejected(self):
+        self.write(swarm=SWARM.replace("mesh", "star"))
+        file = self.folder / "swarm.yaml"
+        file.write_text(file.read_text().replace("nodes: 2}", "nodes: 2, role: aggregator}"))
+        self.assertIn("more hosts are aggregators", self.call("provision", "swarm.yaml", status=2))
+        self.assertFalse((self.folder / "hosts").exists())
+
+    def test_files_that_are_not_copied_are_named(self):
+        self.write(swarm="radio:\n  key: gateway.key\n  agents:\n"
+                         "    - {name: door, port: 'unix:door', public_key: door.pub}\n" + SWARM)
+        said = self.call("provision", "swarm.yaml")
+        self.assertEqual([line.split(":")[0] for line in said.splitlines() if "not copied" in line],
+                         ["radio.key", "radio.agents.public_key"])
+
     def test_a_fleet_goes_up_with_what_was_made_for_it(self):
         self.write("ab", SWARM.replace("nodes: 6", "nodes: 4"))
         (self.folder / "fleet.yaml").write_text(

@@ -12,6 +12,7 @@
 
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/inputs/swarm_paths.hpp"
 #include "deploy/config/document.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
@@ -122,12 +123,25 @@ std::string needed(const provisioned_host& host) {
 
 /// Files that the swarm file names by path, and that no folder has.
 void tell_places(const swarm_options& options) {
+  constexpr auto not_copied =
+      ": not copied. A host that uses it needs it where its swarm.yaml says.\n";
   for (const key& one : keys()) {
-    if (!one.is_place() || !one.path.starts_with("data.") || !one.belongs(options)) continue;
+    if (!one.is_place() || !one.belongs(options)) continue;
     const auto held = one.write(options).value_or("");
     if (held.empty() || held == "\"\"" || held == "[]") continue;
-    std::cout << one.path << ": each host needs its data where its swarm.yaml says; a relative path"
-              << " begins there.\n";
+    const auto use = use_of_path_key(one.path);
+    if (one.path.starts_with("data.")) {
+      std::cout << one.path
+                << ": each host needs its data where its swarm.yaml says; a relative path"
+                << " begins there.\n";
+    } else if (use != path_use::not_read && use != path_use::if_present &&
+               one.path != "program.file" && one.path != "privacy.ledger") {
+      std::cout << one.path << not_copied;
+    }
+  }
+  const auto has_key = [](const auto& agent) { return !agent.public_key.empty(); };
+  if (std::ranges::any_of(options.radio.agents, has_key)) {
+    std::cout << "radio.agents.public_key" << not_copied;
   }
 }
 

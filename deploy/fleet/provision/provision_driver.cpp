@@ -14,6 +14,7 @@
 #include "deploy/fleet/provision/certificate_driver.hpp"
 #include "deploy/fleet/provision/host_files.hpp"
 #include "deploy/fleet/provision/host_names.hpp"
+#include "deploy/fleet/provision/host_placement.hpp"
 #include "deploy/fleet/provision/hosts_text.hpp"
 #include "deploy/fleet/provision/site_requests_driver.hpp"
 #include "deploy/fleet/provision/start_script.hpp"
@@ -193,13 +194,7 @@ class provisioner {
   /// What `starling node` would refuse later.
   void look_at_hosts() const {
     const auto& hosts = f_.swarm.hosts;
-    std::size_t nodes = 0;
-    for (const auto& host : hosts.list) nodes += host.nodes;
-    const bool implied = f_.swarm.program.enabled() && f_.swarm.nodes == swarm_options().nodes;
-    if (nodes != f_.swarm.nodes && !implied) {
-      refuse_hosts("the hosts have " + std::to_string(nodes) + " nodes, the swarm " +
-                   std::to_string(f_.swarm.nodes) + " (swarm.nodes)");
-    }
+    if (const auto why = placement_error(f_.swarm); !why.empty()) refuse_hosts(why);
     const auto nobody = fresh_seeds();  // only the id is looked at
     for (std::size_t i = 0; i < hosts.list.size(); ++i) {
       if (hosts.list[i].is_seat()) continue;

@@ -1,0 +1,29 @@
+#include "deploy/fleet/provision/host_placement.hpp"
+
+#include <stdexcept>
+
+#include "actors/plan/residence.hpp"
+#include "actors/topology/edge_limit.hpp"
+
+namespace starling::deploy {
+
+std::string placement_error(const swarm_options& swarm) {
+  std::size_t nodes = 0;
+  for (const auto& host : swarm.hosts.list) nodes += host.nodes;
+  const bool implied = swarm.program.enabled() && swarm.nodes == swarm_options().nodes;
+  if (nodes != swarm.nodes && !implied) {
+    return "the hosts have " + std::to_string(nodes) + " nodes, the swarm " +
+           std::to_string(swarm.nodes) + " (swarm.nodes)";
+  }
+  if (swarm.program.enabled()) return {};
+  const auto graph = actors::make_runnable_topology(swarm.topology, nodes, swarm.seed);
+  if (!graph) return {};  // its file may exist only on the hosts
+  try {
+    const actors::residence placed(swarm.hosts.list, 0, nodes, (*graph)->aggregators());
+  } catch (const std::invalid_argument& error) {
+    return error.what();
+  }
+  return {};
+}
+
+}  // namespace starling::deploy

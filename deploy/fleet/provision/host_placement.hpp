@@ -1,0 +1,12 @@
+#pragma once
+
+#include <string>
+
+#include "actors/plan/swarm_options.hpp"
+
+namespace starling::deploy {
+
+/// Why the swarm's nodes and aggregators cannot be placed on `hosts.list`; empty if they can.
+std::string placement_error(const swarm_options& swarm);
+
+}  // namespace starling::deploy
