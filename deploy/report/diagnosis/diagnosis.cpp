@@ -147,7 +147,10 @@ std::vector<std::string> likeliest(const run_result& result, const swarm_options
   if (!defence.empty()) return advice;  // the attack explains the loss, not the learning rate
   const double undecided = std::log(static_cast<double>(blind.classes));
   const double moved = losses.size() < 2 ? 0 : losses.front() - losses.back();
-  if (!losses.empty() && losses.back() > 1.2 * undecided) {
+  // A high loss that hardly changes is the initial model's, not the result of steps too large.
+  const bool steady =
+      losses.size() > 1 && std::ranges::min(losses) > 0.99 * std::ranges::max(losses);
+  if (!losses.empty() && losses.back() > 1.2 * undecided && !steady) {
     const auto more = calmer(options);
     advice.insert(advice.end(), more.begin(), more.end());
   } else if (losses.size() > 1 && moved > 0.01 * losses.front()) {

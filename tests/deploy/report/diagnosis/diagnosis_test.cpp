@@ -75,6 +75,7 @@ TEST_CASE("a model that is no better than guessing names the likeliest causes") 
       "the model learned nothing: 10.00 % is no better than always naming one class: try"));
   CHECK(says(still, "strategy.learning_rate (0.1)"));
   CHECK(says(said(run_of(2.3, 9, 0.1)), ": lower strategy.learning_rate (0.1)"));
+  CHECK(says(said(run_of(3.001, 3, 0.1)), "ten times higher or lower"));
   CHECK(says(said(run_of(2.3, 2.2, 0.1)), ": the loss still falls: raise rounds.max"));
   CHECK(says(said(run_of(0.1, 0.1, 0.95), {}, {2, 1'000, 0.95}), "learned nothing: 95.00 %"));
   CHECK(says(said(run_of(0.1, 0.1, 1), {}, {2, 1'000, 1}), "have one label"));
