@@ -302,7 +302,8 @@ std::optional<config_error> find_fault(const swarm_options& options) {
   return std::move(read).error();
 }
 
-std::vector<std::string> file_marks(const swarm_options& options, std::string_view environment) {
+std::vector<std::string> file_marks(const swarm_options& options, std::string_view environment,
+                                    std::string_view start) {
   constexpr std::array<std::string_view, 13> alike = {
       "swarm",    "topology",    "rounds",      "coordination", "objective", "model",   "data",
       "strategy", "aggregation", "adversaries", "population",   "server",    "exchange"};
@@ -312,6 +313,11 @@ std::vector<std::string> file_marks(const swarm_options& options, std::string_vi
   std::vector<std::string> marks;
   const bool reinforcement = strategy::as<strategy::reinforcement>(options.strategy).has_value();
   for (auto section : alike) {
+    // The starting model takes the place of a section that such a run does not use.
+    if (!start.empty() && section == (reinforcement ? "data" : "objective")) {
+      marks.push_back(actors::start_mark(start));
+      continue;
+    }
     // No swarm has both sections, so they share one place in the registration.
     if (reinforcement && section == "objective") section = "environment";
     std::string values(section == "environment" ? environment : "");

@@ -58,9 +58,10 @@ std::optional<config_error> find_fault(const swarm_options& options);
 
 /// What a host says of its file to the others, see actors/host/wire/file_marks.hpp: of the sections
 /// that all should have alike, without paths and threads, which are each machine's own.
-/// `environment` is `plan::environment_description`.
-std::vector<std::string> file_marks(const swarm_options& options,
-                                    std::string_view environment = {});
+/// `environment` is `plan::environment_description`, and `start` is
+/// `host_flags::start_fingerprint`.
+std::vector<std::string> file_marks(const swarm_options& options, std::string_view environment = {},
+                                    std::string_view start = {});
 
 /// Where a key was set; where it was not, its section; failing that, the file as a whole.
 origin locate(const swarm_file& file, std::string_view key);

@@ -49,13 +49,14 @@ std::string names(const std::vector<host_options>& hosts) {
 }
 
 messages::registration introduction(const messages::identity& self, const host_options& host,
-                                    const actors::plan& run,
-                                    const std::vector<std::string>& invitation) {
+                                    const actors::plan& run, const host_flags& flags) {
   messages::registration_terms terms;
   terms.roles = actors::roles_of(host);
   // A guest has the file from a member: what it would say of it has no room beside its invitation.
   terms.capabilities =
-      invitation.empty() ? file_marks(run.options, run.environment_description) : invitation;
+      flags.invitation.empty()
+          ? file_marks(run.options, run.environment_description, flags.start_fingerprint)
+          : flags.invitation;
   terms.capabilities.emplace_back("xchacha20-poly1305");
   terms.capabilities.emplace_back(actors::protocol_v2_capability);
   if (messages::machine_has(messages::aead_suite::aes_256_gcm)) {
@@ -219,7 +220,7 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
   const auto seeds = read_key_file(flags.key);
   if (!seeds) return flag("--key", seeds.error());
   messages::identity self(seeds->signing, seeds->agreement);
-  auto introduced = introduction(self, *mine, run, flags.invitation);
+  auto introduced = introduction(self, *mine, run, flags);
   auto settings = std::make_shared<actors::host_settings>();
   settings->self = std::make_shared<const actors::own_identity>(
       actors::own_identity{std::move(self), std::move(introduced)});

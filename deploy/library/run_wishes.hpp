@@ -56,6 +56,8 @@ struct host_flags {
   /// Its privacy ledger. If it names one, it takes part in private runs only. Empty:
   /// `privacy.ledger`, or a file beside its key.
   std::string ledger{};
+  /// Identifies the starting model to the other hosts. The run sets it; empty: it is not compared.
+  std::string start_fingerprint{};
 };
 
 /// What is asked of a run beside its figures.

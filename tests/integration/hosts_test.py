@@ -209,6 +209,22 @@ class Hosts(unittest.TestCase):
             self.assertEqual(sorted(said), [f"host {other}: its swarm file differs in strategy"
                                             for other in others], name)
 
+    def test_a_host_with_another_starting_model_is_named(self):
+        policy = "swarm: {nodes: 6}\ntopology: {kind: mesh}\nrounds: {max: 2}\n" \
+                 "strategy: {kind: q_learning}\nenvironment: {kind: grid}\nhosts:\n"
+        for swarm in (SWARM.replace("max: 15", "max: 2"), policy):
+            self.fleet.write(swarm)
+            self.in_one_process("--report", "first")
+            self.in_one_process("--report", "other", "--set", "rounds.max=1")
+            for start, named in ((None, ["host c"]), ("other", ["host c"]),
+                                 ("first/model.safetensors", [])):
+                self.fleet.forget()
+                self.fleet.start("a", "b", more=("--start-from", "first"))
+                self.fleet.start("c", more=("--start-from", start) if start else ())
+                self.all_succeed()
+                said = [line for line in self.fleet.log("a").splitlines() if "differs" in line]
+                self.assertEqual([line.split(": its starting model")[0] for line in said], named)
+
     def test_a_third_may_lie_and_more_is_said_to_be_too_many(self):
         self.folder /= "five"
         self.folder.mkdir()

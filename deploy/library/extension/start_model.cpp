@@ -1,12 +1,15 @@
 #include "deploy/library/extension/start_model.hpp"
 
+#include <span>
 #include <string>
 #include <system_error>
 #include <utility>
 #include <variant>
 
+#include "deploy/config/key.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "messages/security/files/encrypted_input.hpp"
+#include "messages/types/content_hash.hpp"
 #include "optimizers/federated/wrapping_strategy.hpp"
 #include "optimizers/inference/model/safetensors.hpp"
 #include "optimizers/inference/model_loader.hpp"
@@ -76,6 +79,26 @@ void start_from_model(const std::filesystem::path& path, const swarm_options& op
     optimizers::go_on_from(*member, start, {});
     return member;
   };
+}
+
+std::string start_fingerprint(const swarm_options& options, const actors::plug_ins& own,
+                              const run_wishes& wishes) {
+  const bool personal = find_key("strategy.personal")->write(options).value_or("[]") != "[]";
+  if (wishes.resume || personal || own.strategies ||
+      std::holds_alternative<model::pretrained>(options.model) ||
+      !std::holds_alternative<objective::none>(options.objective)) {
+    return {};
+  }
+  if (!wishes.start_from) return "sampled from the seed";
+  if (optimizers::transformers_folder_of(*wishes.start_from)) {
+    return optimizers::pretrained_fingerprint(model::pretrained{.folder = *wishes.start_from}, {});
+  }
+  // Not the file's bytes: hosts save the same parameters with different metadata.
+  const auto parameters = read_flat_parameters(*wishes.start_from);
+  if (!parameters) return {};  // loading the model reports it
+  messages::content_hash hash;
+  hash.add(parameters->bytes());
+  return hash.hex();
 }
 
 }  // namespace starling::deploy

@@ -2,9 +2,11 @@
 
 #include <filesystem>
 #include <optional>
+#include <string>
 
 #include "actors/plan/plug_ins.hpp"
 #include "actors/plan/swarm_options.hpp"
+#include "deploy/library/run_wishes.hpp"
 
 namespace starling::deploy {
 
@@ -22,5 +24,12 @@ swarm_options with_start_model(swarm_options options,
 /// the swarm is prepared, for a program when that has started.
 void start_from_model(const std::filesystem::path& path, const swarm_options& options,
                       actors::plug_ins& own);
+
+/// Identifies the parameters that a run starts from, so that hosts can compare them.
+///
+/// Empty where they may differ (a resumed run, personal layers), where hosts compare or exchange
+/// them in another way (pretrained models, a program's own clients), and without a model.
+std::string start_fingerprint(const swarm_options& options, const actors::plug_ins& own,
+                              const run_wishes& wishes);
 
 }  // namespace starling::deploy

@@ -137,7 +137,8 @@ void set_up(training& t, const object& options, const std::shared_ptr<trouble>& 
     const auto text = [&] { return to_python(news.text); };
     notify(*on_news, *told, text);
     const bool hosts_differ =
-        !news.host.empty() && news.text.find("its swarm file differs") != std::string::npos;
+        !news.host.empty() && (news.text.find("its swarm file differs") != std::string::npos ||
+                               news.text.find("its starting model differs") != std::string::npos);
     if (news.what == run_news::kind::warning || hosts_differ) notify(*on_warning, *told, text);
   });
 }
