@@ -150,7 +150,9 @@ void whole_run::prepare_training(actors::plug_ins own) {
   }
   const auto recorded = resume(own);
   if (wishes_.start_from) start_from_model(*wishes_.start_from, options_, own);
-  if (wishes_.host) wishes_.host->start_fingerprint = start_fingerprint(options_, own, wishes_);
+  if (wishes_.host && !wishes_.resume) {
+    wishes_.host->start_fingerprint = start_fingerprint(options_, own, wishes_.start_from);
+  }
   // A host is rejected before it waits for the others.
   if (wishes_.host) actors::plan_swarm(options_, own, context_of(options_, wishes_));
   actors::require_memory_for_nodes(options_);

@@ -82,19 +82,18 @@ void start_from_model(const std::filesystem::path& path, const swarm_options& op
 }
 
 std::string start_fingerprint(const swarm_options& options, const actors::plug_ins& own,
-                              const run_wishes& wishes) {
+                              const std::optional<std::filesystem::path>& path) {
   const bool personal = find_key("strategy.personal")->write(options).value_or("[]") != "[]";
-  if (wishes.resume || personal || own.strategies ||
-      std::holds_alternative<model::pretrained>(options.model) ||
+  if (personal || own.strategies || std::holds_alternative<model::pretrained>(options.model) ||
       !std::holds_alternative<objective::none>(options.objective)) {
     return {};
   }
-  if (!wishes.start_from) return "sampled from the seed";
-  if (optimizers::transformers_folder_of(*wishes.start_from)) {
-    return optimizers::pretrained_fingerprint(model::pretrained{.folder = *wishes.start_from}, {});
+  if (!path) return "sampled from the seed";
+  if (optimizers::transformers_folder_of(*path)) {
+    return optimizers::pretrained_fingerprint(model::pretrained{.folder = *path}, {});
   }
   // Not the file's bytes: hosts save the same parameters with different metadata.
-  const auto parameters = read_flat_parameters(*wishes.start_from);
+  const auto parameters = read_flat_parameters(*path);
   if (!parameters) return {};  // loading the model reports it
   messages::content_hash hash;
   hash.add(parameters->bytes());

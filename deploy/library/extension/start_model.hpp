@@ -6,7 +6,6 @@
 
 #include "actors/plan/plug_ins.hpp"
 #include "actors/plan/swarm_options.hpp"
-#include "deploy/library/run_wishes.hpp"
 
 namespace starling::deploy {
 
@@ -25,11 +24,11 @@ swarm_options with_start_model(swarm_options options,
 void start_from_model(const std::filesystem::path& path, const swarm_options& options,
                       actors::plug_ins& own);
 
-/// Identifies the parameters that a run starts from, so that hosts can compare them.
+/// Identifies the parameters that a new run starts from, so that hosts can compare them.
 ///
-/// Empty where they may differ (a resumed run, personal layers), where hosts compare or exchange
+/// Empty where they may differ (personal layers), where hosts compare or exchange
 /// them in another way (pretrained models, a program's own clients), and without a model.
 std::string start_fingerprint(const swarm_options& options, const actors::plug_ins& own,
-                              const run_wishes& wishes);
+                              const std::optional<std::filesystem::path>& path);
 
 }  // namespace starling::deploy
