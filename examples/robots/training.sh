@@ -3,7 +3,12 @@
 # the reports.
 set -euo pipefail
 examples=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
-starling=${STARLING:-$(command -v starling || echo "$examples/../../build/release/bin/starling")}
+# The program of this clone or installation, or else the one on PATH.
+starling=${STARLING:-}
+for candidate in "$examples"/../../{build/release,../..}/bin/starling; do
+  if [[ -z $starling && -x $candidate ]]; then starling=$candidate; fi
+done
+starling=${starling:-starling}
 reports=${1:-$(mktemp -d -t starling-robots-XXXXXX)}
 mkdir -p "$reports"
 
