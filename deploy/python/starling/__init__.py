@@ -4,7 +4,7 @@
 >>> swarm = starling.Swarm(nodes=10, aggregation={"rule": "median"})
 >>> result = swarm.train(lambda node: MyClient(node), rounds=5)   # doctest: +SKIP
 """
-from starling import privacy
+from starling import privacy as privacy  # noqa: F401
 from starling.agent import Agent, Link, sea_decrypt, sea_encrypt
 from starling.aggregation import aggregate
 from starling.client import Client, NumPyClient
@@ -19,5 +19,5 @@ from starling.verification import Verification, verify
 
 __all__ = ["Agent", "Client", "Examples", "JobClient", "JobFailed", "Link", "Model", "NumPyClient",
            "Peer", "PeerEvent", "PeerHost", "Policy", "Result", "RunFailed", "Swarm",
-           "Verification", "aggregate", "join", "load", "load_data", "privacy", "sea_decrypt",
-           "sea_encrypt", "verify"]
+           "Verification", "aggregate", "join", "load", "load_data", "sea_decrypt", "sea_encrypt",
+           "verify"]
