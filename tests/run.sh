@@ -34,6 +34,7 @@ while [ $# -gt 0 ]; do
       fi
       presets+=("${1#--}")
       packages+=("${packages_clang[@]}")
+      [ "$1" != --fuzz ] || packages+=(libclang-rt-14-dev)
       ;;
     -h | --help) sed -n '2,/^set/{/^#/s/^# \{0,1\}//p}' "$0" && exit 0 ;;
     *) say "unknown option $1; --help names those there are" && exit 2 ;;
