@@ -19,7 +19,8 @@ class Library(BoardCase):
 
     def enrol(self, signs=False):
         """Runs the guide's commands."""
-        script = re.search("run: library -->\n```sh\n(.*?)```", GUIDE.read_text("utf-8"), re.S)[1]
+        guide = GUIDE.read_text("utf-8")
+        script = re.search("run: contributor -->\n```sh\n(.*?)```", guide, re.S)[1]
         agent = f"'unix:{self.folder}/line'"
         if signs:
             self.call("starling", "keygen", "-o", self.examples / "board.key")
