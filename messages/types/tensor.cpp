@@ -13,6 +13,7 @@
 #include <stdexcept>
 #include <vector>
 
+#include "messages/assertion.hpp"
 #include "messages/instruction_sets.hpp"
 #include "messages/types/blake3.hpp"
 #include "messages/types/storage/block_pool.hpp"
@@ -115,7 +116,7 @@ std::span<const std::byte> chunk_at(std::span<const std::byte> bytes, std::size_
 }
 
 void expect(bool fine) {
-  if (!fine) throw std::logic_error("a tensor of the other precision was expected");
+  STARLING_ASSERT(fine, "a tensor of the other precision was expected");
 }
 
 }  // namespace
@@ -314,9 +315,8 @@ tensor::hash tensor::digest() const {
 
 void tensor::assume_chunk_hashes(std::span<const hash> verified) const {
   const auto all = bytes();
-  if (verified.size() != (all.size() + chunk_bytes - 1) / chunk_bytes) {
-    throw std::logic_error("a tensor needs one hash for each of its chunks");
-  }
+  STARLING_ASSERT(verified.size() == (all.size() + chunk_bytes - 1) / chunk_bytes,
+                  "a tensor needs one hash for each of its chunks");
   auto* const memo = all.empty() ? nullptr : block_->memo();
   if (memo == nullptr) return;
   const std::lock_guard lock(memo->mutex);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "messages/assertion.hpp"
 #include "optimizers/federated/tilted_model.hpp"
 #include "optimizers/federated/wrapping_strategy.hpp"
 #include "optimizers/gradient/learning_rate.hpp"
@@ -59,7 +60,7 @@ class variate_learner : public wrapping_strategy<gradient_learner> {
   }
   void adopt(const messages::combination& heard, round_number round) final {
     const std::size_t d = tilted_->dimension();
-    if (heard.parameters.size() != 2 * d) throw std::logic_error("the combination has no variate");
+    STARLING_ASSERT(heard.parameters.size() == 2 * d, "the combination has no variate");
     adopted_ = heard.parameters;
     go_on_from(*inner_, tensor(adopted_.values().first(d)), round);
   }

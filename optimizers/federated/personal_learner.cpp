@@ -1,5 +1,6 @@
 #include "optimizers/federated/personal_learner.hpp"
 
+#include "messages/assertion.hpp"
 #include "optimizers/federated/tilted_model.hpp"
 #include "optimizers/federated/wrapping_strategy.hpp"
 
@@ -28,9 +29,8 @@ class personal_layers final : public wrapping_strategy<> {
     return out;
   }
   void adopt(const messages::combination& heard, round_number round) override {
-    if (heard.parameters.size() != adopted_.size()) {
-      throw std::logic_error("the combination has another number of parameters than travel");
-    }
+    STARLING_ASSERT(heard.parameters.size() == adopted_.size(),
+                    "the combination has another number of parameters than travel");
     adopted_ = heard.parameters;
     go_on_from(*inner_, shared_->with_part(inner_->parameters(), adopted_), round);
   }

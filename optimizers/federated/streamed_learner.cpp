@@ -1,6 +1,6 @@
 #include "optimizers/federated/streamed_learner.hpp"
 
-#include <stdexcept>
+#include "messages/assertion.hpp"
 
 namespace starling::optimizers {
 
@@ -21,9 +21,8 @@ void streamed_learner::work_ahead() {
 }
 
 void streamed_learner::adopt(const messages::combination& heard, messages::round_number round) {
-  if (heard.parameters.size() != joint_.size()) {
-    throw std::logic_error("the combination has another number of parameters than the model");
-  }
+  STARLING_ASSERT(heard.parameters.size() == joint_.size(),
+                  "the combination has another number of parameters than the model");
   work_ahead();
   auto own = inner_->parameters();
   const auto now = heard.parameters.values();

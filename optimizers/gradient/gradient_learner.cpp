@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <limits>
-#include <stdexcept>
 #include <utility>
 #include <vector>
 
+#include "messages/assertion.hpp"
 #include "messages/types/random.hpp"
 
 namespace starling::optimizers {
@@ -44,9 +44,8 @@ gradient_learner::gradient_learner(std::unique_ptr<update_rule> rule,
       steps_(work.local_epochs > 0
                  ? work.local_epochs * std::max(batches_.per_epoch(), sampling_.steps_per_epoch)
                  : work.local_steps) {
-  if (adopted_.size() != learned_->dimension()) {
-    throw std::logic_error("the start has another number of parameters than the model");
-  }
+  STARLING_ASSERT(adopted_.size() == learned_->dimension(),
+                  "the start has another number of parameters than the model");
 }
 
 proposal gradient_learner::propose(messages::round_number round) {
@@ -78,9 +77,8 @@ proposal gradient_learner::propose(messages::round_number round) {
 }
 
 void gradient_learner::adopt(const messages::combination& heard, messages::round_number /*round*/) {
-  if (heard.parameters.size() != learned_->dimension()) {
-    throw std::logic_error("the combination has another number of parameters than the model");
-  }
+  STARLING_ASSERT(heard.parameters.size() == learned_->dimension(),
+                  "the combination has another number of parameters than the model");
   adopted_ = heard.parameters;
 }
 

@@ -1,9 +1,10 @@
 #include "optimizers/gradient/gradient_walker.hpp"
 
 #include <limits>
-#include <stdexcept>
 #include <utility>
 #include <vector>
+
+#include "messages/assertion.hpp"
 
 namespace starling::optimizers {
 
@@ -45,7 +46,7 @@ class slope_of final : public model {
 
 slope_of model_of(const objective& what) {
   const auto* slope = dynamic_cast<const differentiable*>(&what);
-  if (slope == nullptr) throw std::logic_error("the objective has no gradient");
+  STARLING_ASSERT(slope != nullptr, "the objective has no gradient");
   return {what, *slope};
 }
 

@@ -5,9 +5,9 @@
 #include <cmath>
 #include <cstdint>
 #include <limits>
-#include <stdexcept>
 #include <utility>
 
+#include "messages/assertion.hpp"
 #include "optimizers/layers/example_gradients.hpp"
 #include "optimizers/machine/workspace.hpp"
 #include "optimizers/models/clipped_sum.hpp"
@@ -84,7 +84,7 @@ double network::gradient(std::span<const float> parameters, const batch& example
 
 bool network::add_clipped(std::span<const float> parameters, const batch& examples,
                           const clipping& how, std::span<float> sum) const {
-  if (how.seeds.size() != examples.size()) throw std::logic_error("each example needs a seed");
+  STARLING_ASSERT(how.seeds.size() == examples.size(), "each example needs a seed");
   if (!layers_.records_examples()) {
     const float_workspace<network> memory(dimension_);
     const std::span<float> gradient = memory.values();

@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <limits>
 
+#include "messages/assertion.hpp"
 #include "messages/text/number_format.hpp"
 #include "optimizers/privacy/accounting/gaussian_steps.hpp"
 
@@ -102,7 +103,7 @@ void add_noise(const noise_grid& grid, messages::key_stream& stream, std::span<f
 
 void add_noise_to_words(const noise_grid& grid, messages::key_stream& stream,
                         std::span<const float> sum, std::span<std::uint32_t> words) {
-  if (sum.size() != words.size()) std::abort();
+  STARLING_ASSERT(sum.size() == words.size(), "the sum and its words differ in size");
   const grid_rounding rounding(grid.spacing);
   std::array<std::int32_t, mechanism_piece> noise{};
   for (std::size_t start = 0; start < sum.size(); start += noise.size()) {

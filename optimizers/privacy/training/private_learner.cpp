@@ -6,6 +6,7 @@
 #include <utility>
 #include <variant>
 
+#include "messages/assertion.hpp"
 #include "optimizers/federated/wrapping_strategy.hpp"
 #include "optimizers/gradient/learning_rate.hpp"
 #include "optimizers/models/partial_model.hpp"
@@ -39,9 +40,8 @@ class private_learner final : public wrapping_strategy<> {
     out.score = 0;
     out.withheld = out.withheld || noisy_->exhausted();
     if (!unit_ || out.withheld) return out;
-    if (noisy_->steps_taken() != steps_before + 1) {
-      throw std::logic_error("shared noise needs exactly one step for each proposal");
-    }
+    STARLING_ASSERT(noisy_->steps_taken() == steps_before + 1,
+                    "shared noise needs exactly one step for each proposal");
     out.exact = std::make_shared<const integer_update>(
         integer_update{noisy_->take_integers(), unit_(round)});
     return out;

@@ -1,8 +1,8 @@
 #include "optimizers/reinforcement/learners/reinforcement_learner.hpp"
 
-#include <stdexcept>
 #include <utility>
 
+#include "messages/assertion.hpp"
 #include "optimizers/models/loss.hpp"
 
 namespace starling::optimizers {
@@ -35,9 +35,8 @@ proposal reinforcement_learner::propose(messages::round_number /*round*/) {
 
 void reinforcement_learner::adopt(const messages::combination& heard,
                                   messages::round_number /*round*/) {
-  if (heard.parameters.size() != adopted_.size()) {
-    throw std::logic_error("the aggregate has another number of parameters than the policy");
-  }
+  STARLING_ASSERT(heard.parameters.size() == adopted_.size(),
+                  "the aggregate has another number of parameters than the policy");
   adopted_ = heard.parameters;
 }
 
