@@ -2,7 +2,6 @@ starling_library(messages
   CORES
     agent/agent_session.cpp
     agent/packed_change.cpp
-    audit/base64.cpp
     audit/merkle_tree.cpp
     audit/signed_note.cpp
     compression/byte_codec.cpp
@@ -33,9 +32,11 @@ starling_library(messages
     security/files/sealed_file.cpp
     security/stream/aes_ctr.cpp
     security/stream/key_stream.cpp
+    text/base64.cpp
     text/csv_field.cpp
     text/number_format.cpp
     text/printable.cpp
+    text/utc_time.cpp
     types/blake3.cpp
     types/content_hash.cpp
     types/octets.cpp

@@ -9,7 +9,7 @@
 #include <sodium/core.h>
 #include <sodium/randombytes.h>
 
-#include "messages/audit/base64.hpp"
+#include "messages/text/base64.hpp"
 
 namespace starling::actors {
 

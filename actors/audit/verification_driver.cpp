@@ -9,6 +9,7 @@
 
 #include "actors/audit/log_check.hpp"
 #include "actors/audit/retention/expiry_record.hpp"
+#include "messages/text/hexadecimal.hpp"
 #include "messages/text/printable.hpp"
 
 namespace starling::actors {
@@ -31,7 +32,7 @@ messages::result<tree_heads, std::string> read_tree_heads(const std::filesystem:
 }
 
 void require_peer_id(const std::string& text) {
-  if (text.size() == 64 && text.find_first_not_of("0123456789abcdef") == std::string::npos) return;
+  if (messages::is_lowercase_hex(text, 64)) return;
   throw std::invalid_argument("'" + messages::printable(text) +
                               "' is not a peer id (accepted: 64 lowercase hexadecimal digits)");
 }

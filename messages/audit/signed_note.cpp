@@ -6,7 +6,7 @@
 
 #include <sodium/crypto_hash_sha256.h>
 
-#include "messages/audit/base64.hpp"
+#include "messages/text/base64.hpp"
 
 namespace starling::messages {
 

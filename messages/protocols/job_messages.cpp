@@ -7,6 +7,7 @@
 #include "messages/codec/decode.hpp"
 #include "messages/codec/encode.hpp"
 #include "messages/codec/encoded_size.hpp"
+#include "messages/text/hexadecimal.hpp"
 
 namespace starling::messages {
 
@@ -22,8 +23,7 @@ bool fits_job_limits(const shard_id& id) {
 
 bool fits_job_limits(const shard_data& data, std::size_t bytes_max) {
   if (data.is_inline()) return data.size == data.bytes.size() && data.size <= job_inline_bytes_max;
-  return data.bytes.empty() && data.size <= bytes_max && data.hash.size() == 64 &&
-         data.hash.find_first_not_of("0123456789abcdef") == std::string::npos;
+  return data.bytes.empty() && data.size <= bytes_max && is_lowercase_hex(data.hash, 64);
 }
 
 bool fits_job_limits(const shard_assignment& assignment) {

@@ -3,8 +3,8 @@
 #include <string>
 #include <string_view>
 
-#include "messages/audit/base64.hpp"
 #include "messages/security/certificates/request_driver.hpp"
+#include "messages/text/base64.hpp"
 #include "messages/text/printable.hpp"
 #include "tests/fuzz/require.hpp"
 

@@ -2,13 +2,13 @@
 
 #include <utility>  // before Asio, which uses std::exchange without it
 
-#include <sodium/utils.h>
 #include <boost/asio/ip/address.hpp>
 
 #include <algorithm>
 #include <charconv>
 #include <vector>
 
+#include "messages/text/base64.hpp"
 #include "messages/text/printable.hpp"
 #include "transports/channel/endpoint.hpp"
 #include "transports/http/guard.hpp"
@@ -64,12 +64,7 @@ std::string percent_decoded(std::string_view text) {
 std::string basic_credentials(std::string_view user_and_password) {
   auto plain = percent_decoded(user_and_password);
   if (user_and_password.find(':') == std::string_view::npos) plain += ':';
-  std::vector<char> encoded(
-      sodium_base64_encoded_len(plain.size(), sodium_base64_VARIANT_ORIGINAL));
-  return std::string("Basic ") +
-         sodium_bin2base64(encoded.data(), encoded.size(),
-                           reinterpret_cast<const unsigned char*>(plain.data()), plain.size(),
-                           sodium_base64_VARIANT_ORIGINAL);
+  return "Basic " + messages::encode_base64(messages::text_bytes(plain));
 }
 
 http_proxy read_proxy(const std::string& name, std::string text) {

@@ -2,7 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "messages/audit/base64.hpp"
+#include "messages/text/base64.hpp"
+#include "messages/text/hexadecimal.hpp"
 #include "transports/channel/endpoint.hpp"
 
 namespace starling::transports {
@@ -19,7 +20,7 @@ std::string last_topic_level(const std::string& topic) {
 /// ChirpStack's topics are configurable, so only the last level is fixed.
 bool is_chirpstack_device(const std::string& topic) {
   const auto eui = last_topic_level(topic);
-  return eui.size() == 16 && eui.find_first_not_of("0123456789abcdef") == std::string::npos;
+  return messages::is_lowercase_hex(eui, 16);
 }
 
 bool is_things_stack_device(const std::string& topic) {

@@ -1,6 +1,6 @@
 #include "actors/audit/log/log_reader.hpp"
 
-#include "messages/audit/base64.hpp"
+#include "messages/text/base64.hpp"
 
 namespace starling::actors {
 

@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "messages/audit/base64.hpp"
+#include "messages/text/base64.hpp"
 
 namespace starling::actors {
 

@@ -5,6 +5,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "messages/text/utc_time.hpp"
+
 namespace starling::actors {
 
 namespace {
@@ -76,13 +78,7 @@ std::optional<logged_retention> parse_retention_line(std::string_view line) {
 
 std::string utc_text(std::uint64_t seconds) {
   if (seconds >= year_10000_seconds) return std::to_string(seconds);
-  const std::chrono::year_month_day day{
-      std::chrono::sys_days(std::chrono::days(static_cast<std::int64_t>(seconds / 86'400)))};
-  const auto two = [](std::uint64_t n) { return (n < 10 ? "0" : "") + std::to_string(n); };
-  return std::to_string(static_cast<int>(day.year())) + '-' +
-         two(static_cast<unsigned>(day.month())) + '-' + two(static_cast<unsigned>(day.day())) +
-         ' ' + two(seconds / 3600 % 24) + ':' + two(seconds / 60 % 60) + ':' + two(seconds % 60) +
-         " UTC";
+  return messages::format_utc_time(std::chrono::sys_seconds(std::chrono::seconds(seconds)));
 }
 
 std::string utc_text(messages::wall_time time) {

@@ -6,6 +6,7 @@
 
 #include "actors/jobs/format/signed_document.hpp"
 #include "actors/jobs/store/worker_rows.hpp"
+#include "messages/text/hexadecimal.hpp"
 
 namespace starling::actors {
 
@@ -60,7 +61,7 @@ bool is_content_hash(const json_value& value) {
   constexpr std::size_t digits = 64;
   if (!value.is_string()) return false;
   const auto& text = value.get_ref<const std::string&>();
-  return text.size() == digits && text.find_first_not_of("0123456789abcdef") == std::string::npos;
+  return messages::is_lowercase_hex(text, digits);
 }
 
 messages::result<signed_answer, job_fault> answer_or_fault(

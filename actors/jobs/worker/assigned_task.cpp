@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/jobs/format/job_json.hpp"
+#include "messages/text/hexadecimal.hpp"
 
 namespace starling::actors {
 
@@ -14,7 +15,7 @@ constexpr std::uint64_t assigned_memory_mb_max = 2048;
 
 bool is_assigned_hash(const std::string& text) {
   constexpr std::size_t digits = 64;
-  return text.size() == digits && text.find_first_not_of("0123456789abcdef") == std::string::npos;
+  return messages::is_lowercase_hex(text, digits);
 }
 
 std::string assigned_task_problem(const assigned_task& task, bool runs_commands) {

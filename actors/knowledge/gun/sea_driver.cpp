@@ -12,6 +12,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "messages/text/base64.hpp"
+
 namespace starling::knowledge {
 
 namespace {
@@ -26,25 +28,15 @@ constexpr std::size_t sea_tag_size = 16;
 constexpr std::size_t sea_text_max = std::size_t{16} << 20U;
 
 std::string sea_base64(const sea_bytes& bytes) {
-  std::string text(sodium_base64_encoded_len(bytes.size(), sodium_base64_VARIANT_ORIGINAL), '\0');
-  sodium_bin2base64(text.data(), text.size(), bytes.data(), bytes.size(),
-                    sodium_base64_VARIANT_ORIGINAL);
-  text.pop_back();
-  return text;
+  return messages::encode_base64(std::as_bytes(std::span(bytes)));
 }
 
 /// Empty if the member is missing or not base64.
 sea_bytes sea_member(const nlohmann::json& object, const char* name) {
   const auto member = object.find(name);
   if (member == object.end() || !member->is_string()) return {};
-  const auto& text = member->get_ref<const std::string&>();
-  sea_bytes bytes(text.size() + 1);
-  std::size_t size = 0;
-  const bool valid =
-      sodium_base642bin(bytes.data(), bytes.size(), text.data(), text.size(), nullptr, &size,
-                        nullptr, sodium_base64_VARIANT_ORIGINAL) == 0;
-  bytes.resize(valid ? size : 0);
-  return bytes;
+  const auto bytes = messages::decode_base64(member->get_ref<const std::string&>());
+  return bytes ? sea_bytes(bytes->begin(), bytes->end()) : sea_bytes();
 }
 
 /// SEA appends the salt to the secret as Latin-1 characters, and hashes that text as UTF-8.

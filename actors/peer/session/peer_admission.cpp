@@ -5,6 +5,8 @@
 #include <cstdlib>
 #include <utility>
 
+#include "messages/text/utc_time.hpp"
+
 namespace starling::actors {
 
 namespace {
@@ -127,16 +129,7 @@ std::int64_t clamp_to_calendar(std::int64_t seconds) {
 }
 
 std::string utc_time_text(std::int64_t seconds) {
-  namespace chrono = std::chrono;
-  const chrono::sys_seconds time{chrono::seconds(clamp_to_calendar(seconds))};
-  const auto midnight = chrono::floor<chrono::days>(time);
-  const chrono::year_month_day date(midnight);
-  const auto of_day = (time - midnight).count();
-  const auto two_digits = [](std::int64_t n) { return (n < 10 ? "0" : "") + std::to_string(n); };
-  return std::to_string(static_cast<int>(date.year())) + '-' +
-         two_digits(static_cast<unsigned>(date.month())) + '-' +
-         two_digits(static_cast<unsigned>(date.day())) + ' ' + two_digits(of_day / 3600) + ':' +
-         two_digits(of_day / 60 % 60) + ':' + two_digits(of_day % 60) + " UTC";
+  return messages::format_utc_time(std::chrono::sys_seconds(std::chrono::seconds(seconds)));
 }
 
 }  // namespace starling::actors

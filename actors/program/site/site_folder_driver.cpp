@@ -1,8 +1,6 @@
 #include "actors/program/site/site_folder_driver.hpp"
 
-#include <array>
 #include <cerrno>
-#include <ctime>
 #include <system_error>
 
 #include <fcntl.h>
@@ -11,6 +9,7 @@
 #include <unistd.h>
 
 #include "actors/system/pending_file_driver.hpp"
+#include "messages/text/utc_time.hpp"
 #include "messages/types/text_bytes.hpp"
 #include "optimizers/datasets/whole_file.hpp"
 
@@ -120,12 +119,8 @@ messages::result<sent_log, std::string> sent_log::open(const fs::path& path) {
 }
 
 std::string sent_log::append(std::string_view entry) const {
-  const auto now = std::time(nullptr);
-  std::tm utc{};
-  ::gmtime_r(&now, &utc);
-  std::array<char, 64> head{};
-  std::string line(head.data(),
-                   std::strftime(head.data(), head.size(), R"({"time":"%FT%TZ",)", &utc));
+  const auto now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
+  auto line = R"({"time":")" + messages::format_iso_time(now) + R"(Z",)";
   line.append(entry.substr(1)) += '\n';
   // One call, so that the lines of several sites do not mix.
   const auto written = ::write(file_.number(), line.data(), line.size());

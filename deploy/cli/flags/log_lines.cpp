@@ -5,6 +5,7 @@
 #include <iostream>
 
 #include "deploy/report/figures/figures.hpp"
+#include "messages/text/utc_time.hpp"
 
 namespace starling::deploy {
 
@@ -26,11 +27,10 @@ class json_lines final : public std::streambuf {
     line.clear();
     std::timespec now{};
     std::timespec_get(&now, TIME_UTC);
-    std::tm parts{};
-    char time[32];
-    std::strftime(time, sizeof time, "%FT%T", gmtime_r(&now.tv_sec, &parts));
-    std::fprintf(stderr, "{\"time\":\"%s.%03ldZ\",\"level\":\"%s\",\"message\":\"%s\"}\n", time,
-                 now.tv_nsec / 1'000'000, level.c_str(), message.c_str());
+    const auto time =
+        messages::format_iso_time(std::chrono::sys_seconds(std::chrono::seconds(now.tv_sec)));
+    std::fprintf(stderr, "{\"time\":\"%s.%03ldZ\",\"level\":\"%s\",\"message\":\"%s\"}\n",
+                 time.c_str(), now.tv_nsec / 1'000'000, level.c_str(), message.c_str());
     return 0;
   }
 };

@@ -5,6 +5,7 @@
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/report/run_directory.hpp"
+#include "messages/text/hexadecimal.hpp"
 
 namespace starling::deploy {
 
@@ -127,8 +128,7 @@ messages::identity identity_of(const messages::identity_seeds& seeds) {
 
 CLI::Validator a_peer_id() {
   return {[](const std::string& word) {
-            return word.size() == 64 &&
-                           word.find_first_not_of("0123456789abcdef") == std::string::npos
+            return messages::is_lowercase_hex(word, 64)
                        ? ""
                        : "'" + word + "' is no peer id, as `starling keygen` prints one";
           },

@@ -1,6 +1,5 @@
 #include <algorithm>
 #include <cmath>
-#include <ctime>
 #include <iostream>
 #include <memory>
 #include <optional>
@@ -20,6 +19,7 @@
 #include "messages/codec/decode.hpp"
 #include "messages/security/files/encrypted_input.hpp"
 #include "messages/security/octets.hpp"
+#include "messages/text/utc_time.hpp"
 #include "optimizers/inference/npy.hpp"
 
 namespace starling::deploy {
@@ -34,12 +34,7 @@ struct evidence_arguments {
 };
 
 std::string utc(messages::wall_time at) {
-  const auto seconds = static_cast<std::time_t>(at.time_since_epoch().count() / 1'000'000);
-  std::tm parts{};
-  gmtime_r(&seconds, &parts);
-  std::string text(32, '\0');
-  text.resize(std::strftime(text.data(), text.size(), "%Y-%m-%d %H:%M:%S UTC", &parts));
-  return text;
+  return messages::format_utc_time(std::chrono::floor<std::chrono::seconds>(at));
 }
 
 double norm(const messages::tensor& model) {

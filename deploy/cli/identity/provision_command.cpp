@@ -1,6 +1,5 @@
 #include <algorithm>
 #include <chrono>
-#include <ctime>
 #include <iostream>
 #include <memory>
 #include <optional>
@@ -20,6 +19,7 @@
 #include "deploy/fleet/provision/provision_driver.hpp"
 #include "deploy/report/figures/text_table.hpp"
 #include "deploy/report/run_directory.hpp"
+#include "messages/text/utc_time.hpp"
 
 namespace starling::deploy {
 
@@ -105,15 +105,6 @@ read_fleet fleet_of_file(const provision_arguments& a) {
   return *std::move(file);
 }
 
-std::string date(std::chrono::sys_seconds when) {
-  const auto seconds = static_cast<std::time_t>(when.time_since_epoch().count());
-  std::tm parts{};
-  gmtime_r(&seconds, &parts);
-  std::string text(16, '\0');
-  text.resize(std::strftime(text.data(), text.size(), "%Y-%m-%d", &parts));
-  return text;
-}
-
 std::string needed(const provisioned_host& host) {
   if (host.first) return "the folder";
   std::string all;
@@ -172,8 +163,8 @@ void tell(const fleet& f, const provision_wishes& wishes,
   std::vector<std::vector<std::string>> rows{{"host", "folder", "certificate until", "needs anew"}};
   bool ends_soon = false;
   for (const auto& host : hosts) {
-    rows.push_back(
-        {host.name, host.folder.string(), host.until ? date(*host.until) : "none", needed(host)});
+    rows.push_back({host.name, host.folder.string(),
+                    host.until ? messages::format_utc_date(*host.until) : "none", needed(host)});
     ends_soon = ends_soon || (host.until && *host.until < wishes.now + soon);
   }
   std::cout << text_table(rows) << '\n';

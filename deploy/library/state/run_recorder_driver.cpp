@@ -16,7 +16,7 @@
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/report/run_directory.hpp"
-#include "messages/audit/base64.hpp"
+#include "messages/text/base64.hpp"
 #include "messages/types/blake3.hpp"
 #include "messages/types/content_hash.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"

@@ -13,6 +13,8 @@
 
 #include <msgpack.hpp>
 
+#include "messages/text/base64.hpp"
+
 namespace starling::deploy {
 
 namespace {
@@ -62,10 +64,9 @@ std::string to_word(const ticket& t) {
   octets packed(size);
   compress2(packed.data(), &size, reinterpret_cast<const Bytef*>(bytes.data()), bytes.size(),
             Z_BEST_COMPRESSION);
-  std::string out(sodium_base64_encoded_len(size, alphabet), '\0');
-  sodium_bin2base64(out.data(), out.size(), packed.data(), size, alphabet);
-  out.pop_back();  // the zero at its end
-  return std::string(mark) + out;
+  packed.resize(size);
+  return std::string(mark) +
+         messages::encode_base64(std::as_bytes(std::span(packed)), messages::base64_variant::url);
 }
 
 messages::result<ticket, std::string> ticket_from_word(std::string_view word) {

@@ -17,7 +17,7 @@
 #include <utility>
 #include <vector>
 
-#include "messages/audit/base64.hpp"
+#include "messages/text/base64.hpp"
 #include "messages/text/printable.hpp"
 
 namespace starling::messages {

@@ -3,7 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/audit/log/log_records.hpp"
-#include "messages/audit/base64.hpp"
+#include "messages/text/base64.hpp"
 #include "tests/actors/audit/audit_keys.hpp"
 
 using namespace starling;

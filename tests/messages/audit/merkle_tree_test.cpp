@@ -8,7 +8,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "messages/audit/base64.hpp"
+#include "messages/text/base64.hpp"
 #include "tests/support/places.hpp"
 
 using namespace starling::messages;

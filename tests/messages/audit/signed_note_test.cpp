@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "messages/audit/base64.hpp"
+#include "messages/text/base64.hpp"
 
 using namespace starling::messages;
 

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "messages/audit/base64.hpp"
+#include "messages/text/base64.hpp"
 
 using namespace starling::transports;
 using starling::link::network_server;

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "messages/text/hexadecimal.hpp"
 #include "messages/text/printable.hpp"
 #include "transports/http/client_driver.hpp"
 #include "transports/websocket/ws_upgrade_driver.hpp"
@@ -32,7 +33,7 @@ bool rules_out_polling(int status) {
 }
 
 bool is_session_id(const std::string& text) {
-  return text.size() == 32 && text.find_first_not_of("0123456789abcdef") == text.npos;
+  return messages::is_lowercase_hex(text, 32);
 }
 
 /// One attempt: WebSocket, and then polling. It lives on `io_thread`, and each step has a deadline.

@@ -1,5 +1,7 @@
 #include "deploy/config/key.hpp"
 
+#include "messages/text/hexadecimal.hpp"
+
 // Federated programs.
 
 namespace starling::deploy {
@@ -13,8 +15,8 @@ value<std::string> program_hash_value() {
   how.read = [read = how.read, accepted = how.accepted](const node& from,
                                                         const std::filesystem::path& folder,
                                                         std::string& into) -> outcome {
-    const bool valid = !read(from, folder, into) && (into.empty() || into.size() == digits) &&
-                       into.find_first_not_of("0123456789abcdef") == std::string::npos;
+    const bool valid =
+        !read(from, folder, into) && (into.empty() || messages::is_lowercase_hex(into, digits));
     if (valid) return std::nullopt;
     return complain(from, describe(from) + " is no hash of a program", accepted);
   };

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "messages/audit/base64.hpp"
+#include "messages/text/base64.hpp"
 #include "tests/actors/audit/audit_keys.hpp"
 
 using namespace starling::actors;

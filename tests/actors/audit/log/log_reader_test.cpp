@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "messages/audit/base64.hpp"
+#include "messages/text/base64.hpp"
 
 using namespace starling::actors;
 using namespace starling::messages;

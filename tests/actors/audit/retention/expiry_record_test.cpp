@@ -6,7 +6,7 @@
 #include <chrono>
 #include <string>
 
-#include "messages/audit/base64.hpp"
+#include "messages/text/base64.hpp"
 
 using namespace starling;
 using namespace starling::actors;

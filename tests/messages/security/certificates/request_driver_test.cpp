@@ -9,8 +9,8 @@
 #include <memory>
 #include <string>
 
-#include "messages/audit/base64.hpp"
 #include "messages/security/files/key_text.hpp"
+#include "messages/text/base64.hpp"
 #include "tests/support/utf16.hpp"
 
 using namespace starling::messages;

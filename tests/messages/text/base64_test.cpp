@@ -1,4 +1,4 @@
-#include "messages/audit/base64.hpp"
+#include "messages/text/base64.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,16 +1,16 @@
-#include "messages/audit/base64.hpp"
+#include "messages/text/base64.hpp"
 
 #include <sodium/utils.h>
 
-#include "messages/security/octets.hpp"
-
 namespace starling::messages {
 
-std::string encode_base64(std::span<const std::byte> bytes) {
-  std::string text(sodium_base64_encoded_len(bytes.size(), sodium_base64_VARIANT_ORIGINAL), '\0');
+std::string encode_base64(std::span<const std::byte> bytes, base64_variant variant) {
+  const int alphabet = variant == base64_variant::url ? sodium_base64_VARIANT_URLSAFE_NO_PADDING
+                                                      : sodium_base64_VARIANT_ORIGINAL;
+  std::string text(sodium_base64_encoded_len(bytes.size(), alphabet), '\0');
   if (!bytes.empty()) {
-    sodium_bin2base64(text.data(), text.size(), sodium_bytes(bytes), bytes.size(),
-                      sodium_base64_VARIANT_ORIGINAL);
+    sodium_bin2base64(text.data(), text.size(),
+                      reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(), alphabet);
   }
   text.pop_back();  // the terminating zero
   return text;
