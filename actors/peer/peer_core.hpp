@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "actors/peer/content/content_exchange.hpp"
-#include "actors/peer/interface/deadline_index.hpp"
 #include "actors/peer/interface/peer_commands.hpp"
 #include "actors/peer/session/peer_session.hpp"
 #include "actors/peer/topics/topic_table.hpp"
+#include "messages/timing/deadline_index.hpp"
 
 namespace starling::actors {
 
@@ -73,7 +73,7 @@ class peer_core {
   messages::key_material entropy_;
   std::map<session_id, peer_session> sessions_;
   /// Never later than a session's real deadline; traffic moves that back without an update here.
-  deadline_index<session_id> deadlines_;
+  messages::deadline_index<session_id> deadlines_;
   std::size_t admitted_ = 0;  ///< Sessions that are admitted or joined.
   banned_peers bans_;
   topic_table topics_;

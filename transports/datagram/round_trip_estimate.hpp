@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "messages/timing/rtt_estimator.hpp"
 #include "messages/types/time.hpp"
 
 namespace starling::transports {
@@ -18,27 +19,19 @@ class round_trip_estimate {
 
   /// One measured round trip; ends the backing off.
   void sample(messages::duration rtt) {
-    if (!measured_) {
-      smoothed_ = rtt;
-      variation_ = rtt / 2;
-      measured_ = true;
-    } else {
-      const auto apart = smoothed_ > rtt ? smoothed_ - rtt : rtt - smoothed_;
-      variation_ += (apart - variation_) / 4;
-      smoothed_ += (rtt - smoothed_) / 8;
-    }
-    timeout_ = std::clamp(smoothed_ + 4 * variation_, least, most);
+    rtt_.sample(rtt);
+    timeout_ = std::clamp(smoothed() + 4 * rtt_.variation(), least, most);
   }
   /// After a timeout: twice as long.
   void back_off() { timeout_ = std::min(2 * timeout_, most); }
 
   [[nodiscard]] messages::duration timeout() const { return timeout_; }
-  [[nodiscard]] messages::duration smoothed() const { return smoothed_; }
+  [[nodiscard]] messages::duration smoothed() const {
+    return rtt_.smoothed().value_or(messages::duration());
+  }
 
  private:
-  bool measured_ = false;
-  messages::duration smoothed_{};
-  messages::duration variation_{};
+  messages::rtt_estimator<messages::duration> rtt_;
   messages::duration timeout_ = std::chrono::seconds(1);
 };
 

@@ -18,14 +18,14 @@ void round_trip::received(const fragment_head& fragment, radio_time now) {
   if (poll == polls_.end()) return;
   const auto delay = std::clamp(now - poll->expected, radio_time(), timeout_max);
   polls_.erase(poll, polls_.end());
-  deviation_ = mean_ ? (3 * deviation_ + std::chrono::abs(*mean_ - delay)) / 4 : delay / 2;
-  mean_ = mean_ ? (7 * *mean_ + delay) / 8 : delay;
+  delay_.sample(delay);
 }
 
 radio_time round_trip::timeout() const {
   constexpr radio_time margin_min = std::chrono::milliseconds(20);
-  if (!mean_) return {};
-  return std::min(*mean_ + std::max(4 * deviation_, margin_min), timeout_max);
+  const auto mean = delay_.smoothed();
+  if (!mean) return {};
+  return std::min(*mean + std::max(4 * delay_.variation(), margin_min), timeout_max);
 }
 
 }  // namespace starling::transports

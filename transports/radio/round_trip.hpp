@@ -2,6 +2,7 @@
 
 #include <deque>
 
+#include "messages/timing/rtt_estimator.hpp"
 #include "transports/framing/fragments.hpp"
 #include "transports/radio/lora.hpp"
 
@@ -29,8 +30,7 @@ class round_trip {
     radio_time expected;
   };
   std::deque<open_poll> polls_;  ///< Newest first.
-  std::optional<radio_time> mean_;
-  radio_time deviation_{};
+  messages::rtt_estimator<radio_time> delay_;
 };
 
 }  // namespace starling::transports

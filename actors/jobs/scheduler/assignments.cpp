@@ -17,7 +17,7 @@ auto assignment_of(auto& part, const peer_id& worker) {
 }
 
 void withdraw_offer(state& all, assignment_ref which) {
-  all.steal_times.cancel({which.key(), which.copy.record.worker});
+  all.steal_times.erase({which.key(), which.copy.record.worker});
   which.job.workers->offers.erase(std::exchange(which.copy.offer, 0));
 }
 

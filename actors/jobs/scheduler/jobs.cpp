@@ -116,7 +116,7 @@ void finish_job(state& all, open_job& job, job_phase phase, std::optional<job_fa
   for (auto& part : job.shards) clear_assignments(all, job, part);
   all.emit(job_change::finished{number, job.record.id, phase, std::move(failure)});
   release_pool(all, *job.workers);
-  all.wait_times.cancel(number);
+  all.wait_times.erase(number);
   all.jobs_by_id.erase(job.record.id);
   all.jobs.erase(number);
 }
@@ -130,7 +130,7 @@ void review_wait(state& all, job_number number) {
   if (job.blocked_since) {
     waited += std::chrono::floor<milliseconds>(all.now - *job.blocked_since);
     job.blocked_since.reset();
-    all.wait_times.cancel(number);
+    all.wait_times.erase(number);
   }
   if (!is_blocked(job)) return;
   if (waited >= limit) {

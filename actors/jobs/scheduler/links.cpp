@@ -17,7 +17,7 @@ void attach_link(state& all, session& to, worker_link link) {
   all.sessions_by_link.erase(to.link);
   all.orders.erase(to.link);
   all.sessions_by_link.emplace(link, &to);
-  all.loss_times.cancel(to.number);
+  all.loss_times.erase(to.number);
   to.link = link;
   to.polls = false;
   for (const auto key : to.held) assignment_at(all, key, to.name.worker).copy.sequence = 0;

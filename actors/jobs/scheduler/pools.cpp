@@ -54,7 +54,7 @@ pool& acquire_pool(state& all, const capability_list& needs) {
     found.needs = needs;
     fill_new_pool(all, found);
   }
-  if (found.jobs++ == 0) all.pool_removal_times.cancel(needs);
+  if (found.jobs++ == 0) all.pool_removal_times.erase(needs);
   return found;
 }
 

@@ -88,13 +88,12 @@ event_outcome handle(state& all, job_event::changes_stored event) {
 }
 
 event_outcome handle(state& all, job_event::deadline_passed /*event*/) {
-  while (const auto due = all.loss_times.take_due(all.now))
-    lose_session(all, all.sessions.at(*due));
-  while (const auto due = all.steal_times.take_due(all.now)) offer_assignment(all, *due);
-  while (const auto due = all.probe_times.take_due(all.now)) send_probe(all, all.sessions.at(*due));
-  while (const auto due = all.wait_times.take_due(all.now)) all.jobs_to_review.insert(*due);
-  while (const auto due = all.worker_removal_times.take_due(all.now)) remove_worker(all, *due);
-  while (const auto due = all.pool_removal_times.take_due(all.now)) remove_pool(all, *due);
+  while (const auto due = all.loss_times.pop_due(all.now)) lose_session(all, all.sessions.at(*due));
+  while (const auto due = all.steal_times.pop_due(all.now)) offer_assignment(all, *due);
+  while (const auto due = all.probe_times.pop_due(all.now)) send_probe(all, all.sessions.at(*due));
+  while (const auto due = all.wait_times.pop_due(all.now)) all.jobs_to_review.insert(*due);
+  while (const auto due = all.worker_removal_times.pop_due(all.now)) remove_worker(all, *due);
+  while (const auto due = all.pool_removal_times.pop_due(all.now)) remove_pool(all, *due);
   return event_outcome::accepted;
 }
 

@@ -23,7 +23,7 @@ void store_worker(state& all, worker& changed) {
   all.excluded.erase(record.id);
   if (record.alive) {
     if (record.reputation < worker_reputation_min) all.excluded.insert(record.id);
-    all.worker_removal_times.cancel(record.id);
+    all.worker_removal_times.erase(record.id);
   } else {
     all.worker_removal_times.set(record.id, all.now + all.options.forget_after);
   }
@@ -131,8 +131,8 @@ bool remove_if_unused(state& all, session& unused) {
   if (all.workers.at(id).connected.empty() && !all.worker_removal_times.find(id)) {
     all.worker_removal_times.set(id, all.now + all.options.forget_after);
   }
-  all.loss_times.cancel(number);
-  all.probe_times.cancel(number);
+  all.loss_times.erase(number);
+  all.probe_times.erase(number);
   all.throttled.erase(number);
   all.sessions_by_name.erase(unused.name);
   all.sessions.erase(number);

@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/jobs/scheduler/deadline_queue.hpp"
 #include "actors/jobs/scheduler/interface/effects.hpp"
 #include "actors/jobs/scheduler/interface/scheduler_options.hpp"
+#include "messages/timing/deadline_index.hpp"
 
 // The scheduler's tables. All are ordered, so that a run can be repeated, and node-based, so that
 // their entries can point to each other.
@@ -146,12 +146,12 @@ struct state {
   /// Of sessions that can take work; no entry is empty.
   std::map<std::string, std::set<session_number>> sessions_by_capability{};
 
-  deadline_queue<assignment_key> steal_times{};
-  deadline_queue<session_number> loss_times{};
-  deadline_queue<session_number> probe_times{};
-  deadline_queue<job_number> wait_times{};
-  deadline_queue<peer_id> worker_removal_times{};
-  deadline_queue<capability_list> pool_removal_times{};
+  messages::deadline_index<assignment_key> steal_times{};
+  messages::deadline_index<session_number> loss_times{};
+  messages::deadline_index<session_number> probe_times{};
+  messages::deadline_index<job_number> wait_times{};
+  messages::deadline_index<peer_id> worker_removal_times{};
+  messages::deadline_index<capability_list> pool_removal_times{};
 
   // Work that an event has caused, and that is done before its step ends.
   std::set<shard_key> shards_to_place{};

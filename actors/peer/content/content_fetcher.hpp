@@ -7,9 +7,9 @@
 #include <set>
 
 #include "actors/peer/content/content_source.hpp"
-#include "actors/peer/interface/deadline_index.hpp"
 #include "actors/peer/interface/peer_commands.hpp"
 #include "actors/peer/interface/peer_options.hpp"
+#include "messages/timing/deadline_index.hpp"
 
 namespace starling::actors {
 
@@ -60,8 +60,8 @@ class content_fetcher {
   std::map<messages::content_id, fetch_state> fetches_;
   std::map<session_id, content_source> sources_;  ///< Only of sessions that have downloads.
   std::set<session_id> changed_;
-  deadline_index<session_id> source_deadlines_;
-  deadline_index<messages::content_id> parked_until_;
+  messages::deadline_index<session_id> source_deadlines_;
+  messages::deadline_index<messages::content_id> parked_until_;
   std::uint64_t request_numbers_ = 0;
 };
 

@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "actors/peer/content/content_cache.hpp"
-#include "actors/peer/interface/deadline_index.hpp"
 #include "actors/peer/interface/peer_effects.hpp"
 #include "actors/peer/interface/peer_options.hpp"
+#include "messages/timing/deadline_index.hpp"
 
 namespace starling::actors {
 
@@ -56,12 +56,12 @@ class content_server {
 
   const peer_options* options_;
   content_cache* cache_;
-  deadline_index<upload_key> uploads_;
+  messages::deadline_index<upload_key> uploads_;
   std::map<messages::content_id, pinned_item> pinned_;
   std::size_t pinned_bytes_ = 0;
   /// For each wanted item, the sessions that wait and their latest request numbers.
   std::map<messages::content_id, std::map<session_id, std::uint64_t>> wanted_;
-  deadline_index<messages::content_id> wanted_until_;
+  messages::deadline_index<messages::content_id> wanted_until_;
 };
 
 }  // namespace starling::actors

@@ -8,6 +8,7 @@ namespace starling::actors {
 namespace {
 
 constexpr int overtaken_max = 3;
+constexpr messages::duration initial_rtt = std::chrono::milliseconds(250);
 constexpr messages::duration queueing_delay_target = std::chrono::milliseconds(200);
 constexpr messages::duration probe_timeout_min = std::chrono::milliseconds(200);
 /// Probes are small, so they do not back off: a few lost ones must not add up to a stall.
@@ -51,8 +52,7 @@ std::optional<open_request> request_window::on_chunk(std::uint64_t number,
 }
 
 void request_window::adapt(messages::duration round_trip) {
-  const bool first = min_rtt_ == messages::duration::max();
-  smoothed_rtt_ = first ? round_trip : (7 * smoothed_rtt_ + round_trip) / 8;
+  rtt_.sample(round_trip);
   min_rtt_ = std::min(min_rtt_, round_trip);
   const bool queueing = round_trip - min_rtt_ > queueing_delay_target;
   chunks_ = std::clamp(queueing ? chunks_ - 1 : chunks_ + 1, chunks_min, chunks_max);
@@ -65,7 +65,7 @@ std::vector<open_request> request_window::take_overtaken() {
 
 std::optional<messages::time_point> request_window::probe_deadline() const {
   if (open_.empty()) return std::nullopt;
-  const auto timeout = std::max(2 * smoothed_rtt_, probe_timeout_min);
+  const auto timeout = std::max(2 * rtt_.smoothed().value_or(initial_rtt), probe_timeout_min);
   return std::max(open_.front().sent + timeout,
                   last_probe_ + std::min(timeout, probe_interval_max));
 }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "messages/protocols/peer_messages.hpp"
+#include "messages/timing/rtt_estimator.hpp"
 #include "messages/types/time.hpp"
 
 namespace starling::actors {
@@ -55,7 +56,7 @@ class request_window {
 
   std::vector<open_request> open_;  ///< In the order of their numbers.
   std::size_t chunks_ = 4;
-  messages::duration smoothed_rtt_ = std::chrono::milliseconds(250);
+  messages::rtt_estimator<messages::duration> rtt_;
   messages::duration min_rtt_ = messages::duration::max();
   messages::time_point last_probe_ = messages::time_point::min();
 };

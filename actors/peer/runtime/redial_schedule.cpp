@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "messages/timing/backoff.hpp"
+
 namespace starling::actors {
 
 redial_schedule::redial_schedule(std::size_t server_count, std::uint64_t seed)
@@ -29,7 +31,7 @@ std::optional<redial_schedule::attempt> redial_schedule::ended(bool is_permanent
   // A server that ends each session at once must not be dialed in a tight loop.
   if (is_permanent || !joined_at || now - *joined_at < pause_max) return next_server();
   failures_ = 0;
-  pause_ = pause_min;
+  pauses_ = 0;
   return attempt{current_, next_pause()};
 }
 
@@ -47,7 +49,7 @@ std::optional<redial_schedule::attempt> redial_schedule::next_server() {
 }
 
 messages::duration redial_schedule::next_pause() {
-  const auto full = std::exchange(pause_, std::min<messages::duration>(2 * pause_, pause_max));
+  const messages::duration full = messages::backoff(pauses_++, pause_min, pause_max);
   return std::chrono::duration_cast<messages::duration>(full * random_.uniform(0.5, 1));
 }
 

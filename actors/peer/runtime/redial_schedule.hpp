@@ -44,7 +44,7 @@ class redial_schedule {
   messages::random_source random_;
   std::size_t current_ = 0;
   std::size_t failures_ = 0;  ///< Since the last pause.
-  messages::duration pause_ = pause_min;
+  std::uint64_t pauses_ = 0;  ///< Since the last session that lasted.
   std::optional<messages::time_point> joined_at_;
 };
 

@@ -1,4 +1,4 @@
-#include "actors/peer/interface/deadline_index.hpp"
+#include "messages/timing/deadline_index.hpp"
 
 #include <doctest/doctest.h>
 
@@ -23,7 +23,7 @@ messages::time_point second(int n) {
 }  // namespace
 
 TEST_CASE("a deadline index keeps one deadline for each key and returns the earliest first") {
-  actors::deadline_index<int> index;
+  messages::deadline_index<int> index;
   index.set(1, second(5));
   index.set(2, second(3));
   index.set(3, second(4));
@@ -38,7 +38,7 @@ TEST_CASE("a deadline index keeps one deadline for each key and returns the earl
 
 TEST_CASE("a deadline index does not scan its keys") {
   int comparisons = 0;
-  actors::deadline_index<counted_key> index;
+  messages::deadline_index<counted_key> index;
   for (int key = 0; key < 10'000; ++key) index.set({key, &comparisons}, second(1));
   comparisons = 0;
   const auto due = index.pop_due(second(1));
