@@ -280,6 +280,7 @@ starling_library(actors
     ledger/ledger_file_driver.cpp
     jobs/worker/runtime/machine_load_driver.cpp  # agents in Python need it, and cannot link wabt
     system/descriptor_driver.cpp
+    system/durable_write_driver.cpp
     system/output_directory_driver.cpp
     system/output_place_driver.cpp
     system/passing_folder_driver.cpp

@@ -193,9 +193,7 @@ class directory_expiry {
     const auto text = to_json(whole);
     if (text.size() > expiry_bytes_max) return "the leaf hashes would take more than 512 MiB";
     remove_abandoned_parts(path);
-    pending_file next(path);
-    const auto problem = next.write(text);
-    return problem.empty() ? next.publish(true) : problem;
+    return pending_file(path).replace_with(text);
   }
 
   static constexpr const char* compared_file = "compared.json";

@@ -12,11 +12,10 @@
 #include <unistd.h>
 
 #include "actors/system/descriptor_driver.hpp"
+#include "actors/system/durable_write_driver.hpp"
 #include "actors/system/output_place_driver.hpp"
+#include "actors/system/pending_file_driver.hpp"
 #include "optimizers/privacy/ledger/ledger_text.hpp"
-
-// `pending_file` is not used here: it writes in place where it cannot rename, and ignores a failed
-// flush of the directory. A ledger must fail in both cases.
 
 namespace starling::actors {
 namespace {
@@ -57,38 +56,12 @@ ledger_file::outcome read_ledger_at(const std::filesystem::path& path) {
   return *std::move(ledger);
 }
 
-bool flush_ledger_directory(const std::filesystem::path& directory) {
-  const descriptor names(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  // EINVAL: the file system has no such operation.
-  return names.open() && (::fsync(names.number()) == 0 || errno == EINVAL);
-}
-
 /// Creates a directory and its parents so that they survive a power failure.
 bool create_ledger_directory(const std::filesystem::path& directory) {
   if (::access(directory.c_str(), F_OK) == 0) return true;
   return directory.has_relative_path() && create_ledger_directory(directory.parent_path()) &&
          (::mkdir(directory.c_str(), 0777) == 0 || errno == EEXIST) &&
-         flush_ledger_directory(directory.parent_path());
-}
-
-/// The caller holds the lock, so an existing PATH.new is the remainder of a crash.
-bool replace_ledger_at(const std::filesystem::path& path, std::string_view text) {
-  const std::string pending = path.string() + ".new";
-  ::unlink(pending.c_str());
-  const descriptor file(::open(pending.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666));
-  if (!file.open()) return false;
-  if (struct stat old{}; ::stat(path.c_str(), &old) == 0) {
-    static_cast<void>(!::fchown(file.number(), old.st_uid, old.st_gid));  // Needs privileges.
-    ::fchmod(file.number(), old.st_mode & 0777U);
-  }
-  while (!text.empty()) {
-    const auto count = ::write(file.number(), text.data(), text.size());
-    if (count < 0 && errno == EINTR) continue;
-    if (count <= 0) return false;
-    text.remove_prefix(static_cast<std::size_t>(count));
-  }
-  return ::fsync(file.number()) == 0 && ::rename(pending.c_str(), path.c_str()) == 0 &&
-         flush_ledger_directory(path.parent_path());
+         flush_directory(directory.parent_path());
 }
 
 using ledger_change = std::function<ledger_file::outcome(privacy_ledger)>;
@@ -122,7 +95,7 @@ ledger_file::outcome change_ledger_at(const std::filesystem::path& named,
   }
   auto ledger = read_ledger_at(path);
   if (ledger) ledger = change(*std::move(ledger));
-  if (ledger && !replace_ledger_at(path, optimizers::ledger_to_text(*ledger))) {
+  if (ledger && !replace_locked_file(path, optimizers::ledger_to_text(*ledger))) {
     ledger = ledger_system_error("cannot write the privacy ledger");
   }
   // Closing would not release the lock while a forked child has a copy of the descriptor.

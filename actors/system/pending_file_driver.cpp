@@ -12,6 +12,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "actors/system/durable_write_driver.hpp"
+
 namespace starling::actors {
 
 namespace fs = std::filesystem;
@@ -21,16 +23,6 @@ namespace {
 /// How long a reader that is expected may take for what a pipe holds.
 constexpr int reader_patience_ms = 2000;
 
-bool write_all(int to, std::string_view content) {
-  while (!content.empty()) {
-    const auto written = ::write(to, content.data(), content.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written <= 0) return false;
-    content.remove_prefix(static_cast<std::size_t>(written));
-  }
-  return true;
-}
-
 /// Never waits longer than that: a pipe that can be written takes as much as PIPE_BUF at once.
 bool write_patiently(int to, std::string_view content) {
   while (!content.empty()) {
@@ -39,7 +31,7 @@ bool write_patiently(int to, std::string_view content) {
     if (count < 0 && errno == EINTR) continue;
     if (count == 0) errno = ETIMEDOUT;
     const auto piece = content.substr(0, PIPE_BUF);
-    if (count <= 0 || !write_all(to, piece)) return false;
+    if (count <= 0 || !write_fully(to, piece)) return false;
     content.remove_prefix(piece.size());
   }
   return true;
@@ -51,12 +43,6 @@ bool copy_all(int from, int to) {
   ssize_t copied = 1;
   while (copied > 0 || (copied < 0 && errno == EINTR)) copied = ::sendfile(to, from, &done, piece);
   return copied == 0 && ::fsync(to) == 0;
-}
-
-/// The name of a file is in its folder, which is written down by itself.
-void write_down_names(const fs::path& folder) {
-  const descriptor names(::open(folder.empty() ? "." : folder.c_str(), O_RDONLY | O_CLOEXEC));
-  if (names.open()) ::fsync(names.number());
 }
 
 /// Whose the file was, and who could read it, stays as it was.
@@ -88,12 +74,9 @@ std::string pending_file::write_as_it_is(std::string_view content, int flags) {
   const int more = O_WRONLY | O_CLOEXEC | O_NOCTTY | (waits ? 0 : O_NONBLOCK);
   const descriptor file(place_.descriptor >= 0 ? ::fcntl(place_.descriptor, F_DUPFD_CLOEXEC, 0)
                                                : ::open(place_.path.c_str(), more | flags));
-  const bool written = file.open() && (waits ? write_all(file.number(), content)
+  const bool written = file.open() && (waits ? write_fully(file.number(), content)
                                              : write_patiently(file.number(), content));
-  if (!written) return why(named_, "cannot be written");
-  // What is no disk has nothing to write down, and says so.
-  const bool kept = ::fsync(file.number()) == 0 || errno == EINVAL || errno == ENOTSUP;
-  return kept ? std::string() : why(named_, "cannot be written");
+  return written && flush_file(file.number()) ? std::string() : why(named_, "cannot be written");
 }
 
 std::string pending_file::write(std::string_view content, std::optional<fs::perms> who) {
@@ -116,7 +99,7 @@ std::string pending_file::write(std::string_view content, std::optional<fs::perm
   made_ = true;
   ::flock(held_->number(), LOCK_EX | LOCK_NB);  // nobody takes it for abandoned
   if (!who) take_over_rights(place_.path, held_->number());
-  const bool written = write_all(held_->number(), content) && ::fsync(held_->number()) == 0;
+  const bool written = write_fully(held_->number(), content) && ::fsync(held_->number()) == 0;
   return written ? std::string() : why(named_, "cannot be written");
 }
 
@@ -138,8 +121,23 @@ std::string pending_file::publish(bool replace) {
       return why(named_, "cannot be written");
     }
   }
-  write_down_names(place_.path.parent_path());
+  flush_directory(place_.path.parent_path());
   return {};
+}
+
+std::string pending_file::replace_with(std::string_view content, std::optional<fs::perms> who) {
+  const auto problem = write(content, who);
+  return problem.empty() ? publish(true) : problem;
+}
+
+bool replace_locked_file(const fs::path& path, std::string_view content) {
+  const std::string pending = path.string() + ".new";
+  ::unlink(pending.c_str());
+  const descriptor file(::open(pending.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666));
+  if (!file.open()) return false;
+  take_over_rights(path, file.number());
+  return write_fully(file.number(), content) && ::fsync(file.number()) == 0 &&
+         ::rename(pending.c_str(), path.c_str()) == 0 && flush_directory(path.parent_path());
 }
 
 }  // namespace starling::actors

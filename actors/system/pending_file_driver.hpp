@@ -32,6 +32,9 @@ class pending_file {
   std::string write(std::string_view content, std::optional<std::filesystem::perms> who = {});
   /// Takes the place of what has the name only where that is asked for.
   std::string publish(bool replace);
+  /// Writes and publishes in one step.
+  std::string replace_with(std::string_view content,
+                           std::optional<std::filesystem::perms> who = {});
 
   [[nodiscard]] const output_place& place() const { return place_; }
 
@@ -45,6 +48,11 @@ class pending_file {
   std::optional<descriptor> held_;  ///< Open, and locked, until it has its place.
   bool made_ = false;
 };
+
+/// Replaces a file without `pending_file`'s fallbacks: it returns false, and sets errno, where it
+/// cannot rename or cannot flush the directory. The caller holds a lock that all writers take, so
+/// an existing PATH.new is the remainder of a crash.
+[[nodiscard]] bool replace_locked_file(const std::filesystem::path& path, std::string_view content);
 
 /// "PATH: WHAT: " and what the operating system said last.
 std::string why(const std::filesystem::path& path, const char* what);

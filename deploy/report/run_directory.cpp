@@ -67,9 +67,7 @@ std::optional<std::string> take_objective(const fs::path& path, report_input& ou
 }  // namespace
 
 write_result write_whole(const fs::path& path, std::string_view content) {
-  actors::pending_file next(path);
-  auto problem = next.write(content);
-  if (problem.empty()) problem = next.publish(true);
+  auto problem = actors::pending_file(path).replace_with(content);
   if (!problem.empty()) return failure{std::move(problem)};
   return path;
 }

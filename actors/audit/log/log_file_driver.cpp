@@ -10,6 +10,7 @@
 #include "actors/audit/log/log_reader.hpp"
 #include "actors/audit/log/log_records.hpp"
 #include "actors/audit/manifest/directory_driver.hpp"
+#include "actors/system/durable_write_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
 
 namespace starling::actors {
@@ -17,9 +18,7 @@ namespace starling::actors {
 namespace {
 
 std::string replace_file(const std::filesystem::path& path, std::string_view content) {
-  pending_file next(path, pending_file::reader::expected);
-  auto problem = next.write(content);
-  return problem.empty() ? next.publish(true) : problem;
+  return pending_file(path, pending_file::reader::expected).replace_with(content);
 }
 
 }  // namespace
@@ -82,17 +81,12 @@ std::string log_file::open(std::uint64_t kept_bytes, const std::string& backup_i
 }
 
 std::string log_file::append(std::string_view lines) {
-  while (!lines.empty()) {
-    const auto written = ::write(log_.number(), lines.data(), lines.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written <= 0) return why(directory_ / audit_log_file, "cannot be written");
-    lines.remove_prefix(static_cast<std::size_t>(written));
-  }
-  return {};
+  if (write_fully(log_.number(), lines)) return {};
+  return why(directory_ / audit_log_file, "cannot be written");
 }
 
 std::string log_file::sync(std::string_view heads) const {
-  if (::fdatasync(log_.number()) != 0 && errno != EINVAL && errno != ENOTSUP) {
+  if (!flush_file(log_.number())) {
     return why(directory_ / audit_log_file, "cannot be written");
   }
   return replace_file(directory_ / tree_heads_file, heads);

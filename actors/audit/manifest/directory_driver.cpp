@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "actors/system/durable_write_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
 
 namespace starling::actors {
@@ -98,16 +99,13 @@ void add_subdirectory(manifest& to, const directory_entry& directory) {
 
 /// The pending manifest becomes the manifest in one step, so exactly one of them exists.
 std::string publish_manifest(const std::filesystem::path& directory, std::string_view text) {
-  pending_file next(directory / pending_manifest_file);
-  auto problem = next.write(text);
-  if (problem.empty()) problem = next.publish(true);
+  auto problem = pending_file(directory / pending_manifest_file).replace_with(text);
   if (!problem.empty()) return problem;
   const auto target = directory / manifest_file;
   if (::rename((directory / pending_manifest_file).c_str(), target.c_str()) != 0) {
     return why(target, "cannot be written");
   }
-  const descriptor names(::open(directory.c_str(), O_RDONLY | O_CLOEXEC));
-  if (names.open()) ::fsync(names.number());
+  flush_directory(directory);
   return {};
 }
 

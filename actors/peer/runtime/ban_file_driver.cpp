@@ -56,9 +56,7 @@ bool peer_ban_file::remove(const messages::peer_id& peer) {
       const auto named = banned_from_text(line);
       if (!named || !named->contains(peer)) kept += line + '\n';
     }
-    pending_file rewritten(file_);
-    auto problem = rewritten.write(kept);
-    if (problem.empty()) problem = rewritten.publish(true);
+    auto problem = pending_file(file_).replace_with(kept);
     if (!problem.empty()) throw std::runtime_error(problem);
   }
   const bool was_banned = in_file_.erase(peer) + unwritten_.erase(peer) > 0;

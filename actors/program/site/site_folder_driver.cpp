@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "actors/system/durable_write_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
 #include "messages/text/utc_time.hpp"
 #include "messages/types/text_bytes.hpp"
@@ -49,9 +50,7 @@ std::string approval_folder::write(const fs::path& file, std::string_view bytes)
   std::error_code error;
   fs::create_directories(path_, error);
   if (error) return path_.string() + ": cannot be made a directory: " + error.message();
-  actors::pending_file next(file);
-  const auto problem = next.write(bytes);
-  return problem.empty() ? next.publish(true) : problem;
+  return actors::pending_file(file).replace_with(bytes);
 }
 
 std::string approval_folder::approve(approval terms, const messages::identity& site) const {
@@ -95,10 +94,7 @@ std::string approval_folder::use_run(const approval& valid) const {
         ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, S_IRUSR | S_IWUSR));
     if (!file.open() && errno == EEXIST) continue;
     if (!file.open()) return actors::why(path, "the run cannot be counted");
-    const actors::descriptor folder(::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    // EINVAL: the file system cannot flush directories.
-    const bool durable = ::fsync(file.number()) == 0 && folder.open() &&
-                         (::fsync(folder.number()) == 0 || errno == EINVAL);
+    const bool durable = actors::flush_file(file.number()) && actors::flush_directory(path_);
     return durable ? std::string() : actors::why(path, "the run cannot be counted");
   }
   return path_.string() + ": " + runs_used_up(valid);
@@ -106,7 +102,7 @@ std::string approval_folder::use_run(const approval& valid) const {
 
 messages::result<sent_log, std::string> sent_log::open(const fs::path& path) {
   actors::descriptor file(::open(path.c_str(),
-                                 O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NONBLOCK | O_NOCTTY,
+                                 O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC | O_NONBLOCK | O_NOCTTY,
                                  S_IRUSR | S_IWUSR));
   struct stat status {};
   if (!file.open() || ::fstat(file.number(), &status) != 0) {
@@ -122,15 +118,8 @@ std::string sent_log::append(std::string_view entry) const {
   const auto now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
   auto line = R"({"time":")" + messages::format_iso_time(now) + R"(Z",)";
   line.append(entry.substr(1)) += '\n';
-  // One call, so that the lines of several sites do not mix.
-  const auto written = ::write(file_.number(), line.data(), line.size());
-  if (written >= 0 && static_cast<std::size_t>(written) != line.size()) {
-    return path_.string() + ": the log cannot be written: the disk is full";
-  }
-  if (written < 0 || ::fdatasync(file_.number()) != 0) {
-    return actors::why(path_, "the log cannot be written");
-  }
-  return {};
+  if (actors::append_lines(file_.number(), line)) return {};
+  return actors::why(path_, "the log cannot be written");
 }
 
 }  // namespace starling::programs

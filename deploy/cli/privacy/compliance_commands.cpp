@@ -42,9 +42,8 @@ int decrypt_one_file(const decrypt_arguments& a, const actors::file_cipher& key)
   if (const auto why = unwritable_file(a.output); !why.empty()) return refuse("-o: " + why);
   const auto opened = actors::decrypt_file(a.path, key);
   if (!opened) return refuse(opened.error());
-  actors::pending_file next(a.output);
-  auto problem = next.write(opened->content, perms::owner_read | perms::owner_write);
-  if (problem.empty()) problem = next.publish(true);
+  auto problem = actors::pending_file(a.output).replace_with(
+      opened->content, perms::owner_read | perms::owner_write);
   if (problem.empty() && opened->torn) problem = a.path + ": its last record is incomplete";
   return problem.empty() ? exit_success : refuse(problem, exit_failed);
 }

@@ -62,9 +62,7 @@ std::string text_of(const fs::path& file) {
 /// Writes a file unless it says this already. Whether it was written.
 bool put(const fs::path& file, const std::string& content, unsigned rights) {
   if (is_there(file) && text_of(file) == content) return false;
-  actors::pending_file next(file);
-  auto problem = next.write(content, static_cast<fs::perms>(rights));
-  if (problem.empty()) problem = next.publish(true);
+  auto problem = actors::pending_file(file).replace_with(content, static_cast<fs::perms>(rights));
   if (!problem.empty()) fail(std::move(problem));
   return true;
 }

@@ -52,9 +52,7 @@ std::string write_site_tls_key(const std::filesystem::path& file, const std::str
 }
 
 std::string write_site_request(const std::filesystem::path& file, const std::string& pem) {
-  actors::pending_file pending(file);
-  const auto problem = pending.write(pem);
-  return problem.empty() ? pending.publish(true) : problem;
+  return actors::pending_file(file).replace_with(pem);
 }
 
 }  // namespace

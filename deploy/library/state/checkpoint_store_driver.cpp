@@ -93,9 +93,7 @@ std::string checkpoint_store::write(const actors::checkpoint& what) const try {
   auto bytes = checkpoint_bytes(what, swarm_.now, names_);
   if (key_) bytes = messages::seal_file(bytes, *key_, fresh_salt());
   if (!passphrase_.empty()) bytes = messages::with_salt(bytes, salt_);
-  actors::pending_file next(path_, actors::pending_file::reader::expected);
-  auto problem = next.write(bytes);
-  return problem.empty() ? next.publish(true) : problem;
+  return actors::pending_file(path_, actors::pending_file::reader::expected).replace_with(bytes);
 } catch (const std::bad_alloc&) {
   return path_.string() + ": there is not enough memory to write it";
 }
