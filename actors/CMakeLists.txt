@@ -311,7 +311,6 @@ starling_optional_part(starling_actors STARLING_DEPLOY
     peer/host/host_inbox_driver.cpp
     peer/host/peer_host_driver.cpp
     peer/host/peer_listener_driver.cpp
-    peer/runtime/ban_file_driver.cpp
     peer/runtime/channel_links_driver.cpp
     peer/runtime/mailbox_probe_actor.cpp
     peer/runtime/peer_connection_driver.cpp

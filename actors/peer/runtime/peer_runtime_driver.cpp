@@ -6,7 +6,7 @@
 #include <sodium/randombytes.h>
 #include <caf/send.hpp>
 
-#include "actors/peer/runtime/ban_file_driver.hpp"
+#include "actors/host/bans/ban_list_driver.hpp"
 
 namespace starling::actors {
 
@@ -16,7 +16,7 @@ constexpr auto ban_file_interval = std::chrono::seconds(1);
 constexpr auto goodbye_timeout = std::chrono::seconds(2);
 
 /// Goes on for as long as the file's object lives.
-void refresh_periodically(const std::weak_ptr<peer_ban_file>& weak) {
+void refresh_periodically(const std::weak_ptr<ban_list>& weak) {
   auto timer = std::make_shared<boost::asio::steady_timer>(transports::io_thread());
   timer->expires_after(ban_file_interval);
   timer->async_wait([timer, weak](boost::system::error_code) {
@@ -37,7 +37,7 @@ peer_entropy fresh_entropy() {
 }
 
 struct peer_runtime::state {
-  std::shared_ptr<peer_ban_file> bans;
+  std::shared_ptr<ban_list> bans;
   peer_handle peer;
   std::shared_ptr<channel_links> links;
 
@@ -49,7 +49,9 @@ struct peer_runtime::state {
 
 peer_runtime::peer_runtime(caf::actor_system& system, peer_runtime_options options)
     : state_(std::make_unique<state>()) {
-  state_->bans = std::make_shared<peer_ban_file>(options.ban_file);
+  state_->bans = std::make_shared<ban_list>(options.ban_file);
+  if (const auto problem = state_->bans->read(); !problem.empty())
+    throw std::runtime_error(problem);
   const auto store = [bans = state_->bans](const peer_banned& ban) {
     bans->add(ban.peer, ban.reason);
   };

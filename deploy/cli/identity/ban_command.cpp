@@ -7,13 +7,12 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "actors/host/bans/ban_text.hpp"
+#include "actors/host/bans/ban_list_driver.hpp"
 #include "actors/host/bans/guest_log_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/config/document.hpp"
 #include "deploy/config/swarm_file.hpp"
-#include "deploy/report/run_directory.hpp"
 
 namespace starling::deploy {
 
@@ -53,11 +52,13 @@ messages::result<messages::peer_id, std::string> peer_of(const ban_arguments& a,
 }
 
 /// Returns how many entries were removed: a seat may have several banned guests.
-std::size_t lift_bans(actors::banned_peers& all, const std::string& who,
+std::size_t lift_bans(actors::ban_list& bans, const std::string& who,
                       const messages::peer_id& peer) {
-  return std::erase_if(all, [&](const auto& entry) {
-    return entry.first == peer || entry.second.starts_with(who + ": ");
-  });
+  std::size_t lifted = 0;
+  for (const auto& [banned, reason] : bans.all()) {
+    if ((banned == peer || reason.starts_with(who + ": ")) && bans.remove(banned)) ++lifted;
+  }
+  return lifted;
 }
 
 void confirm_ban(const ban_arguments& a, const messages::peer_id& peer,
@@ -77,26 +78,19 @@ int ban(const ban_arguments& a) {
     return refuse(a.file + ": hosts.bans names no file (accepted: --bans FILE)", exit_usage);
   }
   if (list.empty()) list = actors::default_ban_file(a.file);
-  std::string text;
-  if (std::filesystem::exists(list)) {
-    auto read = read_whole(list);
-    if (!read) return refuse(read.error(), exit_usage);
-    text = *std::move(read);
-  }
-  auto all = actors::banned_from_text(text);
-  if (!all) return refuse(list.string() + ": " + all.error(), exit_usage);
+  actors::ban_list bans(list);
+  if (const auto problem = bans.read(); !problem.empty()) return refuse(problem, exit_usage);
   if (a.who.empty()) {
-    std::cout << actors::to_text(*all);
+    std::cout << actors::to_text(bans.all());
     return exit_success;
   }
   const auto peer = peer_of(a, file->options, list);
   if (!peer) return refuse(peer.error(), exit_usage);
-  if (a.lift && lift_bans(*all, a.who, *peer) == 0) {
+  if (a.lift && lift_bans(bans, a.who, *peer) == 0) {
     return refuse(a.who + " is not banned", exit_failed);
   }
-  if (!a.lift) (*all)[*peer] = a.who + ": " + a.reason;
-  const auto written = write_whole(list, actors::to_text(*all));
-  if (!written) return refuse(written.error(), exit_failed);
+  const auto problem = a.lift ? "" : bans.add(*peer, a.who + ": " + a.reason);
+  if (!problem.empty()) return refuse(problem, exit_failed);
   confirm_ban(a, *peer, list);
   return exit_success;
 }

@@ -1,4 +1,4 @@
-#include "actors/peer/runtime/ban_file_driver.hpp"
+#include "actors/host/bans/ban_list_driver.hpp"
 
 #include <doctest/doctest.h>
 
@@ -19,9 +19,10 @@ const auto peer_b = *messages::octets_from_hex<messages::peer_id>(digits_b);
 struct watched_bans {
   banned_peers bans;
   std::vector<std::string> warnings;
-  actors::peer_ban_file file;
+  actors::ban_list file;
 
   explicit watched_bans(const std::filesystem::path& path) : file(path) {
+    REQUIRE(file.read().empty());
     file.watch({[this](const banned_peers& all) { bans = all; },
                 [this](const std::string& text) { warnings.push_back(text); }});
   }
@@ -53,8 +54,8 @@ TEST_CASE("a changed ban file is read again, and a broken one changes nothing an
   CHECK(watched.bans.contains(peer_a));
   REQUIRE(watched.warnings.size() == 1);
   CHECK(watched.warnings[0].find("line 1") != std::string::npos);
-  CHECK_THROWS_WITH(watched_bans{path}, doctest::Contains("line 1"));
-  CHECK_THROWS_WITH(watched_bans{folder.path()}, doctest::Contains("is not a file"));
+  CHECK(actors::ban_list(path).read().find("line 1") != std::string::npos);
+  CHECK(actors::ban_list(folder.path()).read().find("is not a file") != std::string::npos);
   std::filesystem::remove(path);
   watched.file.refresh();
   CHECK(watched.bans.empty());
@@ -69,5 +70,15 @@ TEST_CASE("a ban that cannot be written still holds") {
     CHECK(watched.bans.contains(peer_a));
     CHECK(watched.warnings.size() == (path.empty() ? 0 : 1));
     CHECK(watched.file.remove(peer_a));
+  }
+}
+
+TEST_CASE(
+    "a ban that follows a line without a newline holds after a restart, with its last reason") {
+  const support::scratch_folder folder;
+  const auto path = folder.write("bans", digits_a + " edited");
+  for (const auto* reason : {"proof", "more proof"}) {
+    CHECK(actors::ban_list(path).add(peer_b, reason).empty());
+    CHECK(watched_bans(path).bans == banned_peers{{peer_a, "edited"}, {peer_b, reason}});
   }
 }
