@@ -365,7 +365,6 @@ starling_optional_part(starling_actors STARLING_JOBS
     jobs/store/cache/report_cache_driver.cpp
     jobs/store/commit_queue.cpp
     jobs/store/content_table.cpp
-    jobs/store/database_driver.cpp
     jobs/store/disk_space_driver.cpp
     jobs/store/job_queries.cpp
     jobs/store/job_store_driver.cpp
@@ -381,6 +380,7 @@ starling_optional_part(starling_actors STARLING_JOBS
     jobs/worker/runtime/worker_process_driver.cpp
     jobs/worker/sandbox_actor.cpp
     jobs/worker/worker_actor.cpp
+    system/sqlite_driver.cpp
     ${wabt_sources}
   SHELL_DEPENDS sqlite3 wabt)
 if(STARLING_JOBS AND STARLING_SHELLS)

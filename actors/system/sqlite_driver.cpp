@@ -1,9 +1,11 @@
-#include "actors/jobs/store/database_driver.hpp"
+#include "actors/system/sqlite_driver.hpp"
 
 #include <algorithm>
 #include <cerrno>
 
 #include <sqlite3.h>
+
+#include "messages/assertion.hpp"
 
 namespace starling::actors {
 
@@ -18,14 +20,16 @@ bool is_out_of_space(sqlite3* connection, int code) {
          (cause == ENOSPC || cause == EDQUOT || cause == EFBIG);
 }
 
-void check_sqlite(sqlite3* connection, int code) {
-  if (code == SQLITE_OK) return;
-  if (is_out_of_space(connection, code))
-    throw job_error(job_fault::store_full, "the disk of the job store is full");
+sql_fault sql_fault_of(sqlite3* connection, int code) {
+  if (is_out_of_space(connection, code)) return sql_fault::disk_full;
   if (code == SQLITE_BUSY || code == SQLITE_LOCKED || code == SQLITE_PROTOCOL)
-    throw job_error(job_fault::busy, "another program has locked the job store; try again later");
-  throw job_error(job_fault::failed,
-                  std::string("the job store has failed: ") + sqlite3_errmsg(connection));
+    return sql_fault::locked;
+  return code == SQLITE_NOTADB ? sql_fault::not_a_database : sql_fault::other;
+}
+
+void check_sqlite(sqlite3* connection, int code, sql_error_handler on_error) {
+  if (code != SQLITE_OK) on_error(sql_fault_of(connection, code), sqlite3_errmsg(connection));
+  STARLING_ASSERT(code == SQLITE_OK, "the handler of a database error must throw");
 }
 
 /// SQLite would bind a null pointer as NULL.
@@ -60,7 +64,8 @@ void sql_statement::bind(sql_blob blob) {
 bool sql_statement::next() {
   column_ = 0;
   const int code = sqlite3_step(prepared_);
-  if (code != SQLITE_ROW && code != SQLITE_DONE) check_sqlite(sqlite3_db_handle(prepared_), code);
+  if (code != SQLITE_ROW && code != SQLITE_DONE)
+    check_sqlite(sqlite3_db_handle(prepared_), code, on_error_);
   return code == SQLITE_ROW;
 }
 
@@ -78,42 +83,43 @@ void sql_statement::read(std::string& into) {
   ++column_;
 }
 
-database::database(const std::filesystem::path& file) : connection_(nullptr, sqlite3_close) {
+sqlite_database::sqlite_database(const std::filesystem::path& file, sql_error_handler on_error,
+                                 std::chrono::milliseconds lock_wait)
+    : on_error_(on_error), connection_(nullptr, sqlite3_close) {
   sqlite3* opened = nullptr;
   const int code =
       sqlite3_open_v2(file.empty() ? ":memory:" : absolute(file).c_str(), &opened,
                       SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX, nullptr);
   connection_.reset(opened);
-  check_sqlite(opened, code);
-  sqlite3_busy_timeout(opened, static_cast<int>(lock_wait_max.count()));
-  script(
-      "PRAGMA synchronous = NORMAL; PRAGMA foreign_keys = ON; PRAGMA temp_store = MEMORY; "
-      "PRAGMA secure_delete = OFF");
+  check(code);
+  sqlite3_busy_timeout(opened, static_cast<int>(lock_wait.count()));
 }
 
-void database::stop_waiting_for_locks() {
+void sqlite_database::check(int code) const {
+  check_sqlite(connection_.get(), code, on_error_);
+}
+
+void sqlite_database::stop_waiting_for_locks() {
   sqlite3_busy_timeout(connection_.get(), 0);
 }
 
-sqlite3_stmt* database::prepare(const char* sql) {
+sqlite3_stmt* sqlite_database::prepare(const char* sql) {
   if (const auto known = prepared_.find(sql); known != prepared_.end()) return known->second.get();
   sqlite3_stmt* made = nullptr;
-  check_sqlite(connection_.get(), sqlite3_prepare_v3(connection_.get(), sql, -1,
-                                                     SQLITE_PREPARE_PERSISTENT, &made, nullptr));
+  check(sqlite3_prepare_v3(connection_.get(), sql, -1, SQLITE_PREPARE_PERSISTENT, &made, nullptr));
   prepared_.try_emplace(sql, made, sqlite3_finalize);
   return made;
 }
 
-std::int64_t database::changed_rows() const {
+std::int64_t sqlite_database::changed_rows() const {
   return sqlite3_changes(connection_.get());
 }
 
-void database::script(const std::string& sql) {
-  check_sqlite(connection_.get(),
-               sqlite3_exec(connection_.get(), sql.c_str(), nullptr, nullptr, nullptr));
+void sqlite_database::script(const std::string& sql) {
+  check(sqlite3_exec(connection_.get(), sql.c_str(), nullptr, nullptr, nullptr));
 }
 
-void database::transaction(const std::function<void()>& work) {
+void sqlite_database::transaction(const std::function<void()>& work) {
   log_->pages = 0;
   execute("BEGIN IMMEDIATE");
   try {
@@ -126,22 +132,20 @@ void database::transaction(const std::function<void()>& work) {
   }
 }
 
-std::string database::read_blob(const char* table, const char* column, std::int64_t row_id,
-                                std::uint64_t first, std::uint64_t size) {
+std::string sqlite_database::read_blob(const char* table, const char* column, std::int64_t row_id,
+                                       std::uint64_t first, std::uint64_t size) {
   sqlite3_blob* opened = nullptr;
-  check_sqlite(connection_.get(),
-               sqlite3_blob_open(connection_.get(), "main", table, column, row_id, 0, &opened));
+  check(sqlite3_blob_open(connection_.get(), "main", table, column, row_id, 0, &opened));
   const std::unique_ptr<sqlite3_blob, int (*)(sqlite3_blob*)> blob(opened, sqlite3_blob_close);
   const auto whole = static_cast<std::uint64_t>(sqlite3_blob_bytes(blob.get()));
   first = std::min(first, whole);
   std::string bytes(std::min(size, whole - first), '\0');
-  check_sqlite(connection_.get(),
-               sqlite3_blob_read(blob.get(), bytes.data(), static_cast<int>(bytes.size()),
-                                 static_cast<int>(first)));
+  check(sqlite3_blob_read(blob.get(), bytes.data(), static_cast<int>(bytes.size()),
+                          static_cast<int>(first)));
   return bytes;
 }
 
-void database::watch_log(std::uint64_t usual_bytes) {
+void sqlite_database::watch_log(std::uint64_t usual_bytes) {
   log_->page_bytes = static_cast<std::uint64_t>(number("PRAGMA page_size"));
   const auto after_commit = [](void* state, sqlite3*, const char*, int pages) {
     static_cast<log_size*>(state)->pages = static_cast<std::uint64_t>(pages);
@@ -152,12 +156,12 @@ void database::watch_log(std::uint64_t usual_bytes) {
   script("PRAGMA journal_size_limit = " + std::to_string(usual_bytes + usual_bytes / 4));
 }
 
-void database::checkpoint() {
+void sqlite_database::checkpoint() {
   sqlite3_wal_checkpoint_v2(connection_.get(), nullptr, SQLITE_CHECKPOINT_PASSIVE, nullptr,
                             nullptr);
 }
 
-void database::sync_file() {
+void sqlite_database::sync_file() {
   // Closing a descriptor of our own would release SQLite's locks on the file.
   sqlite3_file* file = nullptr;
   sqlite3_file_control(connection_.get(), "main", SQLITE_FCNTL_FILE_POINTER, &file);
@@ -165,7 +169,7 @@ void database::sync_file() {
   if (file != nullptr && file->pMethods != nullptr) file->pMethods->xSync(file, SQLITE_SYNC_NORMAL);
 }
 
-void database::truncate_log() {
+void sqlite_database::truncate_log() {
   sqlite3_wal_checkpoint_v2(connection_.get(), nullptr, SQLITE_CHECKPOINT_TRUNCATE, nullptr,
                             nullptr);
 }
