@@ -266,6 +266,7 @@ starling_library(actors
     metrics/agent_metrics_driver.cpp
     metrics/checkpoint_metrics_driver.cpp
     metrics/host_metrics_driver.cpp
+    metrics/metric_text_driver.cpp
     metrics/metrics_site.cpp
     metrics/metrics_page_driver.cpp
     metrics/swarm_metrics_driver.cpp

@@ -7,6 +7,7 @@
 #include "actors/jobs/format/job_json.hpp"
 #include "actors/jobs/format/signed_document.hpp"
 #include "actors/jobs/store/worker_rows.hpp"
+#include "actors/metrics/metric_text_driver.hpp"
 
 namespace starling::actors {
 
@@ -69,24 +70,6 @@ std::string shard_text(const shard_row& shard, std::span<const result_row> resul
     *total += sum_in(output);
   }
   return one.finish();
-}
-
-std::string metric_header(const std::string& name, const char* help) {
-  return "# HELP " + name + ' ' + help + "\n# TYPE " + name +
-         (name.ends_with("_total") ? " counter\n" : " gauge\n");
-}
-
-std::string metric_text(const std::string& name, const char* help, std::uint64_t value) {
-  return metric_header(name, help) + name + ' ' + std::to_string(value) + '\n';
-}
-
-std::string labelled_metric_text(const std::string& name, const char* help, const char* label,
-                                 const auto& values) {
-  auto text = metric_header(name, help);
-  for (const auto& [key, value] : values)
-    text.append(name).append("{").append(label).append("=\"" + key + "\"} " +
-                                                       std::to_string(value) + '\n');
-  return text;
 }
 
 }  // namespace
@@ -173,23 +156,26 @@ json_value workers_json(const std::vector<worker_view>& workers) {
 std::string metrics_text(const dispatcher_figures& figures) {
   const auto& counters = figures.counters;
   return metric_text("starling_workers", "Connected workers that are trusted.",
-                     figures.scheduler.workers) +
-         metric_text("starling_workers_banned", "Keys that are banned.", figures.banned) +
+                     static_cast<double>(figures.scheduler.workers)) +
+         metric_text("starling_workers_banned", "Keys that are banned.",
+                     static_cast<double>(figures.banned)) +
          metric_text("starling_shards_open",
                      "Shards that are queued or running, plus jobs waiting for workers.",
-                     figures.scheduler.shards_open) +
+                     static_cast<double>(figures.scheduler.shards_open)) +
          metric_text("starling_shard_input_bytes_total", "Input bytes sent to workers.",
-                     counters.input_bytes_sent) +
+                     static_cast<double>(counters.input_bytes_sent)) +
          metric_text("starling_shard_answers_total", "Shard results accepted.",
-                     counters.results_accepted) +
+                     static_cast<double>(counters.results_accepted)) +
          metric_text("starling_shard_answers_unused_total",
-                     "Shard results that were late or duplicate.", counters.results_unused) +
+                     "Shard results that were late or duplicate.",
+                     static_cast<double>(counters.results_unused)) +
          metric_text("starling_jobs_expired_total", "Jobs that waited too long for workers.",
-                     counters.jobs_expired) +
-         labelled_metric_text("starling_worker_frames_rejected_total",
-                              "Messages and handshakes of workers that were rejected, by reason.",
-                              "reason", counters.frames_rejected) +
-         labelled_metric_text("starling_jobs", "Stored jobs, by status.", "status", figures.jobs);
+                     static_cast<double>(counters.jobs_expired)) +
+         metric_text("starling_worker_frames_rejected_total",
+                     "Messages and handshakes of workers that were rejected, by reason.", "reason",
+                     {counters.frames_rejected.begin(), counters.frames_rejected.end()}) +
+         metric_text("starling_jobs", "Stored jobs, by status.", "status",
+                     {figures.jobs.begin(), figures.jobs.end()});
 }
 
 }  // namespace starling::actors

@@ -1,6 +1,7 @@
 #include "actors/knowledge/agent/agent_report.hpp"
 
 #include "actors/jobs/format/json_text.hpp"
+#include "actors/metrics/metric_text_driver.hpp"
 
 namespace starling::knowledge {
 
@@ -81,11 +82,7 @@ std::string knowledge_metrics(const agent_stats& stats) {
   for (const auto& figure : figures_of(stats)) {
     if (figure.metric == nullptr) continue;
     const auto name = std::string("starling_knowledge_") + figure.metric;
-    text.append("# HELP ").append(name).append(" ").append(figure.help);
-    text.append("\n# TYPE ")
-        .append(name)
-        .append(name.ends_with("_total") ? " counter\n" : " gauge\n");
-    text.append(name).append(" ").append(figure.value.dump()).append("\n");
+    text += actors::metric_text(name, figure.help, figure.value.get<double>());
   }
   return text;
 }

@@ -1,5 +1,6 @@
 #include "deploy/server/live/live_site_driver.hpp"
 
+#include "actors/metrics/metric_text_driver.hpp"
 #include "deploy/config/document.hpp"
 #include "deploy/library/extension/installed_model.hpp"
 #include "deploy/report/page/page_assets.hpp"
@@ -187,14 +188,12 @@ http_response live_site::predict(const http_request& asked) const {
 }
 
 http_response live_site::metrics(const web_server& of) const {
-  auto text =
-      (more_.metrics ? more_.metrics() : "") +
-      "# HELP starling_api_refused_total API requests that were rejected, by reason.\n# TYPE "
-      "starling_api_refused_total counter\n";
   auto refused = of.refused_by_reason();
   refused.emplace("no_token", 0);  // so that the first is an increase
-  for (const auto& [reason, count] : refused)
-    text += "starling_api_refused_total{reason=\"" + reason + "\"} " + std::to_string(count) + '\n';
+  const auto text = (more_.metrics ? more_.metrics() : "") +
+                    actors::metric_text("starling_api_refused_total",
+                                        "API requests that were rejected, by reason.", "reason",
+                                        {refused.begin(), refused.end()});
   return {200, text, "text/plain; version=0.0.4"};
 }
 
