@@ -235,6 +235,10 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
     if (auto why = settings->bans->read(); !why.empty()) {
       return file_key("hosts.bans", std::move(why));
     }
+    const auto warn = [on_news](const std::string& problem) {
+      if (on_news) on_news({run_news::kind::problem, printable(problem)});
+    };
+    settings->bans->watch({.changed = {}, .warn = warn});
   }
   settings->certificate = flags.certificate;
   settings->key = flags.tls_key;

@@ -115,6 +115,15 @@ class Views(unittest.TestCase):
             "node", "swarm.yaml", "--as", "north", "--key", "hosts/north/node.key", status=2))
         self.assertIn("no guest is known", self.call("ban", "swarm.yaml", "guest1", status=2))
 
+    def test_banning_and_lifting_keep_the_comments_of_the_file(self):
+        bans, peer = self.folder / "edited.bans", "1" * 64
+        bans.write_text("# note")
+        self.call("ban", "swarm.yaml", peer, "--bans", bans.name, "--reason", "first")
+        self.call("ban", "swarm.yaml", peer, "--bans", bans.name)
+        self.assertEqual(bans.read_text(), f"# note\n{peer} {peer}: by hand\n")
+        self.call("ban", "swarm.yaml", peer, "--bans", bans.name, "--lift")
+        self.assertEqual(bans.read_text(), "# note\n")
+
     def test_a_healthy_swarm_looks_healthy_and_a_ban_is_told_to_both_sides(self):
         self.start()
         self.assert_no_alert()
@@ -125,6 +134,9 @@ class Views(unittest.TestCase):
         self.assertEqual({node["host"]: node["state"] for node in members["nodes"]},
                          {"north": "there", "south": "there", "west": "there", "guest1": "free"})
 
+        (self.folder / "hosts/north/swarm.bans").write_text("oops\n")
+        self.logs("north", "hexadecimal digits; the bans stay as they were")
+        (self.folder / "hosts/north/swarm.bans").unlink()
         for name in ("north", "south"):
             self.assertIn("is banned in", self.call("ban", f"hosts/{name}/swarm.yaml", "west"))
             self.logs(name, "host west: is banned: by hand")

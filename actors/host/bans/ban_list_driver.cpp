@@ -11,6 +11,25 @@
 
 namespace starling::actors {
 
+namespace {
+
+/// Rewrites a ban file whose content is `text`, without the peer's lines and with `new_line` at its
+/// end. Returns what went wrong, or nothing.
+std::string rewrite_bans(const std::filesystem::path& file,
+                         const messages::result<std::string, std::string>& text,
+                         const messages::peer_id& peer, const std::string& new_line) {
+  if (!text) return text.error();
+  std::istringstream lines(*text);
+  std::string kept;
+  for (std::string line; std::getline(lines, line);) {
+    const auto named = banned_from_text(line);
+    if (!named || !named->contains(peer)) kept += line + '\n';
+  }
+  return pending_file(file).replace_with(kept + new_line);
+}
+
+}  // namespace
+
 ban_list::ban_list(std::filesystem::path file, bool writable)
     : file_(std::move(file)), writable_(writable && !file_.empty()) {}
 
@@ -59,8 +78,13 @@ std::string ban_list::add(const messages::peer_id& peer, const std::string& reas
   const std::scoped_lock lock(mutex_);
   refresh_under_lock();
   const auto known = in_file_.find(peer);
-  const bool is_new = known == in_file_.end() || known->second != reason;
-  auto problem = is_new && writable_ ? append(to_text(banned_peers{{peer, reason}})) : "";
+  const auto line = to_text(banned_peers{{peer, reason}});
+  std::string problem;
+  if (writable_ && known == in_file_.end()) {
+    problem = append(line);
+  } else if (writable_ && known->second != reason) {
+    problem = rewrite_bans(file_, read_text(), peer, line);
+  }
   (writable_ && problem.empty() ? in_file_ : unwritten_)[peer] = reason;
   if (!problem.empty() && watcher_.warn)
     watcher_.warn(problem + "; the ban ends with this process");
@@ -72,15 +96,7 @@ bool ban_list::remove(const messages::peer_id& peer) {
   const std::scoped_lock lock(mutex_);
   refresh_under_lock();
   if (in_file_.contains(peer)) {
-    const auto text = read_text();
-    if (!text) throw std::runtime_error(text.error());
-    std::istringstream lines(*text);
-    std::string kept;
-    for (std::string line; std::getline(lines, line);) {
-      const auto named = banned_from_text(line);
-      if (!named || !named->contains(peer)) kept += line + '\n';
-    }
-    auto problem = pending_file(file_).replace_with(kept);
+    const auto problem = rewrite_bans(file_, read_text(), peer, "");
     if (!problem.empty()) throw std::runtime_error(problem);
   }
   const bool was_banned = in_file_.erase(peer) + unwritten_.erase(peer) > 0;
