@@ -4,6 +4,8 @@
 #include <cmath>
 #include <numeric>
 
+#include "messages/assertion.hpp"
+
 namespace starling::actors {
 
 using messages::tensor;
@@ -17,6 +19,7 @@ tensor mean_of(const std::vector<tensor>& models) {
   std::vector<double> sum(first.size(), 0.0);
   for (const auto& m : models) {
     const auto values = m.values();
+    STARLING_ASSERT(values.size() == sum.size(), "models of different sizes have no mean");
     for (std::size_t i = 0; i < sum.size(); ++i) sum[i] += static_cast<double>(values[i]);
   }
   tensor mean = tensor::uninitialised(first.size());

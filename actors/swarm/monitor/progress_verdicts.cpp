@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <stdexcept>
+#include <string>
 
 #include "actors/swarm/monitor/progress.hpp"
 #include "actors/task/crowd.hpp"
@@ -31,6 +33,13 @@ void progress::judge_models(round_report& report, open_round& r) {
   report.loss_min = report.accuracy_min = std::numeric_limits<double>::infinity();
   report.loss_max = report.accuracy_max = -std::numeric_limits<double>::infinity();
   for (auto& v : r.verdicts) {
+    if (!models.empty() && v.model.size() != models.front().size()) {
+      throw std::runtime_error(
+          "the model of node " + std::to_string(r.verdicts.front().node.value) + " has " +
+          std::to_string(models.front().size()) + " parameters, and that of node " +
+          std::to_string(v.node.value) + " has " + std::to_string(v.model.size()) +
+          " (accepted: the same number at every node)");
+    }
     models.push_back(std::move(v.model));
     loss_sum += v.loss;
     accuracy_sum += v.accuracy;

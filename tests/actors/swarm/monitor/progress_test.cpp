@@ -529,3 +529,16 @@ TEST_CASE("where nodes vote a round closes when one knows its model, or a later 
   CHECK(run.over());
   CHECK(run.result(zero).stopped_by == stop_reason::quorum_lost);
 }
+
+TEST_CASE("models of different sizes are not averaged, and the error has both sizes") {
+  for (const std::uint32_t odd : {0U, 1U}) {
+    progress run(mesh(2, 10), zero);
+    auto larger = judged(odd, 1, 0);
+    larger.model = tensor::uninitialised(5);
+    CHECK(run.add(larger, zero).empty());
+    const auto* sizes = odd == 0 ? "node 0 has 5 parameters, and that of node 1 has 1"
+                                 : "node 0 has 1 parameters, and that of node 1 has 5";
+    CHECK_THROWS_WITH(static_cast<void>(run.add(judged(1 - odd, 1, 0), zero)),
+                      doctest::Contains(sizes));
+  }
+}
