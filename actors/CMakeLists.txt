@@ -273,6 +273,7 @@ starling_library(actors
     node/member_actor.cpp
     peer/memory_link_actor.cpp
     peer/peer_actor.cpp
+    plan/handles_actor.cpp
     privacy/ledger_store_driver.cpp
     privacy/privacy_account_driver.cpp
     simulator/scenario_driver.cpp
@@ -299,8 +300,7 @@ starling_library(actors
   SHELL_DEPENDS CAF::core CAF::io CAF::openssl prometheus-cpp::core crypto)
 target_link_libraries(starling_actors PRIVATE
   $<BUILD_INTERFACE:starling_msgpack> $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
-set_source_files_properties(metrics/swarm_metrics_driver.cpp PROPERTIES
-  COMPILE_DEFINITIONS STARLING_VERSION="${PROJECT_VERSION}")
+target_compile_definitions(starling_actors PRIVATE STARLING_VERSION="${PROJECT_VERSION}")
 
 # These use the HTTP server and client.
 starling_optional_part(starling_actors STARLING_DEPLOY

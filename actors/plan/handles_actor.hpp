@@ -7,6 +7,7 @@
 #include <vector>
 
 #include <caf/allowed_unsafe_message_type.hpp>
+#include <caf/detail/stringification_inspector.hpp>
 #include <caf/typed_actor.hpp>
 
 #include "actors/plan/plan.hpp"
@@ -17,6 +18,15 @@
 
 // The typed handles of a swarm's actors and the commands they take. These commands never leave the
 // process; what does is in messages/vocabulary.
+
+namespace starling::messages {
+
+// Compiled once: as templates, they cost seconds in every unit that sends a `letter`.
+caf::error inspect(caf::serializer& sink, letter& message);
+caf::error inspect(caf::deserializer& source, letter& message);
+void inspect(caf::detail::stringification_inspector& printer, letter& message);
+
+}  // namespace starling::messages
 
 namespace starling::actors {
 

@@ -109,10 +109,23 @@ key described(std::string path, std::string type, std::string accepted, std::str
 template <class T>
 using finder = std::function<T*(swarm_options&)>;
 
+/// A finder as an argument. A lambda without captures is stored as a function pointer, so that the
+/// hundreds of keys do not each instantiate the inside of std::function.
+template <class T>
+struct plain_finder : finder<T> {
+  using pointer = T* (*)(swarm_options&);
+
+  template <class Find>
+  plain_finder(Find find)  // NOLINT(*-explicit-*)
+      : finder<T>(
+            static_cast<std::conditional_t<std::is_convertible_v<Find, pointer>, pointer, Find&>>(
+                find)) {}
+};
+
 /// A key that stands for something in each kind that has it.
 template <class T>
 key make_key(std::string path, value<T> how, std::string sentence,
-             std::type_identity_t<finder<T>> find) {
+             std::type_identity_t<plain_finder<T>> find) {
   key made = described(std::move(path), how.type, how.accepted, std::move(sentence));
   made.is_list = how.is_list;
   made.parts = std::move(how.parts);
@@ -142,22 +155,52 @@ T* part_if_held(Variant& variant, Get get) {
   return nullptr;
 }
 
-/// The same for all its alternatives. (With `std::visit`, the keys took twice as long to compile.)
+template <class Get, class Alternative>
+concept finds_part_in = requires(Get get, Alternative& held) {
+  get(held);
+};
+
+/// Stands for every `get` that finds nothing in an alternative, so that they share its code.
+struct finds_no_part {
+  explicit finds_no_part(const auto& /*get*/) {}
+};
+
+/// `part_if_held` for all alternatives. (With `std::visit`, the keys took twice as long to
+/// compile.)
 template <class T, class... Alternatives, class Get>
 T* part_of(std::variant<Alternatives...>& variant, Get get) {
   T* found = nullptr;
-  ((found = part_if_held<T, Alternatives>(variant, get)) || ...);
+  ((found = part_if_held<T, Alternatives>(
+        variant, std::conditional_t<finds_part_in<Get, Alternatives>, Get, finds_no_part>(get))) ||
+   ...);
   return found;
 }
+
+/// Finds a variant in the options, and a part in the variant.
+template <class T, class Member>
+struct part_finder {
+  using variant = std::invoke_result_t<Member, swarm_options&>;
+
+  Member member;
+  T* (*part)(variant);
+
+  T* operator()(swarm_options& options) const { return part(std::invoke(member, options)); }
+};
 
 /// For a key that exists in some alternatives of a variant only: those for which `get` compiles.
 /// `member` finds the variant in the options.
 template <class T, class Member, class Get>
 key held_key(std::string path, value<T> how, std::string sentence, Member member, Get get) {
-  return make_key(std::move(path), std::move(how), std::move(sentence),
-                  [member, get](swarm_options& options) {
-                    return part_of<T>(std::invoke(member, options), get);
-                  });
+  if constexpr (std::is_empty_v<Get> && std::is_default_constructible_v<Get>) {
+    using shared = part_finder<T, Member>;  // one type for all keys of a section
+    const auto part = [](typename shared::variant held) { return part_of<T>(held, Get()); };
+    return make_key(std::move(path), std::move(how), std::move(sentence), shared{member, part});
+  } else {
+    return make_key(std::move(path), std::move(how), std::move(sentence),
+                    [member, get](swarm_options& options) {
+                      return part_of<T>(std::invoke(member, options), get);
+                    });
+  }
 }
 
 /// The alternative of `Variant` with number `index`, as a file that says nothing else has it.
