@@ -15,6 +15,7 @@
 #include "actors/audit/log/tree_heads.hpp"
 #include "actors/audit/retention/expiry_record.hpp"
 #include "actors/system/pending_file_driver.hpp"
+#include "messages/text/base64.hpp"
 
 namespace starling::actors {
 

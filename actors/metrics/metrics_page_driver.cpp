@@ -57,7 +57,7 @@ const transports::http_route& only_route(const std::vector<transports::http_rout
 }
 
 /// The text format has each name once: what several collect under one name belongs together.
-void add(families& all, prometheus::MetricFamily&& one) {
+void add_family(families& all, prometheus::MetricFamily&& one) {
   const auto same = std::ranges::find(all, one.name, &prometheus::MetricFamily::name);
   if (same == all.end()) return all.push_back(std::move(one));
   std::ranges::move(one.metric, std::back_inserter(same->metric));
@@ -102,7 +102,7 @@ struct metrics_page::state {
     {
       const std::lock_guard held(guard);
       for (const auto& one : shown) {
-        for (auto& family : one->Collect()) add(all, std::move(family));
+        for (auto& family : one->Collect()) add_family(all, std::move(family));
       }
     }
     prometheus::MetricFamily own{
@@ -115,7 +115,7 @@ struct metrics_page::state {
       metric.label.push_back({"reason", std::string(rejection_reasons[i])});
       metric.counter.value = static_cast<double>(rejected[i]);
     }
-    add(all, std::move(own));
+    add_family(all, std::move(own));
     return prometheus::TextSerializer{}.Serialize(all);
   }
 

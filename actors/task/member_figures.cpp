@@ -4,7 +4,11 @@
 #include <exception>
 #include <tuple>
 
+// Unless GCC inlines the `new` of msgpack's zones, it does not see that their `delete` matches.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wmismatched-new-delete"
 #include <msgpack.hpp>
+#pragma GCC diagnostic pop
 
 namespace starling::actors {
 

@@ -17,7 +17,7 @@ constexpr std::size_t early_max = 16;      // messages of one node for rounds to
 constexpr std::uint64_t rounds_ahead = 2;  // further ahead, nothing is kept
 constexpr std::size_t committed_max = 2;
 constexpr std::size_t shown_max = 8;
-round_number round_of(const messages::vote_message& what) {
+round_number round_of_vote(const messages::vote_message& what) {
   return std::visit([](const auto& m) { return m.round; }, what);
 }
 
@@ -42,8 +42,8 @@ void council::open(motion own, time_point now, council_effects& out) {
   say(said, out);
   for (auto& [from, messages] : std::exchange(early_, {})) {
     for (const auto& m : messages) {
-      if (round_of(m) == own_.round) hear_vote(from, m, now, out);
-      if (round_of(m) > own_.round) keep_early(from, m);
+      if (round_of_vote(m) == own_.round) hear_vote(from, m, now, out);
+      if (round_of_vote(m) > own_.round) keep_early(from, m);
     }
   }
   progress(now, out);
@@ -144,7 +144,7 @@ std::vector<node_id> council::silent(round_number r) const {
 
 void council::hear_vote(node_id from, const messages::vote_message& what, time_point now,
                         council_effects& out) {
-  const auto round = round_of(what);
+  const auto round = round_of_vote(what);
   if (ballot_ && round == own_.round) {
     ballot::effects said;
     const auto became = ballot_->hear(from, what, now, said);
@@ -173,7 +173,7 @@ void council::hear_vote(node_id from, const messages::vote_message& what, time_p
 }
 
 void council::keep_early(node_id from, const messages::vote_message& what) {
-  if (round_of(what).value > current().value + rounds_ahead) return;
+  if (round_of_vote(what).value > current().value + rounds_ahead) return;
   auto& kept = early_[from];
   if (kept.size() < early_max) kept.push_back(what);
 }
@@ -303,7 +303,7 @@ void council::settle(const tensor& model) {
   shown_.clear();
   std::erase_if(claims_, [&](const claim& c) { return c.round <= decided_->round; });
   for (auto& [from, kept] : early_) {
-    std::erase_if(kept, [&](const auto& m) { return round_of(m) <= decided_->round; });
+    std::erase_if(kept, [&](const auto& m) { return round_of_vote(m) <= decided_->round; });
   }
 }
 

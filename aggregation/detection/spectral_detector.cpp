@@ -12,8 +12,8 @@ namespace starling::aggregation {
 namespace {
 
 /// -½ J D J, where J takes the mean off: the inner products of the rows around their mean.
-std::vector<double> centred_gram(const std::vector<double>& squared, std::size_t n,
-                                 std::span<const std::size_t> kept) {
+std::vector<double> centred_gram_matrix(const std::vector<double>& squared, std::size_t n,
+                                        std::span<const std::size_t> kept) {
   const std::size_t m = kept.size();
   std::vector<double> gram(m * m);
   std::vector<double> means(m);
@@ -67,7 +67,7 @@ std::vector<double> projections(const std::vector<double>& gram, std::size_t m) 
 /// What is measured of each row kept.
 std::vector<finding> look(const std::vector<double>& squared, std::size_t n,
                           std::span<const std::size_t> kept) {
-  const auto along = projections(centred_gram(squared, n, kept), kept.size());
+  const auto along = projections(centred_gram_matrix(squared, n, kept), kept.size());
   const auto usual = spread_of(along);
   constexpr double rounding = 1e-6;  // of an eigenvector, in units of its largest entry
   double deviation = usual.deviation;

@@ -21,7 +21,7 @@ namespace hn = hwy::HWY_NAMESPACE;
 
 /// The mean of rows first … last - 1 of values[][strip], at `part`.
 template <class D>
-hn::Vec<D> mean_of_rows(D d, const float* values, std::size_t first, std::size_t last) {
+hn::Vec<D> nearest_mean_of_rows(D d, const float* values, std::size_t first, std::size_t last) {
   const hn::Rebind<float, D> f;
   auto sum = hn::Zero(d);
   for (std::size_t i = first; i < last; ++i) {
@@ -41,7 +41,7 @@ void nearest_of_strip(float* values, std::size_t n, centre_ranks centre, std::si
   const hn::Rebind<float, decltype(d)> f;
   for (std::size_t part = 0; part < strip; part += hn::Lanes(d)) {
     float* columns = values + part;
-    const auto middle = mean_of_rows(d, columns, centre.first, centre.last);
+    const auto middle = nearest_mean_of_rows(d, columns, centre.first, centre.last);
     const auto twice = hn::Add(middle, middle);
     for (std::size_t w = 0; w + keep < n; ++w) {
       float* place = columns + w % keep * strip;
@@ -51,7 +51,7 @@ void nearest_of_strip(float* values, std::size_t n, centre_ranks centre, std::si
       const auto moves = hn::Gt(twice, hn::Add(low, high));
       hn::Store(hn::DemoteTo(f, hn::IfThenElse(moves, high, kept)), f, place);
     }
-    const auto nearest = hn::DemoteTo(f, mean_of_rows(d, columns, 0, keep));
+    const auto nearest = hn::DemoteTo(f, nearest_mean_of_rows(d, columns, 0, keep));
     hn::Store(hn::Add(nearest, hn::Zero(f)), f, mean + part);  // -0 becomes +0
   }
 }

@@ -25,10 +25,10 @@ namespace HWY_NAMESPACE {
 
 namespace hn = hwy::HWY_NAMESPACE;
 
-constexpr std::size_t sums = 8;  // vectors of sums held in registers
+constexpr std::size_t sum_vectors = 8;  // vectors of sums held in registers
 
-void widen(const float* from, double* to) {
-  const hn::CappedTag<double, mixed_columns / sums> d;
+void widen_columns(const float* from, double* to) {
+  const hn::CappedTag<double, mixed_columns / sum_vectors> d;
   const hn::Rebind<float, decltype(d)> f;
   for (std::size_t k = 0; k < mixed_columns; k += hn::Lanes(d)) {
     hn::StoreU(hn::PromoteTo(d, hn::LoadU(f, from + k)), d, to + k);
@@ -37,20 +37,20 @@ void widen(const float* from, double* to) {
 
 /// out[k] = Σ coefficients[t] · rows[t][k], clamped to what a float holds.
 void mix(const double* coefficients, const double* const* rows, std::size_t terms, float* out) {
-  const hn::CappedTag<double, mixed_columns / sums> d;
+  const hn::CappedTag<double, mixed_columns / sum_vectors> d;
   const hn::Rebind<float, decltype(d)> f;
   const std::size_t lanes = hn::Lanes(d);
   const auto most = hn::Set(d, static_cast<double>(std::numeric_limits<float>::max()));
-  for (std::size_t k = 0; k < mixed_columns; k += sums * lanes) {
-    hn::Vec<decltype(d)> sum[sums];
+  for (std::size_t k = 0; k < mixed_columns; k += sum_vectors * lanes) {
+    hn::Vec<decltype(d)> sum[sum_vectors];
     for (auto& s : sum) s = hn::Zero(d);
     for (std::size_t t = 0; t < terms; ++t) {
       const auto coefficient = hn::Set(d, coefficients[t]);
-      for (std::size_t s = 0; s < sums; ++s) {
+      for (std::size_t s = 0; s < sum_vectors; ++s) {
         sum[s] = hn::Add(sum[s], hn::Mul(coefficient, hn::LoadU(d, rows[t] + k + s * lanes)));
       }
     }
-    for (std::size_t s = 0; s < sums; ++s) {
+    for (std::size_t s = 0; s < sum_vectors; ++s) {
       const auto finite = hn::Clamp(sum[s], hn::Neg(most), most);
       hn::StoreU(hn::DemoteTo(f, finite), f, out + k + s * lanes);
     }
@@ -64,7 +64,7 @@ HWY_AFTER_NAMESPACE();
 #if HWY_ONCE
 namespace starling::aggregation::kernels {
 
-HWY_EXPORT(widen);
+HWY_EXPORT(widen_columns);
 HWY_EXPORT(mix);
 
 column_reader::~column_reader() = default;
@@ -110,7 +110,7 @@ void column_reader::load_mixed(std::size_t begin, std::size_t columns, float* ou
   for (std::size_t j = 0; j < from_->stored.size(); ++j) {
     const float* from = from_->stored[j] + begin;
     if (!whole) from = std::copy_n(from, columns, padded) - columns;
-    HWY_DYNAMIC_DISPATCH(widen)(from, wide_.data() + j * mixed_columns);
+    HWY_DYNAMIC_DISPATCH(widen_columns)(from, wide_.data() + j * mixed_columns);
   }
   for (std::size_t i = 0; i + 1 < starts_.size(); ++i) {
     const std::size_t first = starts_[i];

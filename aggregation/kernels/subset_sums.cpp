@@ -27,17 +27,17 @@ namespace HWY_NAMESPACE {
 
 namespace hn = hwy::HWY_NAMESPACE;
 
-using wide = hn::CappedTag<double, few_columns>;
-using narrow = hn::Rebind<float, wide>;
+using double_tag = hn::CappedTag<double, few_columns>;
+using float_tag = hn::Rebind<float, double_tag>;
 
 /// table[s] = the sum of the rows whose bits are set in s, for `few_columns` from column k on.
 void sum_subsets(const float* const* rows, std::size_t k, double* table) {
-  const wide d;
+  const double_tag d;
   for (std::size_t part = 0; part < few_columns; part += hn::Lanes(d)) {
-    hn::Vec<wide> sum[subsets];
+    hn::Vec<double_tag> sum[subsets];
     sum[0] = hn::Zero(d);
     for (std::size_t row = 0; row < together; ++row) {
-      const auto x = hn::PromoteTo(d, hn::LoadU(narrow(), rows[row] + k + part));
+      const auto x = hn::PromoteTo(d, hn::LoadU(float_tag(), rows[row] + k + part));
       for (std::size_t s = 0; s < std::size_t{1} << row; ++s) {
         sum[(std::size_t{1} << row) + s] = hn::Add(sum[s], x);
         hn::StoreU(sum[(std::size_t{1} << row) + s], d,
@@ -50,10 +50,10 @@ void sum_subsets(const float* const* rows, std::size_t k, double* table) {
 /// out[k] = scale · Σ table[chosen[g]][k], clamped to what a float holds.
 void add_chosen(const double* table, const std::uint32_t* chosen, std::size_t fours, double scale,
                 float* out) {
-  const wide d;
-  constexpr std::size_t parts = few_columns / hn::MaxLanes(wide());
+  const double_tag d;
+  constexpr std::size_t parts = few_columns / hn::MaxLanes(double_tag());
   const auto most = hn::Set(d, static_cast<double>(std::numeric_limits<float>::max()));
-  hn::Vec<wide> sum[parts];
+  hn::Vec<double_tag> sum[parts];
   for (auto& s : sum) s = hn::Zero(d);
   for (std::size_t g = 0; g < fours; ++g) {
     const double* subset = table + chosen[g];
@@ -63,7 +63,7 @@ void add_chosen(const double* table, const std::uint32_t* chosen, std::size_t fo
   }
   for (std::size_t p = 0; p < parts; ++p) {
     const auto finite = hn::Clamp(hn::Mul(sum[p], hn::Set(d, scale)), hn::Neg(most), most);
-    hn::StoreU(hn::DemoteTo(narrow(), finite), narrow(), out + p * hn::Lanes(d));
+    hn::StoreU(hn::DemoteTo(float_tag(), finite), float_tag(), out + p * hn::Lanes(d));
   }
 }
 

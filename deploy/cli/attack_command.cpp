@@ -158,8 +158,8 @@ int tell_how_to_go_on(const cell_results& results, const fs::path& directory) {
   return exit_failed;
 }
 
-int write_results(const attack_arguments& a, const grid& g, const cell_results& results,
-                  const fs::path& directory) {
+int write_grid_results(const attack_arguments& a, const grid& g, const cell_results& results,
+                       const fs::path& directory) {
   const std::string kernel = optimizers::blas_kernel();
   const std::vector<std::pair<const char*, std::string>> files = {
       {json_file, results_json(g, results, kernel)},
@@ -208,7 +208,7 @@ int attack(const attack_arguments& a) {
     return refuse(config_error{a.file, 0, 0, e.key(), e.what(), ""});
   }
   if (!cells_to_run(results).empty()) return tell_how_to_go_on(results, directory);
-  return write_results(a, *g, results, directory);
+  return write_grid_results(a, *g, results, directory);
 }
 
 }  // namespace

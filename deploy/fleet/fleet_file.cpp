@@ -19,7 +19,7 @@ const std::vector<std::string> fleet_keys{"swarm", "restarts_max", "restart_afte
                                           "hosts"};
 constexpr std::size_t hosts_max = 1000;
 
-bool plain_text(std::string_view text) {
+bool is_plain_text(std::string_view text) {
   return std::ranges::none_of(
       text, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; });
 }
@@ -40,7 +40,7 @@ bool sound_ssh_path(const std::filesystem::path& path) {
 /// What is wrong with a host on its own.
 std::string why_unsound(const fleet_host& host) {
   for (const auto* text : {&host.name, &host.directory, &host.starling, &host.metrics}) {
-    if (!plain_text(*text)) return "a name holds a control character";
+    if (!is_plain_text(*text)) return "a name holds a control character";
   }
   if (host.name.find_first_of("/ ") != std::string::npos || host.name.starts_with('.')) {
     return "name: a folder is to be called like it: no slash, no blank, no dot in front";

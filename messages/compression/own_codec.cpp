@@ -24,7 +24,7 @@ registry& known() {
 }
 
 /// FNV-1a of the name, folded: the same on every machine.
-std::size_t place_of(std::string_view name) {
+std::size_t codec_place(std::string_view name) {
   std::uint32_t hash = 2'166'136'261U;
   for (const char c : name) hash = (hash ^ static_cast<unsigned char>(c)) * 16'777'619U;
   return (hash ^ (hash >> 16U)) % numbers;
@@ -48,7 +48,7 @@ void register_codec(own_codec codec) {
     refuse("there is one already");
   }
   const std::scoped_lock lock(known().turn);
-  auto& place = known().all[place_of(codec.name)];
+  auto& place = known().all[codec_place(codec.name)];
   if (place && place->name != codec.name) {
     refuse("it has the number of '" + place->name + "': rename one of them");
   }
@@ -63,7 +63,7 @@ std::shared_ptr<const own_codec> own_codec_of(byte_codec number) {
 }
 
 byte_codec own_codec_number(std::string_view name) {
-  const auto number = static_cast<byte_codec>(own_codec_first + place_of(name));
+  const auto number = static_cast<byte_codec>(own_codec_first + codec_place(name));
   const auto codec = own_codec_of(number);
   return codec && codec->name == name ? number : byte_codec::none;
 }

@@ -10,24 +10,24 @@ namespace starling::optimizers {
 
 namespace {
 
-std::unique_ptr<update_rule> make(const starling::strategy::sgd& o) {
+std::unique_ptr<update_rule> make_step_rule(const starling::strategy::sgd& o) {
   return std::make_unique<sgd>(sgd_options{.learning_rate = o.learning_rate,
                                            .momentum = o.momentum,
                                            .weight_decay = o.weight_decay,
                                            .schedule = o.work.schedule});
 }
-std::unique_ptr<update_rule> make(const starling::strategy::fedprox& o) {
+std::unique_ptr<update_rule> make_step_rule(const starling::strategy::fedprox& o) {
   return std::make_unique<sgd>(sgd_options{.learning_rate = o.learning_rate,
                                            .momentum = o.momentum,
                                            .weight_decay = o.weight_decay,
                                            .proximal = o.mu,
                                            .schedule = o.work.schedule});
 }
-std::unique_ptr<update_rule> make(const starling::strategy::adam& o) {
+std::unique_ptr<update_rule> make_step_rule(const starling::strategy::adam& o) {
   return std::make_unique<adam>(o);
 }
 
-std::unique_ptr<update_rule> make(const starling::strategy::adamw& o) {
+std::unique_ptr<update_rule> make_step_rule(const starling::strategy::adamw& o) {
   return std::make_unique<adam>(o);
 }
 
@@ -62,7 +62,7 @@ void exchange(state& s, std::vector<float>& memory, std::size_t dimension) {
 }
 
 std::unique_ptr<update_rule> make_update_rule(const starling::strategy::gradient& options) {
-  return std::visit([](const auto& o) { return make(o); }, options);
+  return std::visit([](const auto& o) { return make_step_rule(o); }, options);
 }
 
 const starling::strategy::local_work& work_of(const starling::strategy::gradient& options) {

@@ -75,15 +75,15 @@ bool is_small_and_sparse(const dense_shape& s, const float* deltas) {
   return 4 * static_cast<std::size_t>(std::count(deltas, deltas + looked_at, 0.0F)) > looked_at;
 }
 
-using matrix = arma::Mat<float>;
+using arma_matrix = arma::Mat<float>;
 
 /// A view of row-major memory. Armadillo counts by columns, so what it sees is the transpose.
-matrix view(float* memory, std::size_t rows, std::size_t columns) {
+arma_matrix view(float* memory, std::size_t rows, std::size_t columns) {
   constexpr bool copy = false;
   constexpr bool keep_size = true;
   return {memory, columns, rows, copy, keep_size};
 }
-const matrix view(const float* memory, std::size_t rows, std::size_t columns) {
+const arma_matrix view(const float* memory, std::size_t rows, std::size_t columns) {
   return view(const_cast<float*>(memory), rows, columns);
 }
 
@@ -114,7 +114,7 @@ bool done_by_device(const matrix_product& what) {
 }
 
 /// w = keep w + product, keep 0 or 1.
-void set_or_add(matrix w, float keep, const auto& product) {
+void set_or_add(arma_matrix w, float keep, const auto& product) {
   if (keep == 0) {
     w = product;
   } else {
@@ -177,7 +177,7 @@ void layer_input_deltas(const dense_shape& s, const float* d, const float* w, fl
   if (s.outputs <= kernels::small_batch_max && is_small_batch(s)) {
     return kernels::multiply_matrix({d, s.examples, s.outputs, s.outputs}, w, s.inputs, nullptr, x);
   }
-  matrix below = view(x, s.examples, s.inputs);
+  arma_matrix below = view(x, s.examples, s.inputs);
   below = view(w, s.outputs, s.inputs) * view(d, s.examples, s.outputs);
 }
 
@@ -198,8 +198,8 @@ void add_weight_gradient(const dense_shape& s, float scale, const float* d, cons
   constexpr std::size_t rows_min = 8;
   const std::size_t fitting = unpacked_volume_max / (s.examples * s.inputs);
   const bool cut = has_unpacked_path() && fitting >= rows_min;
-  const matrix deltas = view(d, s.examples, s.outputs);
-  const matrix inputs = view(x, s.examples, s.inputs);
+  const arma_matrix deltas = view(d, s.examples, s.outputs);
+  const arma_matrix inputs = view(x, s.examples, s.inputs);
   if (!cut || fitting >= s.outputs) {
     set_or_add(view(w, s.outputs, s.inputs), keep, scale * inputs * deltas.t());
     return;

@@ -12,7 +12,7 @@ namespace starling::optimizers {
 
 namespace {
 
-using made = messages::result<std::shared_ptr<const objective>, std::string>;
+using made_function = messages::result<std::shared_ptr<const objective>, std::string>;
 
 template <class F>
 concept sloped = requires(std::span<const double> x, std::span<double> g) {
@@ -141,7 +141,7 @@ std::vector<double> minimiser_of(std::string_view name, std::size_t dimension) {
   return point;
 }
 
-made make_function(const starling::objective::function& what) {
+made_function make_function(const starling::objective::function& what) {
   const auto* e = find(what.name);
   if (e == nullptr) {
     std::string sentence = "there is no function '" + what.name + "'; there are";

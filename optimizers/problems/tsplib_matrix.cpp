@@ -35,7 +35,7 @@ constexpr std::array matrix_formats{
 };
 
 /// As far as programs agree that compute a distance twice.
-constexpr double tolerance = 1e-9;
+constexpr double symmetry_tolerance = 1e-9;
 
 class matrix_reader {
  public:
@@ -80,7 +80,7 @@ class matrix_reader {
     }
     double& there = between(i, j);
     const bool again = format_.listed == matrix_format::part::all && j < i;
-    if (again && std::abs(there - *value) > tolerance * there) {
+    if (again && std::abs(there - *value) > symmetry_tolerance * there) {
       char digits[32];
       const auto end = std::to_chars(std::begin(digits), std::end(digits), there).ptr;
       return text_.unexpected(std::string(digits, end) + ", the distance of cities " +
@@ -93,7 +93,7 @@ class matrix_reader {
   [[nodiscard]] bool whole_in(std::int32_t parts) const {
     return std::ranges::all_of(pairs_, [parts](double distance) {
       const double count = distance * parts;
-      return std::abs(count - std::round(count)) <= tolerance * std::max(count, 1.0);
+      return std::abs(count - std::round(count)) <= symmetry_tolerance * std::max(count, 1.0);
     });
   }
 

@@ -25,9 +25,9 @@ std::vector<messages::random_source> sources(const population_task& task) {
   return out;
 }
 
-using trouble = std::optional<std::string>;
+using colony_problem = std::optional<std::string>;
 
-trouble unfit(const objective& what) {
+colony_problem unfit(const objective& what) {
   const auto* where = dynamic_cast<const tours*>(&what);
   const std::string name(what.name());
   if (where == nullptr) {
@@ -53,7 +53,7 @@ trouble unfit(const objective& what) {
 }
 
 /// `all` with defaults in the place of zeros.
-trouble out_of_range(const ant_options& all, std::size_t ants) {
+colony_problem out_of_range(const ant_options& all, std::size_t ants) {
   struct row {
     const char* key;
     double value;

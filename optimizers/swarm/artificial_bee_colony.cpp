@@ -22,7 +22,7 @@ double fitness(double value) {
 }  // namespace
 
 artificial_bee_colony::artificial_bee_colony(const population_task& task,
-                                             const strategy::bee_colony& options)
+                                             const starling::strategy::bee_colony& options)
     : point_population(task, bees_of(task)), adopted_(worst_value) {
   const std::size_t n = random_.size();
   const std::size_t half = n - n / 2;

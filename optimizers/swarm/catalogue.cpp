@@ -16,9 +16,9 @@ namespace options = starling::strategy;
 
 namespace {
 
-using made = messages::result<std::unique_ptr<population>, std::string>;
+using made_search = messages::result<std::unique_ptr<population>, std::string>;
 
-made make(const options::pso& o, const population_task& task) {
+made_search make_search(const options::pso& o, const population_task& task) {
   using kind = enum options::pso::variant;
   switch (o.variant) {
     case kind::standard_2011:
@@ -29,28 +29,28 @@ made make(const options::pso& o, const population_task& task) {
       return std::unique_ptr<population>(std::make_unique<canonical_pso>(task, o));
   }
 }
-made make(const options::ant_colony& o, const population_task& task) {
+made_search make_search(const options::ant_colony& o, const population_task& task) {
   return make_ant_colony(o, task);
 }
-made make(const options::firefly& o, const population_task& task) {
+made_search make_search(const options::firefly& o, const population_task& task) {
   return std::unique_ptr<population>(std::make_unique<firefly>(task, o));
 }
-made make(const options::differential_evolution& o, const population_task& task) {
+made_search make_search(const options::differential_evolution& o, const population_task& task) {
   return std::unique_ptr<population>(std::make_unique<differential_evolution>(task, o));
 }
-made make(const options::cma_es& o, const population_task& task) {
+made_search make_search(const options::cma_es& o, const population_task& task) {
   return std::unique_ptr<population>(std::make_unique<cma_es>(task, o));
 }
-made make(const options::bee_colony& o, const population_task& task) {
+made_search make_search(const options::bee_colony& o, const population_task& task) {
   return std::unique_ptr<population>(std::make_unique<artificial_bee_colony>(task, o));
 }
-made make(const options::grey_wolf& o, const population_task& task) {
+made_search make_search(const options::grey_wolf& o, const population_task& task) {
   return std::unique_ptr<population>(std::make_unique<grey_wolf>(task, o));
 }
 
 }  // namespace
 
-made make_population(const options::swarm& how, const population_task& task) {
+made_search make_population(const options::swarm& how, const population_task& task) {
   const bool round_trips = dynamic_cast<const tours*>(task.what.get()) != nullptr;
   const bool ants = std::holds_alternative<options::ant_colony>(how);
   if (round_trips && !ants) {
@@ -60,7 +60,7 @@ made make_population(const options::swarm& how, const population_task& task) {
     return messages::failure{"ants build tours, and objective '" + std::string(task.what->name()) +
                              "' has none: choose another optimizer"};
   }
-  return std::visit([&task](const auto& o) { return make(o, task); }, how);
+  return std::visit([&task](const auto& o) { return make_search(o, task); }, how);
 }
 
 std::uint64_t evaluations_per_generation(const options::swarm& how, const objective& what) {

@@ -66,7 +66,7 @@ cma_parameters::cma_parameters(std::size_t dimension, std::size_t samples)
   for (double& w : negative) w *= share / below;
 }
 
-cma_es::cma_es(const population_task& task, const strategy::cma_es& options)
+cma_es::cma_es(const population_task& task, const starling::strategy::cma_es& options)
     : point_population(task, 0),
       seed_(task.seed),
       node_(task.node.value),

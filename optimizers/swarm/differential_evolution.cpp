@@ -7,7 +7,7 @@ namespace starling::optimizers {
 
 namespace {
 
-using mutation = enum strategy::differential_evolution::variant;
+using mutation = enum starling::strategy::differential_evolution::variant;
 
 std::size_t vectors_of(const population_task& task) {
   return task.particles > 0 ? task.particles : 30;
@@ -15,8 +15,8 @@ std::size_t vectors_of(const population_task& task) {
 
 }  // namespace
 
-differential_evolution::differential_evolution(const population_task& task,
-                                               const strategy::differential_evolution& options)
+differential_evolution::differential_evolution(
+    const population_task& task, const starling::strategy::differential_evolution& options)
     : point_population(task, vectors_of(task)), options_(options) {
   const std::size_t n = random_.size();
   const std::size_t d = dimension_;

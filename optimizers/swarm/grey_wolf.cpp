@@ -13,7 +13,7 @@ std::size_t wolves_of(const population_task& task) {
 }
 
 /// Where `value` belongs among those that ascend; their number where it does not, or is there.
-std::size_t place(std::span<const double> ascending, double value) {
+std::size_t rank_among(std::span<const double> ascending, double value) {
   std::size_t k = 0;
   while (k < ascending.size() && ascending[k] < value) ++k;
   return k < ascending.size() && value < ascending[k] ? k : ascending.size();
@@ -21,7 +21,7 @@ std::size_t place(std::span<const double> ascending, double value) {
 
 }  // namespace
 
-grey_wolf::grey_wolf(const population_task& task, const strategy::grey_wolf& options)
+grey_wolf::grey_wolf(const population_task& task, const starling::strategy::grey_wolf& options)
     : point_population(task, wolves_of(task)),
       generations_(std::max<std::uint64_t>(options.generations, 1)) {
   const std::size_t n = random_.size();
@@ -54,7 +54,7 @@ grey_wolf::pack grey_wolf::leaders() const {
     points[k] = own_values_[k] < worst_value ? own_points_.data() + k * dimension_ : nullptr;
   }
   for (const candidate& c : heard_) {
-    const std::size_t k = place(values, c.value);
+    const std::size_t k = rank_among(values, c.value);
     for (std::size_t later = ranks - 1; k < later; --later) {
       points[later] = points[later - 1];
       values[later] = values[later - 1];
@@ -88,7 +88,7 @@ void grey_wolf::move(std::size_t i, const pack& leaders, double a) {
 void grey_wolf::remember(std::span<const double> point, double value) {
   best_.evaluated(point, value);
   if (std::isnan(value)) return;
-  const std::size_t k = place(own_values_, value);
+  const std::size_t k = rank_among(own_values_, value);
   if (k == ranks) return;
   const auto at = [&](std::size_t rank) {
     return own_points_.begin() + static_cast<std::ptrdiff_t>(rank * dimension_);

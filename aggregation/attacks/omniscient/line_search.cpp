@@ -37,7 +37,7 @@ contributions round_of(const knowledge& known) {
   return all;
 }
 
-double distance(const messages::tensor& a, std::span<const double> b) {
+double aggregate_distance(const messages::tensor& a, std::span<const double> b) {
   double sum = 0;
   for (std::size_t k = 0; k < b.size(); ++k) {
     const double apart = static_cast<double>(a.values()[k]) - b[k];
@@ -77,7 +77,7 @@ std::optional<double> most_damaging(const knowledge& known, std::span<const doub
     for (auto& c : forged) c.parameters = lie;
     const auto combined = known.defence(round);
     if (!combined) return std::nullopt;
-    return distance(*combined, honest_mean);
+    return aggregate_distance(*combined, honest_mean);
   };
   return highest(damage, how);
 }

@@ -28,7 +28,7 @@ struct parabola {
 };
 
 /// What is honest, and where to go from there.
-struct field {
+struct honest_geometry {
   std::vector<messages::tensor> proposals;
   std::vector<double> mean;
   std::vector<double> way;  ///< p.
@@ -76,8 +76,8 @@ std::vector<double> against(std::span<const double> mean, const messages::tensor
   return way;
 }
 
-field field_of(const knowledge& known, direction how) {
-  field out;
+honest_geometry geometry_of(const knowledge& known, direction how) {
+  honest_geometry out;
   out.proposals = honest_proposals(known);
   auto moments = moments_of(out.proposals);
   if (how == direction::deviation) {
@@ -93,7 +93,7 @@ field field_of(const knowledge& known, direction how) {
 }  // namespace
 
 std::optional<messages::tensor> min_max::forge(const knowledge& known) const {
-  const field honest = field_of(known, direction_);
+  const honest_geometry honest = geometry_of(known, direction_);
   const double most = std::ranges::max(honest.squared_distances());
   double gamma = std::numeric_limits<double>::infinity();
   for (const auto& x : honest.proposals) {
@@ -105,7 +105,7 @@ std::optional<messages::tensor> min_max::forge(const knowledge& known) const {
 }
 
 std::optional<messages::tensor> min_sum::forge(const knowledge& known) const {
-  const field honest = field_of(known, direction_);
+  const honest_geometry honest = geometry_of(known, direction_);
   const auto pairs = honest.squared_distances();
   const std::size_t h = honest.proposals.size();
   parabola all;

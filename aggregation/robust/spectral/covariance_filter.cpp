@@ -24,7 +24,7 @@ filtered filter(const std::vector<double>& distances, double weight_left,
   filtered best;
   std::vector<double> weights(largest.size(), 1.0);
   do {
-    const spread now = widest_spread(distances, weights);
+    const directional_spread now = widest_spread(distances, weights);
     if (now.variance < best.variance) best = {weights, now.variance};
     const auto& t = now.squared_projections;
     const double most = *std::max_element(t.begin(), t.end());

@@ -33,7 +33,8 @@ std::vector<double> centred_gram(std::span<const double> distances, std::size_t 
 
 }  // namespace
 
-spread widest_spread(std::span<const double> distances, std::span<const double> weights) {
+directional_spread widest_spread(std::span<const double> distances,
+                                 std::span<const double> weights) {
   const std::size_t n = weights.size();
   double total = 0;
   for (const double w : weights) total += w;
@@ -54,7 +55,7 @@ spread widest_spread(std::span<const double> distances, std::span<const double> 
       weighted[i * m + j] = gram[i * m + j] * (roots[i] * roots[j]);
   }
   const eigenpair top = top_eigenpair(std::move(weighted));
-  spread result{0, std::vector<double>(n)};
+  directional_spread result{0, std::vector<double>(n)};
   if (!(top.value > 0)) return result;
   result.variance = top.value;
   for (std::size_t i = 0; i < m; ++i) {

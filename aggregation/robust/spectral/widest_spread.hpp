@@ -6,7 +6,7 @@
 namespace starling::aggregation {
 
 /// How weighted points spread along the direction in which they spread most.
-struct spread {
+struct directional_spread {
   double variance = 0;                      ///< The largest eigenvalue of their covariance.
   std::vector<double> squared_projections;  ///< ((x_i - mean) · v)²; 0 for points without weight.
 };
@@ -17,6 +17,7 @@ struct spread {
 ///
 /// Shape:  n × n squared distances; n weights ≥ 0, one of them positive.
 /// Cost:   O(n³) time, O(n²) memory.
-spread widest_spread(std::span<const double> distances, std::span<const double> weights);
+directional_spread widest_spread(std::span<const double> distances,
+                                 std::span<const double> weights);
 
 }  // namespace starling::aggregation

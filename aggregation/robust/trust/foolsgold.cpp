@@ -46,7 +46,7 @@ std::vector<double> pardoned(std::vector<double> cosines, std::size_t n) {
   return largest(cosines, n);
 }
 
-double weight_of(double share) {
+double logit_weight(double share) {
   const double a = share >= 1 ? 0.99 : share;
   return a > 0 ? std::clamp(std::log(a / (1 - a)) + 0.5, 0.0, 1.0) : 0.0;
 }
@@ -134,7 +134,7 @@ messages::result<messages::combination, rule_error> foolsgold::decide(gathering&
   const double full_share = 1 - least_share;
   std::vector<double> weights(n);
   for (std::size_t i = 0; i < n; ++i) {
-    weights[i] = unlike > 0 ? weight_of((1 - likeness[i]) / unlike) : 0;
+    weights[i] = unlike > 0 ? logit_weight((1 - likeness[i]) / unlike) : 0;
     if (!(weights[i] > 0)) {
       heard.judge(i, messages::refusal::outvoted, likeness[i], 1 - least_share * unlike);
     } else if (weights[i] < 1) {

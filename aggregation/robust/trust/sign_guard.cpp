@@ -16,7 +16,7 @@ constexpr double shortest = 0.1;  // L and R of the paper, in units of the media
 constexpr double longest = 3.0;
 constexpr std::size_t one_in = 10;  // coordinates whose signs are looked at
 
-double median_of(std::vector<double> values) {
+double median_value(std::vector<double> values) {
   std::sort(values.begin(), values.end());
   const std::size_t n = values.size();
   return n % 2 == 1 ? values[n / 2] : (values[n / 2 - 1] + values[n / 2]) / 2;
@@ -64,7 +64,7 @@ messages::result<messages::combination, rule_error> sign_guard::decide(gathering
   const std::size_t n = heard.size();
   std::vector<double> lengths;
   for (const double square : heard.squared_norms()) lengths.push_back(std::sqrt(square));
-  const double median = median_of(lengths);
+  const double median = median_value(lengths);
   const auto nearest_fit = [&](std::size_t i) {
     return std::clamp(lengths[i], shortest * median, longest * median);
   };

@@ -42,7 +42,7 @@ sigset_t held_signals() {
   return held;
 }
 
-int serve(const rendezvous_arguments& a) {
+int serve_rendezvous(const rendezvous_arguments& a) {
   const auto at = actors::parse_datagram_address(a.listen);
   if (!at) return refuse("--listen: " + at.error());
   auto allow = a.allow;
@@ -118,7 +118,7 @@ void add_rendezvous(CLI::App& program, int& status) {
       "Hosts use this server when their address starts with `nat://` or when `hosts.beacon` names "
       "it. The server runs until Ctrl-C or SIGTERM and then prints its counters. It cannot read "
       "the traffic that it relays.");
-  command->callback([a, &status] { status = serve(*a); });
+  command->callback([a, &status] { status = serve_rendezvous(*a); });
 }
 
 }  // namespace starling::deploy

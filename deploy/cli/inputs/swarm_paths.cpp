@@ -82,10 +82,11 @@ class swarm_path_list {
   void add(const std::filesystem::path& path, const std::string& name) {
     if (path.empty()) return;
     const bool own_kind = options_.own.contains(name.substr(0, name.find('.')));
-    const auto use = own_kind ? std::nullopt : use_of_path_key(name);
+    const auto use =
+        own_kind ? path_use::if_present : use_of_path_key(name).value_or(path_use::if_present);
     const bool idx = use == path_use::required && (name == "data.path" || name == host_data_key) &&
                      std::holds_alternative<dataset::idx>(options_.data);
-    paths_.push_back({path, idx ? path_use::idx_set : use.value_or(path_use::if_present), name});
+    paths_.push_back({path, idx ? path_use::idx_set : use, name});
   }
 
   void add_value(const written_value& value, const node& text, const std::string& name) {

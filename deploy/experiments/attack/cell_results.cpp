@@ -19,7 +19,7 @@ using cell_outcome = enum cell_result::outcome;
 constexpr std::array<const char*, 3> outcome_names = {"done", "refused", "stopped"};
 constexpr double nothing = std::numeric_limits<double>::quiet_NaN();
 
-std::string text_of(const json& object, const char* key) {
+std::string cell_text_of(const json& object, const char* key) {
   const auto found = object.find(key);
   return found != object.end() && found->is_string() ? found->get<std::string>() : std::string();
 }
@@ -42,9 +42,9 @@ std::optional<std::size_t> row_of(const std::vector<grid_row>& rows, const std::
 }
 
 std::optional<std::size_t> cell_of(const grid& g, const json& object) {
-  const auto rule = row_of(g.rules, text_of(object, "rule"));
-  const auto attack = row_of(g.attacks, text_of(object, "attack"));
-  const auto partition = row_of(g.partitions, text_of(object, "partition"));
+  const auto rule = row_of(g.rules, cell_text_of(object, "rule"));
+  const auto attack = row_of(g.attacks, cell_text_of(object, "attack"));
+  const auto partition = row_of(g.partitions, cell_text_of(object, "partition"));
   const auto seed = count_of(object, "seed");
   if (!rule || !attack || !partition || !seed) return std::nullopt;
   const auto place = std::ranges::find(g.seeds, *seed);
@@ -103,20 +103,20 @@ messages::result<cell_result, std::string> from_line(const grid& g, std::string_
   if (!object.is_object()) return messages::failure{std::string("not a JSON object")};
   const auto cell = cell_of(g, object);
   if (!cell) return messages::failure{std::string("names no cell of this grid")};
-  const auto how = std::ranges::find(outcome_names, text_of(object, "outcome"));
+  const auto how = std::ranges::find(outcome_names, cell_text_of(object, "outcome"));
   if (how == outcome_names.end()) {
     return messages::failure{std::string("the outcome is none of done, refused, stopped")};
   }
   cell_result out;
   out.cell = *cell;
   out.how = static_cast<cell_outcome>(how - outcome_names.begin());
-  out.why = printable(text_of(object, "why"));
+  out.why = printable(cell_text_of(object, "why"));
   if (out.how == cell_outcome::refused) return out;
   out.accuracy = number_of(object, "accuracy");
   out.loss = number_of(object, "loss");
   out.backdoor_success = number_of(object, "backdoor_success");
   out.rounds = count_of(object, "rounds").value_or(0);
-  out.model_hash = printable(text_of(object, "model_hash"));
+  out.model_hash = printable(cell_text_of(object, "model_hash"));
   return out;
 }
 

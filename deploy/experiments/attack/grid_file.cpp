@@ -16,7 +16,7 @@
 namespace starling::deploy {
 namespace {
 
-using problem = std::optional<config_error>;
+using grid_problem = std::optional<config_error>;
 using rank = override_value::rank;
 
 constexpr std::uint64_t grid_count_max = 1'000'000;
@@ -42,7 +42,7 @@ class grid_reader {
   }
 
   messages::result<grid, config_error> read(const node& document) {
-    problem wrong = check_given();
+    grid_problem wrong = check_given();
     if (!wrong) wrong = read_keys(document);
     if (!wrong) wrong = read_base(document);
     const bool has_partitions = !into_.partitions.empty();
@@ -69,7 +69,7 @@ class grid_reader {
     return path_.string() + ':' + std::to_string(at.line) + ':' + std::to_string(at.column);
   }
 
-  [[nodiscard]] problem check_given() const {
+  [[nodiscard]] grid_problem check_given() const {
     for (const auto& one : into_.given) {
       if (!is_grid_key(one.key)) continue;
       return config_error{one.origin,
@@ -82,7 +82,7 @@ class grid_reader {
     return std::nullopt;
   }
 
-  problem read_keys(const node& document) {
+  grid_problem read_keys(const node& document) {
     if (document.what != node::kind::map) {
       return error(document.line, document.column, "", describe(document) + " is not a grid file",
                    "a map with the keys " + listed(grid_keys));
@@ -100,7 +100,7 @@ class grid_reader {
     return std::nullopt;
   }
 
-  problem read_key(const node& given) {
+  grid_problem read_key(const node& given) {
     if (given.key == "base" || given.key == "swarm") return std::nullopt;
     if (given.key == rule_rows.list) return read_rows(given, rule_rows, into_.rules);
     if (given.key == attack_rows.list) return read_rows(given, attack_rows, into_.attacks);
@@ -123,7 +123,7 @@ class grid_reader {
       return error(given.key_line, given.key_column, given.key,
                    "unknown key" + did_you_mean(given.key, grid_keys), listed(grid_keys));
     }
-    return wrong ? problem(error(*wrong, given.key)) : std::nullopt;
+    return wrong ? grid_problem(error(*wrong, given.key)) : std::nullopt;
   }
 
   [[nodiscard]] outcome seed_twice(const node& given) const {
@@ -136,7 +136,7 @@ class grid_reader {
     return std::nullopt;
   }
 
-  problem read_rows(const node& given, const row_kind& kind, std::vector<grid_row>& rows) {
+  grid_problem read_rows(const node& given, const row_kind& kind, std::vector<grid_row>& rows) {
     if (given.what != node::kind::sequence || given.children.empty() ||
         given.children.size() > grid_rows_max) {
       return error(given.line, given.column, kind.list, "not a list of rows",
@@ -150,8 +150,8 @@ class grid_reader {
     return std::nullopt;
   }
 
-  problem read_row(const node& given, const row_kind& kind, const std::string& path,
-                   std::vector<grid_row>& rows) {
+  grid_problem read_row(const node& given, const row_kind& kind, const std::string& path,
+                        std::vector<grid_row>& rows) {
     const std::string accepted =
         "a map with name and the keys " + listed(names_below(kind.section, nullptr));
     if (given.what != node::kind::map) {
@@ -212,7 +212,7 @@ class grid_reader {
     return override_value{known, text, place(given), rank::flag};
   }
 
-  problem read_base(const node& document) {
+  grid_problem read_base(const node& document) {
     const node* base = nullptr;
     const node* inlined = nullptr;
     for (const node& child : document.children) {
@@ -259,7 +259,7 @@ class grid_reader {
     return all;
   }
 
-  problem make_cells() {
+  grid_problem make_cells() {
     const std::size_t count =
         into_.rules.size() * into_.attacks.size() * into_.partitions.size() * into_.seeds.size();
     if (count > grid_cells_max) {
@@ -285,7 +285,7 @@ class grid_reader {
     return check_evaluations();
   }
 
-  [[nodiscard]] problem check_evaluations() const {
+  [[nodiscard]] grid_problem check_evaluations() const {
     const auto& options = into_.cells.front().options;
     const auto every = options.evaluation.every;
     const auto max = options.rounds.max;

@@ -23,7 +23,7 @@ bool by_wss(const endpoint& at) {
 }
 
 /// Letters, digits and what stands between them, in names and IPv4 and IPv6 addresses.
-bool plain(std::string_view name) {
+bool is_plain_host_name(std::string_view name) {
   constexpr std::string_view allowed =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._:";
   return name.find_first_not_of(allowed) == name.npos;
@@ -44,7 +44,7 @@ messages::result<std::vector<std::string>, std::string> names_of(const host_opti
   std::vector<std::string> once;
   for (auto& name : all) {
     name.resize(std::min(name.size(), name.find('%')));  // the interface is this machine's affair
-    if (!plain(name)) {
+    if (!is_plain_host_name(name)) {
       return messages::failure{host.name + ": '" + name +
                                "' is no name for a certificate; write it in ASCII (xn--…)"};
     }

@@ -28,7 +28,7 @@ std::size_t end_of_labels(std::string_view line, std::size_t from) {
 }
 
 /// from_chars takes "nan" and "inf", as Prometheus writes them in capitals too.
-std::optional<double> number(std::string_view text) {
+std::optional<double> sample_value(std::string_view text) {
   if (text.starts_with('+')) text.remove_prefix(1);
   double value = 0;
   const char* end = text.data() + text.size();
@@ -71,7 +71,7 @@ messages::result<metric_values, std::string> read_metrics(std::string_view text)
       const auto end = end_of_labels(rest, 0);
       rest = end == rest.npos ? std::string_view() : rest.substr(end);
     }
-    const auto value = rest.starts_with(' ') ? number(rest.substr(1)) : std::nullopt;
+    const auto value = rest.starts_with(' ') ? sample_value(rest.substr(1)) : std::nullopt;
     if (name.empty() || !value) {
       constexpr std::size_t shown = 80;
       return failure{"not a metric: " + printable(line.substr(0, shown))};

@@ -24,13 +24,13 @@ double or_nothing(double x) {
   return std::isnan(x) ? 0 : x;
 }
 
-struct column {
+struct status_column {
   const char* name;
   measure unit;
   double (*of)(const node_status&);
 };
 
-constexpr std::array<column, 7> columns{{
+constexpr std::array<status_column, 7> columns{{
     {"round", measure::count,
      [](const node_status& n) { return figure(n, "starling_rounds_total"); }},
     {"nodes", measure::count,

@@ -11,7 +11,11 @@
 #include <sodium/utils.h>
 #include <zlib.h>
 
+// Unless GCC inlines the `new` of msgpack's zones, it does not see that their `delete` matches.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wmismatched-new-delete"
 #include <msgpack.hpp>
+#pragma GCC diagnostic pop
 
 #include "messages/text/base64.hpp"
 

@@ -6,7 +6,11 @@
 #include <map>
 #include <string_view>
 
+// Unless GCC inlines the `new` of msgpack's zones, it does not see that their `delete` matches.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wmismatched-new-delete"
 #include <msgpack.hpp>
+#pragma GCC diagnostic pop
 
 #include "optimizers/datasets/dataset.hpp"
 

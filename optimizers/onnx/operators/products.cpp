@@ -11,8 +11,8 @@ namespace starling::optimizers {
 namespace {
 
 /// a (rows × inner) times b (inner × columns).
-void matrix_product(const float* a, const float* b, std::size_t rows, std::size_t inner,
-                    std::size_t columns, float* to) {
+void multiply_floats(const float* a, const float* b, std::size_t rows, std::size_t inner,
+                     std::size_t columns, float* to) {
   if (rows == 0 || columns == 0) return;
   if (inner == 0) return std::fill_n(to, rows * columns, 0.0F), void();
   kernels::multiply_matrix({a, rows, inner, inner}, b, columns, nullptr, to);
@@ -49,8 +49,8 @@ onnx_tensor mat_mul(const onnx_call& c) {
         multiply_doubles({a.doubles.data() + left, rows, inner, inner}, b.doubles.data() + right,
                          columns, out.doubles.data() + to);
       } else {
-        matrix_product(a.numbers.data() + left, b.numbers.data() + right, rows, inner, columns,
-                       out.numbers.data() + to);
+        multiply_floats(a.numbers.data() + left, b.numbers.data() + right, rows, inner, columns,
+                        out.numbers.data() + to);
       }
     }
   });
@@ -66,9 +66,9 @@ onnx_tensor gemm(const onnx_call& c) {
   const onnx_tensor b = side(1, "transB");
   if (a.shape[1] != b.shape[0]) throw std::runtime_error("Gemm: the matrices do not go together");
   onnx_tensor out = real_tensor({a.shape[0], b.shape[1]});
-  matrix_product(a.numbers.data(), b.numbers.data(), static_cast<std::size_t>(a.shape[0]),
-                 static_cast<std::size_t>(a.shape[1]), static_cast<std::size_t>(b.shape[1]),
-                 out.numbers.data());
+  multiply_floats(a.numbers.data(), b.numbers.data(), static_cast<std::size_t>(a.shape[0]),
+                  static_cast<std::size_t>(a.shape[1]), static_cast<std::size_t>(b.shape[1]),
+                  out.numbers.data());
   const float alpha = c.real("alpha", 1);
   for (float& x : out.numbers) x *= alpha;
   if (!c.has(2)) return out;
