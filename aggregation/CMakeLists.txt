@@ -74,11 +74,12 @@ starling_library(aggregation
   DEPENDS starling::messages)
 target_link_libraries(starling_aggregation PRIVATE hwy::hwy)
 # A fused multiply-add rounds once where two instructions round twice: without it the kernels
-# give the same bits on every instruction set.
+# give the same bits on every instruction set. The speed of their short loops would vary with the
+# address that they are linked at.
 set_source_files_properties(
   kernels/nearest_mean.cpp kernels/rank_mean.cpp kernels/rows.cpp kernels/selection_network.cpp
   kernels/squared_distances.cpp kernels/subset_sums.cpp kernels/weighted_mean.cpp
-  PROPERTIES COMPILE_OPTIONS -ffp-contract=off)
+  PROPERTIES COMPILE_OPTIONS "-ffp-contract=off;-falign-loops=64")
 
 starling_first_run_part(starling_aggregation attacks catalogue detection kernels reputation robust
   gathering rule)

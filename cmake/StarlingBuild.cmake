@@ -16,7 +16,7 @@ if("${CMAKE_CXX_COMPILER_VERSION} ${CMAKE_SYSTEM_PROCESSOR} ${CMAKE_CXX_FLAGS}"
   set(strict ON)
 endif()
 option(STARLING_WARNINGS_AS_ERRORS "Treat warnings as errors" ${strict})
-option(STARLING_UNITY "Compile each folder as one unit" ON)
+option(STARLING_UNITY "Compile many sources as one unit" ON)
 option(STARLING_QUICK "Optimise the numerical code only: builds sooner, runs slower" OFF)
 
 # What `starling version` reports, and what packages require.
@@ -46,6 +46,14 @@ target_compile_options(starling_build INTERFACE
   # To GCC a changed sign is no conversion.
   $<$<CXX_COMPILER_ID:Clang>:-Wno-sign-conversion>
   $<$<BOOL:${STARLING_WARNINGS_AS_ERRORS}>:-Werror>)
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
+  # It reports every lookup that takes a temporary key and returns a reference.
+  target_compile_options(starling_build INTERFACE -Wno-dangling-reference)
+endif()
+if(STARLING_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  # Collects its garbage after 400 MB, not after 128.
+  target_compile_options(starling_build INTERFACE --param=ggc-min-heapsize=400000)
+endif()
 if(STARLING_SANITIZE)
   # CAF's headers bind references to null pointers in unevaluated corners: that one check stays off.
   add_compile_options(-fsanitize=${STARLING_SANITIZE} -fno-sanitize=null -fno-omit-frame-pointer)

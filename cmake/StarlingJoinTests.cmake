@@ -1,5 +1,6 @@
-# Writes `unit`, which includes the test files in `sources`. Each is in a namespace of its own, so
-# that their names may be the same; the headers that they include come first, outside of those.
+# Writes `unit`, which includes the files in `sources`. Each is in a namespace of its own, so that
+# their names may be the same; the headers that they include come first, outside of those.
+# If each defines the function `entry`, it is registered with tests/support/entry_points.hpp.
 cmake_policy(VERSION 3.25)
 cmake_path(GET unit PARENT_PATH folder)
 set(includes "")
@@ -12,7 +13,14 @@ foreach(source IN LISTS sources)
   cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${folder} OUTPUT_VARIABLE path)
   string(MAKE_C_IDENTIFIER "${path}" name)
   string(REGEX REPLACE "^_+" "" name ${name})
-  string(APPEND bodies "namespace ${name} {\n#include \"${path}\"\n}\n")
+  set(body "#include \"${path}\"\n")
+  if(entry)
+    cmake_path(GET source STEM stem)
+    string(CONCAT body "#define ${entry} ${name}_entry\n${body}#undef ${entry}\n"
+      "const ::support::entry_point registered_entry(\"${stem}\", ${name}_entry);\n")
+    list(APPEND includes "#include \"tests/support/entry_points.hpp\"")
+  endif()
+  string(APPEND bodies "namespace ${name} {\n${body}}\n")
 endforeach()
 list(REMOVE_DUPLICATES includes)
 list(JOIN includes "\n" includes)

@@ -44,8 +44,8 @@ function(starling_optional_part target option)
   endif()
   if(sources)
     target_sources(${target} PRIVATE ${sources})
-    set_source_files_properties(${sources} PROPERTIES STARLING_PART ${option})
   endif()
+  set_property(SOURCE ${arg_OTHERWISE} PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
 endfunction()
 
 # starling_embed(TARGET FILE…): compiles text files into a target. The file a/page.css becomes the
@@ -86,7 +86,7 @@ endfunction()
 # TARGET_first, an object library that is built like TARGET and whose objects are part of it. They
 # are what the quick start's swarm executes; see deploy/cli/first_run/README.md.
 function(starling_first_run_part target)
-  if(NOT STARLING_PROGRAM OR NOT STARLING_SHELLS)
+  if(NOT STARLING_SHELLS)
     return()
   endif()
   string(JOIN "|" names ${ARGN})
@@ -100,6 +100,6 @@ function(starling_first_run_part target)
     set_property(TARGET ${target}_first PROPERTY ${property}
       "$<TARGET_PROPERTY:${target},${property}>")
   endforeach()
-  starling_join_later(${target}_first)
+  starling_units(${target}_first)
   set_property(TARGET ${target} PROPERTY SOURCES ${rest} $<TARGET_OBJECTS:${target}_first>)
 endfunction()

@@ -1,56 +1,68 @@
 # How tests are declared. A test in a group of tests/groups.sh has the group's name as its label.
 
-# starling_joined_tests(NAME RESULT SOURCE…): the sources as few units, which RESULT lists. Each has
-# up to 24 files that are neighbours. Tests of Highway's kernels read their own file and stay alone.
-function(starling_joined_tests name result)
-  set(units "")
-  set(rest "")
-  foreach(source IN LISTS ARGN)
-    cmake_path(ABSOLUTE_PATH source)
-    file(STRINGS ${source} kernel REGEX "hwy/")
-    if(kernel OR NOT source MATCHES "_test\\.cpp$")
-      list(APPEND units ${source})
-    else()
-      list(APPEND rest ${source})
-    endif()
+# starling_joined_sources(NAME RESULT SOURCES a.cpp… [ENTRY function]): the sources as few units of
+# neighbours, which RESULT lists; see StarlingJoinTests.cmake. Without STARLING_UNITY, each source
+# is a unit.
+function(starling_joined_sources name result)
+  cmake_parse_arguments(arg "" "ENTRY" "SOURCES" ${ARGN})
+  set(unit_bytes 250000)  # at most about 40 seconds
+  if(name STREQUAL actors_tests)  # CAF's templates take longer
+    set(unit_bytes 140000)
+  endif()
+  set(total 0)
+  set(offsets "")
+  foreach(source IN LISTS arg_SOURCES)
+    file(SIZE ${source} size)
+    list(APPEND offsets ${total})
+    math(EXPR total "${total} + ${size}")
   endforeach()
+  set(numbers "")
+  foreach(source offset IN ZIP_LISTS arg_SOURCES offsets)
+    math(EXPR number "1 + ${offset} * (${total} / ${unit_bytes} + 1) / ${total}")
+    if(NOT STARLING_UNITY)
+      list(LENGTH numbers number)
+    endif()
+    list(APPEND numbers ${number})
+    list(APPEND part_${number} ${source})
+  endforeach()
+  list(REMOVE_DUPLICATES numbers)
   set(script ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/StarlingJoinTests.cmake)
-  set(number 0)
-  while(rest)
-    list(SUBLIST rest 0 24 part)
-    list(REMOVE_ITEM rest ${part})
-    math(EXPR number "${number} + 1")
+  set(units "")
+  foreach(number IN LISTS numbers)
     set(unit ${CMAKE_CURRENT_BINARY_DIR}/${name}_${number}.cpp)
-    add_custom_command(OUTPUT ${unit} DEPENDS ${part} ${script} VERBATIM
-      COMMAND ${CMAKE_COMMAND} -Dunit=${unit} "-Dsources=${part}" -P ${script})
+    add_custom_command(OUTPUT ${unit} DEPENDS ${part_${number}} ${script} VERBATIM
+      COMMAND ${CMAKE_COMMAND} -Dunit=${unit} -Dentry=${arg_ENTRY} "-Dsources=${part_${number}}"
+        -P ${script})
     list(APPEND units ${unit})
-  endwhile()
+  endforeach()
   set(${result} ${units} PARENT_SCOPE)
 endfunction()
 
 # starling_test(NAME SOURCES a.cpp… DEPENDS t… [SERIAL]): one doctest program; each case is a CTest
-# test, beside which no other runs if SERIAL. A case of the test suite "soak" or "devices" is in
-# that group.
+# test, beside which no other runs if SERIAL. See tests/support/list_cases.py for its labels.
 function(starling_test name)
   cmake_parse_arguments(arg "SERIAL" "" "SOURCES;DEPENDS" ${ARGN})
   if(STARLING_UNITY)
-    starling_joined_tests(${name} arg_SOURCES ${arg_SOURCES})
+    set(joined ${arg_SOURCES})
+    list(FILTER joined INCLUDE REGEX "_test\\.cpp$")
+    list(REMOVE_ITEM arg_SOURCES ${joined})
+    starling_joined_sources(${name} units SOURCES ${joined})
+    list(APPEND arg_SOURCES ${units})
   endif()
   add_executable(${name} ${arg_SOURCES} $<TARGET_OBJECTS:starling_test_main>)
   target_link_libraries(${name} PRIVATE starling_build doctest::doctest ${arg_DEPENDS})
-  # Two properties, because the discovery splits a list of variables into property names. A case
-  # that cannot run here says so in a message; CTest then counts it as skipped, by name.
-  set(properties TIMEOUT 600 RUN_SERIAL ${arg_SERIAL}
-    ENVIRONMENT OPENBLAS_NUM_THREADS=1
-    ENVIRONMENT_MODIFICATION OPENBLAS_CORETYPE=set:HASWELL
-    SKIP_REGULAR_EXPRESSION "MESSAGE:.skipped:")
-  # The first word of TEST_SPEC is a pattern for the names of the cases; the others are options.
-  doctest_discover_tests(${name} TEST_PREFIX "${name}: "
-    TEST_SPEC * --test-suite-exclude=soak,devices PROPERTIES ${properties})
-  foreach(group IN ITEMS soak devices)
-    doctest_discover_tests(${name} TEST_PREFIX "${name}: "
-      TEST_SPEC * --test-suite=${group} PROPERTIES ${properties} LABELS ${group})
-  endforeach()
+  set(cases ${CMAKE_CURRENT_BINARY_DIR}/${name}_cases.cmake)
+  set(script ${PROJECT_SOURCE_DIR}/tests/support/list_cases.py)
+  set_property(TARGET ${name} APPEND PROPERTY LINK_DEPENDS ${script})
+  add_custom_command(TARGET ${name} POST_BUILD BYPRODUCTS ${cases} VERBATIM
+    COMMAND ${script} $<TARGET_FILE:${name}> ${arg_SERIAL} ${cases})
+  file(CONFIGURE OUTPUT ${cases}.include @ONLY CONTENT [[
+include("@cases@" OPTIONAL RESULT_VARIABLE built)
+if(NOT built)
+  add_test("@name@ is not built" false)
+endif()
+]])
+  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${cases}.include)
 endfunction()
 
 # starling_script_test(NAME SCRIPT [ARGUMENT…] [GROUP name] [TIMEOUT seconds] [SERIAL])

@@ -1,108 +1,110 @@
 # How the sources of a target are compiled: in which units, and how far they are optimised.
 
-# starling_quick_options(TARGET): with STARLING_QUICK, libraries with numerical loops are optimised
-# a little and the others hardly. Highway's kernels, where most of the time goes, get -O2,
-# but no versions for processors older than AVX2.
-function(starling_quick_options target)
-  if(NOT STARLING_QUICK)
-    return()
+# unit_at_PATH is the name of a unit in units.txt, and unit_level_NAME its optimisation level.
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/units.txt)
+file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/units.txt unit_rows REGEX "^[a-z]")
+foreach(row IN LISTS unit_rows)
+  separate_arguments(row UNIX_COMMAND "${row}")
+  list(POP_FRONT row unit quick_level optimised_level)
+  if(STARLING_QUICK)
+    set(unit_level_${unit} ${quick_level})
+  elseif(CMAKE_BUILD_TYPE STREQUAL Release)
+    set(unit_level_${unit} ${optimised_level})
   endif()
-  if(target MATCHES "^starling_(aggregation|optimizers)$")
-    target_compile_options(${target} PRIVATE -w -O1 -ftree-vectorize)
-  else()
-    target_compile_options(${target} PRIVATE -w -Og)
-  endif()
-  get_target_property(sources ${target} SOURCES)
-  foreach(source IN LISTS sources)
-    file(STRINGS ${source} kernel REGEX "hwy/foreach_target")
-    if(kernel)
-      set_source_files_properties(${source} PROPERTIES
-        COMPILE_FLAGS -O2 COMPILE_DEFINITIONS "HWY_BROKEN_TARGETS=(HWY_SSSE3|HWY_SSE4)")
+  foreach(path IN LISTS row)
+    if(NOT EXISTS ${PROJECT_SOURCE_DIR}/${path} AND NOT EXISTS ${PROJECT_SOURCE_DIR}/${path}.cpp)
+      message(FATAL_ERROR "cmake/units.txt names ${path}, which is neither a folder nor a source")
     endif()
+    set(unit_at_${path} ${unit})
   endforeach()
+endforeach()
+
+# starling_unit_of(PATH UNIT OPTIONS): the unit of a source, and the options for its level.
+# Highway's kernels, where most of the time goes, form a unit of their own. The quick build
+# optimises them too, but leaves out their versions for SSE.
+function(starling_unit_of path unit_result options_result)
+  file(STRINGS ${PROJECT_SOURCE_DIR}/${path} is_kernel REGEX "hwy/foreach_target")
+  set(options "")
+  if(is_kernel)
+    set(unit kernels)
+    if(STARLING_QUICK)
+      set(options -O2 -ftree-vectorize "-DHWY_BROKEN_TARGETS=(HWY_SSSE3|HWY_SSE4)")
+    endif()
+  else()
+    cmake_path(REMOVE_EXTENSION path)
+    while(path AND NOT DEFINED unit_at_${path})
+      cmake_path(GET path PARENT_PATH path)
+    endwhile()
+    set(unit ${unit_at_${path}})
+    if(unit_level_${unit})
+      set(options ${unit_level_${unit}} -ftree-vectorize)
+    endif()
+  endif()
+  set(${unit_result} ${unit} PARENT_SCOPE)
+  set(${options_result} ${options} PARENT_SCOPE)
 endfunction()
 
-# starling_unit_of(SOURCE RESULT): the unit that a source is compiled in. That is its optional part,
-# or else its area: a folder such as actors/host with the folders below it. RESULT is empty for a
-# source that is compiled alone: one that is generated or has options of its own, and Highway's
-# kernels, which include their own file several times.
-function(starling_unit_of source result)
-  set(${result} "" PARENT_SCOPE)
-  cmake_path(ABSOLUTE_PATH source OUTPUT_VARIABLE file)
-  cmake_path(IS_PREFIX PROJECT_BINARY_DIR ${file} is_generated)
-  if(is_generated OR NOT source MATCHES "\\.cpp$")
-    return()
+# starling_write_unit(TARGET UNIT PATHS RESULT): writes a file that includes the sources. Unlike
+# CMake's own unity files it has no absolute paths, and its own path is the same in a project that
+# includes this one, so ccache serves every clone.
+function(starling_write_unit target unit paths result)
+  file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
+  set(folder ${CMAKE_BINARY_DIR}/${folder}/units/${target})
+  list(TRANSFORM paths REPLACE "(.+)" "#include \"\\1\"\n")
+  list(JOIN paths "" text)
+  if(unit MATCHES "^kernels")
+    # Highway reads the file that this macro names once for each instruction set, and every kernel
+    # sets it to its own name.
+    set(name "#undef HWY_TARGET_INCLUDE\n#define HWY_TARGET_INCLUDE <${unit}.cpp>\n")
+    string(CONCAT text "#include \"messages/instruction_sets.hpp\"\n" "${name}"
+      "#include \"hwy/foreach_target.h\"\n" "${text}" "${name}")
+    set_property(SOURCE ${folder}/${unit}.cpp PROPERTY INCLUDE_DIRECTORIES ${folder})
   endif()
-  file(STRINGS ${file} is_kernel REGEX "hwy/foreach_target")
-  get_source_file_property(options ${source} COMPILE_OPTIONS)
-  get_source_file_property(definitions ${source} COMPILE_DEFINITIONS)
-  if(is_kernel OR options OR definitions)
-    return()
-  endif()
-  get_source_file_property(unit ${source} STARLING_PART)
-  if(NOT unit)
-    cmake_path(RELATIVE_PATH file BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
-    cmake_path(GET file PARENT_PATH folder)
-    string(REGEX MATCH "^[^/]+(/[^/]+)?" unit ${folder})
-  endif()
-  string(MAKE_C_IDENTIFIER ${unit} unit)
-  set(${result} ${unit} PARENT_SCOPE)
+  file(CONFIGURE OUTPUT ${folder}/${unit}.cpp CONTENT "${text}" @ONLY)
+  set(${result} ${folder}/${unit}.cpp PARENT_SCOPE)
 endfunction()
 
-# starling_join(TARGET): replaces the sources of each unit by one file that includes them, so that
-# their headers are read once; their file-local names must differ. Units of fewer than six sources
-# are merged. Unlike CMake's own unity files, these have no absolute paths, so ccache serves
-# every clone.
+# starling_join(TARGET): gives each source its level. With STARLING_UNITY, it replaces the sources
+# of each unit by one file, so that headers are read and templates instantiated once; their
+# file-local names must differ. Sources with options of their own are joined with those that have
+# the same. Generated sources, and those with SKIP_UNITY_BUILD_INCLUSION, stay alone.
 function(starling_join target)
   get_target_property(sources ${target} SOURCES)
   set(compiled "")
+  set(units "")
   foreach(source IN LISTS sources)
-    starling_unit_of(${source} unit)
-    if(unit)
-      cmake_path(ABSOLUTE_PATH source)
-      cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
-      list(APPEND units ${unit})
-      list(APPEND includes_${unit} "#include \"${source}\"\n")
-    else()
+    cmake_path(ABSOLUTE_PATH source OUTPUT_VARIABLE path)
+    cmake_path(IS_PREFIX PROJECT_BINARY_DIR ${path} is_generated)
+    if(is_generated OR NOT source MATCHES "\\.cpp$")
       list(APPEND compiled ${source})
+      continue()
     endif()
+    cmake_path(RELATIVE_PATH path BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
+    starling_unit_of(${path} unit options)
+    get_property(own_options SOURCE ${source} PROPERTY COMPILE_OPTIONS)
+    get_property(alone SOURCE ${source} PROPERTY SKIP_UNITY_BUILD_INCLUSION)
+    get_property(definitions SOURCE ${source} PROPERTY COMPILE_DEFINITIONS)
+    if(alone OR definitions OR NOT STARLING_UNITY)
+      set_property(SOURCE ${source} PROPERTY COMPILE_OPTIONS ${options} ${own_options})
+      list(APPEND compiled ${source})
+      continue()
+    endif()
+    string(MAKE_C_IDENTIFIER "${unit}${own_options}" unit)
+    list(APPEND units ${unit})
+    list(APPEND paths_${unit} ${path})
+    set(options_${unit} ${options} ${own_options})
   endforeach()
   list(REMOVE_DUPLICATES units)
   foreach(unit IN LISTS units)
-    list(LENGTH includes_${unit} count)
-    if(count LESS 6)
-      list(APPEND includes_small_areas ${includes_${unit}})
-      unset(includes_${unit})
-    endif()
-  endforeach()
-  foreach(unit IN LISTS units ITEMS small_areas)
-    if(includes_${unit})
-      set(file ${CMAKE_CURRENT_BINARY_DIR}/units/${target}/${unit}.cpp)
-      list(JOIN includes_${unit} "" includes)
-      file(CONFIGURE OUTPUT ${file} CONTENT "${includes}" @ONLY)
-      list(APPEND compiled ${file})
-    endif()
+    starling_write_unit(${target} ${unit} "${paths_${unit}}" file)
+    set_property(SOURCE ${file} PROPERTY COMPILE_OPTIONS ${options_${unit}})
+    list(APPEND compiled ${file})
   endforeach()
   set_property(TARGET ${target} PROPERTY SOURCES ${compiled})
 endfunction()
 
-# starling_join_later(TARGET): with STARLING_UNITY, joins at the end of the current CMakeLists.txt,
-# when the target has all its sources and they have their options.
-function(starling_join_later target)
-  if(STARLING_UNITY)
-    cmake_language(EVAL CODE "cmake_language(DEFER CALL starling_join ${target})")
-  endif()
-endfunction()
-
-# starling_units(TARGET): all of the above.
+# starling_units(TARGET): joins at the end of the current CMakeLists.txt, when the target has all
+# its sources and they have their options.
 function(starling_units target)
-  if(target MATCHES "^starling_(deploy|program)$")  # little arithmetic, and -O3 compiles slowly
-    target_compile_options(${target} PRIVATE "$<$<CONFIG:Release>:-O2;-ftree-vectorize>")
-  endif()
-  starling_quick_options(${target})
-  starling_join_later(${target})
-  if(STARLING_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-    # Collects its garbage after 400 MB, not after 128.
-    target_compile_options(${target} PRIVATE --param ggc-min-heapsize=400000)
-  endif()
+  cmake_language(EVAL CODE "cmake_language(DEFER CALL starling_join ${target})")
 endfunction()

@@ -331,13 +331,13 @@ if(NOT STARLING_OPTIMISED)
 endif()
 set_target_properties(starling_program PROPERTIES EXPORT_NAME program)
 starling_units(starling_program)
-if(NOT STARLING_PROGRAM)
-  return()
-endif()
 
 starling_first_run_part(starling_deploy
   config gateway/agent_lines_driver gateway/no_radio_driver library report)
 starling_first_run_part(starling_program cli/flags cli/process cli/run_command)
+if(NOT STARLING_PROGRAM)
+  return()
+endif()
 
 add_executable(starling cli/main.cpp)
 target_link_libraries(starling PRIVATE starling_build starling_program)

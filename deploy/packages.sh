@@ -105,12 +105,36 @@ build() {
   say "building the $preset preset"
   # What one clone has compiled, the next finds in ccache.
   export CCACHE_BASEDIR=$PWD CCACHE_NOHASHDIR=1
-  cmake --build --preset "$preset" ${1:+--target "$@"} >&2
+  # One job for each core: Ninja's default of two more only costs memory.
+  cmake --build --preset "$preset" --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}" \
+    ${1:+--target "$@"} >&2
 }
 
-# configure_quick: a quick build of the program, unless build/release is configured already.
+# configure_quick: the quick build; one that has tests keeps them.
 configure_quick() {
-  [ -f build/release/build.ninja ] || configure release "${options_program[@]}" -DSTARLING_QUICK=ON
+  [ -f build/quick/build.ninja ] || configure quick "${options_program[@]}"
+}
+
+# link_quick_build: until build/release is configured, its program and `cmake --install` are those
+# of the quick build. Configuring and building it replaces both.
+link_quick_build() {
+  [ ! -f build/release/build.ninja ] || return 0
+  mkdir -p build/release/bin
+  ln -sf ../../quick/bin/starling build/release/bin/starling
+  # shellcheck disable=SC2016 # CMake expands it
+  echo 'include("${CMAKE_CURRENT_LIST_DIR}/../quick/cmake_install.cmake")' \
+    >build/release/cmake_install.cmake
+}
+
+# build_program: build/release/bin/starling; a quick build, unless build/release is configured.
+build_program() {
+  if [ -f build/release/build.ninja ]; then
+    build release starling
+  else
+    configure_quick
+    build quick starling
+    link_quick_build
+  fi
 }
 
 # configure_optimised: the optimised build; one that has tests keeps them.

@@ -3,13 +3,29 @@ enable_testing()
 set(STARLING_TEST_DATA "${PROJECT_SOURCE_DIR}/../shared/data" CACHE PATH
   "Real data and outside vectors that tests read in place")
 
+# The quick build compiles them as one program, with a link to it for each.
+if(STARLING_QUICK)
+  add_compile_options(-Og)
+endif()
+if(STARLING_QUICK AND STARLING_UNITY AND STARLING_TESTS)
+  add_executable(joined_examples ${PROJECT_SOURCE_DIR}/tests/support/joined_examples.cpp)
+  target_link_libraries(joined_examples PRIVATE starling_build Starling::starling)
+  target_compile_options(joined_examples PRIVATE -Werror=return-type)  # main is renamed
+endif()
+set(joined "")
+
 # starling_example(NAME [FOLDER f/] [ARGUMENTS a…]): f/NAME.cpp, run with the arguments.
 # Exit status 77: skipped.
 function(starling_example name)
   cmake_parse_arguments(arg "" "FOLDER" "ARGUMENTS" ${ARGN})
-  add_executable(${name} ${arg_FOLDER}${name}.cpp)
-  target_link_libraries(${name} PRIVATE starling_build Starling::starling)
-  add_test(NAME example_${name} COMMAND ${name} ${arg_ARGUMENTS})
+  if(TARGET joined_examples)
+    set(joined ${joined} ${CMAKE_CURRENT_SOURCE_DIR}/${arg_FOLDER}${name}.cpp PARENT_SCOPE)
+    add_custom_command(TARGET joined_examples POST_BUILD COMMAND ln -sf joined_examples ${name})
+  else()
+    add_executable(${name} ${arg_FOLDER}${name}.cpp)
+    target_link_libraries(${name} PRIVATE starling_build Starling::starling)
+  endif()
+  add_test(NAME example_${name} COMMAND ${CMAKE_CURRENT_BINARY_DIR}/${name} ${arg_ARGUMENTS})
   set_tests_properties(example_${name} PROPERTIES LABELS example TIMEOUT 300 SKIP_RETURN_CODE 77
     ENVIRONMENT "OPENBLAS_CORETYPE=HASWELL;OPENBLAS_NUM_THREADS=1")
 endfunction()
@@ -39,6 +55,12 @@ if(STARLING_RADIO)
 endif()
 starling_example(peers FOLDER topics/)
 starling_example(sightings FOLDER topics/)
+set_property(TEST example_02_topologies example_04_liars APPEND PROPERTY LABELS slow)
+if(TARGET joined_examples)
+  include(StarlingTests)
+  starling_joined_sources(joined_examples units SOURCES ${joined} ENTRY main)
+  target_sources(joined_examples PRIVATE ${units})
+endif()
 add_executable(planes codec/planes.cpp)  # tests/integration/own_codec_test.py runs it
 target_link_libraries(planes PRIVATE starling_build Starling::starling)
 add_subdirectory(own_program)  # tests/integration/own_program_test.py runs it

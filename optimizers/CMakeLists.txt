@@ -354,7 +354,10 @@ starling_optional_part(starling_optimizers STARLING_DEVICES
   SHELLS devices/cuda_driver.cpp devices/opencl_driver.cpp
   OTHERWISE devices/no_devices_driver.cpp)
 
-starling_first_run_part(starling_optimizers datasets embedded federated gradient imbalance kernels
+starling_first_run_part(starling_optimizers embedded federated gradient imbalance kernels
   layers machine models server stack objective particle search_space
+  datasets/array datasets/catalogue datasets/dataset datasets/digits datasets/glyphs
+  datasets/input_file datasets/partition datasets/scaling datasets/split datasets/whole_file
+  datasets/schema/member_tables datasets/table/text_encoding
   inference/model inference/metrics/held_out pretrained/pretrained_model
   inference/inputs/held_out_rows inference/inputs/input_range inference/inputs/unit_factors)

@@ -1,15 +1,15 @@
 find_package(doctest CONFIG REQUIRED)
-include(${doctest_DIR}/doctest.cmake)
 
 set(STARLING_TEST_DATA "${PROJECT_SOURCE_DIR}/../shared/data" CACHE PATH
   "Real data and outside vectors that tests read in place")
 
 include(StarlingTests)
 
-# The libraries under test are fully optimised; the tests themselves compile in half the time so.
+# The same options in the quick and the optimised build, so that ccache serves both.
 if(CMAKE_BUILD_TYPE STREQUAL Release)
   add_compile_options(-Og)
 endif()
+add_compile_definitions(DOCTEST_CONFIG_SUPER_FAST_ASSERTS)
 
 add_library(starling_test_main OBJECT support/main.cpp support/places.cpp)
 target_link_libraries(starling_test_main PRIVATE doctest::doctest)

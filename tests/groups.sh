@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2154
-# The groups of tests that the default suite leaves out, in the order in which CI runs them.
+# The groups of tests that the default suite leaves out, and the order in which CI runs them.
 # A test is in a group by its CTest label, a doctest case by its test suite.
 # Sourced after deploy/packages.sh.
 
@@ -8,7 +8,7 @@ declare -A group_minutes group_paths group_packages group_options
 
 # group NAME MINUTES PATHS PACKAGES [CMAKE_OPTIONS]
 # MINUTES is its time on two cores after the default suite, PATHS an extended regular expression
-# for the files whose change makes CI run it.
+# for the files whose change makes CI run it early.
 group() {
   groups+=("$1")
   group_minutes[$1]=$2
@@ -17,6 +17,27 @@ group() {
   group_options[$1]=${5:-}
 }
 
+# needs_optimised NAME: whether the group makes packages, or computes too much for the quick build.
+needs_optimised() { [[ $1 =~ ^(wheel|install|soak)$ ]]; }
+
+# minutes_needed NAME: the group's time, with that of the optimised build if it is still to be made.
+minutes_needed() {
+  local build_minutes=0
+  if needs_optimised "$1" && [ ! -f build/release/build.ninja ]; then build_minutes=18; fi
+  echo $((${group_minutes[$1]} + build_minutes))
+}
+
+# group_order TURN CHANGED_FILES: prints all groups, rotated by TURN. First comes the group whose
+# turn it is, so that long groups run too; then those that the files touch; then the others.
+group_order() {
+  local first=$(($1 % ${#groups[@]})) name touched=() others=()
+  for name in "${groups[@]:first+1}" "${groups[@]:0:first}"; do
+    if grep -qE "${group_paths[$name]}" <<<"$2"; then touched+=("$name"); else others+=("$name"); fi
+  done
+  echo "${groups[first]}" "${touched[@]}" "${others[@]}"
+}
+
+group slow 8 . ''  # CI always runs it
 python_paths='^(deploy/(python|library|config)|examples/(python|flower)|actors/(task|calls))/'
 python_paths+='|^tests/python/|^README|^docs/guides/(python|flower)'
 group python 3 "$python_paths" \
@@ -65,7 +86,7 @@ group docs 3 \
   '^(docs/|[A-Z]+\.md|deploy/(site|reference|environment)\.sh|tests/integration/docs/)' \
   'chromium doxygen python3-venv'
 group options 10 \
-  'CMakeLists\.txt$|^cmake/Starling(Library|Units)|/no_[a-z_]+\.cpp$|/left_out' \
+  'CMakeLists\.txt$|^cmake/(Starling(Library|Units)|units)|/no_[a-z_]+\.cpp$|/left_out' \
   ''
 group soak 15 \
   '^(actors|aggregation|optimizers|transports|messages|deploy/library|tests)/' \

@@ -1,22 +1,36 @@
 #!/usr/bin/env bash
 # Installs what is missing, builds, and runs the default test suite; the closing count is CTest's.
-# Usage: tests/run.sh [--full | --group NAME…] [--debug] [--asan] [--clang] [--tidy] [--fuzz]
-#   --full   the default suite and every group
-#   --group  that group instead of the default suite; CONTRIBUTING.md lists them
-#   --debug  without optimisation, file by file
-#   --asan   under the address and undefined-behaviour sanitizers
-#   --clang  built with clang 14
-#   --tidy   clang-format and clang-tidy over every source; runs no test
-#   --fuzz   libFuzzer on every decoder for 60 seconds each, or STARLING_FUZZ_SECONDS
+# Usage: tests/run.sh [--full | [--group NAME]… | [--module NAME]…] [BUILD]…
+#   --full     the default suite and every group, on the optimised build
+#   --group    that group instead of the default suite; CONTRIBUTING.md lists them
+#   --module   builds and runs only the unit tests of a folder, such as actors/node or node
+# The build is the quick one, which deploy/quickstart.sh has begun, unless a group needs the
+# optimised one or BUILD is given:
+#   --release  optimised
+#   --debug    without optimisation, file by file
+#   --asan     under the address and undefined-behaviour sanitizers
+#   --clang    built with clang 14
+#   --tidy     clang-format and clang-tidy over every source; runs no test
+#   --fuzz     libFuzzer on every decoder for 60 seconds each, or STARLING_FUZZ_SECONDS
 # STARLING_TEST_DATA names the folder with real data and outside vectors (default: ../shared/data).
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 source deploy/packages.sh
 source tests/groups.sh
 
-presets=() chosen=() full=''
+# module_folders NAME: the folders of unit tests that NAME means, without "tests/".
+module_folders() {
+  local folders name=${1%/}
+  name=${name#./}
+  name=${name#tests/}
+  folders=$(cd tests && find messages transports aggregation optimizers actors deploy simulation \
+    -name '*_test.cpp' | awk '{ while (sub("/[^/]*$", "")) print }' | sort -u)
+  grep -xF -- "$name" <<<"$folders" || grep -x -- "[a-z]*/$name" <<<"$folders"
+}
+
+presets=() chosen=() modules=() targets=() full=''
 packages=("${packages_build[@]}" "${packages_python[@]}" "${packages_test[@]}")
-options=(-DSTARLING_TESTS=ON -DSTARLING_EXAMPLES=ON -DSTARLING_PYTHON=ON -DSTARLING_QUICK=OFF)
+options=(-DSTARLING_TESTS=ON -DSTARLING_EXAMPLES=ON -DSTARLING_PYTHON=ON)
 while [ $# -gt 0 ]; do
   case $1 in
     --full) full=yes ;;
@@ -27,7 +41,17 @@ while [ $# -gt 0 ]; do
       chosen+=("$2")
       shift
       ;;
-    --debug | --asan) presets+=("${1#--}") ;;
+    --module)
+      if ! found=$(module_folders "${2:-}"); then
+        say "--module needs a folder that has unit tests${2:+, which $2 is not}."
+        say "Name one of these, or a folder above or below it:"
+        module_folders '[a-z]*' | fmt -w 100 >&2
+        exit 2
+      fi
+      mapfile -t -O ${#modules[@]} modules <<<"$found"
+      shift
+      ;;
+    --release | --debug | --asan) presets+=("${1#--}") ;;
     --clang | --tidy | --fuzz)
       if [ ${#packages_clang[@]} -eq 0 ]; then
         say "$1 needs clang 14, which Debian 12 has and this release does not" && exit 2
@@ -41,7 +65,9 @@ while [ $# -gt 0 ]; do
   esac
   shift
 done
-[ ${#presets[@]} -gt 0 ] || presets=(release)
+if [[ ${#modules[@]} -gt 0 && -n $full${chosen[*]} ]]; then
+  say '--module cannot be combined with --group or --full' && exit 2
+fi
 [ -z "${STARLING_TEST_DATA:-}" ] || STARLING_TEST_DATA=$(realpath "$STARLING_TEST_DATA")
 
 # any_of NAME…: a regular expression that matches exactly these names.
@@ -57,12 +83,18 @@ elif [ ${#chosen[@]} -gt 0 ]; then
 else
   selection=(--label-exclude "$(any_of "${groups[@]}")")
 fi
+if [ ${#modules[@]} -gt 0 ]; then
+  selection+=(--label-regex "$(IFS='|' && echo "^tests/(${modules[*]})/")")
+  for name in "${modules[@]}"; do targets+=("${name%%/*}_tests"); done
+fi
 for name in "${chosen[@]}"; do
+  if [ ${#presets[@]} -eq 0 ] && needs_optimised "$name"; then presets=(release); fi
   read -ra words <<<"${group_packages[$name]}"
   packages+=("${words[@]}")
   read -ra words <<<"${group_options[$name]}"
   options+=("${words[@]}")
 done
+[ ${#presets[@]} -gt 0 ] || presets=(quick)
 
 # Each target on what it found before and on its seeds; what broke its law stays in build/fuzz.
 fuzz() {
@@ -92,8 +124,10 @@ for preset in "${presets[@]}"; do
     fuzz
   else
     configure "$preset" "${options[@]}"
-    build "$preset"
+    [ "$preset" != release ] || configure_optimised
+    build "$preset" "${targets[@]}"
+    [[ $preset != quick || ! -f build/quick/bin/starling ]] || link_quick_build
     ctest --test-dir "build/$preset" --output-on-failure --parallel "$(nproc)" \
-      --no-tests=error "${selection[@]}"
+      --no-tests=error --no-label-summary "${selection[@]}"
   fi
 done

@@ -12,8 +12,7 @@ esac
   cd "$root"
   source deploy/packages.sh
   install_missing "${packages_build[@]}"
-  configure_quick
-  build release starling
+  build_program
 )
 exec "$root/build/release/bin/starling" run "$root/examples/radio_fleet.yaml" \
   --set swarm.nodes=3 --set topology.kind=star \

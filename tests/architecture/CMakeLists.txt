@@ -13,6 +13,8 @@ add_executable(canary canary.cpp $<TARGET_OBJECTS:starling_test_main>)
 target_link_libraries(canary PRIVATE starling_build doctest::doctest)
 add_test(NAME "architecture: canary" COMMAND canary)
 set_tests_properties("architecture: canary" PROPERTIES WILL_FAIL TRUE)
+starling_script_test("architecture: every test is reached"
+  selection_test.py ${PROJECT_SOURCE_DIR} $<TARGET_FILE:canary>)
 
 # must_not_compile(FILE CASES ERROR): FILE compiles as it is, and for each WRONG fails with ERROR.
 function(must_not_compile file cases error)

@@ -1,18 +1,38 @@
+# With STARLING_FUZZ, each target is a program of libFuzzer. Otherwise one program replays the seeds
+# of all of them.
 add_custom_target(fuzz_targets)
+add_library(fuzz_dependencies INTERFACE)
+target_link_libraries(fuzz_dependencies INTERFACE starling_build nlohmann_json::nlohmann_json)
+# GCC 12 takes a list inside a variant for uninitialised.
+target_compile_options(fuzz_dependencies INTERFACE
+  $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+if(NOT STARLING_FUZZ)
+  add_executable(replay replay.cpp)
+  add_dependencies(fuzz_targets replay)
+endif()
+set(replayed "")
 
-# starling_fuzz(NAME LIBRARY): NAME_fuzz.cpp over seeds/NAME.
-function(starling_fuzz name library)
-  add_executable(${name}_fuzz ${name}_fuzz.cpp)
-  target_link_libraries(${name}_fuzz PRIVATE starling_build ${library})
-  add_dependencies(fuzz_targets ${name}_fuzz)
+# starling_fuzz(NAME LIBRARY… [SHELLS a.cpp…]): NAME_fuzz.cpp over seeds/NAME. SHELLS are sources
+# that it needs, and that the library leaves out without STARLING_SHELLS.
+function(starling_fuzz name)
+  cmake_parse_arguments(arg "" "" "SHELLS" ${ARGN})
   if(STARLING_FUZZ)
-    target_link_options(${name}_fuzz PRIVATE -fsanitize=fuzzer)
-    return()
+    set(program ${name}_fuzz)
+    add_executable(${program} ${name}_fuzz.cpp)
+    target_link_options(${program} PRIVATE -fsanitize=fuzzer)
+    add_dependencies(fuzz_targets ${program})
+  else()
+    set(program replay)
+    set(replayed ${replayed} ${CMAKE_CURRENT_SOURCE_DIR}/${name}_fuzz.cpp PARENT_SCOPE)
+    add_test(NAME "fuzz: ${name} seeds are replayed"
+      COMMAND replay ${name} ${CMAKE_CURRENT_SOURCE_DIR}/seeds/${name})
+    set_tests_properties("fuzz: ${name} seeds are replayed" PROPERTIES TIMEOUT 120)
   endif()
-  target_sources(${name}_fuzz PRIVATE replay.cpp)
-  add_test(NAME "fuzz: ${name} seeds are replayed"
-    COMMAND ${name}_fuzz ${CMAKE_CURRENT_SOURCE_DIR}/seeds/${name})
-  set_tests_properties("fuzz: ${name} seeds are replayed" PROPERTIES TIMEOUT 120)
+  target_link_libraries(${program} PRIVATE fuzz_dependencies ${arg_UNPARSED_ARGUMENTS})
+  if(NOT STARLING_SHELLS)
+    list(TRANSFORM arg_SHELLS PREPEND ${PROJECT_SOURCE_DIR}/)
+    target_sources(${program} PRIVATE ${arg_SHELLS})
+  endif()
 endfunction()
 
 starling_fuzz(letter starling::messages)
@@ -36,7 +56,6 @@ starling_fuzz(nat starling::transports)
 starling_fuzz(table starling::optimizers)
 starling_fuzz(json_lines starling::optimizers)
 starling_fuzz(predict_request starling::optimizers)
-target_link_libraries(predict_request_fuzz PRIVATE nlohmann_json::nlohmann_json)
 starling_fuzz(xlsx starling::optimizers)
 starling_fuzz(schema starling::optimizers)
 starling_fuzz(embedding starling::optimizers)
@@ -60,29 +79,18 @@ if(STARLING_ONNX)
   starling_fuzz(program_wire starling::actors)
 endif()
 starling_fuzz(dispatch starling::actors)
-# GCC 12 takes a list inside a variant for uninitialised.
-target_compile_options(dispatch_fuzz PRIVATE
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 starling_fuzz(call starling::actors)
 starling_fuzz(peer_frame starling::actors)
 starling_fuzz(peer_ticket starling::actors)
 if(STARLING_KNOWLEDGE)
-  starling_fuzz(knowledge starling::actors)
-  if(NOT STARLING_SHELLS)  # then the library leaves the verifier out
-    target_sources(knowledge_fuzz PRIVATE
-      ${PROJECT_SOURCE_DIR}/actors/knowledge/log/shared_verifier_driver.cpp)
-  endif()
+  starling_fuzz(knowledge starling::actors
+    SHELLS actors/knowledge/log/shared_verifier_driver.cpp)
 endif()
 starling_fuzz(edge_list starling::actors)
 starling_fuzz(evidence starling::actors)
 starling_fuzz(audit_files starling::actors)
-starling_fuzz(compliance_files starling::actors)
-if(NOT STARLING_SHELLS)  # then the library leaves the cipher out
-  target_sources(compliance_files_fuzz PRIVATE
-    ${PROJECT_SOURCE_DIR}/actors/audit/encryption/file_cipher_driver.cpp
-    ${PROJECT_SOURCE_DIR}/actors/audit/encryption/sealed_records.cpp)
-  target_link_libraries(compliance_files_fuzz PRIVATE nlohmann_json::nlohmann_json)
-endif()
+starling_fuzz(compliance_files starling::actors
+  SHELLS actors/audit/encryption/file_cipher_driver.cpp actors/audit/encryption/sealed_records.cpp)
 starling_fuzz(cosigning starling::actors)
 starling_fuzz(member_datagram starling::actors)
 starling_fuzz(council starling::actors)
@@ -104,12 +112,8 @@ if(STARLING_JOBS)
   starling_fuzz(receipt starling::actors)
 endif()
 if(TARGET starling::deploy)  # not where the cores alone are built
-  starling_fuzz(certificate_request starling::messages)
-  if(NOT STARLING_SHELLS)  # then the library leaves the reader out
-    target_sources(certificate_request_fuzz PRIVATE
-      ${PROJECT_SOURCE_DIR}/messages/security/certificates/request_driver.cpp)
-    target_link_libraries(certificate_request_fuzz PRIVATE crypto)
-  endif()
+  starling_fuzz(certificate_request starling::messages crypto
+    SHELLS messages/security/certificates/request_driver.cpp)
   starling_fuzz(http starling::transports)
   starling_fuzz(polling starling::transports)
   starling_fuzz(compared_runs starling::deploy)
@@ -121,4 +125,13 @@ if(TARGET starling::deploy)  # not where the cores alone are built
   starling_fuzz(swarm_file starling::deploy)
   starling_fuzz(grid_file starling::deploy)
   starling_fuzz(fleet_file starling::deploy)
+endif()
+
+if(NOT STARLING_FUZZ)
+  starling_joined_sources(replay units SOURCES ${replayed} ENTRY LLVMFuzzerTestOneInput)
+  target_sources(replay PRIVATE ${units})
+  # Never built: it tells clang-tidy and editors how each source is compiled.
+  add_library(fuzz_sources OBJECT EXCLUDE_FROM_ALL ${replayed})
+  get_target_property(libraries replay LINK_LIBRARIES)
+  target_link_libraries(fuzz_sources PRIVATE ${libraries})
 endif()

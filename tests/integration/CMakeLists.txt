@@ -15,18 +15,19 @@ if(TARGET starling)
   starling_script_test("integration: a saved model keeps its units and figures, and text stays text"
     saved_model_test.py ${program} ${source} TIMEOUT 300)
   starling_script_test("integration: models as ONNX say the same elsewhere"
-    onnx_test.py ${program} ${source})
+    onnx_test.py ${program} ${source} GROUP slow)
   starling_script_test("integration: graphs, sentences and pictures are learned and asked"
-    layers_test.py ${program})
+    layers_test.py ${program} GROUP slow)
   starling_script_test("integration: a pretrained model is fine-tuned, resumed and exported"
     pretrained_test.py ${program} ${source} TIMEOUT 300)
   starling_script_test("integration: memory is estimated, checked and requested"
-    memory_estimate_test.py ${program} TIMEOUT 300)
+    memory_estimate_test.py ${program} TIMEOUT 300 GROUP slow)
   starling_script_test("integration: federated methods work between hosts"
-    federated_test.py ${program})
+    federated_test.py ${program} GROUP slow)
   starling_script_test("integration: a star pulls ranges and sends compressed models"
-    star_test.py ${program})
-  starling_script_test("integration: a mesh aggregates by shards" shards_test.py ${program})
+    star_test.py ${program} GROUP slow)
+  starling_script_test("integration: a mesh aggregates by shards" shards_test.py ${program}
+    GROUP slow)
   starling_script_test("integration: a swarm learns while its hosts are killed and started"
     churn_test.py ${program} GROUP soak SERIAL)
   starling_script_test("integration: a run ends in time, and leaves its best model"
@@ -38,32 +39,32 @@ if(TARGET starling)
   starling_script_test("integration: nobody but its owner ends a run"
     survival_test.py ${program} ${source})
   starling_script_test("integration: a restart loses no work, and what is too large is named"
-    restart_test.py ${program})
+    restart_test.py ${program} GROUP slow)
   starling_script_test("integration: hosts are killed and resumed, and their models evaluated"
-    main_job_test.py ${program} ${source} ${STARLING_TEST_DATA})
+    main_job_test.py ${program} ${source} ${STARLING_TEST_DATA} GROUP slow)
   starling_script_test("integration: a run directory verifies, and every change to it is found"
-    verify_test.py ${program} ${source})
+    verify_test.py ${program} ${source} GROUP slow)
   starling_script_test("integration: a run's files are encrypted, its data use logged, and expire"
     compliance_test.py ${program} ${source})
   starling_script_test("integration: a rule applies to a matrix in a file"
     aggregate_test.py ${program} ${source} TIMEOUT 300)
   starling_script_test("integration: an attack grid gives the same bytes again"
-    attack_test.py ${program} ${source})
+    attack_test.py ${program} ${source} GROUP slow)
   starling_script_test("integration: a Prometheus server scrapes a swarm"
     prometheus_test.py ${program} ${source}/examples/quickstart.yaml TIMEOUT 300)
   starling_script_test("integration: a swarm that spans processes does what it does in one"
-    hosts_test.py ${program} TIMEOUT 900)
+    hosts_test.py ${program} TIMEOUT 900 GROUP slow)
   starling_script_test(
     "integration: four processes that vote hold one model after each round, or none"
-    vote_test.py ${program} TIMEOUT 300)
+    vote_test.py ${program} TIMEOUT 300 GROUP slow)
   starling_script_test("integration: hosts find out who is there and wait for nobody who is gone"
     membership_test.py ${program} GROUP soak TIMEOUT 900 SERIAL)
   starling_script_test("integration: hosts with nothing set go on without those who are gone"
     absence_test.py ${program} GROUP soak SERIAL)
   starling_script_test("integration: hosts learn from tables of their own, and no row leaves them"
-    own_data_test.py ${program})
+    own_data_test.py ${program} GROUP slow)
   starling_script_test("integration: a private run reveals rows through noisy updates only"
-    privacy_test.py ${program})
+    privacy_test.py ${program} GROUP slow)
   starling_script_test("integration: the canary audit finds too little noise"
     privacy_audit_test.py ${program})
   starling_script_test("integration: what hosts log, export and show is true, also after a ban"
@@ -76,7 +77,7 @@ if(TARGET starling)
     starling_script_test("programs: results equal statsmodels, R, scikit-learn and XGBoost"
       programs/oracle_test.py ${program} GROUP programs)
     starling_script_test("integration: sites approve a federated program and run it as hosts"
-      program_hosts_test.py ${program} Hosts TIMEOUT 300)
+      program_hosts_test.py ${program} Hosts TIMEOUT 300 GROUP slow)
     starling_script_test("programs: five hosts match the pooled results of a clinical study"
       program_hosts_test.py ${program} Rotterdam GROUP programs TIMEOUT 300)
   endif()
@@ -86,7 +87,7 @@ if(TARGET starling)
     "integration: what a host listens with is looked at, and strangers stop nothing"
     listening_test.py ${program} GROUP network TIMEOUT 900 SERIAL)
   starling_script_test("integration: random swarms with random faults keep all invariants"
-    simulate_test.py ${program} TIMEOUT 900)
+    simulate_test.py ${program} TIMEOUT 900 GROUP slow)
   starling_script_test("integration: a sweep runs each combination and tells the best"
     sweep_test.py ${program} TIMEOUT 300)
   starling_script_test("integration: a fleet is started, watched and stopped on this host"
@@ -112,7 +113,7 @@ if(TARGET starling)
   starling_script_test("integration: hospitals learn as much with secure aggregation"
     ${source}/examples/hospitals/secure.py ${program} TIMEOUT 60)
   starling_script_test("integration: hosts sum masked updates, also after one is killed"
-    secure_aggregation_test.py ${program} ${source} ${STARLING_TEST_DATA} Hosts)
+    secure_aggregation_test.py ${program} ${source} ${STARLING_TEST_DATA} Hosts GROUP slow)
   starling_script_test("integration: five noisy buckets learn MNIST despite an adversary"
     secure_aggregation_test.py ${program} ${source} ${STARLING_TEST_DATA} Mnist
     GROUP soak TIMEOUT 1800 SERIAL)
@@ -140,7 +141,7 @@ if(TARGET own_program)
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/own_program_test.py
       $<TARGET_FILE:own_program> ${PROJECT_SOURCE_DIR}/examples/own_program/swarm.yaml)
   set_tests_properties("example: a program of one's own runs swarms in one process and in three"
-    PROPERTIES LABELS example TIMEOUT 300)
+    PROPERTIES LABELS "example;slow" TIMEOUT 300)
 endif()
 
 find_program(NODE_PROGRAM node)
@@ -170,7 +171,7 @@ if(STARLING_INSTALL)
       -DCOMPILER=${CMAKE_CXX_COMPILER} "-DFLAGS=${flags_outside}"
       -P ${CMAKE_CURRENT_SOURCE_DIR}/installed_test.cmake)
   set_tests_properties("integration: an installed Starling is found, built against and run"
-    PROPERTIES TIMEOUT 900)
+    PROPERTIES LABELS slow TIMEOUT 900)
 endif()
 add_test(NAME "integration: a project fetches Starling and gets the library alone"
   COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR} -DBUILD=${PROJECT_BINARY_DIR}
@@ -215,7 +216,7 @@ endif()
 if(TARGET starling AND TARGET reverse AND NOT STARLING_SANITIZE)  # no sanitizer runs in a cell
   add_subdirectory(serve)
   starling_script_test("integration: both engines of the sandbox agree and keep their limits"
-    sandbox_test.py ${program} TIMEOUT 300)
+    sandbox_test.py ${program} TIMEOUT 300 GROUP slow)
   starling_script_test("integration: the troubleshooting page quotes the sandbox's messages"
     troubleshooting_test.py ${program} ${source} -k test_the_sandbox TIMEOUT 120)
 endif()

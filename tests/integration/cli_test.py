@@ -574,7 +574,7 @@ class Documents(Cli):
                 if words[0] == "tests/run.sh":
                     continue  # is what runs this
                 if words[0] == "deploy/quickstart.sh":  # what it does in the end
-                    words[0:1] = ["starling", "run", "examples/quickstart.yaml"]
+                    words[:1 + ("--core" in words)] = "starling", "run", "examples/quickstart.yaml"
                 self.assertTrue(words[0].endswith("starling"), f"{name}: {line}")
                 own = words[1] == "run" and "process" not in words[2]  # whose model is its own
                 small = self.SMALL if own else ()

@@ -20,8 +20,7 @@ foreach(option STARLING_PROGRAM STARLING_TESTS STARLING_EXAMPLES STARLING_INSTAL
   endif()
 endforeach()
 
-# From a build folder as far from the sources as here, the compile cache knows the files that are
-# compiled alone. Unity units name their sources by absolute paths, and are compiled again.
+# From a build folder as far from the sources as here, the compile cache knows the units.
 set(build "${folder}/starling-src/build/outside")
 run(${CMAKE_COMMAND} -S "${CMAKE_CURRENT_LIST_DIR}/fetching" -B "${build}" -G Ninja
   ${settings} -DFETCHCONTENT_FULLY_DISCONNECTED=ON)

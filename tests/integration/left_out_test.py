@@ -19,7 +19,7 @@ SOURCE, BUILD = (pathlib.Path(word) for word in sys.argv[1:3])
 # As deep as BUILD and with its settings, so that the compile cache has every unchanged unit.
 FOLDER = BUILD.with_name(BUILD.name + "-left-out")
 SETTINGS = ("CMAKE_BUILD_TYPE", "CMAKE_CXX_COMPILER", "CMAKE_C_COMPILER", "STARLING_SANITIZE",
-            "STARLING_UNITY")
+            "STARLING_UNITY", "STARLING_QUICK")
 PARTS = ("JOBS", "ONNX", "WEBSOCKET", "NAT", "RADIO", "DEVICES", "BENCHMARKS", "KNOWLEDGE", "ROS")
 PROGRAM = FOLDER / "bin" / "starling"
 FULL_PROGRAM = BUILD / "bin" / "starling"

@@ -41,6 +41,7 @@ function(python_folder folder)
 endfunction()
 
 python_folder(numpy newest debian)
+set_tests_properties("python (newest): numpy/gymnasium_test.py" PROPERTIES LABELS slow)
 python_folder(flower newest)
 python_folder(torch pytorch debian)
 python_folder(extras pytorch)

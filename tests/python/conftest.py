@@ -6,7 +6,7 @@ import sys
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent / "integration")]
 
-os.environ.setdefault("STARLING_PROGRAM", str(HERE.parents[1] / "build/release/bin/starling"))
+os.environ.setdefault("STARLING_PROGRAM", str(HERE.parents[1] / "build/quick/bin/starling"))
 # No library reports on its use.
 os.environ.update(FLWR_TELEMETRY_ENABLED="0", FLWR_DISABLE_UPDATE_CHECK="1",
                   RAY_USAGE_STATS_ENABLED="0", MLFLOW_DISABLE_TELEMETRY="true",

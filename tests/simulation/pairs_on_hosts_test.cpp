@@ -72,7 +72,7 @@ const feature& feature_named(const std::string& name) {
 
 }  // namespace
 
-TEST_CASE("pairs on two hosts end with the bits of one process") {
+TEST_CASE("pairs on two hosts end with the bits of one process" * doctest::test_suite("slow")) {
   for (const char* names : {"star,clients,median",
                             "mesh,clients,nesterov",
                             "star,sample,scaffold",

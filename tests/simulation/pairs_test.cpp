@@ -131,19 +131,19 @@ TEST_CASE("pairs: every feature in every topology") {
   }
 }
 
-TEST_CASE("pairs: two features in a star, first half") {
+TEST_CASE("pairs: two features in a star, first half" * doctest::test_suite("slow")) {
   check_pairs_in(topologies[0], 0);
 }
 
-TEST_CASE("pairs: two features in a star, second half") {
+TEST_CASE("pairs: two features in a star, second half" * doctest::test_suite("slow")) {
   check_pairs_in(topologies[0], 1);
 }
 
-TEST_CASE("pairs: two features in a mesh, first half") {
+TEST_CASE("pairs: two features in a mesh, first half" * doctest::test_suite("slow")) {
   check_pairs_in(topologies[1], 0);
 }
 
-TEST_CASE("pairs: two features in a mesh, second half") {
+TEST_CASE("pairs: two features in a mesh, second half" * doctest::test_suite("slow")) {
   check_pairs_in(topologies[1], 1);
 }
 

@@ -61,7 +61,8 @@ aggregation_options believing(rule::options rule, std::vector<before> before = {
 
 }  // namespace
 
-TEST_CASE("inner product manipulation of 3 ruins the mean of MNIST and no robust rule") {
+TEST_CASE("inner product manipulation of 3 ruins the mean of MNIST and no robust rule" *
+          doctest::test_suite("slow")) {
   if (mnist() == nullptr) {
     MESSAGE("skipped: no MNIST in STARLING_TEST_DATA");
     return;

@@ -1,5 +1,5 @@
 add_executable(starling_first_run main.cpp)
-starling_quick_options(starling_first_run)
+target_compile_options(starling_first_run PRIVATE -Og)
 foreach(part IN ITEMS program deploy actors optimizers aggregation transports messages)
   target_sources(starling_first_run PRIVATE $<TARGET_OBJECTS:starling_${part}_first>)
   get_target_property(libraries starling_${part} LINK_LIBRARIES)

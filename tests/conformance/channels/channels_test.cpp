@@ -271,7 +271,7 @@ TEST_CASE("a channel that is destroyed closes, and says nothing more") {
   }
 }
 
-TEST_CASE("a peer that is killed is noticed") {
+TEST_CASE("a peer that is killed is noticed" * doctest::test_suite("slow")) {
   for (const auto& k : kinds()) {
     CAPTURE(k.name);
     host at(k.at, k.options);

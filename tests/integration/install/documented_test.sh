@@ -49,16 +49,22 @@ case $name in
     before=$with_source
     after='
       test -s runs/quickstart/report.html
+      test ! -e build/quick/bin/starling
+      deploy/quickstart.sh
       build/release/bin/starling version | grep "quick build"
+      cmake --install build/release --prefix /root/prefix --component program >/dev/null
+      /root/prefix/bin/starling version
       build/release/bin/starling bench gossip --nodes 10 2>&1 | grep "warning.*quick build"
-      (cd build/release && cpack 2>&1 || true) | grep "This is a quick build"'
+      (cd build/quick && cpack 2>&1 || true) | grep "This is a quick build"'
     ;;
   tests)  # the second of the README's two commands, after the first
     OUTSIDE=$source
     before="$with_source
       $(block "$source/docs/guides/installing.md" '<!-- run: clone -->')
       test -s runs/quickstart/report.html"
-    after='build/release/bin/starling version | grep -w optimised'
+    after='
+      build/release/bin/starling version | grep "quick build"
+      tests/run.sh --group slow'
     ;;
   archive)
     OUTSIDE=$build/packages
