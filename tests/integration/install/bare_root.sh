@@ -83,7 +83,7 @@ enter() {
   cp -l /var/cache/apt/archives/*.deb "$root/var/cache/apt/archives/" 2>/dev/null || true
   cat >"$root/tmp/script"
   env --ignore-environment --chdir="$root" "$@" \
-    HOME=/root LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive \
+    HOME=/root LANG=C.UTF-8 DEBIAN_FRONTEND=noninteractive \
     PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
     chroot . bash -euo pipefail /tmp/script </dev/null
 }

@@ -100,6 +100,12 @@ TEST_CASE("every operator of programs passes the standard's tests in its declare
       continue;  // element types that programs do not have
     }
     if (one.path().filename().string().starts_with("test_pow_types")) continue;  // mixed types
+    if (one.path().filename().string().starts_with("test_scatter_elements_with_reduction_m")) {
+      // Newer releases of the standard's tests have min and max, which programs do not.
+      CHECK_THROWS_WITH(run(file.nodes, {.outputs = file.outputs}, inputs),
+                        doctest::Contains("the reduction must be none or add"));
+      continue;
+    }
     const auto result = run(file.nodes, {.outputs = file.outputs}, inputs);
     for (std::size_t i = 0; i < file.outputs.size(); ++i) {
       const auto& found = result.values.at(file.outputs[i]);
