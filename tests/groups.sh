@@ -27,11 +27,11 @@ minutes_needed() {
   echo $((${group_minutes[$1]} + build_minutes))
 }
 
-# group_order TURN CHANGED_FILES: prints all groups, rotated by TURN. First comes the group whose
-# turn it is, so that long groups run too; then those that the files touch; then the others.
+# group_order TURN CHANGED_FILES: prints the groups after `slow`, rotated by TURN. First comes the
+# one whose turn it is, so that long groups run too; then those that the files touch; then the rest.
 group_order() {
-  local first=$(($1 % ${#groups[@]})) name touched=() others=()
-  for name in "${groups[@]:first+1}" "${groups[@]:0:first}"; do
+  local first=$((1 + $1 % (${#groups[@]} - 1))) name touched=() others=()
+  for name in "${groups[@]:first+1}" "${groups[@]:1:first-1}"; do
     if grep -qE "${group_paths[$name]}" <<<"$2"; then touched+=("$name"); else others+=("$name"); fi
   done
   echo "${groups[first]}" "${touched[@]}" "${others[@]}"
