@@ -170,6 +170,7 @@ nav:
       - docs/benchmarks/networks.md
       - docs/benchmarks/large-models.md
       - docs/benchmarks/projection.md
+      - docs/benchmarks/build.md
       - docs/benchmarks/federated.md
       - docs/benchmarks/programs.md
       - docs/benchmarks/flower.md
@@ -253,5 +254,6 @@ nav:
           - docs/decisions/0033-listeners-broadcast-and-announce.md
           - docs/decisions/0034-the-ros-bridge-speaks-dds.md
           - docs/decisions/0035-images-and-one-library.md
+          - docs/decisions/0036-tests-run-on-the-quick-build.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md
