@@ -135,7 +135,8 @@ class Views(unittest.TestCase):
                          {"north": "there", "south": "there", "west": "there", "guest1": "free"})
 
         (self.folder / "hosts/north/swarm.bans").write_text("oops\n")
-        self.logs("north", "hexadecimal digits; the bans stay as they were")
+        self.assertTrue(self.fleet.wait_for_line(
+            "north", lambda line: line.endswith("digits; the bans stay as they were")))
         (self.folder / "hosts/north/swarm.bans").unlink()
         for name in ("north", "south"):
             self.assertIn("is banned in", self.call("ban", f"hosts/{name}/swarm.yaml", "west"))
