@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <string_view>
 
 namespace starling::deploy {
@@ -54,18 +55,52 @@ constexpr std::array<named_section, 23> first_keys{{
      "compression bandwidth beacon policy ask_gateway keep_majority"},
 }};
 
-const std::vector<std::string>& first_paths() {
-  static const std::vector<std::string> paths = [] {
-    std::vector<std::string> all;
-    for (const auto& [path, names] : first_keys) {
-      for (std::string_view rest = names; !rest.empty();) {
-        const std::size_t end = std::min(rest.find(' '), rest.size());
-        all.push_back(std::string(path) + '.' + std::string(rest.substr(0, end)));
-        rest.remove_prefix(std::min(end + 1, rest.size()));
-      }
+/// Never changed: with `first_keys`, those whose defaults are in the hash of `training.json`.
+constexpr std::array<named_section, 19> later_hashed_keys{{
+    {"adversaries", "in_bucket in_every_draw"},
+    {"aggregation.by_loss", "drop examples leave_one_out penalty step"},
+    {"checkpoint", "passphrase"},
+    {"compliance", "encrypt key log_access passphrase retention_days"},
+    {"data",
+     "arrays colour columns decimal encoding given header length scale separator sheet "
+     "tokenizer vocabulary"},
+    {"data.partition", "classes examples"},
+    {"environment", "arena count evaluation_steps id kind max_steps side slip"},
+    {"evaluation", "positive threshold"},
+    {"exchange", "compression compression_down fragments overlap shards"},
+    {"hosts", "ban_after bans buffer_max peers_max return_within"},
+    {"model", "embedder folder lora path precision recompute stack"},
+    {"privacy",
+     "classes clip clip_quantile columns danger_seeded_noise delta epsilon ledger "
+     "noise_multiplier public_test_set rows sample_rate shared_noise unit"},
+    {"program", "approvals file hash log noise policy"},
+    {"radio", "agents images key megahertz region speed"},
+    {"radio.mqtt", "ca_file cert_file key_file password_file user"},
+    {"rounds", "fedbuff min_delta patience until_return"},
+    {"secure_aggregation", "bucket_size colluders enabled range threshold"},
+    {"server", "beta1 beta2 epsilon every_level kind learning_rate momentum"},
+    {"strategy",
+     "alpha answer_within blocks class_weights clip clip_range command context device discount"
+     " ditto entropy episodes epochs eta_min exploration exploration_steps gamma "
+     "gradient_steps heads hidden_layers lambda local_steps_max micro_batches personal "
+     "replay_size schedule sharded step_size t_max target_interval target_return trainable "
+     "value_weight warmup_rounds width"},
+}};
+
+std::vector<std::string> paths_in(std::span<const named_section> listed_sections) {
+  std::vector<std::string> all;
+  for (const auto& [path, names] : listed_sections) {
+    for (std::string_view rest = names; !rest.empty();) {
+      const std::size_t end = std::min(rest.find(' '), rest.size());
+      all.push_back(std::string(path) + '.' + std::string(rest.substr(0, end)));
+      rest.remove_prefix(std::min(end + 1, rest.size()));
     }
-    return all;
-  }();
+  }
+  return all;
+}
+
+const std::vector<std::string>& first_paths() {
+  static const auto paths = paths_in(first_keys);
   return paths;
 }
 
@@ -94,6 +129,18 @@ std::vector<const key*> lasting_keys(const swarm_options& options) {
       all.push_back(&one);
   }
   return all;
+}
+
+bool is_unused_addition(const key& one, const swarm_options& options) {
+  static const auto additions = [] {
+    std::set<std::string> paths;
+    for (const key& own : library_keys()) {
+      if (!was_there_first(own)) paths.insert(own.path);
+    }
+    for (const auto& path : paths_in(later_hashed_keys)) paths.erase(path);
+    return paths;
+  }();
+  return additions.contains(one.path) && holds_default(one, options);
 }
 
 }  // namespace starling::deploy

@@ -18,4 +18,7 @@ bool was_there_first(const key& one);
 /// Whether it has the value that a file which says nothing of it gives it, beside the same kind.
 bool holds_default(const key& one, const swarm_options& options);
 
+/// Whether the library has gained this key since release 45f705ae, and it holds its default.
+bool is_unused_addition(const key& one, const swarm_options& options);
+
 }  // namespace starling::deploy

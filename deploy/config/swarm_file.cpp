@@ -257,7 +257,9 @@ messages::result<swarm_file, config_error> read_swarm_file(
                              overrides);
 }
 
-std::string to_yaml(const swarm_options& options) {
+namespace {
+
+std::vector<const key*> keys_to_write(const swarm_options& options) {
   std::vector<const key*> all;
   // Written out, the default deadline would no longer wait for a program that is working.
   const bool waits = (std::holds_alternative<strategy::process>(options.strategy) ||
@@ -267,6 +269,18 @@ std::string to_yaml(const swarm_options& options) {
   for (const key& one : keys()) {
     if (!waits || one.path != "rounds.deadline") all.push_back(&one);
   }
+  return all;
+}
+
+}  // namespace
+
+std::string to_yaml(const swarm_options& options) {
+  return to_yaml(options, keys_to_write(options));
+}
+
+std::string to_stable_yaml(const swarm_options& options) {
+  auto all = keys_to_write(options);
+  std::erase_if(all, [&](const key* one) { return is_unused_addition(*one, options); });
   return to_yaml(options, all);
 }
 

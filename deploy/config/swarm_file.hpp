@@ -70,4 +70,7 @@ origin locate(const swarm_file& file, std::string_view key);
 config_error error_at(const swarm_file& file, std::string key, std::string message,
                       std::string accepted = {});
 
+/// As `to_yaml`, for hashes that are stored: a new key changes the text only where it is set.
+std::string to_stable_yaml(const swarm_options& options);
+
 }  // namespace starling::deploy

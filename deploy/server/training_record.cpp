@@ -34,7 +34,7 @@ std::string training_record::write(const std::filesystem::path& folder) const {
 }
 
 std::string configuration_hash(const swarm_options& options) {
-  auto text = to_yaml(options);
+  auto text = to_stable_yaml(options);
   if (const auto* data = optimizers::path_of(options.data)) {
     std::error_code unknown;
     const auto modified = std::filesystem::last_write_time(*data, unknown);
