@@ -1,5 +1,6 @@
 #include "actors/task/optimizing.hpp"
 
+#include "actors/compatibility/table.hpp"
 #include "actors/resources/memory_needs.hpp"
 #include "actors/task/learning.hpp"
 #include "optimizers/gradient/gradient_walker.hpp"
@@ -128,6 +129,17 @@ void check_state(const plan& run) {
     throw invalid_swarm(key,
                         "the rule carries something from round to round that it cannot write "
                         "down; those of Starling can");
+  }
+}
+
+void check_adaptive(const plan& run) {
+  if (!run.adaptive()) return;
+  const plug_ins none;
+  const run_context context;
+  for (const auto& row : rejected_combinations()) {
+    if (!row.setting.text.starts_with("topology.adaptive")) continue;
+    const auto found = find_conflicts({&row, 1}, {run, none, context});
+    if (!found.empty()) throw incompatible_settings(found.front());
   }
 }
 

@@ -8,8 +8,13 @@ set(headers "${folder}/prefix/include/starling")
 if(EXISTS "${headers}/deploy/cli")
   fail("headers are installed that are not public")
 endif()
+# All installed headers compile together, after the names of earlier releases.
+file(GLOB_RECURSE all_headers "${headers}/*.hpp")
+list(PREPEND all_headers "${CMAKE_CURRENT_LIST_DIR}/released_names.cpp")
+list(TRANSFORM all_headers REPLACE "(.+)" "#include \"\\1\"\n")
+file(WRITE "${folder}/all_headers.cpp" ${all_headers})
 run("${COMPILER}" -std=c++20 -fsyntax-only "-I${headers}/.." "-I${headers}"
-  "${CMAKE_CURRENT_LIST_DIR}/released_names.cpp")
+  "${folder}/all_headers.cpp")
 if(NOT COMPILER MATCHES clang AND FLAGS STREQUAL "")  # only the precompiled one gets past this
   file(WRITE "${headers}/deploy/library/starling.hpp" "#error the precompiled header is not used\n")
 endif()
