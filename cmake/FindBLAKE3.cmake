@@ -1,13 +1,28 @@
-# Builds the official BLAKE3 in C from its sources: Debian 12 ships no library, but has them in the
-# package of the Rust one. Target: BLAKE3::blake3, objects to be linked into a library.
+# Builds the official BLAKE3 in C from its sources, which Debian has in the package of the Rust one,
+# or else finds an installed library. Target: BLAKE3::blake3. BLAKE3_LIBRARIES is what a program
+# must link besides.
 file(GLOB blake3_places /usr/share/cargo/registry/blake3-*/c)
-find_path(BLAKE3_SOURCE_DIR NAMES blake3.h blake3_dispatch.c HINTS ${blake3_places})
+find_path(BLAKE3_SOURCE_DIR NAMES blake3_dispatch.c HINTS ${blake3_places})
+set(blake3_required BLAKE3_SOURCE_DIR)
+if(NOT BLAKE3_SOURCE_DIR)
+  find_path(BLAKE3_INCLUDE_DIR NAMES blake3.h)
+  find_library(BLAKE3_LIBRARY NAMES blake3)
+  set(BLAKE3_LIBRARIES ${BLAKE3_LIBRARY})
+  set(blake3_required BLAKE3_LIBRARY BLAKE3_INCLUDE_DIR)
+endif()
 
 include(FindPackageHandleStandardArgs)
-find_package_handle_standard_args(BLAKE3 REQUIRED_VARS BLAKE3_SOURCE_DIR
-  REASON_FAILURE_MESSAGE "its C sources are in Debian's librust-blake3-dev")
+find_package_handle_standard_args(BLAKE3 REQUIRED_VARS ${blake3_required}
+  REASON_FAILURE_MESSAGE "install libblake3, or the C sources in Debian's librust-blake3-dev")
+if(NOT BLAKE3_FOUND OR TARGET BLAKE3::blake3)
+  return()
+endif()
 
-if(BLAKE3_FOUND AND NOT TARGET BLAKE3::blake3)
+if(NOT BLAKE3_SOURCE_DIR)
+  add_library(BLAKE3::blake3 UNKNOWN IMPORTED GLOBAL)
+  set_target_properties(BLAKE3::blake3 PROPERTIES
+    IMPORTED_LOCATION "${BLAKE3_LIBRARY}" INTERFACE_INCLUDE_DIRECTORIES "${BLAKE3_INCLUDE_DIR}")
+else()
   enable_language(C)
   set(blake3_sources blake3.c blake3_dispatch.c blake3_portable.c)
   if(CMAKE_SYSTEM_PROCESSOR MATCHES "x86_64|AMD64")

@@ -2,8 +2,15 @@
 # Targets: CAF::core, CAF::io, CAF::openssl (those asked for as COMPONENTS).
 find_path(CAF_INCLUDE_DIR NAMES caf/all.hpp)
 if(CAF_INCLUDE_DIR)
-  file(STRINGS "${CAF_INCLUDE_DIR}/caf/config.hpp" caf_line REGEX "define CAF_VERSION ")
-  string(REGEX REPLACE ".*CAF_VERSION +([0-9]+).*" "\\1" caf_number "${caf_line}")
+  set(caf_number 0)
+  file(GLOB caf_headers
+    "${CAF_INCLUDE_DIR}/caf/config.hpp" "${CAF_INCLUDE_DIR}/caf/detail/build_config.hpp")
+  foreach(header IN LISTS caf_headers)
+    file(STRINGS "${header}" caf_line REGEX "define CAF_VERSION ")
+    if(caf_line MATCHES "CAF_VERSION +([0-9]+)")
+      set(caf_number ${CMAKE_MATCH_1})
+    endif()
+  endforeach()
   math(EXPR caf_major "${caf_number} / 10000")
   math(EXPR caf_minor "(${caf_number} / 100) % 100")
   math(EXPR caf_patch "${caf_number} % 100")
@@ -36,4 +43,4 @@ endif()
 
 include(FindPackageHandleStandardArgs)
 find_package_handle_standard_args(CAF
-  REQUIRED_VARS CAF_INCLUDE_DIR VERSION_VAR CAF_VERSION HANDLE_COMPONENTS)
+  REQUIRED_VARS CAF_INCLUDE_DIR VERSION_VAR CAF_VERSION HANDLE_VERSION_RANGE HANDLE_COMPONENTS)

@@ -61,7 +61,9 @@ missing_packages() {
 install_missing() {
   local missing=() as_root=()
   if ! command -v apt-get >/dev/null; then
-    say "no apt-get here: these scripts are for Debian 12 and 13; it needs $*"
+    say "no apt-get here: install your system's equivalents of these Debian packages: $*"
+    say "CAF must be 0.17, and wabt 1.0.32 to 1.0.36. Then build with:"
+    say "cmake --preset quick ${options_program[*]} && cmake --build --preset quick"
     return 1
   fi
   mapfile -t missing < <(missing_packages "$@")

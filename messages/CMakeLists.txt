@@ -47,7 +47,8 @@ starling_library(messages
     protocols/job_messages.cpp
   DEPENDS PkgConfig::SODIUM)
 target_link_libraries(starling_messages
-  PRIVATE PkgConfig::LZ4 PkgConfig::ZSTD hwy::hwy $<BUILD_INTERFACE:BLAKE3::blake3>)
+  PRIVATE PkgConfig::LZ4 PkgConfig::ZSTD hwy::hwy $<BUILD_INTERFACE:BLAKE3::blake3>
+    ${BLAKE3_LIBRARIES})
 starling_optional_part(starling_messages STARLING_SHELLS
   SHELLS
     security/certificates/certificate_check_driver.cpp

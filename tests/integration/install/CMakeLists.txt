@@ -1,3 +1,6 @@
+add_test(NAME "integration: configuring checks the versions of dependencies"
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/dependencies_test.sh)
+
 # What a newcomer does, where nothing is installed, and what is released.
 if(NOT TARGET starling OR NOT STARLING_INSTALL OR STARLING_SANITIZE
     OR NOT CMAKE_BUILD_TYPE STREQUAL Release)
