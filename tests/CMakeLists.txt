@@ -9,7 +9,7 @@ include(StarlingTests)
 if(CMAKE_BUILD_TYPE STREQUAL Release)
   add_compile_options(-Og)
 endif()
-add_compile_definitions(DOCTEST_CONFIG_SUPER_FAST_ASSERTS)
+add_compile_definitions(DOCTEST_CONFIG_SUPER_FAST_ASSERTS _GLIBCXX_ASSERTIONS)
 
 add_library(starling_test_main OBJECT support/main.cpp support/places.cpp)
 target_link_libraries(starling_test_main PRIVATE doctest::doctest)
