@@ -16,6 +16,14 @@ namespace {
 
 constexpr std::size_t dead_tried_max = 3;  // in one period
 
+/// Whether a fifth of the members or more are suspect or dead.
+bool many_are_doubted(const member_table& table) {
+  const auto doubted = std::ranges::count_if(table.all(), [](const auto& entry) {
+    return entry.second.status == standing::suspect || entry.second.status == standing::dead;
+  });
+  return 5 * static_cast<std::size_t>(doubted) >= table.all().size();
+}
+
 }  // namespace
 
 void membership::take(const member_id& from, const std::vector<rumour>& rumours, bool gossip,
@@ -46,6 +54,10 @@ void membership::take(const member_id& from, const member_record& record, bool g
 void membership::take(const member_id& from, const accusation& charge, bool gossip, time_point now,
                       membership_effects& out) {
   const auto v = table_.hear(charge, now);
+  if (!v.refused && charge.subject == id() &&
+      charge.incarnation < table_.self().record.incarnation) {
+    return send(from, messages::news{{table_.self().record}}, out);  // it has missed the refutation
+  }
   if (v.news && charge.subject == id()) {
     // One that was cut off itself says nothing about this member's health.
     if (table_.find(charge.accuser)->status == standing::alive) prober_.health().refuted();
@@ -89,7 +101,11 @@ void membership::note(const member_change& change, time_point now, membership_ef
   if (was && !is) order_.remove(change.who);
   if (change.before == standing::dead) dead_.remove(change.who);
   if (change.after == standing::dead) dead_.insert(change.who);
-  if (change.before == standing::dead && is) {
+  // A partition that heals early leaves suspects instead of dead members. They are a large share of
+  // the list, which single lost probes are not.
+  const bool heals = change.before == standing::suspect && change.after == standing::alive &&
+                     many_are_doubted(table_);
+  if ((change.before == standing::dead && is) || heals) {
     stirred_until_ = now + options_.stirred_for;
     next_compare_ = std::min(next_compare_, std::max(now, compared_ + options_.period / 10));
     compare_with(change.who, ~table_.view(), now, out);

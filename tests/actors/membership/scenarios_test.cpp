@@ -216,6 +216,20 @@ TEST_CASE("a few that are cut off do not lead, and all agree within five periods
   }
 }
 
+TEST_CASE("after a partition that leaves only suspects, all agree within five periods") {
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    CAPTURE(seed);
+    auto lossy = conditions(5, seed, 0.05);
+    lossy.options.period = 2s;
+    simulated_swarm s(lossy);
+    s.run_for(6s);
+    s.partition(apart(2));
+    s.run_for(8s);
+    s.partition(nullptr);
+    CHECK(s.run_until([&] { return s.all_agree(); }, 10s));
+  }
+}
+
 TEST_CASE("after a partition in one way only all agree within five periods") {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     CAPTURE(seed);
