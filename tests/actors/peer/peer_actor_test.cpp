@@ -26,9 +26,12 @@ using event_callback = std::function<void(const peer_event&)>;
 peer_handle spawn_observed_peer(caf::actor_system& system, peer_options options,
                                 peer_environment environment, const event_callback& on_event) {
   auto peer = spawn_peer(system, std::move(options), std::move(environment));
-  const auto application = system.spawn([on_event]() -> peer_application_handle::behavior_type {
-    return {[on_event](const from_peer& report) { on_event(report.event); }};
-  });
+  // CAF dereferences a null pointer if a function is spawned without arguments.
+  const auto application = system.spawn(
+      [on_event](int) -> peer_application_handle::behavior_type {
+        return {[on_event](const from_peer& report) { on_event(report.event); }};
+      },
+      0);
   caf::anon_send(peer, set_application{application});
   return peer;
 }

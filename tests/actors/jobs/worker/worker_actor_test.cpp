@@ -48,9 +48,12 @@ struct worker_on_virtual_time {
   worker_handle worker;
 
   worker_on_virtual_time() {
-    dispatcher = system.spawn([this]() -> peer_application_handle::behavior_type {
-      return {[this](const from_peer& message) { record(message.event); }};
-    });
+    // CAF dereferences a null pointer if a function is spawned without arguments.
+    dispatcher = system.spawn(
+        [this](int) -> peer_application_handle::behavior_type {
+          return {[this](const from_peer& message) { record(message.event); }};
+        },
+        0);
     caf::anon_send(server, set_application{dispatcher});
     worker_setup setup{{.identity = identity_from(entropy_from_seed(2)), .instance = "one"}};
     setup.make_executor = [this] {
