@@ -2,12 +2,20 @@ starling_library(actors
   CORES
     adversary/conspiracy.cpp
     agent/agent.cpp
+    agreement/agreement_message.cpp
+    agreement/agreement_outcome.cpp
+    agreement/evaluation_pool.cpp
+    agreement/host_table.cpp
+    agreement/model_transfer.cpp
+    agreement/record_choice.cpp
+    agreement/run_agreement.cpp
     aggregator/aggregator.cpp
     aggregator/aggregator_async.cpp
     aggregator/aggregator_buckets.cpp
     aggregator/aggregator_downlink.cpp
     aggregator/aggregator_ranges.cpp
     aggregator/aggregator_rewind.cpp
+    aggregator/aggregator_shape.cpp
     aggregator/downlink.cpp
     aggregator/downlink_choice.cpp
     aggregator/update_buffer.cpp
@@ -28,6 +36,7 @@ starling_library(actors
     buckets/bucket_sum.cpp
     buckets/bucket_summary.cpp
     buckets/bucket_words.cpp
+    buckets/survivor_log.cpp
     audit/cosigning/cosign_message.cpp
     audit/cosigning/cosigning.cpp
     audit/log/access_trail.cpp
@@ -66,6 +75,9 @@ starling_library(actors
     compatibility/external.cpp
     gateway/stand_in.cpp
     plan/population_schedule.cpp
+    plan/swarm_options.cpp
+    identity/run_identity.cpp
+    identity/setting_lines.cpp
     control/run_control.cpp
     node/early_proposals.cpp
     host/bans/ban_text.cpp
@@ -83,6 +95,7 @@ starling_library(actors
     host/bulk/unpacker.cpp
     host/postings/posting_board.cpp
     host/wire/address.cpp
+    host/wire/admission.cpp
     host/wire/file_marks.cpp
     host/wire/frame_queue.cpp
     host/evidence/signed_update.cpp
@@ -97,6 +110,7 @@ starling_library(actors
     plan/residence.cpp
     host/wire/sealed_line.cpp
     jury/claims.cpp
+    jury/defence.cpp
     jury/jury.cpp
     jury/loss_trial.cpp
     jury/running_statistics.cpp
@@ -184,10 +198,12 @@ starling_library(actors
     simulator/invariants/history_recorder.cpp
     simulator/invariants/model_invariants.cpp
     simulator/invariants/privacy_invariants.cpp
+    simulator/invariants/promise_invariants.cpp
     simulator/invariants/round_invariants.cpp
     simulator/invariants/run_invariants.cpp
     simulator/scenario.cpp
     simulator/scenario_draw.cpp
+    simulator/scenario_promises.cpp
     simulator/seed_report.cpp
     supervisor/restart_policy.cpp
     swarm/memory_forecast.cpp
@@ -196,6 +212,7 @@ starling_library(actors
     swarm/monitor/progress.cpp
     swarm/monitor/progress_checkpoint.cpp
     swarm/monitor/progress_privacy.cpp
+    swarm/monitor/progress_result.cpp
     swarm/monitor/progress_verdicts.cpp
     swarm/monitor/progress_external.cpp
     task/agents.cpp
@@ -319,82 +336,12 @@ starling_optional_part(starling_actors STARLING_DEPLOY
 
 starling_optional_part(starling_actors STARLING_NAT SHELLS metrics/rendezvous_metrics_driver.cpp)
 
-set(wabt_sources
-  jobs/sandbox/wabt_interpreter_driver.cpp
-  jobs/sandbox/wabt_loop_driver.cpp
-  jobs/sandbox/wabt_meter_driver.cpp
-  jobs/sandbox/wabt_module_driver.cpp
-  jobs/sandbox/wabt_rewrite_driver.cpp
-  jobs/sandbox/wabt_translator_driver.cpp)
-starling_optional_part(starling_actors STARLING_JOBS
-  CORES
-    jobs/sandbox/module_run.cpp
-    jobs/scheduler/assignments.cpp
-    jobs/scheduler/interface/reasons.cpp
-    jobs/scheduler/interface/shares.cpp
-    jobs/scheduler/jobs.cpp
-    jobs/scheduler/links.cpp
-    jobs/scheduler/placement.cpp
-    jobs/scheduler/polling.cpp
-    jobs/scheduler/pools.cpp
-    jobs/scheduler/results.cpp
-    jobs/scheduler/scheduler.cpp
-    jobs/scheduler/sessions.cpp
-    jobs/simulation/simulated_jobs.cpp
-    jobs/simulation/simulation_options.cpp
-    jobs/worker/assigned_task.cpp
-    jobs/worker/result_outbox.cpp
-    jobs/worker/runtime/connection_log.cpp
-    jobs/worker/shard_queue.cpp
-    jobs/worker/worker.cpp
-  SHELLS
-    jobs/dispatcher/change_log.cpp
-    jobs/dispatcher/client_requests.cpp
-    jobs/dispatcher/dispatcher.cpp
-    jobs/dispatcher/dispatcher_actor.cpp
-    jobs/dispatcher/job_service_driver.cpp
-    jobs/dispatcher/job_views.cpp
-    jobs/dispatcher/open_jobs.cpp
-    jobs/dispatcher/polling_workers.cpp
-    jobs/dispatcher/receipts.cpp
-    jobs/dispatcher/result_intake.cpp
-    jobs/sandbox/cell_driver.cpp
-    jobs/sandbox/sandbox_driver.cpp
-    jobs/simulation/job_simulation_driver.cpp
-    jobs/simulation/simulated_cluster_driver.cpp
-    jobs/simulation/virtual_agenda_driver.cpp
-    jobs/store/cache/report_cache_driver.cpp
-    jobs/store/commit_queue.cpp
-    jobs/store/content_table.cpp
-    jobs/store/disk_space_driver.cpp
-    jobs/store/job_queries.cpp
-    jobs/store/job_store_driver.cpp
-    jobs/store/job_table.cpp
-    jobs/store/log_sync_driver.cpp
-    jobs/store/pointer_table.cpp
-    jobs/store/schema.cpp
-    jobs/store/worker_rows.cpp
-    jobs/worker/runtime/command_runner_driver.cpp
-    jobs/worker/runtime/local_workers_driver.cpp
-    jobs/worker/runtime/remote_worker_driver.cpp
-    jobs/worker/runtime/task_runner_driver.cpp
-    jobs/worker/runtime/worker_process_driver.cpp
-    jobs/worker/sandbox_actor.cpp
-    jobs/worker/worker_actor.cpp
-    system/sqlite_driver.cpp
-    ${wabt_sources}
-  SHELL_DEPENDS sqlite3 wabt)
-if(STARLING_JOBS AND STARLING_SHELLS)
-  include(jobs/sandbox/runtime.cmake)
-endif()
-# The headers of wabt are not valid C++20 for g++ 12.
-set_source_files_properties(${wabt_sources} PROPERTIES COMPILE_OPTIONS -std=c++17)
-
+include(jobs/sources.cmake)
 include(ros/sources.cmake)
 include(knowledge/sources.cmake)
 include(program/sources.cmake)
 
 starling_first_run_part(starling_actors audit/audit_log_driver audit/log audit/manifest
   adversary agent aggregator checkpoint compatibility control
-  external gateway jury link metrics node plan ranges resources round shards supervisor swarm
-  system task topology vote)
+  external gateway identity jury link metrics node plan ranges resources round shards supervisor
+  swarm system task topology vote)

@@ -47,6 +47,7 @@ starling_library(aggregation
     robust/distance_based/krum.cpp
     robust/distance_based/krum_scores.cpp
     robust/best.cpp
+    robust/claim_bounds.cpp
     robust/kept_values.cpp
     robust/mean.cpp
     robust/coordinate_wise/meamed.cpp

@@ -86,9 +86,15 @@ struct registered {
   std::any settings{};  ///< Of the type that its factory takes; empty: as it was registered.
 };
 
-using options = std::variant<mean, median, trimmed_mean, meamed, phocas, krum, multi_krum, bulyan,
-                             geometric_median, centered_clipping, mda, monna, covariance_filter,
-                             smea, dnc, sign_guard, foolsgold, fltrust, best, registered>;
+/// Starling chooses a defence against f bad nodes in the swarm, or rejects a swarm that has none.
+struct automatic {
+  std::size_t byzantine_max = 0;
+};
+
+using options =
+    std::variant<mean, median, trimmed_mean, meamed, phocas, krum, multi_krum, bulyan,
+                 geometric_median, centered_clipping, mda, monna, covariance_filter, smea, dnc,
+                 sign_guard, foolsgold, fltrust, best, registered, automatic>;
 
 }  // namespace starling::rule
 

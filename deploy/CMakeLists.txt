@@ -66,6 +66,8 @@ starling_library(deploy
     report/members/counted_json.cpp
     report/members/deployment_view.cpp
     report/members/kept_out.cpp
+    report/members/record_check.cpp
+    report/members/record_json.cpp
     report/figures/node_names.cpp
     report/figures/text_table.cpp
     report/figures/objective_json.cpp
@@ -152,6 +154,8 @@ starling_library(deploy
     library/compliance/whole_run_compliance.cpp
     library/programs/whole_run_program.cpp
     library/resume/whole_run_resume.cpp
+    library/earlier/earlier_run_driver.cpp
+    library/resume/whole_run_identity_driver.cpp
     library/start_exchange_driver.cpp
     library/state/compliance_driver.cpp
     library/state/key_file_driver.cpp

@@ -32,9 +32,8 @@ data:
   samples: 20000
   partition: {kind: iid}
 
-# For each parameter, drop the two largest and the two smallest values and average the rest.
+# Starling chooses a defence that withstands two bad nodes, and prints it.
 aggregation:
-  rule: trimmed_mean
   byzantine: 2
 
 # Nodes 8 and 9 send their update reversed and scaled by four.

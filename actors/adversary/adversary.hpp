@@ -3,21 +3,35 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string_view>
 #include <utility>
 
+#include "actors/plan/swarm_options.hpp"
 #include "aggregation/attacks/attack.hpp"
 #include "messages/types/random.hpp"
 #include "optimizers/strategy.hpp"
 
 namespace starling::actors {
 
-/// One of the adversaries of a swarm: the nodes with the highest numbers.
+/// One of the adversaries of a swarm.
 struct conspirator {
   messages::node_id self;
   std::size_t nodes = 1;        ///< Of the swarm, adversaries included.
   std::size_t adversaries = 1;  ///< Of the swarm.
   std::uint64_t seed = 0;       ///< Of the swarm.
+
+  std::optional<std::size_t> place{};  ///< See `place_among_nodes`; none: its number.
+  messages::round_number from_round{};
+
+  static conspirator of(const swarm_options& options, messages::node_id node) {
+    return {node,
+            options.nodes,
+            options.adversaries.count,
+            options.seed,
+            place_among_nodes(options, node),
+            options.adversaries.from_round};
+  }
 
   /// What it knows in `round` before it looks at any proposal. `attack`: the name of what it does.
   [[nodiscard]] aggregation::knowledge begin(messages::round_number round,
@@ -29,7 +43,7 @@ struct conspirator {
                                      round.value);
     known.collusion_seed = messages::substream(seed, "collusion", round.value);
     known.adversaries = adversaries;
-    known.colluder = self.value + adversaries - nodes;
+    known.colluder = place.value_or(self.value) + adversaries - nodes;
     known.nodes = nodes;
     return known;
   }
@@ -45,6 +59,7 @@ class adversary final : public optimizers::strategy {
 
   optimizers::proposal propose(messages::round_number round) override {
     auto proposed = honest_->propose(round);
+    if (round < self_.from_round) return proposed;
     auto known = self_.begin(round, how_->name());
     known.honest = proposed.parameters;
     known.base = proposed.base;

@@ -234,7 +234,7 @@ aggregation::knowledge conspiracy::known_to(const whisper& asked,
                                             std::span<const contribution> overheard,
                                             const plot* where) const {
   const auto& o = plan_->options;
-  const conspirator self{asked.from, o.nodes, o.adversaries.count, o.seed};
+  const auto self = conspirator::of(o, asked.from);
   auto known = self.begin(asked.what.round, how_->name());
   known.honest = asked.what.parameters;
   known.base = plan_->fragments().of(asked.base, asked.what.round);

@@ -156,6 +156,7 @@ void aggregator::begin(round_number r, time_point now, effects& out) {
   round_.open(r, working, dimension(), now);
   if (buckets_) buckets_->open(r, working, origin(), now);
   announced_.reset();
+  unsettled_.clear();
   heard_at_ = now;
   // Who has answered the round before lacks its fragment alone.
   const auto news = before.value + 1 == r.value ? plan_->fragments().of(model_, before) : model_;
@@ -177,11 +178,6 @@ void aggregator::begin(round_number r, time_point now, effects& out) {
   ready_ = out.again = true;
 }
 
-/// Where the plan does not know d, the first accepted proposal decides it once, not every round.
-std::size_t aggregator::dimension() const {
-  return plan_->dimension != 0 ? plan_->fragments().size(number_) : model_.size();
-}
-
 /// Until the first combination, what the nodes start from.
 const messages::tensor& aggregator::origin() const {
   return model_.empty() ? plan_->initial : model_;
@@ -201,6 +197,8 @@ void aggregator::hear_update(node_id from, messages::model_update u, time_point 
   const auto why = collecting_ ? round_.offer(from, u, now) : messages::refusal::late;
   if (why) refused_.push_back(round_.record(from, u, *why));
   if (!collecting_) return;
+  if (dimension() == 0 && (!why || why == messages::refusal::wrong_shape))
+    settle_shape(from, u, now);
   progress(now, out);
 }
 
@@ -247,7 +245,9 @@ void aggregator::close(effects& out) {
   std::vector<node_id> senders;
   senders.reserve(heard.size());
   for (const auto& c : heard) senders.push_back(c.sender);
-  conclude(jury_.decide(heard, number_, origin(), round_.spoilt()), std::move(senders), out);
+  // A branch that has failed proves no node bad.
+  const auto proven = children_.front().value < plan_->graph->nodes() ? round_.spoilt() : 0;
+  conclude(jury_.decide(heard, number_, origin(), proven), std::move(senders), out);
 }
 
 /// `senders`: whose updates the rule was given, ascending.
@@ -331,6 +331,7 @@ void aggregator::report(std::size_t accepted, double score, effects& out, std::s
   r.refused = std::exchange(refused_, {});
   r.held_for_liars = held_for_liars_;
   r.failure = std::move(failure);
+  r.senders = buckets_ ? answered_ : jury_.take_senders();
   save_into(r);
   if (!parent_ && plan_->evaluated(number_) && !model_.empty()) {
     r.model = plan_->model_in(model_);

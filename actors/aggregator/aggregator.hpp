@@ -72,6 +72,9 @@ class aggregator {
   void begin(messages::round_number r, messages::time_point now, effects& out);
   void hear_update(messages::node_id from, messages::model_update u, messages::time_point now,
                    effects& out);
+  /// While no model says what size is right, lets the majority overrule the first arrival.
+  void settle_shape(messages::node_id from, const messages::model_update& u,
+                    messages::time_point now);
   void hear_async(messages::node_id from, const messages::model_update& u, messages::time_point now,
                   effects& out);
   std::optional<messages::refusal> refuse_async(messages::node_id from,
@@ -174,6 +177,8 @@ class aggregator {
   /// Null unless its children are nodes that mask their updates. Never saved.
   std::unique_ptr<bucket_collector> buckets_;
   std::optional<messages::time_point> held_until_;  ///< While finished sums wait for hosts.
+  /// By size and sender, the updates of a round whose right size is not known yet.
+  std::map<std::size_t, std::map<messages::node_id, messages::model_update>> unsettled_;
 };
 
 }  // namespace starling::actors

@@ -29,9 +29,10 @@ std::optional<messages::refusal> aggregator::refuse_async(node_id from,
 /// of `mixing` towards their combination (Xie et al. 2019, FedAsync).
 void aggregator::hear_async(node_id from, const messages::model_update& u, time_point now,
                             effects& out) {
-  if (!collecting_) return;
+  if (!collecting_ || (plan_->presence && plan_->presence->held())) return;
   if (const auto why = refuse_async(from, u, now)) {
-    refused_.push_back({from, *why});
+    refused_.push_back(*why == messages::refusal::wrong_shape ? round_.record(from, u, *why)
+                                                              : refused_proposal{from, *why});
     // Whoever sends nonsense would send it again at once: its call stays open until it is due.
     if (*why == messages::refusal::too_stale) call(from, now, out);
   }
@@ -91,16 +92,17 @@ std::optional<messages::refusal> aggregator::buffer(node_id from, messages::mode
   calls_[slot] = {never, called};
   heard_at_ = now;
   jury_.note(refused_, round_);
-  buffer_.add(std::move(round_.take().front()), *version);
+  buffer_.add(std::move(round_.take().front()), *version, plan_->running_statistics);
   return std::nullopt;
 }
 
 /// FedBuff. Where fewer members answer than the buffer has places, it does not wait for ever.
 void aggregator::hear_buffered(node_id from, const messages::model_update& u, time_point now,
                                effects& out) {
-  if (!collecting_) return;
+  if (!collecting_ || (plan_->presence && plan_->presence->held())) return;
   if (const auto why = buffer(from, u, now)) {
-    refused_.push_back({from, *why});
+    refused_.push_back(*why == messages::refusal::wrong_shape ? round_.record(from, u, *why)
+                                                              : refused_proposal{from, *why});
     if (*why == messages::refusal::too_stale) call(from, now, out);
     return;
   }
@@ -126,7 +128,7 @@ void aggregator::hear_buffered(node_id from, const messages::model_update& u, ti
 void aggregator::call_overdue(time_point now, effects& out) {
   const auto& options = plan_->options.rounds;
   if (options.deadline.count() == 0) return;
-  if (any_working(*plan_)) heard_at_ = now;
+  if (any_working(*plan_) || (plan_->presence && plan_->presence->held())) heard_at_ = now;
   if (now - heard_at_ >= options.deadline * static_cast<int>(plan_->deadlines_missed_max())) {
     return lose_quorum(out);
   }

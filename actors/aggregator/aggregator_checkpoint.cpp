@@ -52,7 +52,10 @@ void aggregator::resume() {
   if (!from.memories.empty() && !from.memories[id_.value].empty()) {
     jury_.recall(from.memories[id_.value], head.rule_from);
   }
-  if (!parent_) model_ = model_in_root_state(from.states.at(id_.value));
+  if (!parent_) {
+    model_ = from.fallback_model.empty() ? model_in_root_state(from.states.at(id_.value))
+                                         : from.fallback_model;
+  }
   if (downlink_) downlink_->replace(origin());  // no effect if the checkpoint has the downlink
 }
 

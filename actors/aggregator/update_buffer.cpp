@@ -18,15 +18,19 @@ std::optional<update_buffer::version> update_buffer::called_with(
   return std::nullopt;
 }
 
-void update_buffer::add(messages::contribution answer, const version& from) {
+void update_buffer::add(messages::contribution answer, const version& from,
+                        std::span<const std::size_t> statistics) {
   if (from.staleness > 0) {
     const double exponent =
         options_->aggregation.weights.staleness ? options_->rounds.staleness_exponent : 0;
     const auto weight = static_cast<float>(std::pow(1 + from.staleness, -exponent));
     const auto present = models_.front().second.values();
     const auto base = from.model.empty() ? present : from.model.values();
+    const auto measured = statistics.empty() ? messages::tensor() : answer.parameters;
     const auto to = answer.parameters.mutate();
     for (std::size_t i = 0; i < to.size(); ++i) to[i] = present[i] + weight * (to[i] - base[i]);
+    for (const auto i : statistics)
+      to[i] = present[i] + weight * (measured.values()[i] - present[i]);
     if (weight < 1) answer.behind = from.staleness;
   }
   place& own = held_[answer.sender];

@@ -3,6 +3,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <span>
 #include <tuple>
 #include <vector>
 
@@ -33,7 +34,9 @@ class update_buffer {
   /// What the call of a round carried; none where that is too stale.
   [[nodiscard]] std::optional<version> called_with(messages::round_number round) const;
   /// Shape: `answer` is as the models are.
-  void add(messages::contribution answer, const version& from);
+  /// `statistics`: the positions of running statistics, which are values and not changes.
+  void add(messages::contribution answer, const version& from,
+           std::span<const std::size_t> statistics = {});
 
   [[nodiscard]] std::size_t members() const { return held_.size(); }
   [[nodiscard]] std::size_t answers() const { return answers_; }

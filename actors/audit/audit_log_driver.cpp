@@ -102,11 +102,15 @@ void audit_log::append_locked(const log_record& record) {
   add_leaf(messages::leaf_hash(messages::text_bytes(line)));
   unwritten_ += line;
   unwritten_ += '\n';
-  if (unwritten_.size() > unwritten_bytes_max) write_locked();
+  if (unwritten_.size() > unwritten_bytes_max && delay_.empty()) write_locked();
 }
 
 void audit_log::write_locked() {
-  if (writable()) problem_ = file_.append(std::exchange(unwritten_, {}));
+  if (!opened_ || !problem_.empty()) return;
+  constexpr std::size_t delayed_bytes_max = std::size_t{256} << 20U;
+  delay_ = file_.append(unwritten_);
+  if (delay_.empty()) unwritten_.clear();
+  if (unwritten_.size() > delayed_bytes_max) problem_ = delay_;
 }
 
 void audit_log::append(const log_record& record) {
@@ -146,13 +150,14 @@ std::string audit_log::close() {
   worker_.join();
   held.lock();
   file_.close();
+  if (problem_.empty()) problem_ = delay_;
   return problem_;
 }
 
 void audit_log::work() {
   lock held(mutex_);
   bool last = false;
-  bool reported = false;
+  std::string reported;
   while (!last) {
     changed_.wait_for(held, period_, [this] { return due_ || closing_; });
     last = closing_;
@@ -160,8 +165,11 @@ void audit_log::work() {
     publish(held);
     changed_.notify_all();
     // At the end `close` returns it.
-    if (problem_.empty() || finished_ || std::exchange(reported, true)) continue;
-    const auto text = problem_ + "; the run continues without an audit log";
+    if ((problem_.empty() && delay_.empty()) || finished_) continue;
+    const auto text = problem_.empty()
+                          ? delay_ + "; the records are kept, and written when that is possible"
+                          : problem_ + "; the run continues without an audit log";
+    if (std::exchange(reported, text) == text) continue;
     held.unlock();
     report(text);
     held.lock();
@@ -185,9 +193,10 @@ void audit_log::publish(lock& held) {
     auto problem = file_.sync(to_json(stored_));
     held.lock();
     if (!problem.empty()) {
-      problem_ = std::move(problem);
-      outbox.clear();
-      due_ = true;
+      delay_ = std::move(problem);
+      stored_ = {};
+      outbox = cosigning_ ? cosigning_->take_messages(std::chrono::steady_clock::now(), false)
+                          : cosigning::outbox();
     }
   }
   for (const auto& [host, message] : outbox) {

@@ -76,7 +76,7 @@ class audit_log {
   void work();
   /// Signs, stores and sends what is due. Releases the lock meanwhile.
   void publish(lock& held);
-  [[nodiscard]] bool writable() const { return opened_ && problem_.empty(); }
+  [[nodiscard]] bool writable() const { return opened_ && problem_.empty() && delay_.empty(); }
   void report(const std::string& text) const;
 
   audit_log_options options_;
@@ -96,6 +96,7 @@ class audit_log {
   std::optional<cosigning> cosigning_;
   sender send_;
   std::string problem_;
+  std::string delay_;  ///< Why the last write failed. It is tried again.
   bool opened_ = false;
   bool finished_ = false;
   bool due_ = false;

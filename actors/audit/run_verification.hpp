@@ -38,10 +38,11 @@ enum class run_status : unsigned char {
   unfinished,   ///< The run is still going, or has crashed; its log is intact as far as signed.
   no_manifest,  ///< Nothing can be checked, as in a directory of an earlier release.
   expired,      ///< Its files were deleted when their retention had passed; the rest is intact.
+  disputed,     ///< The files are intact, but the hosts do not have one result.
 };
 constexpr std::string_view to_string(run_status status) {
-  constexpr std::array<std::string_view, 6> names = {"intact",     "altered",     "untrusted",
-                                                     "unfinished", "no_manifest", "expired"};
+  constexpr std::array<std::string_view, 7> names = {
+      "intact", "altered", "untrusted", "unfinished", "no_manifest", "expired", "disputed"};
   return names[static_cast<std::size_t>(status)];
 }
 
@@ -69,6 +70,8 @@ struct run_verification {
   std::vector<log_cosignature> cosignatures{};
   std::vector<file_problem> problems{};
   std::vector<std::string> notes{};  ///< What is not covered, and forks of other hosts' logs.
+  std::string run_id{};              ///< Of the result record; empty where there is none.
+  std::vector<std::string> result_signers{};  ///< The hosts whose signature of it is valid.
 
   [[nodiscard]] bool intact() const { return status == run_status::intact; }
 };

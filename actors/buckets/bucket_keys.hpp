@@ -6,6 +6,7 @@
 #include <span>
 #include <vector>
 
+#include "actors/buckets/survivor_log.hpp"
 #include "messages/security/hkdf.hpp"
 #include "messages/security/keys.hpp"
 #include "messages/types/strong.hpp"
@@ -35,7 +36,12 @@ class bucket_keys {
     return last_rounds_[node.value];
   }
 
+  /// Replaces the log in memory by one that outlives the process. Call before any node starts.
+  void keep_survivors_in(std::shared_ptr<survivor_log> log) { survivors_ = std::move(log); }
+  survivor_log& survivors() { return *survivors_; }
+
  private:
+  std::shared_ptr<survivor_log> survivors_ = std::make_shared<survivor_log>();
   entropy_source entropy_;
   std::shared_ptr<const messages::identity> identity_;
   bool on_host_ = false;

@@ -37,7 +37,23 @@ std::optional<messages::bucket_packet> bucket_member::answer(const messages::buc
   }
   if (asked.step >= sum_->sent().size()) return std::nullopt;
   const auto& sent = sum_->sent()[asked.step];
+  if (!may_send(sent)) {
+    ++plan_->counters->bucket_repeats_refused;
+    sum_.reset();
+    return std::nullopt;
+  }
   return to_bucket_packet(asked.round, sent.step, sent.packet);
+}
+
+bool bucket_member::may_send(const aggregation::member_packet& packet) const {
+  if (packet.step != aggregation::secure_step::reveal || !plan_->home) return true;
+  const auto body = aggregation::inspect_packet(packet.packet);
+  std::string survivors;
+  for (const auto member : std::get<aggregation::revealed_shares>(body.value()).survivors) {
+    survivors += std::to_string(member) + ',';
+  }
+  const auto& session = sum_->session();
+  return plan_->secure_keys->survivors().allows(session.round.value, session.bucket, survivors);
 }
 
 void bucket_member::rewind() {

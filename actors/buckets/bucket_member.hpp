@@ -24,10 +24,12 @@ class bucket_member {
   [[nodiscard]] std::optional<messages::bucket_packet> answer(const messages::bucket_packet& asked);
   /// Erases the keys of the current sum.
   void end() { sum_.reset(); }
-  /// Allows earlier rounds again, after the root has restarted from a checkpoint.
+  /// Allows earlier rounds again, after the root has restarted; see `survivor_log`.
   void rewind();
 
  private:
+  [[nodiscard]] bool may_send(const aggregation::member_packet& packet) const;
+
   messages::node_id id_;
   std::shared_ptr<const plan> plan_;
   std::optional<aggregation::secure_member> sum_;

@@ -66,7 +66,8 @@ std::vector<contribution> honest_bucket_means(const plan& run,
                                               std::span<const contribution> honest) {
   std::vector<contribution> rows;
   for (const auto& [bucket, members] : by_bucket(*run.buckets, honest)) {
-    if (run.lies(run.buckets->members(bucket).back())) continue;  // liars have the highest numbers
+    const auto lies = [&](messages::node_id node) { return run.lies(node); };
+    if (std::ranges::any_of(run.buckets->members(bucket), lies)) continue;
     const auto sum = parameter_sum(members, members.front()->parameters.size());
     auto mean = messages::tensor::uninitialised(sum.size());
     const auto values = mean.mutate();

@@ -34,4 +34,25 @@ secure_aggregation_summary summarise_buckets(const plan& run) {
           .packets_rejected = counted.bucket_packets_rejected};
 }
 
+std::vector<std::string> bucket_warnings(const plan& run) {
+  const auto& counted = *run.counters;
+  std::vector<std::string> warnings;
+  if (2 * counted.bucket_updates_coarse > counted.bucket_updates) {
+    warnings.emplace_back(
+        "secure aggregation has rounded away a tenth or more of most updates: lower "
+        "secure_aggregation.range");
+  }
+  if (const std::uint64_t count = counted.bucket_updates_non_finite; count > 0) {
+    warnings.push_back("updates that were left out of secure sums for a NaN or an infinity: " +
+                       std::to_string(count));
+  }
+  if (counted.bucket_repeats_refused > 0) {
+    warnings.emplace_back(
+        "this host did not unmask some sums: an earlier start had summed their rounds with other "
+        "members, or its .sums file cannot be written; resume from a later checkpoint, or start a "
+        "new run with another swarm.seed");
+  }
+  return warnings;
+}
+
 }  // namespace starling::actors

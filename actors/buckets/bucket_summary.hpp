@@ -8,4 +8,7 @@ namespace starling::actors {
 /// Returns what the buckets of `run` protect, and how their sums have gone so far.
 [[nodiscard]] secure_aggregation_summary summarise_buckets(const plan& run);
 
+/// One sentence for each way in which the sums of this process were not what was meant.
+std::vector<std::string> bucket_warnings(const plan& run);
+
 }  // namespace starling::actors

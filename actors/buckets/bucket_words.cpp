@@ -40,6 +40,19 @@ std::vector<std::int32_t> unclipped_words(const local_update& update, double uni
   return words;
 }
 
+/// Whether rounding has changed an update by a tenth of its length, judged by a sample.
+bool is_coarse(std::span<const float> change, std::span<const std::int32_t> words, double factor) {
+  constexpr std::size_t sampled_max = 4096;
+  double length = 0;
+  double error = 0;
+  for (std::size_t i = 0; i < change.size(); i += 1 + change.size() / sampled_max) {
+    const double exact = static_cast<double>(change[i]) * factor;
+    length += exact * exact;
+    error += (exact - words[i]) * (exact - words[i]);
+  }
+  return 100 * error > length;
+}
+
 std::vector<std::int32_t> clipped_words(const plan& run, const local_update& update) {
   const auto from = update.base.values();
   const auto to = update.parameters.values();
@@ -47,6 +60,9 @@ std::vector<std::int32_t> clipped_words(const plan& run, const local_update& upd
   for (std::size_t i = 0; i < change.size(); ++i) change[i] = to[i] - from[i];
   std::vector<std::int32_t> words(change.size());
   const auto clipped = bucket_scale(run.options).quantise(change, words);
+  ++run.counters->bucket_updates;
+  if (clipped == 0 && is_coarse(change, words, bucket_scale(run.options).factor()))
+    ++run.counters->bucket_updates_coarse;
   run.counters->bucket_values_clipped.fetch_add(clipped, std::memory_order_relaxed);
   return words;
 }
@@ -65,11 +81,16 @@ std::vector<std::int32_t> update_words(const plan& run, messages::node_id node,
                     update.parameters.precision() == messages::precision::float32 &&
                     update.base.precision() == messages::precision::float32;
   if (!fits) return {};
-  if (run.lies(node) && options.adversaries.in_bucket == bucket_attack::random_words) {
+  const bool attacks = run.lies(node) && update.round >= options.adversaries.from_round;
+  if (attacks && options.adversaries.in_bucket == bucket_attack::random_words) {
     return random_words(update.base.size(),
                         messages::substream(options.seed, "words", node.value, update.round.value));
   }
-  if (run.lies(node)) return unclipped_words(update, word_unit(run, update.round));
+  if (attacks) return unclipped_words(update, word_unit(run, update.round));
+  if (!update.parameters.all_finite()) {
+    ++run.counters->bucket_updates_non_finite;
+    return {};
+  }
   if (!options.privacy.shared_noise) return clipped_words(run, update);
   if (!update.exact || update.exact->unit != word_unit(run, update.round) ||
       update.exact->values.size() != update.base.size()) {

@@ -6,6 +6,9 @@
 #include <vector>
 
 #include "actors/plan/plug_ins.hpp"
+#include "messages/text/hexadecimal.hpp"
+#include "messages/types/blake3.hpp"
+#include "messages/types/octets.hpp"
 
 namespace starling::actors {
 
@@ -30,6 +33,38 @@ std::vector<double> restore_on_trial(const plan& run, node_id node) {
   return learned;
 }
 
+void check_rounds_left(const plan& run) {
+  if (run.rounds_before() < run.options.rounds.max) return;
+  throw invalid_swarm("rounds.max", "the checkpoint is of round " +
+                                        std::to_string(run.rounds_before()) +
+                                        ": nothing is left to do");
+}
+
+bool note_has_changed(const plan& run, const std::string& name) {
+  const auto then = run.resumed->note(name);
+  const auto now = run.checkpoint_notes.find(name);
+  return !then.empty() && now != run.checkpoint_notes.end() && now->second != then;
+}
+
+void continue_from_model(plan& run, const std::string& change) {
+  check_rounds_left(run);
+  const auto& from = *run.resumed;
+  const auto last = progress_of(from).value_or(saved_progress{}).best_point;
+  if (last.model.empty() || run.best_wins() ||
+      (run.dimension != 0 && last.model.size() != run.dimension)) {
+    reject_checkpoint(
+        change + ", and it holds no model to continue from; begin a new run with --start-from");
+  }
+  run.warnings.push_back(change + ": the run continues from the model of round " +
+                         std::to_string(last.round) + ", with fresh optimizer states");
+  auto reduced = std::make_shared<checkpoint>(
+      checkpoint{from.round, std::vector<std::vector<std::byte>>(run.graph->members())});
+  reduced->host = from.host;
+  reduced->notes = from.notes;
+  reduced->fallback_model = last.model;
+  run.resumed = std::move(reduced);
+}
+
 void check_checkpoint_shape(const plan& run) {
   const checkpoint& from = *run.resumed;
   const auto members = run.graph->members();
@@ -42,11 +77,7 @@ void check_checkpoint_shape(const plan& run) {
     reject_checkpoint("it is of " + std::to_string(from.states.size()) +
                       " members, and this swarm has " + std::to_string(members));
   }
-  if (from.round.value >= run.options.rounds.max) {
-    throw invalid_swarm("rounds.max", "the checkpoint is of round " +
-                                          std::to_string(from.round.value) +
-                                          ": nothing is left to do");
-  }
+  check_rounds_left(run);
   if (!progress_of(from)) reject_checkpoint("it is cut or damaged");
   if (from.host.empty() && std::ranges::all_of(from.states, std::ranges::empty)) {
     reject_checkpoint("it holds no state of any member");
@@ -61,8 +92,8 @@ void check_checkpoint_shape(const plan& run) {
 void restore_attack(plan& run) {
   if (!run.eavesdropper || run.eavesdropper->memory().empty()) return;
   std::optional<std::vector<double>> latest;
-  for (auto i = run.options.nodes - run.options.adversaries.count; i < run.options.nodes; ++i) {
-    if (run.resumed->states[i].empty()) continue;
+  for (std::uint32_t i = 0; i < run.options.nodes; ++i) {
+    if (!run.lies({i}) || run.resumed->states[i].empty()) continue;
     const auto learned = restore_on_trial(run, node_id{static_cast<std::uint32_t>(i)});
     if (!latest || *latest < learned) latest = learned;
   }
@@ -73,8 +104,34 @@ void restore_attack(plan& run) {
 
 }  // namespace
 
+void record_data(plan& run, const optimizers::dataset& train) {
+  const auto& o = run.options;
+  if (o.checkpoint.every == 0 && !run.resumed) return;
+  const bool sealed =
+      !o.checkpoint.key.empty() || !o.checkpoint.passphrase.empty() || o.compliance.encrypt;
+  if (o.privacy.enabled() && !sealed) return;  // a fingerprint would confirm a guess of the rows
+  const auto fingerprint = [](const auto& values) {
+    return messages::to_hex(messages::blake3(std::as_bytes(std::span(values))));
+  };
+  run.checkpoint_notes["rows"] = std::to_string(train.size());
+  run.checkpoint_notes["inputs"] = fingerprint(train.inputs);
+  run.checkpoint_notes["labels"] = fingerprint(train.targets);
+}
+
 void prepare_resume(plan& run) {
   if (!run.resumed) return;
+  if (const auto change = run.resumed->note(changed_sites_note); !change.empty())
+    return continue_from_model(run, change);
+  if (note_has_changed(run, "rows")) {
+    return continue_from_model(run, "the training rows have changed from " +
+                                        run.resumed->note("rows") + " in the checkpoint to " +
+                                        run.checkpoint_notes["rows"]);
+  }
+  if (note_has_changed(run, "labels"))
+    run.warnings.emplace_back("the labels of the training data have changed since the checkpoint");
+  if (note_has_changed(run, "inputs"))
+    run.warnings.emplace_back(
+        "the inputs of the training data, or their scaling, have changed since the checkpoint");
   check_checkpoint_shape(run);
   restore_attack(run);
 }

@@ -9,11 +9,18 @@
 #include "actors/checkpoint/archive.hpp"
 #include "actors/checkpoint/saved_progress.hpp"
 #include "actors/plan/plan.hpp"
+#include "optimizers/datasets/dataset.hpp"
 
 namespace starling::actors {
 
+/// A note that the reader of a checkpoint adds where the sites have changed: it says how.
+inline constexpr const char* changed_sites_note = "changed_sites";
+
+/// Adds fingerprints of the training data to the notes of the run's checkpoints.
+void record_data(plan& run, const optimizers::dataset& train);
+
 /// Checks that `run.resumed`, if any, fits the plan, and gives the plan's attack what it had
-/// learned.
+/// learned. Warns of changed data or sites; where the states no longer fit, keeps only the model.
 /// Throws: invalid_swarm.
 void prepare_resume(plan& run);
 

@@ -28,7 +28,7 @@ struct evaluated_round {
 struct saved_progress {
   evaluated_round best;                   ///< With `rounds.patience`.
   std::uint64_t without_improvement = 0;  ///< Evaluations since `best`.
-  evaluated_round best_point;             ///< Of particles: the best that any has ever found.
+  evaluated_round best_point;             ///< The particles' best point, or the last model.
 
   static auto saved_fields(auto& self) {
     return std::tie(self.best, self.without_improvement, self.best_point);

@@ -100,9 +100,11 @@ inline constexpr feature server_step{
       return f.own.server || plain == nullptr || plain->learning_rate != 1;
     }};
 inline constexpr feature any_aggregation_rule{"aggregation.rule", [](facts) { return true; }};
-inline constexpr feature stateful_rule{
-    "aggregation.rule: centered_clipping or foolsgold",
-    [](facts f) { return any_rule(f, &aggregation::rule::carries_state); }};
+inline constexpr feature stateful_rule{"aggregation.rule: centered_clipping or foolsgold",
+                                       [](facts f) {
+                                         return !f.options.privacy.protects_members() &&
+                                                any_rule(f, &aggregation::rule::carries_state);
+                                       }};
 inline constexpr feature steps_before_rule{
     "aggregation.before", [](facts f) { return !f.options.aggregation.before.empty(); }};
 inline constexpr feature byzantine_ratio{"aggregation.byzantine_ratio", [](facts f) {

@@ -53,7 +53,8 @@ bool sets_privacy_keys(facts f) {
                     p.ledger, p.classes, p.columns);
   };
   const privacy_options defaults;
-  return values(f.options.privacy) != values(defaults);
+  return values(f.options.privacy) != values(defaults) ||
+         f.options.privacy.mentioned == privacy_options::mention::keys_without_epsilon;
 }
 
 void reject_leaks(std::vector<incompatibility>& rows) {
@@ -143,6 +144,8 @@ void reject_for_members(std::vector<incompatibility>& rows) {
        {"topology.kind other than star", [](facts f) { return !f.tree || hierarchy.holds(f); }},
        "one trusted aggregator must see all updates and add the noise",
        "use a star, or privacy.unit: row"});
+  rows.push_back({member_privacy, fragments, "an update is clipped as a whole",
+                  "remove exchange.fragments, or use privacy.unit: row"});
   rows.push_back({member_privacy, asynchronous, "noise is added once to the sum of a round",
                   "use synchronous rounds, or privacy.unit: row"});
   rows.push_back({member_privacy,
@@ -189,6 +192,11 @@ void reject_with_privacy(std::vector<incompatibility>& rows) {
 }
 
 void warn_with_privacy(std::vector<incompatibility>& rows) {
+  rows.push_back(
+      {{"privacy",
+        [](facts f) { return f.options.privacy.mentioned != privacy_options::mention::nothing; }},
+       {"privacy.epsilon: 0", [](facts f) { return !f.options.privacy.enabled(); }},
+       "this run is NOT PRIVATE; set a positive epsilon, or remove the section"});
   rows.push_back({{"strategy.batch"}, row_privacy, "privacy.sample_rate decides the batches"});
   rows.push_back(
       {{"privacy.clip_quantile"}, row_privacy, "only whole updates are clipped adaptively"});

@@ -43,8 +43,9 @@ bool swarm_facts::runs_adversary() const {
   std::size_t end = 0;
   for (const auto& host : options.hosts.list) {
     end += host.nodes;
-    if (host.name == context.host) {
-      return host.nodes > 0 && end + options.adversaries.count > options.nodes;
+    if (host.name != context.host) continue;
+    for (auto i = end - host.nodes; i < end; ++i) {
+      if (run.lies({static_cast<std::uint32_t>(i)})) return true;
     }
   }
   return false;

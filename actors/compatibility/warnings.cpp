@@ -302,6 +302,14 @@ void warn_of_defences(warning_rows& rows) {
       {{"adversaries.*"},
        {"adversaries.count: 0", [](facts f) { return f.options.adversaries.count == 0; }},
        "no node attacks"});
+  rows.push_back({{"adversaries.claims with columns",
+                   [](facts f) {
+                     return std::ranges::count(f.options.adversaries.claims, false_claim::columns) >
+                            0;
+                   }},
+                  {"a swarm without hosts that have their own tables",
+                   [](facts f) { return !as_host.holds(f) || !f.context.site_data; }},
+                  "nobody sends column statistics"});
   rows.push_back({{"adversaries.in_every_draw"},
                   {"rounds.sample: 1", [](facts f) { return !sampling.holds(f); }},
                   "all nodes take part in every round"});

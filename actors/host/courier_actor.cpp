@@ -82,7 +82,9 @@ courier_actor::courier_actor(caf::actor_config& config, std::size_t host,
       within_machine_(meet_within_machine(wires_->shared->options.hosts,
                                           std::min(host, wires_->shared->home->here()))),
       cutter_(0, packing_to(*wires_->shared, host)),
-      gatherer_(0) {
+      gatherer_(0),
+      binding_(settings.binding),
+      on_mismatch_(settings.on_mismatch) {
   fit_to_model();
   line_.emplace(self_, terms_);
   set_down_handler([this](const caf::down_msg& what) {
@@ -115,6 +117,7 @@ courier_actor::behavior_type courier_actor::make_behavior() {
         pump();
       },
       [this](messages::posting& what) {
+        if (what.topic == agreement_topic && !speaks_v2_) return;
         tell(std::move(what));
         pump();
       },
@@ -173,7 +176,7 @@ void courier_actor::on_exit() {
 }
 
 void courier_actor::post(messages::letter what) {
-  if (!remote_ || (needs_v2(what.what) && !speaks_v2_)) {
+  if (!admitted_ || (needs_v2(what.what) && !speaks_v2_)) {
     return count(wires_->shared->between_hosts->frames_dropped);
   }
   // A peer whose deadline has passed asks again for what is merely slow.
@@ -198,7 +201,8 @@ void courier_actor::show(const messages::dispatch& what) const {
 }
 
 void courier_actor::tell(messages::dispatch what) {
-  if (remote_) show(what);
+  if (!admitted_) return count(wires_->shared->between_hosts->frames_dropped);
+  show(what);
   put_out(std::move(what));
 }
 
@@ -299,7 +303,7 @@ void courier_actor::open(frame came) {
     return offend("what it signs is no message");
   }
   count(counters.frames_received);
-  if (take_rejection(*what)) return;
+  if (take_rejection(*what) || compare_settings(*what)) return;
   if (auto* letter = std::get_if<messages::letter>(&*what); letter != nullptr && sound(*letter)) {
     if (!proof.payload.empty()) witness_.hear(*letter, std::move(proof));
     if (!list_proof.payload.empty())

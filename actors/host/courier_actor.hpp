@@ -57,6 +57,10 @@ class courier_actor : public courier_handle::base {
   void poll_bans();
   void report(std::string_view news) const;
   void begin();
+  /// Tells the muster of the connection, and lets updates pass.
+  void admit();
+  /// Admits or rejects the other host by its first message. Returns whether that is used up.
+  bool compare_settings(const messages::dispatch& what);
   void lose();
   /// Whether the other host is kept out; then it is disconnected.
   bool keep_out();
@@ -133,6 +137,10 @@ class courier_actor : public courier_handle::base {
   relay_handle way_;               // to another guest
   caf::actor_addr gone_;           // who was there before
   caf::strong_actor_ptr pending_;  // a channel on which nobody has answered the greeting yet
+  std::optional<setting_map> binding_;
+  news_callback on_mismatch_;
+  std::string mismatch_;  ///< As it was last reported.
+  bool admitted_ = false;
   bool connecting_ = false;
   bool speaks_v2_ = false;  // of the other host, by its last greeting
   bool told_dropped_ = false;

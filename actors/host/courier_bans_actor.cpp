@@ -47,12 +47,7 @@ bool courier_actor::welcome(const caf::strong_actor_ptr& from, const messages::g
     return false;
   }
   rejected_here_.reset();
-  if (const auto sections = line_->differing_sections(); !sections.empty()) {
-    report("its swarm file differs in " + sections);
-  }
-  if (line_->start_models_differ()) {
-    report("its starting model differs: give every host the same --start-from");
-  }
+
   if (remote_) lose();
   remote_ = caf::actor_cast<remote_courier_handle>(from);
   monitor(remote_);

@@ -9,7 +9,9 @@
 #include "actors/host/courier_actor.hpp"
 #include "actors/host/guests/relay_actor.hpp"
 #include "actors/host/guests/seat.hpp"
+#include "actors/host/postings/posting_board.hpp"
 #include "actors/host/wire/address.hpp"
+#include "actors/host/wire/admission.hpp"
 #include "actors/host/wire/retry_delay.hpp"
 
 namespace starling::actors {
@@ -113,6 +115,57 @@ void courier_actor::begin() {
   fit_to_model();
   attempts_ = 0;
   retry_after_ = {};
+  const auto& shared = *wires_->shared;
+  if (binding_ && speaks_v2_) {
+    const auto lines = to_lines(*binding_);
+    posting_board board({shared.options.name, std::vector<std::string>(shared.home->hosts())});
+    auto posting = board.publish(
+        shared.home->here(), std::string(settings_topic), {lines.begin(), lines.end()}, self_->keys,
+        std::chrono::time_point_cast<std::chrono::microseconds>(std::chrono::system_clock::now()));
+    posting.hops = 0;
+    show(posting);
+    put_out(std::move(posting));
+    pump();
+  }
+  // A host of an earlier release may wait for this one to speak, so equal marks admit at once.
+  const bool has_marks = !here().is_seat() && !shared.options.hosts.list[host_].is_seat();
+  const bool alike = has_marks && mismatch_.empty() && line_->differing_sections().empty() &&
+                     !line_->start_models_differ();
+  if (!binding_ || alike) admit();
+}
+
+bool courier_actor::compare_settings(const messages::dispatch& what) {
+  const auto* posted = std::get_if<messages::posting>(&what);
+  const bool has_settings =
+      posted != nullptr && posted->topic == settings_topic && posted->host == host_;
+  if (!binding_ || (admitted_ && !has_settings)) return has_settings;
+  const auto keys =
+      has_settings
+          ? binding_differences(*binding_,
+                                std::string(posted->content.begin(), posted->content.end()))
+          : binding_sections(*binding_, line_->differing_sections(), line_->start_models_differ());
+  if (const auto& presence = wires_->shared->presence; presence && has_settings)
+    presence->set_protocol(host_, host_protocol::v3);
+  const bool is_news = std::exchange(mismatch_, keys) != keys;
+  if (keys.empty()) {
+    if (!admitted_) admit();
+    return has_settings;
+  }
+  if (is_news) report("is rejected, its settings differ in " + keys);
+  if (is_news && on_mismatch_) on_mismatch_(wires_->shared->options.hosts.list[host_].name, keys);
+  // An earlier release knows only the first three kinds.
+  rejected_here_ =
+      has_settings ? rejection{rejection::kind::other_settings}
+                   : rejection{rejection::kind::not_attested, "its swarm file differs in " + keys};
+  reject(caf::actor_cast<caf::strong_actor_ptr>(remote_), *rejected_here_);
+  lose();
+  return true;
+}
+
+void courier_actor::admit() {
+  admitted_ = true;
+  if (const auto sections = line_->differing_sections(); !sections.empty())
+    report("its swarm file differs in " + sections);
   if (auto* own = counted()) own->connected = rejected_there_ ? 0 : 1;
   send(muster_, host_line{host_, true, false, record_guest()});
   if (notices_) tell(*notices_);
@@ -137,6 +190,7 @@ void courier_actor::lose() {
   if (pending_ && pending_->address() == gone_) pending_ = nullptr;
   dismiss(caf::actor_cast<caf::strong_actor_ptr>(remote_));
   remote_ = nullptr;
+  admitted_ = false;
   cutter_.forget_bases();
   count(wires_->shared->between_hosts->frames_dropped, queue_.clear() + outbox_.clear());
   count(wires_->shared->between_hosts->connections_lost);

@@ -22,8 +22,11 @@ notice_terms terms_of(const swarm_options& o) {
   notice_terms terms{o.name};
   for (const auto& host : o.hosts.list) {
     terms.peers.push_back(host.peer);
-    terms.speaks.push_back(host.nodes > 0 && host.role != host_role::observer && !host.is_seat());
+    terms.speaks.push_back(host.is_site());
+    terms.nodes.push_back(host.nodes);
   }
+  terms.quorum = o.rounds.quorum;
+  terms.sites_min = o.hosts.minimum;
   return terms;
 }
 

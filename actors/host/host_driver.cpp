@@ -280,6 +280,11 @@ void host_actors::publish(std::string topic, std::vector<std::uint8_t> content) 
   caf::anon_send(muster_, posting_wanted{std::move(topic), std::move(content)});
 }
 
+void host_actors::send(host_message message) {
+  caf::anon_send(
+      muster_, posting_wanted{std::string(agreement_topic), std::move(message.bytes), message.to});
+}
+
 void host_actors::refused(const member_report& by) {
   const auto& shared = *wires_->shared;
   const bool bans = shared.options.hosts.ban_after > 0;

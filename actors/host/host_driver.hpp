@@ -46,6 +46,8 @@ class host_actors {
   void closed(messages::round_number round);
   /// What a program here tells those on all other hosts.
   void publish(std::string topic, std::vector<std::uint8_t> content);
+  /// A message of the agreement on the result.
+  void send(host_message message);
   /// Keeps evidence of what was refused, where the settings ask for it.
   void refused(const member_report& by);
   /// The nodes here are done: waits until the others are, too, and then takes the actors down.

@@ -17,6 +17,7 @@ muster_options muster_of(const plan& shared, std::vector<std::size_t> absent) {
   for (std::size_t i = 0; i < hosts.list.size(); ++i) {
     o.hosts.push_back(hosts.list[i].name);
     o.nodes.push_back(hosts.list[i].nodes);
+    o.sites.push_back(hosts.list[i].is_site() ? 1 : 0);
     o.seats.push_back(hosts.list[i].is_seat());
     o.speaks_with.push_back(shared.home->speaks_with(i));
     o.leaves.push_back(hosts.list[i].gateway == hosts.list[shared.home->here()].name);
@@ -29,10 +30,12 @@ muster_options muster_of(const plan& shared, std::vector<std::size_t> absent) {
     // A gateway is ready with its leaves.
     if (way != hosts.list.end()) {
       o.nodes[static_cast<std::size_t>(way - hosts.list.begin())] += hosts.list[i].nodes;
+      o.sites[static_cast<std::size_t>(way - hosts.list.begin())] += std::exchange(o.sites[i], 0);
     }
   }
   o.quorum = shared.options.rounds.quorum;
   o.absent = std::move(absent);
+  o.sites_min = hosts.minimum;
   o.start_within = hosts.start_within;
   o.finish_within = hosts.finish_within;
   return o;
@@ -46,6 +49,8 @@ attendance_options attendance_of(const muster_options& muster, const plan& share
   o.speaks_with = muster.speaks_with;
   o.here = muster.here;
   o.seats = muster.seats;
+  o.sites = muster.sites;
+  o.sites_min = muster.sites_min;
   for (std::size_t i = 0; i < hosts.list.size(); ++i) {
     if (hosts.list[i].role == host_role::observer) o.nodes[i] = 0;
   }
@@ -163,6 +168,11 @@ bool muster::is_absent(std::size_t host) const {
 
 bool muster::enough() const {
   if (options_.leaf) return false;
+  std::size_t sites = 0;
+  for (std::size_t i = 0; i < options_.sites.size(); ++i) {
+    if (i == options_.here || (peers_[i].connected && peers_[i].phase)) sites += options_.sites[i];
+  }
+  if (sites < options_.sites_min) return false;
   std::size_t here = options_.nodes[options_.here];
   std::size_t all = here;
   for (std::size_t i = 0; i < peers_.size(); ++i) {

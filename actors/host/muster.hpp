@@ -23,6 +23,8 @@ struct muster_options {
   messages::duration finish_within{};  ///< How long a host that is done answers the others.
   /// Hosts that were waited for before the run: it begins without waiting for them again.
   std::vector<std::size_t> absent{};
+  std::vector<std::size_t> sites{};  ///< By number: how many sites train there, or behind it.
+  std::size_t sites_min = 0;
 };
 
 struct plan;

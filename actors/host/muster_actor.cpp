@@ -51,6 +51,8 @@ muster_actor::behavior_type muster_actor::make_behavior() {
   return {
       [this](const host_line& line) {
         const auto now = clock().now();
+        send(wires_->monitor, host_event{line.host, line.connected ? host_event::kind::connected
+                                                                   : host_event::kind::lost});
         if (audit_) audit_->lost(line.host);
         if (line.connected && cosigns_with(line.host)) {
           send_cosign(line.host, audit_->connected(line.host));
@@ -132,6 +134,11 @@ void muster_actor::hear(host_posted said) {
     return send(caf::actor_cast<courier_handle>(wires_->hosts[said.host]),
                 announcement_of(host_activity::run));
   }
+  // The connection vouches for a direct message, also for a guest's.
+  if (what.topic == agreement_topic && what.host == said.host && what.hops == 0) {
+    return send(wires_->monitor,
+                host_event{said.host, host_event::kind::message, std::move(what.content)});
+  }
   if (const auto why = board_.hear(what)) {
     // The runtime's own postings arrive once from each host that passes them on.
     if (*why == posting_refusal::repeated && what.topic.starts_with("starling/")) return;
@@ -142,7 +149,9 @@ void muster_actor::hear(host_posted said) {
     const auto key = std::bit_cast<messages::verification_key>(what.key);
     return send_cosign(said.host, audit_->receive(said.host, key, what.content));
   }
-  if (said_) {
+  if (what.topic == agreement_topic) {
+    send(wires_->monitor, host_event{what.host, host_event::kind::message, what.content});
+  } else if (said_) {
     said_->hear(options_.hosts[what.host], what.topic, std::as_bytes(std::span(what.content)));
   }
   if (what.hops == 0) return;

@@ -43,11 +43,13 @@ notice_actor::behavior_type notice_actor::make_behavior() {
         if (clock().now() < deadline) return;
         const auto tell_it = std::exchange(what_.done, nullptr);
         if (!tell_it) return;
+        if (what_.board.has_quorum()) return tell_it(what_.board.all());
         std::string names;
         for (const std::size_t i : what_.board.missing()) {
           names += (names.empty() ? "" : ", ") + wires_->shared->options.hosts.list[i].name;
         }
-        tell_it(messages::failure{"nothing was heard of the data of " + names});
+        tell_it(messages::failure{"nothing was heard of the data of " + names +
+                                  "; the others are too few for rounds.quorum or hosts.minimum"});
       },
   };
 }
@@ -69,7 +71,7 @@ void notice_actor::tell(std::size_t host) {
 }
 
 void notice_actor::end_if_whole() {
-  if (!what_.board.missing().empty()) return;
+  if (!what_.board.all().settled && !what_.board.missing().empty()) return;
   if (const auto tell_it = std::exchange(what_.done, nullptr)) tell_it(what_.board.all());
 }
 

@@ -8,6 +8,7 @@
 #include "actors/jury/loss_trial.hpp"
 #include "actors/jury/running_statistics.hpp"
 #include "actors/reports/run_result.hpp"
+#include "aggregation/robust/claim_bounds.hpp"
 #include "messages/types/random.hpp"
 #include "optimizers/state.hpp"
 
@@ -68,23 +69,34 @@ aggregation::rule& jury::rule_of(round_number round) {
 }
 
 void jury::note(std::span<const refused_proposal> refused, const round& closing) {
+  if (plan_->agreement && plan_->home) {
+    for (const auto& one : closing.contributions()) senders_.push_back(one.sender);
+  }
   if (!suspicion_) return;
   // An asynchronous round waits for nobody.
   const bool waits = plan_->options.rounds.mode != round_mode::asynchronous;
   suspicion_->note(refused, waits ? closing.missing() : std::vector<messages::node_id>());
 }
 
+std::size_t jury::byzantine_for(round_number round, std::size_t heard) {
+  const auto& rule = rule_of(round);
+  const auto f = byzantine_among(*in_force_, rule, plan_->live.terms, heard);
+  if (heard > 0 && in_force_->defends &&
+      f < in_force_->byzantine(plan_->graph->nodes() - plan_->roster().observers())) {
+    plan_->counters->defence_weakened.store(true, std::memory_order_relaxed);
+  }
+  return f;
+}
+
 jury::verdict jury::decide(std::span<const messages::contribution> heard, round_number round,
                            const messages::tensor& origin, std::size_t spoilt) {
-  rule_of(round);
-  return decide_with(heard, in_force_->byzantine(heard.size() + spoilt), spoilt, round, origin);
+  return decide_with(heard, byzantine_for(round, heard.size() + spoilt), spoilt, round, origin);
 }
 
 jury::verdict jury::decide_early(std::span<const messages::contribution> heard, std::size_t n,
                                  round_number round, const messages::tensor& origin,
                                  std::size_t spoilt) {
-  rule_of(round);
-  return decide_with(heard, in_force_->byzantine(n), spoilt, round, origin);
+  return decide_with(heard, byzantine_for(round, n), spoilt, round, origin);
 }
 
 jury::verdict jury::decide_with(std::span<const messages::contribution> heard, std::size_t asked,
@@ -95,7 +107,10 @@ jury::verdict jury::decide_with(std::span<const messages::contribution> heard, s
   context.byzantine = byzantine;
   context.origin = plan_->fragments().of(origin, round);
   context.trusted = plan_->options.aggregation.trusted.value_or(self_);
-  context.seed = messages::substream(plan_->options.seed, "jury", self_.value, round.value);
+  // The nodes of a mesh draw alike, so that the same updates give the same model.
+  const bool common = plan_->graph->kind() == "mesh" && !plan_->best_wins();
+  context.seed =
+      messages::substream(plan_->options.seed, "jury", common ? 0 : self_.value, round.value);
   context.threads = plan_->workers.get();
   aggregation::account counted;
   if (plan_->graph->nodes() <= counted_nodes_max && !heard.empty()) {
@@ -104,6 +119,13 @@ jury::verdict jury::decide_with(std::span<const messages::contribution> heard, s
   }
   verdict out;
   std::vector<messages::contribution> believed;
+  std::vector<messages::contribution> bounded;
+  if (in_force_->defends && !plan_->buckets && !plan_->best_wins()) {
+    bounded.assign(heard.begin(), heard.end());
+    aggregation::bound_claims(bounded, asked > 0 ? byzantine : heard.size(),
+                              plan_->options.aggregation.weights.samples);
+    heard = bounded;
+  }
   const auto all = heard;
   if (claims_) {
     believed.assign(heard.begin(), heard.end());
@@ -115,7 +137,7 @@ jury::verdict jury::decide_with(std::span<const messages::contribution> heard, s
   }
   suspicion::admitted in;
   if (suspicion_) {
-    in = suspicion_->admit(heard, byzantine, rule_->contributions_min(0), out.refused);
+    in = suspicion_->admit(heard, byzantine, rule_->contributions_min(byzantine), out.refused);
     context.byzantine = in.byzantine;
   }
   if (suspicion_) heard = in.heard;

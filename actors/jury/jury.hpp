@@ -6,6 +6,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "actors/jury/claims.hpp"
@@ -82,7 +83,11 @@ class jury {
   /// The fewest proposals of `n` expected that the rule of `round` combines.
   [[nodiscard]] std::size_t contributions_min(messages::round_number round, std::size_t n);
 
+  /// On a host: whose updates the rounds have accepted since the last call.
+  std::vector<messages::node_id> take_senders() { return std::exchange(senders_, {}); }
+
  private:
+  std::size_t byzantine_for(messages::round_number round, std::size_t heard);
   verdict decide_with(std::span<const messages::contribution> heard, std::size_t asked,
                       std::size_t spoilt, messages::round_number round,
                       const messages::tensor& origin);
@@ -102,6 +107,7 @@ class jury {
   std::unique_ptr<claims> claims_;        // null where there is nothing to look into them with
   std::unique_ptr<suspicion> suspicion_;  // null where the options ask for none
   std::vector<optimizers::server_memory> moments_;  // by fragment; none without a server step
+  std::vector<messages::node_id> senders_;
 };
 
 }  // namespace starling::actors

@@ -80,7 +80,7 @@ suspicion::admitted suspicion::admit(std::span<const messages::contribution> hea
   }
   const auto spare = heard.size() - std::min(heard.size(), heard_min);
   const auto out = book_->quarantined(senders, std::min(spare, liars_max(heard.size(), byzantine)));
-  admitted in{{}, byzantine - std::min(byzantine, out.size())};
+  admitted in{{}, byzantine};  // a suspect may be honest
   std::vector<double> shares;
   for (const auto& c : heard) {
     const double reputation = c.sender == self_ ? 1 : book_->reputation(c.sender);

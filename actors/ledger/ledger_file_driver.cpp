@@ -133,4 +133,16 @@ ledger_file::outcome ledger_file::set_limit(
   return naming_ledger(path_, change_ledger_at(path_, set));
 }
 
+ledger_file::outcome ledger_file::set_unit(optimizers::ledger_unit unit) {
+  const auto set = [unit](privacy_ledger ledger) -> outcome {
+    if (!ledger.entries.empty() && ledger.unit != unit) {
+      return messages::failure{ledger_error{
+          ledger_error::kind::invalid, "it has entries in the other unit; start another ledger"}};
+    }
+    ledger.unit = unit;
+    return ledger;
+  };
+  return naming_ledger(path_, change_ledger_at(path_, set));
+}
+
 }  // namespace starling::actors

@@ -31,6 +31,8 @@ class ledger_file {
 
   /// Sets or removes the host's own limit.
   outcome set_limit(const std::optional<optimizers::privacy_budget>& limit);
+  /// Errors: the ledger has entries in the other unit.
+  outcome set_unit(optimizers::ledger_unit unit);
 
   [[nodiscard]] const std::filesystem::path& path() const { return path_; }
 

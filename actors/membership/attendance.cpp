@@ -167,6 +167,8 @@ void attendance::judge(time_point now, notices& out) {
   if (hopeful && now < *held_since_ + options_.return_within) return;
   given_up_ =
       "cannot go on without " + missing() + ", gone " + (hopeful ? "for " + within : "for good");
+  if (lacks_sites(false))
+    given_up_ += " (hosts.minimum is " + std::to_string(options_.sites_min) + ')';
   if (!hopeful && std::ranges::any_of(peers_, &peer::finished)) given_up_ += finished_note;
 }
 
@@ -175,6 +177,16 @@ void attendance::judge(time_point now, notices& out) {
 bool attendance::is_there(std::size_t host) const {
   const auto& p = peers_[host];
   return !p.left && (!p.gone || (p.connected && p.heard));
+}
+
+bool attendance::lacks_sites(bool hopeful) const {
+  std::size_t sites = 0;
+  for (std::size_t i = 0; i < options_.sites.size(); ++i) {
+    const auto& p = peers_[i];
+    if (i == options_.here || p.finished || (!p.left && (hopeful || (p.connected && p.heard))))
+      sites += options_.sites[i];
+  }
+  return sites < options_.sites_min;
 }
 
 bool attendance::enough(bool hopeful) const {
@@ -187,6 +199,7 @@ bool attendance::enough(bool hopeful) const {
     }
     return false;
   }
+  if (lacks_sites(hopeful)) return false;
   if (!options_.waits) return true;
   std::size_t all = 0;
   std::size_t there = 0;
@@ -210,7 +223,9 @@ std::string attendance::missing() const {
   const bool tree = std::ranges::find(options_.above, true) != options_.above.end();
   std::string names;
   for (std::size_t i = 0; i < peers_.size(); ++i) {
-    if (!(tree ? options_.above[i] : options_.speaks_with[i]) || is_there(i)) continue;
+    const bool awaited = !tree && lacks_sites(false) && !(peers_[i].connected && peers_[i].heard);
+    if (!(tree ? options_.above[i] : options_.speaks_with[i]) || (is_there(i) && !awaited))
+      continue;
     if (is_seat(i)) continue;
     names += (names.empty() ? "" : ", ") + options_.hosts[i];
   }

@@ -24,6 +24,8 @@ struct attendance_options {
   bool waits = true;                   ///< Asynchronous rounds go on with whoever is there.
   messages::duration back_within{};    ///< How soon a lost connection is made again, if it can be.
   messages::duration return_within{};  ///< How long to wait where too few are left.
+  std::vector<std::size_t> sites{};    ///< By number: how many sites train there, or behind it.
+  std::size_t sites_min = 0;
 };
 
 /// Finds out from the connections of a host for which others its nodes wait, and when too few are
@@ -97,6 +99,8 @@ class attendance {
   /// Whether those who are there, and those who may come back if `hopeful`, can go on.
   [[nodiscard]] bool enough(bool hopeful) const;
   [[nodiscard]] std::string missing() const;
+
+  [[nodiscard]] bool lacks_sites(bool hopeful) const;
 
   attendance_options options_;
   std::vector<peer> peers_;

@@ -242,6 +242,7 @@ void node::report_closed(effects& out, std::size_t accepted, std::string failure
   r.failure = std::move(failure);
   if (voting_) r.committed = std::exchange(voting_->committed, std::nullopt);
   r.held_for_liars = held_for_liars_;
+  r.senders = jury_->take_senders();
   save_into(r);
   out.reports.push_back(std::move(r));
 }

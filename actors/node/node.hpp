@@ -101,6 +101,9 @@ class node final : public participant {
   /// Offers a whole update to the open round; returns why it was rejected.
   std::optional<messages::refusal> admit(messages::node_id from, const messages::model_update& u,
                                          messages::time_point now);
+  std::optional<messages::refusal> admit_once(messages::node_id from,
+                                              const messages::model_update& u,
+                                              messages::time_point now);
   void note_rejection(messages::node_id from, const messages::model_update& u,
                       messages::refusal why, std::size_t elements);
   [[nodiscard]] std::vector<messages::node_id> expected(messages::round_number r) const;
@@ -184,6 +187,8 @@ class node final : public participant {
   /// Null where updates are always exchanged whole. A snapshot holds it only if it is there.
   std::unique_ptr<sharded_exchange> shards_;
   std::unique_ptr<bucket_peer> bucket_;  ///< Null without secure aggregation; never saved.
+  /// Asynchronous rounds: the latest updates that were accepted, ascending.
+  std::vector<std::pair<messages::round_number, messages::node_id>> used_updates_;
 
   static auto saved_fields(auto& self) {
     return std::tie(self.state_, self.asked_, self.silent_, self.pace_, self.waits_left_,

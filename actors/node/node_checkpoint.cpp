@@ -1,6 +1,8 @@
 // What a node saves for checkpoints and snapshots, and how it resumes.
 
 #include "actors/checkpoint/archive.hpp"
+
+#include <limits>
 #include "actors/checkpoint/resume.hpp"
 #include "actors/checkpoint/save_schedule.hpp"
 #include "actors/node/node.hpp"
@@ -44,7 +46,12 @@ bool node::restore() {
 
 void node::exchange(archive& a) {
   participant::exchange(a);
+  // The top bit of the last field says that more follows than earlier snapshots have.
+  constexpr auto more = std::size_t{1} << (std::numeric_limits<std::size_t>::digits - 1);
+  if (!used_updates_.empty()) held_for_liars_ |= more;
   a(saved_fields(*this));
+  if ((held_for_liars_ & more) != 0) a(used_updates_);
+  held_for_liars_ &= ~more;
   if (shards_) a(*shards_);
 }
 

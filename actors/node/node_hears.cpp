@@ -71,9 +71,26 @@ void node::offer(node_id from, const messages::model_update& u, time_point now) 
 
 std::optional<messages::refusal> node::admit(node_id from, const messages::model_update& u,
                                              time_point now) {
+  if (asynchronous() && from != id_) return admit_once(from, u, now);
   if (!sharded()) return round_.offer(from, u, now);
   const auto why = round_.offer(from, shards_->summary_of(u), now);
   if (!why) shards_->add_whole(from, u.parameters);
+  return why;
+}
+
+/// A link may deliver a copy after the round that used the original has closed.
+std::optional<messages::refusal> node::admit_once(node_id from, const messages::model_update& u,
+                                                  time_point now) {
+  if (u.round.value > plan_->options.rounds.max) return messages::refusal::unknown_sender;
+  const auto age_max = std::min(number_.value, plan_->options.rounds.staleness_max);
+  const std::pair oldest{round_number{number_.value - age_max}, node_id{0}};
+  auto& used = used_updates_;
+  used.erase(used.begin(), std::lower_bound(used.begin(), used.end(), oldest));
+  const std::pair update{u.round, from};
+  const auto place = std::lower_bound(used.begin(), used.end(), update);
+  if (place != used.end() && *place == update) return messages::refusal::duplicate;
+  const auto why = round_.offer(from, u, now);
+  if (!why) used.insert(place, update);
   return why;
 }
 

@@ -24,7 +24,9 @@ void node::put_to_vote(jury::verdict decided, std::span<const messages::contribu
   v.accepted = accepted;
   v.failure = std::move(decided.failure);
   motion own{number_, v.combined ? v.combined->parameters : strategy_->parameters(), 0};
-  if (plan_->lies(id_) && !mine_.parameters.empty()) own.model = mine_.parameters;
+  if (plan_->lies(id_) && number_ >= plan_->options.adversaries.from_round &&
+      !mine_.parameters.empty())
+    own.model = mine_.parameters;
   own.reach = reach_of(heard, own.model);
   state_ = state::deciding;
   await_quorum(now);

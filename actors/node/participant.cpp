@@ -15,6 +15,22 @@ using messages::node_id;
 using messages::round_number;
 using messages::time_point;
 
+namespace {
+
+/// Changes only the report of a simulated adversary.
+void falsify(const swarm_options& options, member_report& report) {
+  const auto lies_about = [&](false_claim what) {
+    return claims_falsely(options, report.member, what, report.round);
+  };
+  if (lies_about(false_claim::loss)) report.loss = 0;
+  if (lies_about(false_claim::metrics)) report.accuracy = 1;
+  if (lies_about(false_claim::model) && report.model.precision() == messages::precision::float32) {
+    std::ranges::fill(report.model.mutate(), falsely_claimed_value);
+  }
+}
+
+}  // namespace
+
 participant::participant(node_id id, std::shared_ptr<const plan> shared, std::size_t incarnation)
     : id_(id),
       incarnation_(static_cast<std::uint32_t>(incarnation)),
@@ -95,6 +111,10 @@ void participant::stand_still() {
 
 void participant::work(effects& out) {
   auto proposed = strategy_->propose(number_);
+  if (claims_falsely(plan_->options, id_, false_claim::examples, number_)) {
+    proposed.samples = {falsely_claimed_examples};
+  }
+  if (claims_falsely(plan_->options, id_, false_claim::loss, number_)) proposed.score = 0;
   // Adversaries that eavesdrop need the update before it is packed.
   const bool packed = !proposed.packed.empty() && !plan_->eavesdropper &&
                       proposed.packed_from.same_storage(proposed.parameters);
@@ -124,7 +144,7 @@ void participant::deliver(effects& out) {
   timers_.stop(timer::work);
   telling_ = telling::told;
   if (plan_->options.exchange.overlap) works_ahead_ = out.again = true;
-  if (plan_->eavesdropper) {
+  if (plan_->eavesdropper && number_ >= plan_->options.adversaries.from_round) {
     const bool liar = plan_->lies(id_);
     out.whispers.push_back({id_, mine_, liar ? strategy_->parameters() : messages::tensor{}});
     if (liar) {
@@ -202,6 +222,7 @@ void participant::judge_own(member_report& r) const {
   r.evaluated = true;
   r.loss = judged.loss;
   r.accuracy = judged.accuracy;
+  if (!plan_->objective) falsify(plan_->options, r);
   if (!plan_->objective || plan_->options.nodes > positions_nodes_max) return;
   r.positions.resize(particles_max * plan_->dimension);
   r.positions.resize(strategy_->positions(r.positions) * plan_->dimension);

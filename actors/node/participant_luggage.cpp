@@ -6,6 +6,7 @@
 
 #include "actors/checkpoint/archive.hpp"
 #include "actors/node/participant.hpp"
+#include "optimizers/federated/wrapping_strategy.hpp"
 
 namespace starling::actors {
 
@@ -31,6 +32,11 @@ std::vector<std::byte> participant::checkpoint_state() const {
 bool participant::resume(round_number saved_in) {
   const auto last = plan_->resumed->round;
   number_ = last;
+  if (const auto& model = plan_->resumed->fallback_model; !model.empty()) {
+    optimizers::go_on_from(*strategy_, model, last);
+    adopted_ = last;
+    return true;
+  }
   const auto& written = plan_->resumed->states.at(id_.value);
   if (written.empty() || !plan_->writes_state(id_, last)) return false;
   optimizers::state s(written);

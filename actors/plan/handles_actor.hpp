@@ -58,7 +58,8 @@ using link_handle = caf::typed_actor<caf::reacts_to<messages::letter>>;
 using member_handle = caf::typed_actor<caf::reacts_to<messages::letter>, caf::reacts_to<wake_up>,
                                        caf::reacts_to<forgery>>;
 using monitor_handle = caf::typed_actor<caf::reacts_to<member_report>, caf::reacts_to<member_gone>,
-                                        caf::reacts_to<interrupt_run>, caf::reacts_to<wake_up>>;
+                                        caf::reacts_to<interrupt_run>, caf::reacts_to<host_event>,
+                                        caf::reacts_to<wake_up>>;
 using conspiracy_handle =
     caf::typed_actor<caf::reacts_to<whisper>, caf::reacts_to<member_lost>, caf::reacts_to<wake_up>>;
 using supervisor_handle =
@@ -114,6 +115,7 @@ struct wiring {
 }  // namespace starling::actors
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::wake_up)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::host_event)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::member_gone)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::interrupt_run)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::spawn_swarm)

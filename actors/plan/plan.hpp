@@ -53,6 +53,11 @@ struct run_counters {
   std::atomic<std::uint64_t> bucket_dropouts{0};  ///< Members whose update a sum lacks.
   std::atomic<std::uint64_t> bucket_packets_rejected{0};
   std::atomic<std::uint64_t> bucket_values_clipped{0};
+  std::atomic<std::uint64_t> bucket_updates{0};
+  std::atomic<std::uint64_t> bucket_updates_coarse{0};  ///< Rounding changed a tenth or more.
+  std::atomic<std::uint64_t> bucket_updates_non_finite{0};
+  std::atomic<std::uint64_t> bucket_repeats_refused{0};
+  std::atomic<bool> defence_weakened{false};  ///< Too few updates were left for the ratio's f.
 };
 
 /// What a run resumes from: the last state that each member had saved when `round` closed.
@@ -70,6 +75,15 @@ struct checkpoint {
   std::vector<std::byte> snapshot{};
   std::string host{};    ///< The host that wrote it; empty: one process held all members.
   unsigned version = 3;  ///< Of the file that it was read from.
+  /// By name, what the run records beside its members' states; see docs/reference/checkpoint.md.
+  std::map<std::string, std::string> notes{};
+  /// Not stored. Where the states no longer fit the swarm, all members continue from this model.
+  messages::tensor fallback_model{};
+
+  [[nodiscard]] std::string note(const std::string& name) const {
+    const auto found = notes.find(name);
+    return found == notes.end() ? std::string() : found->second;
+  }
 };
 
 /// What can be changed of a run that is under way, and what a change must respect.
@@ -83,6 +97,7 @@ struct live_plan {
   bool movable = false;  ///< Particles may go from node to node.
 };
 
+struct agreement_terms;
 class bucket_keys;
 class bucket_layout;
 class external_members;
@@ -176,6 +191,17 @@ struct plan {
   std::string episodes_hash{};            ///< Of the logged episodes; empty without any.
   /// Records the robots' paths under the first policy and under this one; empty without robots.
   std::function<std::shared_ptr<const optimizers::fleet_replay>(const messages::tensor&)> replay{};
+  /// What identifies the run, and signs its result; null: it has no id, and hosts end separately.
+  std::shared_ptr<const agreement_terms> agreement{};
+  std::vector<std::string> warnings{};  ///< Given before the run, and again in its result.
+  std::map<std::string, std::string> checkpoint_notes{};
+  std::uint64_t held_out_examples = 1;  ///< Behind `evaluate`: the weight of this host's figures.
+  bool starts_trained = false;          ///< `initial` is the result of an earlier run.
+
+  /// How many nodes of the swarm may lie in round `r`; 0 without a defence.
+  [[nodiscard]] std::size_t liars_tolerated(messages::round_number r) const {
+    return live.rules->at(r)->claims_doubted(graph->nodes());
+  }
 
   [[nodiscard]] optimizers::fragments fragments() const {
     return {options.exchange.fragments, dimension};
@@ -229,14 +255,12 @@ struct plan {
   [[nodiscard]] std::size_t voting_liars() const {
     return options.coordination.byzantine.value_or((roster().voters() - 1) / 3);
   }
-  /// Adversaries are the nodes with the highest numbers.
-  [[nodiscard]] bool lies(messages::node_id id) const {
-    return id.value < options.nodes && id.value + options.adversaries.count >= options.nodes;
-  }
+  /// Whether it is a simulated adversary.
+  [[nodiscard]] bool lies(messages::node_id id) const { return is_adversary(options, id); }
   /// Whether this process judges the model of a node: that of an observer only where nobody else's
   /// lives with it.
   [[nodiscard]] bool judges(messages::node_id id, messages::round_number r) const {
-    return !lies(id) && (roster().active(id, r) || (home && roster().observes(id)));
+    return roster().active(id, r) || (home && roster().observes(id));
   }
   /// The last round that is over before the run begins.
   [[nodiscard]] std::uint64_t rounds_before() const { return resumed ? resumed->round.value : 0; }

@@ -112,6 +112,8 @@ struct plug_ins {
   std::shared_ptr<const program_inputs> program{};
   /// Where a reinforcement learner acts, instead of the environment that the options name.
   optimizers::environment_factory environment{};
+  /// The metadata of the trained model that the run starts from; none: it starts untrained.
+  std::optional<std::map<std::string, std::string>> start_notes{};
 };
 
 }  // namespace starling::actors

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "actors/plan/swarm_options.hpp"
 #include "actors/topology/permutation.hpp"
 #include "messages/types/random.hpp"
 
@@ -25,6 +26,9 @@ bool round_roster::drawn(node_id node, round_number round) const {
                                    messages::substream(options_->seed, "sample", round.value));
     return order.position(groups_->group_of[node.value]) < groups_->drawn(options_->rounds.sample);
   }
+  if (options_->adversaries.in_every_draw) {
+    node.value = static_cast<std::uint32_t>(place_among_nodes(*options_, node));
+  }
   const stratum s = stratum_of(node, round);
   return random_permutation(s.size, s.seed).position(node.value - s.first) < s.drawn;
 }
@@ -41,7 +45,8 @@ std::vector<node_id> round_roster::all_drawn(round_number round) const {
     const stratum s = stratum_of({static_cast<std::uint32_t>(next)}, round);
     const random_permutation order(s.size, s.seed);
     for (std::uint64_t i = 0; i < s.drawn; ++i) {
-      const node_id one{static_cast<std::uint32_t>(s.first + (s.drawn < s.size ? order.at(i) : i))};
+      node_id one{static_cast<std::uint32_t>(s.first + (s.drawn < s.size ? order.at(i) : i))};
+      if (options_->adversaries.in_every_draw) one = node_at_place(*options_, one.value);
       if (active(one, round)) all.push_back(one);
     }
     next += s.size;
@@ -142,13 +147,13 @@ messages::duration round_roster::work(node_id node) const {
   const bool slow = node.value < faults.slow;
   const std::chrono::duration<double, std::micro> time =
       faults.work * (slow ? faults.slow_factor : 1.0);
-  // Adversaries have the highest numbers and would lose every tie: a quorum would close each round
-  // without them, and any rule would seem to withstand them. So the highest numbers answer first.
+  // If adversaries lost every tie, a quorum would close each round without them, and any rule would
+  // seem to withstand them. So they answer first.
   const auto& o = *options_;
   const bool race = o.adversaries.count > 0 && o.rounds.mode == round_mode::synchronous &&
                     o.rounds.quorum < 1 && faults.work.count() > 0;
   constexpr std::size_t places_max = 1000;
-  const auto place = race ? std::min(o.nodes - 1 - node.value, places_max) : 0;
+  const auto place = race ? std::min(o.nodes - 1 - place_among_nodes(o, node), places_max) : 0;
   return std::chrono::duration_cast<messages::duration>(time) +
          std::chrono::microseconds(static_cast<std::int64_t>(place));
 }

@@ -37,9 +37,17 @@ std::optional<unfit_rule> refuse_rule(const rule_in_force& rule, const rule_term
 messages::result<rule_in_force, std::string> in_force(const aggregation_options& options) {
   auto made = aggregation::make_rule(options);
   if (!made) return messages::failure{made.error()};
+  const bool plain = std::holds_alternative<rule::mean>(options.rule) && options.before.empty() &&
+                     options.by_loss.drop == 0 && options.detect == detector::none;
+  const auto* custom = std::get_if<rule::registered>(&options.rule);
+  const bool unknown =
+      custom != nullptr && custom->byzantine_max == 0 && options.byzantine_ratio == 0;
+  const bool defends = !plain && !unknown && !(*made)->chooses_by_score();
   return rule_in_force{std::string((*made)->name()),
                        [options] { return std::move(*aggregation::make_rule(options)); },
-                       [options](std::size_t n) { return aggregation::byzantine_max(options, n); }};
+                       [options](std::size_t n) { return aggregation::byzantine_max(options, n); },
+                       {},
+                       defends};
 }
 
 rule_schedule::rule_schedule(rule_in_force first) {
@@ -61,6 +69,20 @@ void rule_schedule::change(rule_in_force next) {
   std::erase_if(rules, [&next](const auto& rule) { return rule->from >= next.from; });
   rules.push_back(std::make_shared<const rule_in_force>(std::move(next)));
   rules_ = std::make_shared<const list>(std::move(rules));
+}
+
+std::size_t rule_in_force::claims_doubted(std::size_t n) const {
+  if (!defends || n == 0) return 0;
+  const auto f = byzantine(n);
+  return f > 0 ? f : (n - 1) / 2;
+}
+
+std::size_t byzantine_among(const rule_in_force& rule, const aggregation::rule& made,
+                            const rule_terms& terms, std::size_t heard) {
+  const auto least = rule.byzantine(heard);
+  auto f = rule.byzantine(std::max(heard, terms.heard.empty() ? 0 : *terms.heard.rbegin()));
+  while (f > least && (made.contributions_min(f) > heard || made.too_costly(heard, f))) --f;
+  return f;
 }
 
 }  // namespace starling::actors

@@ -23,6 +23,10 @@ struct rule_in_force {
   std::function<std::unique_ptr<aggregation::rule>()> make;
   std::function<std::size_t(std::size_t n)> byzantine;  ///< f among n proposals.
   messages::round_number from{};                        ///< The first round it combines.
+  bool defends = false;  ///< It is meant to withstand liars, whether or not it has an f.
+
+  /// How many of n nodes' claims may be false: f, or any minority for a defence without one.
+  [[nodiscard]] std::size_t claims_doubted(std::size_t n) const;
 };
 
 /// What a run has to offer to a rule.
@@ -44,6 +48,11 @@ struct unfit_rule {
 /// Why `rule` cannot combine on these terms; none when it can. `byzantine_key`: where f was said.
 std::optional<unfit_rule> refuse_rule(const rule_in_force& rule, const rule_terms& terms,
                                       const std::string& byzantine_key);
+
+/// The f with which `made` aggregates `heard` updates. A ratio counts the updates that are missing
+/// too, as far as the rule can work with that f.
+std::size_t byzantine_among(const rule_in_force& rule, const aggregation::rule& made,
+                            const rule_terms& terms, std::size_t heard);
 
 /// The rule that these options describe; or one sentence that says why there is none.
 messages::result<rule_in_force, std::string> in_force(const aggregation_options& options);

@@ -103,11 +103,23 @@ enum class bucket_attack : unsigned char {
   random_words,  ///< It sends uniformly random words.
 };
 
+/// What a simulated adversary lies about, besides its update.
+enum class false_claim : unsigned char {
+  examples,  ///< It has a billion.
+  loss,      ///< It is 0.
+  metrics,   ///< Accuracy and all others are 1.
+  columns,   ///< Its table's means and class counts are a million times too large.
+  model,     ///< Its own model has a million in every parameter.
+};
+
 struct adversary_options {
-  std::size_t count = 0;  ///< The nodes with the highest numbers.
+  std::size_t count = 0;
   attack::options how = attack::sign_flip{};
   bool in_every_draw = false;  ///< `rounds.sample` draws its share of them, and of the others.
   bucket_attack in_bucket = bucket_attack::own_update;
+  std::vector<messages::node_id> nodes{};  ///< Which `count` nodes; empty: the highest numbers.
+  messages::round_number from_round{1};    ///< Before it, they behave honestly.
+  std::vector<false_claim> claims{};
 };
 
 /// Faults injected on purpose.
@@ -195,6 +207,10 @@ struct host_options {
 
   /// Whether it is a place for whoever is invited: its `peer` is "invited by" and names of others.
   [[nodiscard]] bool is_seat() const { return peer.starts_with("invited by "); }
+  /// Whether it is a listed member with nodes that train.
+  [[nodiscard]] bool is_site() const {
+    return nodes > 0 && role != host_role::observer && !is_seat();
+  }
 };
 
 /// The processes of a swarm.
@@ -223,6 +239,7 @@ struct hosts_options {
   std::size_t peers_max = 0;  ///< Hosts that are connected at a time; 0: all.
   /// Bytes that a host spends on moving tensors, besides those in use; 0: by the model's size.
   std::size_t buffer_max = 0;
+  std::size_t minimum = 0;  ///< The fewest hosts with training nodes that a round needs.
 };
 
 /// What differential privacy hides.
@@ -247,6 +264,9 @@ struct privacy_options {
   std::filesystem::path ledger{};    ///< Empty: beside the host key or the checkpoint, if any.
   std::vector<std::string> classes{};
   std::vector<dataset::declared_column> columns{};
+  /// What the swarm file says, even where it repeats the defaults.
+  enum class mention : unsigned char { nothing, section, keys_without_epsilon };
+  mention mentioned = mention::nothing;
 
   [[nodiscard]] bool enabled() const { return epsilon > 0; }
   [[nodiscard]] bool protects_rows() const { return enabled() && unit == privacy_unit::row; }
@@ -321,3 +341,21 @@ struct swarm_options {
 };
 
 }  // namespace starling
+
+namespace starling::actors {
+
+// Where the simulated adversaries are. Only attacks and reports may ask: no decision of a run does.
+
+inline constexpr std::uint64_t falsely_claimed_examples = 1'000'000'000;
+inline constexpr float falsely_claimed_value = 1e6F;
+
+/// The position of `node` in the order that has the honest nodes first, then the adversaries.
+std::size_t place_among_nodes(const swarm_options& options, messages::node_id node);
+/// The inverse of `place_among_nodes`.
+messages::node_id node_at_place(const swarm_options& options, std::size_t place);
+
+bool is_adversary(const swarm_options& options, messages::node_id member);
+bool claims_falsely(const swarm_options& options, messages::node_id member, false_claim what,
+                    messages::round_number round);
+
+}  // namespace starling::actors

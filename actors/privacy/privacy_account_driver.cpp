@@ -12,6 +12,7 @@
 #include "optimizers/datasets/table/typed_number.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
 #include "optimizers/privacy/accounting/calibration.hpp"
+#include "optimizers/privacy/ledger/ledger_text.hpp"
 #include "optimizers/privacy/noise/discrete_gaussian.hpp"
 
 namespace starling::actors {
@@ -45,40 +46,106 @@ optimizers::ledger_unit ledger_unit_of(const privacy_options& options) {
                           "; the budget covers all runs together");
 }
 
+using step_list = std::vector<gaussian_steps>;
+
+step_list composed_steps(step_list first, const step_list& second) {
+  first.insert(first.end(), second.begin(), second.end());
+  return optimizers::merge_steps(first);
+}
+
+/// The steps of `history` that `held` lacks.
+step_list steps_beyond(step_list history, const step_list& held) {
+  for (auto& entry : history) {
+    for (const auto& other : held) {
+      if (entry.noise != other.noise || entry.sample_rate != other.sample_rate) continue;
+      entry.steps -= std::min(entry.steps, other.steps);
+    }
+  }
+  return optimizers::merge_steps(history);
+}
+
 }  // namespace
 
 privacy_account::privacy_account(const swarm_options& options, std::shared_ptr<ledger_store> ledger,
-                                 std::uint64_t rounds_before)
+                                 std::uint64_t rounds_before, const earlier_privacy& earlier)
     : options_(options.privacy),
       seed_(options.seed),
       rounds_max_(options.rounds.max),
-      planned_(plan_noise(options)),
-      ledger_(std::move(ledger)) {
+      planned_(plan_noise(options, earlier.rounds_per_node)),
+      ledger_(std::move(ledger)),
+      omits_start_(earlier.omits_start) {
   const auto before = ledger_->read();
   if (!before) throw invalid_swarm("privacy.ledger", before.error().message);
   if (!before->entries.empty() && before->unit != ledger_unit_of(options_)) {
     throw invalid_swarm("privacy.unit", "the ledger " + ledger_->location() +
                                             " counts in the other unit, and the two do not add up");
   }
-  budget_ = before->limit.value_or(optimizers::privacy_budget{options_.epsilon, options_.delta});
-  const auto after_rounds = [this](std::uint64_t rounds) {
-    return gaussian_steps{planned_.round.noise, planned_.round.sample_rate,
-                          planned_.round.steps * rounds};
-  };
-  due_ = {planned_.row_count};
-  if (before->entries.empty() && rounds_before > 0) {
-    due_.insert(due_.end(), {planned_.row_count, after_rounds(rounds_before)});
+  const optimizers::privacy_budget asked{options_.epsilon, options_.delta};
+  budget_ = before->limit.value_or(asked);
+  const bool partial = planned_.rounds < rounds_max_;
+  const auto worked = partial ? rounds_before * planned_.rounds / rounds_max_ : rounds_before;
+  const auto resumed = earlier.resumed.value_or(
+      rounds_before > 0 ? step_list{planned_.row_count, steps_of_rounds(worked)} : step_list());
+  due_ = composed_steps({planned_.row_count}, steps_beyond(resumed, before->entries));
+  spent_before_ = composed_steps(before->entries, due_);
+  inherited_ =
+      rounds_before > 0 ? earlier.inherited : steps_beyond(earlier.inherited, before->entries);
+
+  const auto wanted = planned_.rounds - std::min(planned_.rounds, worked);
+  auto rounds = rounds_within(budget_, wanted, spent_before_);
+  if (rounds == 0 && wanted > 0) throw_no_room(*before, budget_, ledger_->location());
+  if (before->limit) {
+    const auto of_run = composed_steps({planned_.row_count}, {steps_of_rounds(worked)});
+    run_ledger_.emplace(optimizers::privacy_ledger{ledger_unit_of(options_), {}, of_run});
+    rounds = rounds_within(asked, rounds, of_run);
+    if (rounds == 0 && wanted > 0) throw_no_room({}, asked, {});
+    if (before->entries.empty() && asked.delta == budget_.delta)
+      budget_.epsilon = std::min(budget_.epsilon, asked.epsilon);
   }
-  due_ = optimizers::merge_steps(due_);
-  auto earlier = before->entries;
-  earlier.insert(earlier.end(), due_.begin(), due_.end());
-  const auto wanted = after_rounds(rounds_max_ - std::min(rounds_max_, rounds_before));
-  const auto rounds = optimizers::steps_within_budget(budget_, wanted, earlier) /
-                      std::max<std::uint64_t>(planned_.round.steps, 1);
-  if (rounds == 0 && wanted.steps > 0) throw_no_room(*before, budget_, ledger_->location());
-  last_round_ = std::min(rounds_max_, rounds_before + rounds);
-  steps_covered_ = after_rounds(rounds).steps;
-  curve_.emplace(after_rounds(rounds), budget_.delta, optimizers::merge_steps(earlier));
+  const auto covered = partial ? rounds * rounds_max_ / planned_.rounds : rounds;
+  own_last_round_ = rounds == wanted ? rounds_max_ : std::min(rounds_max_, rounds_before + covered);
+  last_round_ = own_last_round_;
+  steps_covered_ = steps_of_rounds(rounds).steps;
+  curve_.emplace(steps_of_rounds(rounds), budget_.delta, composed_steps(spent_before_, inherited_));
+}
+
+gaussian_steps privacy_account::steps_of_rounds(std::uint64_t rounds) const {
+  return {planned_.round.noise, planned_.round.sample_rate, planned_.round.steps * rounds};
+}
+
+std::uint64_t privacy_account::rounds_within(const optimizers::privacy_budget& budget,
+                                             std::uint64_t wanted, const step_list& earlier) const {
+  return optimizers::steps_within_budget(budget, steps_of_rounds(wanted), earlier) /
+         std::max<std::uint64_t>(planned_.round.steps, 1);
+}
+
+void privacy_account::follow_swarm() {
+  follows_swarm_ = true;
+  const auto common = options_.noise_multiplier == 0
+                          ? rounds_max_
+                          : rounds_within({options_.epsilon, options_.delta}, rounds_max_,
+                                          composed_steps({planned_.row_count}, {}));
+  last_round_ = std::max(common, own_last_round_);
+}
+
+optimizers::privacy_ledger privacy_account::planned_history(std::uint64_t rounds) const {
+  return {ledger_unit_of(options_),
+          {},
+          composed_steps(inherited_,
+                         {planned_.row_count, steps_of_rounds(std::min(rounds, planned_.rounds))})};
+}
+
+std::string privacy_account::history_text(step_list entries, std::uint64_t steps) const {
+  entries.push_back({planned_.round.noise, planned_.round.sample_rate, steps});
+  return optimizers::ledger_to_text(
+      {ledger_unit_of(options_), {}, optimizers::merge_steps(entries)});
+}
+
+void privacy_account::save_into(std::map<std::string, std::string>& notes) const {
+  const std::scoped_lock lock(mutex_);
+  notes["privacy_spent"] = history_text(spent_before_, charged_);
+  if (!inherited_.empty()) notes["privacy_history"] = history_text(inherited_, 0);
+  if (omits_start_) notes["privacy_omits_start"] = "true";
 }
 
 bool privacy_account::record(const gaussian_steps& steps) {
@@ -93,10 +160,19 @@ bool privacy_account::charge(messages::node_id member, std::uint64_t steps) {
   const std::uint64_t total = steps_[member] + steps;
   if (total > charged_) {
     if (refusal_) return false;
+    const gaussian_steps more{planned_.round.noise, planned_.round.sample_rate, total - charged_};
+    if (run_ledger_) {
+      const auto within =
+          run_ledger_->charge({more, {options_.epsilon, options_.delta}, ledger_unit_of(options_)});
+      if (!within) {
+        refusal_ = within.error();
+        return false;
+      }
+    }
     for (; !due_.empty(); due_.pop_back()) {
       if (!record(due_.back())) return false;
     }
-    if (!record({planned_.round.noise, planned_.round.sample_rate, total - charged_})) return false;
+    if (!record(more)) return false;
     charged_ = total;
   }
   steps_[member] = total;
@@ -141,7 +217,9 @@ privacy_summary privacy_account::summary_after(std::uint64_t steps) {
           .steps = steps,
           .shared_noise = options_.shared_noise,
           .seeded = options_.danger_seeded_noise,
-          .public_test_set = options_.public_test_set};
+          .public_test_set = options_.public_test_set,
+          .history = history_text(composed_steps(spent_before_, inherited_), steps),
+          .omits_start = omits_start_};
 }
 
 double privacy_account::epsilon() {

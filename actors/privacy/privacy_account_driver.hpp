@@ -17,18 +17,42 @@
 
 namespace starling::actors {
 
+/// What was spent on the model before this process began.
+struct earlier_privacy {
+  /// By the checkpoint's ledger; none: the checkpoint does not say, or there is none.
+  std::optional<std::vector<optimizers::gaussian_steps>> resumed{};
+  /// On the starting model. It counts in epsilon, but in no budget: its data may be others.
+  std::vector<optimizers::gaussian_steps> inherited{};
+  bool omits_start = false;
+  std::uint64_t rounds_per_node = 0;  ///< For `plan_noise`.
+};
+
 /// The privacy budget of one process during one run. Thread-safe.
 ///
 /// A row belongs to one node, so the ledger is charged for the steps of the node that took most.
 /// Nothing is written before the first charge.
 class privacy_account {
  public:
-  /// `rounds_before`: of the checkpoint that the run resumes from. An empty ledger is charged for
-  /// those too.
+  /// `rounds_before`: of the checkpoint that the run resumes from. A ledger that lacks them is
+  /// charged for those too.
   ///
   /// Throws: invalid_swarm, where the ledger cannot be read or has no room for one round.
   privacy_account(const swarm_options& options, std::shared_ptr<ledger_store> ledger,
-                  std::uint64_t rounds_before);
+                  std::uint64_t rounds_before, const earlier_privacy& earlier = {});
+
+  /// On a host, before the run: it lasts as long as the swarm's settings allow, whatever this
+  /// ledger holds. Nodes whose budget is spent rest, and still get the final model.
+  void follow_swarm();
+  /// Whether the run goes on when a node's budget is spent.
+  [[nodiscard]] bool outlasts_budget() const {
+    return follows_swarm_ || planned_.rounds < rounds_max_;
+  }
+  /// Whether the budget covers fewer rounds than the run has.
+  [[nodiscard]] bool rests_early() const { return own_last_round_ < last_round_; }
+  /// What a site without earlier runs has spent at most after so many rounds.
+  [[nodiscard]] optimizers::privacy_ledger planned_history(std::uint64_t rounds) const;
+  /// Adds what a resumed run needs to `checkpoint::notes`.
+  void save_into(std::map<std::string, std::string>& notes) const;
 
   [[nodiscard]] const noise_plan& planned() const { return planned_; }
   /// The last round that the budget covers; at most `rounds.max`.
@@ -57,6 +81,12 @@ class privacy_account {
  private:
   [[nodiscard]] bool record(const optimizers::gaussian_steps& steps);
   [[nodiscard]] privacy_summary summary_after(std::uint64_t steps);
+  [[nodiscard]] optimizers::gaussian_steps steps_of_rounds(std::uint64_t rounds) const;
+  [[nodiscard]] std::uint64_t rounds_within(
+      const optimizers::privacy_budget& budget, std::uint64_t wanted,
+      const std::vector<optimizers::gaussian_steps>& earlier) const;
+  [[nodiscard]] std::string history_text(std::vector<optimizers::gaussian_steps> entries,
+                                         std::uint64_t steps) const;
 
   privacy_options options_;
   std::uint64_t seed_;
@@ -66,6 +96,14 @@ class privacy_account {
   optimizers::privacy_budget budget_;  ///< The ledger's own limit, or else that of the options.
   std::uint64_t last_round_ = 0;
   std::uint64_t steps_covered_ = 0;  ///< Of this run, up to `last_round_`.
+
+  std::uint64_t own_last_round_ = 0;
+  bool follows_swarm_ = false;
+  bool omits_start_;
+  std::vector<optimizers::gaussian_steps> spent_before_;  ///< The ledger's entries, and `due_`.
+  std::vector<optimizers::gaussian_steps> inherited_;     ///< Of the starting model, beyond those.
+  /// Where the ledger has a limit of its own: holds this run to `privacy.epsilon` as well.
+  std::optional<memory_ledger> run_ledger_;
 
   mutable std::mutex mutex_;
   std::vector<optimizers::gaussian_steps> due_;  ///< Recorded together with the first steps.

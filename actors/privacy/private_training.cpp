@@ -10,6 +10,7 @@
 #include "actors/privacy/member_noise.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "optimizers/federated/wrapping_strategy.hpp"
+#include "optimizers/privacy/ledger/ledger_text.hpp"
 #include "optimizers/privacy/training/private_learner.hpp"
 
 namespace starling::actors {
@@ -17,7 +18,7 @@ namespace starling::actors {
 namespace {
 
 /// A learner that answers with the unchanged model once its budget is spent. That uses no data,
-/// and lets the round close, after which the monitor ends the run.
+/// and lets the round close.
 class budgeted_learner final : public optimizers::wrapping_strategy<> {
  public:
   /// `charge` is asked before each round; empty: the inner learner withholds what is not covered.
@@ -49,12 +50,40 @@ void require_accepted(const std::optional<optimizers::private_rejection>& reject
   if (rejection) throw invalid_swarm(rejection->key, rejection->reason);
 }
 
+/// From the notes of the checkpoint, or else of the starting model.
+earlier_privacy privacy_before(const plan& run, const plug_ins& own) {
+  auto notes = own.resumed ? own.resumed->notes
+                           : own.start_notes.value_or(std::map<std::string, std::string>());
+  const auto read = [&](const char* name) {
+    std::ranges::replace(notes[name], ';', '\n');  // a model's metadata has single lines
+    auto ledger = optimizers::ledger_from_text(notes[name]);
+    if (ledger) return *std::move(ledger);
+    throw invalid_swarm(own.resumed ? "--resume" : "--start-from",
+                        std::string("its ") + name + " cannot be read: " + ledger.error());
+  };
+  earlier_privacy earlier;
+  bool start_known = own.resumed || !own.start_notes;
+  if (notes.contains("privacy_history")) {
+    auto history = read("privacy_history");
+    start_known =
+        (history.unit == optimizers::ledger_unit::member) == run.options.privacy.protects_members();
+    if (start_known) earlier.inherited = std::move(history.entries);
+  }
+  earlier.omits_start = !start_known || notes.contains("privacy_omits_start");
+  if (own.resumed && notes.contains("privacy_spent"))
+    earlier.resumed = read("privacy_spent").entries;
+  // A checkpoint of an earlier release keeps the noise that was planned for all rounds.
+  if (!own.resumed || earlier.resumed)
+    earlier.rounds_per_node = busiest_node_rounds(run.options, run.groups.get());
+  return earlier;
+}
+
 }  // namespace
 
 void open_privacy_account(plan& run, const plug_ins& own) {
   run.privacy = std::make_shared<privacy_account>(
       run.options, own.ledger ? own.ledger : open_ledger_store(run.options.privacy.ledger),
-      own.resumed ? own.resumed->round.value : 0);
+      own.resumed ? own.resumed->round.value : 0, privacy_before(run, own));
 }
 
 learner_factory with_row_privacy(prepared& out, const optimizers::model& learned,
@@ -75,7 +104,9 @@ learner_factory with_row_privacy(prepared& out, const optimizers::model& learned
       return optimizers::shared_noise_unit(how, common, round);
     };
   }
-  return [account = run.privacy, common, how, shared, learner = std::move(learner)](
+  const bool waits_for_none =
+      run.options.rounds.mode == round_mode::asynchronous && run.privacy->outlasts_budget();
+  return [account = run.privacy, common, how, shared, waits_for_none, learner = std::move(learner)](
              optimizers::learning_task task,
              const optimizers::learner_options& o) -> std::unique_ptr<optimizers::strategy> {
     auto own = common;
@@ -87,7 +118,8 @@ learner_factory with_row_privacy(prepared& out, const optimizers::model& learned
     };
     auto made = optimizers::make_private_learner(learner, how, std::move(task), o, std::move(own));
     // An update without its share of the noise would weaken its bucket's, so it stays withheld.
-    if (shared) return made;
+    // An asynchronous star leaves the remaining rounds to the nodes that have budget left.
+    if (shared || waits_for_none) return made;
     return std::make_unique<budgeted_learner>(std::move(made), nullptr);
   };
 }
@@ -122,7 +154,7 @@ void add_member_privacy(plan& run) {
 }
 
 void complete_private_result(privacy_account& account, run_result& result) {
-  result.privacy = account.summary();
+  if (!result.privacy) result.privacy = account.summary();  // hosts have agreed on theirs
   const auto refusal = account.refusal();
   if (refusal && refusal->cause != optimizers::ledger_error::kind::over_budget) {
     result.stopped_by = stop_reason::node_failed;
@@ -130,9 +162,12 @@ void complete_private_result(privacy_account& account, run_result& result) {
     return;
   }
   const bool at_last_round = account.ends_early() && result.stopped_by == stop_reason::rounds_done;
-  if (!at_last_round && (!refusal || result.stopped_by == stop_reason::interrupted)) return;
+  const bool explains = result.succeeded() || result.stopped_by == stop_reason::quorum_lost;
+  if (!at_last_round && (!refusal || !explains)) return;
   result.stopped_by = stop_reason::privacy_budget;
-  result.detail = "another round would exceed the privacy budget";
+  result.detail = refusal && account.outlasts_budget()
+                      ? "nodes here have rested since their privacy budget was spent"
+                      : "another round would exceed the privacy budget";
 }
 
 }  // namespace starling::actors

@@ -105,8 +105,7 @@ void add_reinforcement_learners(prepared& out, const plug_ins& own) {
   add_policy_evaluation(run, task);
 
   const auto poison = own.attack ? own.poison : aggregation::poison_of(options.adversaries.how);
-  const std::size_t first_poisoned =
-      options.nodes - (poison.flip_labels ? options.adversaries.count : 0);
+
   const messages::sample_count steps{
       std::visit([](const auto& how) { return how.work.local_steps; }, task.learner)};
   const optimizers::reinforcement_task shared{.learned = task.learned,
@@ -116,11 +115,11 @@ void add_reinforcement_learners(prepared& out, const plug_ins& own) {
                                               .evaluate = run.evaluate,
                                               .episodes = logged_episodes(task, out.data.remarks)};
   if (shared.episodes) run.episodes_hash = hash_of_episodes(*shared.episodes);
-  run.strategies = [how = task.learner, shared, first_poisoned, steps,
+  run.strategies = [how = task.learner, shared, options, flips = poison.flip_labels, steps,
                     wrap = plan_exchange(run)](messages::node_id node) {
     auto of_node = shared;
     of_node.seed = messages::substream(shared.seed, "reinforcement", node.value);
-    of_node.flips_rewards = node.value >= first_poisoned;
+    of_node.flips_rewards = flips && is_adversary(options, node);
     return wrap(optimizers::make_reinforcement_learner(how, std::move(of_node)), node, steps);
   };
 }

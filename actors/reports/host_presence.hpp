@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <atomic>
 #include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string_view>
 #include <vector>
 
 namespace starling::actors {
@@ -15,6 +18,24 @@ enum class host_protocol : unsigned char {
   unknown,  ///< It has not been connected with this host yet.
   v1,       ///< It decodes the messages between nodes up to `model_request`.
   v2,       ///< It also decodes shards, ranges and tensor announcements.
+  v3,       ///< It has also compared its settings, and takes part in the agreement on the result.
+};
+
+/// To the monitor: news of another host, for the agreement on the result.
+struct host_event {
+  enum class kind : unsigned char { connected, lost, message };
+  std::size_t host = 0;
+  kind what = kind::message;
+  std::vector<std::uint8_t> bytes{};
+};
+
+/// The topic of the postings that carry a `host_message`.
+inline constexpr std::string_view agreement_topic = "starling/agreement/1";
+
+/// From the monitor: a message of that agreement.
+struct host_message {
+  std::optional<std::size_t> to;  ///< None: to all hosts, which pass it on.
+  std::vector<std::uint8_t> bytes;
 };
 
 /// Which hosts of a run are gone, as this process sees it: those who look out write it, all members

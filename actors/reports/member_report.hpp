@@ -78,6 +78,7 @@ struct member_report {
   /// Members whose shard lists of this round may differ between hosts. Only of use between hosts,
   /// so no snapshot holds it.
   std::vector<messages::node_id> disputed{};
+  std::vector<messages::node_id> senders{};  ///< Of the accepted updates; only on a host.
 
   static auto saved_fields(auto& self) {
     return std::tie(self.member, self.round, self.what, self.accepted, self.bytes, self.worked,

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "actors/reports/audit_record.hpp"
+#include "actors/reports/result_record.hpp"
 #include "messages/types/refusal.hpp"
 #include "messages/types/strong.hpp"
 #include "messages/types/tensor.hpp"
@@ -93,12 +94,20 @@ enum class stop_reason : unsigned char {
   banned,           ///< Other hosts have banned this one, and too few remain.
   privacy_budget,   ///< Another round would have exceeded the privacy budget.
   program_stopped,  ///< A part of a federated program has failed, or a site has stopped it.
+  nothing_trained,  ///< The rounds passed without a usable update.
+  no_agreement,     ///< This host could not get the model that the hosts have agreed on.
 };
 constexpr std::string_view to_string(stop_reason r) {
-  constexpr std::array<std::string_view, 10> names = {
-      "rounds_done", "loss_reached",   "interrupted", "quorum_lost",    "node_failed",
-      "hosts_gone",  "no_improvement", "banned",      "privacy_budget", "program_stopped"};
+  constexpr std::array<std::string_view, 12> names = {
+      "rounds_done",    "loss_reached",    "interrupted",     "quorum_lost",
+      "node_failed",    "hosts_gone",      "no_improvement",  "banned",
+      "privacy_budget", "program_stopped", "nothing_trained", "no_agreement"};
   return names[static_cast<std::size_t>(r)];
+}
+
+constexpr bool is_success(stop_reason r) {
+  return r == stop_reason::rounds_done || r == stop_reason::loss_reached ||
+         r == stop_reason::no_improvement || r == stop_reason::privacy_budget;
 }
 
 /// Consecutive nodes that share a name: those of one host, firmware agent or table.
@@ -118,9 +127,9 @@ enum class host_state : unsigned char {
   free_seat,
 };
 
-/// The differential privacy of the data in this process.
+/// The differential privacy of the model.
 struct privacy_summary {
-  double epsilon = 0;  ///< Spent by all runs in the ledger, this one included.
+  double epsilon = 0;  ///< With the ledger and the starting model; the largest of any host.
   double delta = 0;
   double budget = 0;
   std::string unit;  ///< "row" or "member".
@@ -131,6 +140,8 @@ struct privacy_summary {
   bool shared_noise = false;
   bool seeded = false;  ///< The noise follows from the seed: nothing is private.
   bool public_test_set = false;
+  std::string history{};     ///< All that `epsilon` counts, in the format of a ledger.
+  bool omits_start = false;  ///< The starting model did not say what was spent on it.
 };
 
 /// The secure sums that this process has unmasked. In a mesh, every member of a bucket counts them.
@@ -147,7 +158,7 @@ struct secure_aggregation_summary {
 /// One closed round of the whole swarm. Where a round was not evaluated, the figures are NaN.
 struct round_report {
   std::uint64_t round = 0;
-  /// Of the honest nodes' mean, on held-out data; where particles look for the least value: the
+  /// Of the swarm's model, on held-out data; where particles look for the least value: the
   /// least so far.
   double loss = 0;
   double accuracy = 0;  ///< In [0, 1].
@@ -173,7 +184,7 @@ struct round_report {
   std::uint64_t live_nodes = 0;  ///< On a host: its own, and those of the hosts that it reaches.
   double seconds = 0;            ///< Since the round before; virtual under virtual time.
   std::uint64_t bytes = 0;       ///< Since the round before; see `run_result::bytes_sent`.
-  std::map<std::string, double> metrics{};  ///< The program's own, of the honest nodes' mean.
+  std::map<std::string, double> metrics{};  ///< The program's own, of the swarm's model.
   /// The privacy loss so far, see `privacy_summary`; NaN where the run is not private.
   double epsilon = std::numeric_limits<double>::quiet_NaN();
   bool seeded_noise = false;  ///< Then `epsilon` is only what secret noise would have given.
@@ -229,11 +240,11 @@ struct run_result {
   /// Of each peer, in (0, 1): the mean over the honest members that have seen it; empty where
   /// nobody keeps a book.
   std::map<messages::node_id, double> reputation{};
-  messages::tensor model;  ///< The honest nodes' mean, or their best point (float64).
+  messages::tensor model;  ///< The nodes' mean, trimmed under a defence, or their best point.
   /// What passed between this process and the other hosts: names of figures, or "refused REASON".
   std::map<std::string, std::uint64_t> between_hosts{};
   std::uint64_t claims_checked = 0;  ///< Evaluations spent on what peers claim.
-  /// With `strategy.personal` or `strategy.ditto`: of the honest nodes here that have worked.
+  /// With `strategy.personal` or `strategy.ditto`: of the nodes here that have worked.
   std::vector<personal_result> personal{};
   /// By the name of each agent that this process serves: its counters, by name.
   std::map<std::string, std::map<std::string, std::uint64_t>> agents{};
@@ -250,12 +261,14 @@ struct run_result {
   bool reinforcement = false;
   /// The paths of simulated robots before and after training; null for other runs.
   std::shared_ptr<const optimizers::fleet_replay> replay{};
+  std::string run_id{};                 ///< The same at all hosts, and after a resume.
+  std::vector<std::string> warnings{};  ///< What the run could not promise.
+  std::string rule{};  ///< Of the last round, with the number of liars that it withstands.
+  /// How `model` relates to those of the nodes, and what the figures describe; one sentence.
+  std::string model_scope{};
+  std::optional<signed_result> agreed{};  ///< Only on a host.
 
-  [[nodiscard]] bool succeeded() const {
-    return stopped_by == stop_reason::rounds_done || stopped_by == stop_reason::loss_reached ||
-           stopped_by == stop_reason::hosts_gone || stopped_by == stop_reason::no_improvement ||
-           stopped_by == stop_reason::privacy_budget;
-  }
+  [[nodiscard]] bool succeeded() const { return is_success(stopped_by); }
 };
 
 }  // namespace starling

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -44,6 +45,8 @@ struct scenario {
   double replay_rate = 0;
   /// How many earlier draws of this seed were rejected, by reason.
   std::map<std::string, std::uint64_t> redraws{};
+  /// Changes the plan of each process, as a test does to remove a guard. No seed draws one.
+  std::function<void(plan&)> tamper{};
 
   [[nodiscard]] bool on_hosts() const { return !options.hosts.list.empty(); }
 };

@@ -33,6 +33,34 @@ constexpr swarm_feature shared_noise_feature{
     "privacy.sample_rate=0.3; privacy.rows=14; privacy.danger_seeded_noise=true",
     "secure_aggregation.enabled=true; strategy.local_steps=1"};
 
+/// A linear model on larger digits. Only a defence is drawn with it.
+constexpr swarm_feature easy_task_feature{
+    "easy_task",
+    "model.layers=[100, 10]; data.side=10; data.samples=600; strategy.batch=16; "
+    "strategy.local_steps=8; strategy.learning_rate=0.5; rounds.max=12"};
+
+/// The automatic defence, under an attack that would be plain to see.
+constexpr swarm_feature attacked_defence_feature{
+    "attacked_defence",
+    "aggregation.rule=auto; aggregation.byzantine=1; adversaries.count=1; "
+    "adversaries.attack=sign_flip; adversaries.scale=1e6"};
+
+/// The rules and steps that `swarm_features` lacks.
+const std::vector<swarm_feature> more_rules{
+    {"meamed", "aggregation.rule=meamed; aggregation.byzantine=1"},
+    {"phocas", "aggregation.rule=phocas; aggregation.byzantine=1"},
+    {"multi_krum", "aggregation.rule=multi_krum; aggregation.byzantine=1"},
+    {"bulyan", "aggregation.rule=bulyan; aggregation.byzantine=1"},
+    {"geometric_median", "aggregation.rule=geometric_median; aggregation.byzantine=1"},
+    {"mda", "aggregation.rule=mda; aggregation.byzantine=1"},
+    {"monna", "aggregation.rule=monna; aggregation.byzantine=1"},
+    {"covariance_filter", "aggregation.rule=covariance_filter; aggregation.byzantine=1"},
+    {"smea", "aggregation.rule=smea; aggregation.byzantine=1"},
+    {"dnc", "aggregation.rule=dnc; aggregation.byzantine=1"},
+    {"sign_guard", "aggregation.rule=sign_guard; aggregation.byzantine=1"},
+    {"bucketing", "aggregation.rule=median; aggregation.before=[bucketing]"},
+};
+
 constexpr auto drawn_attacks = std::to_array<std::string_view>(
     {"sign_flip", "gaussian", "infinity", "nan", "model_replacement", "free_rider", "drop",
      "inner_product", "a_little_is_enough", "mimic", "min_max", "colluding_cluster"});
@@ -57,6 +85,12 @@ scenario_theme draw_theme(std::uint64_t seed) {
   messages::random_source random(messages::substream(seed, "theme"));
   scenario_theme theme{.on_hosts = random.below(4) == 0};
   const auto choice = random.below(2 * protocol_settings.size());
+  if (choice == protocol_settings.size()) {
+    const auto* shards = &*std::ranges::find(swarm_features, "shards", &swarm_feature::name);
+    theme.protocol = draw_from(std::array{&easy_task_feature, &attacked_defence_feature, shards,
+                                          &draw_from(more_rules, random)},
+                               random);
+  }
   if (choice >= protocol_settings.size()) return theme;
   std::vector<const swarm_feature*> variants;
   if (protocol_settings[choice] == "privacy.") variants.push_back(&shared_noise_feature);
@@ -75,6 +109,10 @@ std::vector<const swarm_feature*> draw_features(const scenario_theme& theme,
                          ? &swarm_topologies[place]
                          : &more_topologies[place - swarm_topologies.size()]};
   if (theme.protocol != nullptr) chosen.push_back(theme.protocol);
+  if (theme.protocol == &easy_task_feature) {
+    if (random.below(2) == 0) chosen.push_back(&attacked_defence_feature);
+    return chosen;
+  }
   for (auto n = random.below(features_per_scenario_max + 1); n > 0; --n) {
     const auto* next = &draw_from(swarm_features, random);
     if (std::ranges::count(chosen, next) == 0) chosen.push_back(next);
@@ -100,6 +138,19 @@ void draw_parameters(feature_settings& settings, bool on_hosts, messages::random
   if (random.below(8) == 0) settings.emplace("rounds.mode", "asynchronous");
   if (random.below(4) == 0 && settings.emplace("adversaries.count", between(1, 2)).second) {
     settings.emplace("adversaries.attack", draw_from(drawn_attacks, random));
+  }
+}
+
+void draw_adversaries(swarm_options& options, messages::random_source& random) {
+  auto& all = options.adversaries;
+  if (all.count == 0) return;
+  const auto first = random.below(2) * random.below(options.nodes);
+  for (std::size_t i = 0; i < all.count; ++i)
+    all.nodes.push_back({static_cast<std::uint32_t>((first + i) % options.nodes)});
+  if (random.below(4) == 0) all.from_round = {1 + random.below(options.rounds.max)};
+  for (const auto claim :
+       {false_claim::examples, false_claim::loss, false_claim::metrics, false_claim::model}) {
+    if (random.below(4) == 0) all.claims.push_back(claim);
   }
 }
 
@@ -143,6 +194,7 @@ std::string draw_once(scenario& drawn, const scenario_theme& theme, const settin
   for (std::size_t i = 1; i < chosen.size(); ++i) drawn.features.emplace_back(chosen[i]->name);
   // The features' budgets are ample; a run that uses up its own tests more.
   if (drawn.options.privacy.enabled()) drawn.options.privacy.epsilon /= 1U << random.below(8);
+  draw_adversaries(drawn.options, random);
   if (theme.on_hosts) draw_hosts(drawn.options, random);
   draw_fault_schedule(drawn, random);
   try {

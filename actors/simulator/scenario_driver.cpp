@@ -6,10 +6,14 @@
 #include <map>
 #include <utility>
 
+#include "actors/agreement/agreement_message.hpp"
 #include "actors/buckets/bucket_keys.hpp"
+#include "actors/identity/run_identity.hpp"
 #include "actors/privacy/ledger_store_driver.hpp"
 #include "actors/simulator/hosts/simulated_hosts.hpp"
+#include "actors/simulator/invariants/promise_invariants.hpp"
 #include "actors/simulator/invariants/run_invariants.hpp"
+#include "actors/simulator/scenario_promises.hpp"
 #include "actors/swarm/prepare.hpp"
 #include "actors/swarm/swarm_driver.hpp"
 
@@ -38,6 +42,7 @@ run_history run_in_one_process(const scenario& drawn, const saved_run& from,
   auto& history = recorder->history();
   run.observer = recorder;
   recorder->watch_strategies(run);
+  if (drawn.tamper) drawn.tamper(run);
   run_settings settings;
   settings.virtual_time = true;
   settings.threads = 1;
@@ -115,6 +120,8 @@ run_history run_on_simulated_hosts(const scenario& drawn) {
   const auto layout = prepare(drawn.options).run;
   history_recorder recorder(layout, drawn.message_crashes);
   std::map<std::size_t, std::shared_ptr<memory_ledger>> ledgers;  // they outlive the processes
+  std::map<std::size_t, std::shared_ptr<survivor_log>> sums;
+  std::uint64_t starts = 0;
   const auto plans = [&](std::size_t host, std::shared_ptr<const checkpoint> resumed) {
     plug_ins own;
     own.resumed = std::move(resumed);
@@ -122,11 +129,18 @@ run_history run_on_simulated_hosts(const scenario& drawn) {
     auto run = prepare(drawn.options, std::move(own)).run;
     run.home = std::make_shared<const residence>(drawn.options.hosts.list, host, run.graph->nodes(),
                                                  run.graph->aggregators());
+    const auto keys =
+        std::make_shared<const messages::identity>(simulated_identity(drawn.options.seed, host));
+    const auto nonce = run_id_of("", std::to_string(++starts));
+    run.agreement = std::make_shared<const agreement_terms>(
+        agreement_terms{"", nonce, {keys, &keys->signing()}});
     if (run.secure_keys) {
-      run.secure_keys->use_host_identity(
-          std::make_shared<const messages::identity>(simulated_identity(drawn.options.seed, host)));
+      run.secure_keys->use_host_identity(keys);
+      run.secure_keys->keep_survivors_in(
+          sums.try_emplace(host, std::make_shared<survivor_log>()).first->second);
     }
     recorder.watch_strategies(run);
+    if (drawn.tamper) drawn.tamper(run);
     return run;
   };
   try {
@@ -182,6 +196,7 @@ seed_report simulate_scenario(const scenario& drawn) {
   report.outcome = history.results.empty() ? "no_result" : to_string(history.results[0].stopped_by);
   report.trace = trace_of(history);
   check_history(history, report.checks);
+  check_promises(history, promises_of(drawn), report.checks);
   auto without_envelopes = drawn;
   without_envelopes.replay_rate = 0;
   check_repeated(history, run_scenario(without_envelopes), report.checks);

@@ -55,6 +55,8 @@ inline const std::vector<swarm_feature> swarm_features{
     {"patience", "rounds.patience=4", "rounds.min_delta=1e9", feature_effect::report},
     {"rare_evaluation", "evaluation.every=2", "", feature_effect::report},
     // Defences.
+    {"defence", "aggregation.rule=auto; aggregation.byzantine=1",
+     "adversaries.count=1; adversaries.scale=8"},
     {"median", "aggregation.rule=median"},
     {"trimmed", "aggregation.rule=trimmed_mean; aggregation.byzantine_ratio=0.34"},
     {"krum", "aggregation.rule=krum; aggregation.byzantine=1"},

@@ -11,6 +11,7 @@
 #include "actors/compatibility/rule_limits.hpp"
 #include "actors/compatibility/table.hpp"
 #include "actors/external/external_members_driver.hpp"
+#include "actors/jury/defence.hpp"
 #include "actors/jury/suspicion.hpp"
 #include "actors/plan/round_roster.hpp"
 #include "actors/privacy/private_training.hpp"
@@ -54,13 +55,45 @@ void add_changes(plan& run) {
   }
 }
 
+void place_adversaries(swarm_options& o, const plug_ins& own) {
+  auto& all = o.adversaries;
+  const auto poison = own.attack ? own.poison : aggregation::poison_of(all.how);
+  if (all.from_round.value > 1 && (poison.flip_labels || poison.trigger > 0)) {
+    throw invalid_swarm(
+        "adversaries.from_round",
+        "this attack poisons the data before round 1 (accepted: 1, or an attack on the updates)");
+  }
+  if (all.nodes.empty()) return;
+  std::sort(all.nodes.begin(), all.nodes.end());
+  if (all.nodes.back().value >= o.nodes ||
+      std::ranges::adjacent_find(all.nodes) != all.nodes.end()) {
+    throw invalid_swarm("adversaries.nodes",
+                        "it takes different numbers from 0 to " + std::to_string(o.nodes - 1));
+  }
+  if (all.count != 0 && all.count != all.nodes.size()) {
+    throw invalid_swarm("adversaries.count", "adversaries.nodes lists " +
+                                                 std::to_string(all.nodes.size()) +
+                                                 " (accepted: that number, or no count)");
+  }
+  all.count = all.nodes.size();
+}
+
+void check_minimum(const hosts_options& hosts) {
+  const auto sites =
+      static_cast<std::size_t>(std::ranges::count_if(hosts.list, &host_options::is_site));
+  if (hosts.list.empty() || hosts.minimum <= sites) return;
+  throw invalid_swarm("hosts.minimum",
+                      "only " + std::to_string(sites) + " listed hosts have nodes that train");
+}
+
 void check_observers(const swarm_options& o) {
   const round_roster roster(o);
   if (roster.observers() >= o.nodes) {
     throw invalid_swarm("hosts.list", "every node observes: at least one must contribute");
   }
-  for (std::size_t i = o.nodes - o.adversaries.count; i < o.nodes; ++i) {
-    if (roster.observes({static_cast<std::uint32_t>(i)})) {
+  for (auto place = o.nodes - o.adversaries.count; place < o.nodes; ++place) {
+    const auto i = node_at_place(o, place).value;
+    if (roster.observes({i})) {
       throw invalid_swarm("adversaries.count", "node " + std::to_string(i) +
                                                    " would lie, but it lives with an observer "
                                                    "and tells nothing");
@@ -81,6 +114,7 @@ void check_options(const swarm_options& o, const topology& graph) {
     throw invalid_swarm("faults.slow", "there are " + std::to_string(o.nodes) + " nodes");
   }
   check_observers(o);
+  check_minimum(o.hosts);
   const auto check_node = [&](node_id id, const char* key) {
     if (id.value >= o.nodes) {
       throw invalid_swarm(key, "nodes are numbered 0 to " + std::to_string(o.nodes - 1));
@@ -137,8 +171,11 @@ void check_weights(const swarm_options& o, const topology& graph) {
 void add_rules(plan& run, const plug_ins& own) {
   if (own.rules) {
     run.live.rules = std::make_shared<rule_schedule>(
-        rule_in_force{std::string(own.rules()->name()), own.rules,
-                      [f = own.byzantine](std::size_t) { return f; }});
+        rule_in_force{std::string(own.rules()->name()),
+                      own.rules,
+                      [f = own.byzantine](std::size_t) { return f; },
+                      {},
+                      own.byzantine > 0});
     return;
   }
   auto first = in_force(run.options.aggregation);
@@ -172,13 +209,11 @@ void add_adversaries(plan& run, const plug_ins& own) {
     run.eavesdropper = how;
     return;
   }
-  const auto first = o.nodes - o.adversaries.count;
-  run.strategies =
-      [how, first, seed = o.seed, nodes = o.nodes, count = o.adversaries.count,
-       honest = std::move(run.strategies)](node_id id) -> std::unique_ptr<optimizers::strategy> {
+  run.strategies = [how, o, honest = std::move(run.strategies)](
+                       node_id id) -> std::unique_ptr<optimizers::strategy> {
     auto node = honest(id);
-    if (id.value < first) return node;
-    return std::make_unique<adversary>(std::move(node), how, conspirator{id, nodes, count, seed});
+    if (!is_adversary(o, id)) return node;
+    return std::make_unique<adversary>(std::move(node), how, conspirator::of(o, id));
   };
 }
 
@@ -201,12 +236,15 @@ plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& c
     if (!made) throw invalid_swarm("topology", made.error().why);
     run.graph = *std::move(made);
   }
+  place_adversaries(run.options, own);
   check_options(run.options, *run.graph);
   if (run.options.secure_aggregation.enabled) add_buckets(run);
   run.live.terms = terms_of(run);
   if (optimises(run.options, own)) choose_best(run.options, own);
+  if (!own.rules) choose_defence(run);
   add_rules(run, own);
   add_changes(run);
+  if (!own.rules) run.warnings = defence_warnings(run);
   check_compatibility({run, own, context});
   check_weights(run.options, *run.graph);
   check_coordination(run);
@@ -263,7 +301,10 @@ prepared prepare(swarm_options options, plug_ins own) {
   run.live.population = std::make_shared<population_schedule>(run.options.population);
   if (run.buckets) settle_bucket_model(run);
   add_adversaries(run, own);
+  if (out.data.test) run.held_out_examples = out.data.test->size();
+  run.starts_trained = own.start_notes.has_value();
   run.resumed = std::move(own.resumed);
+  if (out.data.train) record_data(run, *out.data.train);
   check_state(run);
   prepare_resume(run);
   return out;

@@ -149,6 +149,18 @@ void spawn_direct_links(caf::actor_system& system, const std::shared_ptr<wiring>
   }
 }
 
+std::shared_ptr<wiring> make_wiring(caf::actor_system& system,
+                                    const std::shared_ptr<const plan>& shared,
+                                    const run_settings& settings) {
+  auto wires = std::make_shared<wiring>();
+  wires->shared = shared;
+  wires->members = std::make_shared<directory>(shared->graph->members());
+  wires->links = settings.links ? settings.links : emulated_links(shared->options);
+  if (!settings.virtual_time) wires->batches = std::make_shared<message_batches>();
+  if (!wires->links) spawn_direct_links(system, wires);
+  return wires;
+}
+
 /// What a program here publishes goes to those on other hosts, until `disconnect_topics`.
 void connect_topics(const run_settings& settings, const plan& shared, host_actors& hosts) {
   if (!settings.host->said) return;
@@ -245,16 +257,13 @@ run_result run_actors(plan description, const run_settings& settings) {
 
   auto promise = std::make_shared<std::promise<run_result>>();
   auto done = promise->get_future();
-  auto wires = std::make_shared<wiring>();
-  wires->shared = shared;
-  wires->members = std::make_shared<directory>(shared->graph->members());
-  wires->links = settings.links ? settings.links : emulated_links(shared->options);
-  if (!settings.virtual_time) wires->batches = std::make_shared<message_batches>();
-  if (!wires->links) spawn_direct_links(system, wires);
+  const auto wires = make_wiring(system, shared, settings);
   std::unique_ptr<host_actors> hosts;
   auto on_round = settings.on_round;
   refusal_callback on_refusal;
+  std::function<void(host_message)> to_hosts;
   if (settings.host) {
+    to_hosts = [&hosts](host_message message) { hosts->send(std::move(message)); };
     on_refusal = [&hosts](const member_report& by) { hosts->refused(by); };
     on_round = [&hosts, told = settings.on_round](const round_report& r) {
       hosts->closed(messages::round_number{r.round});
@@ -264,7 +273,7 @@ run_result run_actors(plan description, const run_settings& settings) {
   wires->monitor =
       system.spawn<monitor_actor>(shared, std::move(on_round), std::move(on_refusal),
                                   simulated ? simulated->on_checkpoint() : settings.on_checkpoint,
-                                  std::move(promise), wires->batches);
+                                  std::move(promise), wires->batches, std::move(to_hosts));
   if (shared->eavesdropper) {
     wires->conspiracy = system.spawn<conspiracy_actor>(shared, wires->members, wires->monitor);
   }

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <numeric>
 
+#include "aggregation/robust/coordinate_wise/trimmed_mean.hpp"
 #include "messages/assertion.hpp"
 
 namespace starling::actors {
@@ -27,6 +28,25 @@ tensor mean_of(const std::vector<tensor>& models) {
   const double scale = 1.0 / static_cast<double>(models.size());
   for (std::size_t i = 0; i < sum.size(); ++i) out[i] = static_cast<float>(sum[i] * scale);
   return mean;
+}
+
+tensor robust_mean_of(const std::vector<tensor>& models, std::size_t liars) {
+  if (models.size() < 3 || liars == 0) return mean_of(models);
+  liars = std::min(liars, (models.size() - 1) / 2);
+  const tensor* candidate = &models.front();  // Boyer and Moore's majority vote
+  std::size_t lead = 0;
+  for (const auto& model : models) {
+    if (lead == 0) candidate = &model;
+    lead = model == *candidate ? lead + 1 : lead - 1;
+  }
+  const auto holders = static_cast<std::size_t>(std::ranges::count(models, *candidate));
+  if (holders + liars >= models.size()) return *candidate;
+  std::vector<messages::contribution> all;
+  all.reserve(models.size());
+  for (const auto& model : models)
+    all.push_back({{static_cast<std::uint32_t>(all.size())}, model, {1}, 1});
+  auto combined = aggregation::trimmed_mean().combine(all, liars);
+  return combined ? std::move(combined->parameters) : mean_of(models);
 }
 
 double median_of(std::vector<double> values) {

@@ -13,6 +13,10 @@ namespace starling::actors {
 /// Coordinate-wise mean, accumulated in double in the order given; all of one size, float32.
 messages::tensor mean_of(const std::vector<messages::tensor>& models);
 
+/// The model that stands for all of these, of which `liars` may be arbitrary: the one that all
+/// others hold, or else the coordinate-wise trimmed mean. All are finite, and of one size.
+messages::tensor robust_mean_of(const std::vector<messages::tensor>& models, std::size_t liars);
+
 /// The middle value, of an even number the mean of the two in the middle; not of none.
 double median_of(std::vector<double> values);
 

@@ -95,9 +95,9 @@ learner_factory library_learner(prepared& out, const strategy::gradient& how,
   auto joint = local_steps(run, how);
   const auto& work = optimizers::work_of(how);
   if (work.personal.empty() && work.ditto == 0) return joint;
-  const auto kept = std::make_shared<personal_models>(personal_models{
-      out.learned, nullptr, out.data, std::move(shares),
-      std::vector<messages::tensor>(run.options.nodes - run.options.adversaries.count)});
+  const auto kept = std::make_shared<personal_models>(
+      personal_models{out.learned, nullptr, out.data, std::move(shares),
+                      std::vector<messages::tensor>(run.options.nodes)});
   if (!work.personal.empty()) kept->shared = keep_at_home(out, work.personal);
   run.personal = [kept](const messages::tensor& model) { return kept->beside(model); };
   return

@@ -1,7 +1,9 @@
 #include "actors/task/host_data_driver.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <functional>
+#include <numeric>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -13,7 +15,10 @@
 #include "actors/task/pretrained_task.hpp"
 #include "actors/task/rare_classes.hpp"
 #include "actors/topology/edge_limit.hpp"
+#include "aggregation/catalogue/rules.hpp"
+#include "aggregation/robust/claim_bounds.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
+#include "optimizers/datasets/declared/declared_table.hpp"
 #include "optimizers/datasets/schema/own_examples.hpp"
 #include "optimizers/datasets/schema/own_table.hpp"
 #include "optimizers/datasets/schema/schema_bytes.hpp"
@@ -85,6 +90,58 @@ bool learns(const host_options& host) {
   return host.nodes > 0 && host.role != host_role::observer;
 }
 
+/// A host without nodes needs no table. If it has one, it evaluates on it.
+bool lacks_table(const host_options& here, const std::filesystem::path& own,
+                 const swarm_options& o) {
+  const auto* table = std::get_if<dataset::csv>(&o.data);
+  if (table == nullptr || here.nodes > 0 || !own.empty() || !here.data.empty()) return false;
+  std::error_code unknown;
+  return !std::filesystem::exists(data_of(here, table->path), unknown) && !unknown;
+}
+
+result<own_data, optimizers::data_error> no_table() {
+  return own_data{{}, [](optimizers::joint_schema joint) {
+                    return optimizers::fit_own_tables({}, std::move(joint));
+                  }};
+}
+
+/// Changes only what the host of a simulated adversary says.
+void falsify_columns(const plan& run, optimizers::table_schema& told) {
+  for (std::uint32_t i = 0; i < run.options.nodes; ++i) {
+    if (!run.lives_here({i}) ||
+        !claims_falsely(run.options, {i}, false_claim::columns, run.options.adversaries.from_round))
+      continue;
+    for (float& mean : told.scaling.offset) mean *= falsely_claimed_value;
+    if (told.summary && !told.summary->class_counts.empty())
+      told.summary->class_counts.front() *= static_cast<std::uint64_t>(falsely_claimed_value);
+    return;
+  }
+}
+
+/// With a defence, no site's class counts may outweigh the others'. Scales are medians anyway.
+void bound_class_counts(std::vector<optimizers::member_schema>& members, const swarm_options& o) {
+  const auto named = in_force(o.aggregation);
+  const auto liars =
+      named ? named->claims_doubted(o.nodes) : aggregation::byzantine_max(o.aggregation, o.nodes);
+  std::vector<std::vector<std::uint64_t>*> counts;
+  std::vector<double> totals;
+  for (auto& member : members) {
+    auto& summary = member.schema.summary;
+    if (!summary || summary->class_counts.empty()) return;
+    counts.push_back(&summary->class_counts);
+    totals.push_back(std::accumulate(
+        counts.back()->begin(), counts.back()->end(), 0.0,
+        [](double sum, std::uint64_t count) { return sum + static_cast<double>(count); }));
+  }
+  if (counts.empty()) return;
+  const double limit = aggregation::weight_limit(totals, liars);
+  for (std::size_t i = 0; i < counts.size(); ++i) {
+    if (totals[i] <= limit) continue;
+    for (auto& count : *counts[i])
+      count = static_cast<std::uint64_t>(std::ceil(static_cast<double>(count) * limit / totals[i]));
+  }
+}
+
 /// Whether the agreement has compared these very numbers with the others'. It has not for a guest,
 /// or for a host that returns with other rows.
 bool is_among_notices(const optimizers::member_schema& own,
@@ -100,6 +157,7 @@ bool is_among_notices(const optimizers::member_schema& own,
 /// Gives the other hosts their places, without examples, around this host's.
 void add_other_hosts(optimizers::data_split& examples, const std::vector<host_options>& hosts,
                      const host_options& here) {
+  if (examples.members.empty()) examples.members.push_back({here.name, 0, 0, 0});
   auto mine = std::exchange(examples.members, {}).front();
   for (const auto& host : hosts) {
     if (&host == &here) {
@@ -121,7 +179,10 @@ result<host_data, no_host_data> compare_declared_data(const std::shared_ptr<cons
   const auto& here = hosts[shared->home->here()];
   const optimizers::member_table site{
       here.name, own.empty() ? data_of(here, *optimizers::path_of(o.data)) : own, 1, here.columns};
-  auto examples = load_private_data(o, {&site, 1});
+  auto examples = lacks_table(here, own, o)
+                      ? optimizers::empty_declared_table(std::get<dataset::csv>(o.data),
+                                                         {o.privacy.columns, o.privacy.classes})
+                      : load_private_data(o, {&site, 1});
   if (!examples) return failure{no_host_data{to_string(examples.error())}};
   const auto declared = public_schema_hash(*examples);
   auto said = exchange_notices(
@@ -163,24 +224,28 @@ result<host_data, no_host_data> agree_on_data(std::shared_ptr<const plan> shared
   const auto& hosts = o.hosts.list;
   const auto& here = hosts[shared->home->here()];
   const auto* table = std::get_if<dataset::csv>(&o.data);
-  auto mine_alone =
-      table == nullptr ? read_examples(here, own, o) : read_table(here, *table, own, o);
+  const bool has_data = !lacks_table(here, own, o);
+  auto mine_alone = !has_data          ? no_table()
+                    : table == nullptr ? read_examples(here, own, o)
+                                       : read_table(here, *table, own, o);
   if (!mine_alone) return failure{no_host_data{to_string(mine_alone.error())}};
 
   if (auto& summary = mine_alone->told.schema.summary; summary && !balances_classes(o)) {
     summary->class_counts.clear();
   }
+  falsify_columns(*shared, mine_alone->told.schema);
   // A guest goes by what the members have agreed on.
   auto told = learns(here) && !here.is_seat() ? optimizers::to_msgpack(mine_alone->told.schema)
                                               : std::vector<std::uint8_t>();
   auto said = exchange_notices(shared, settings, std::move(told), interrupt);
   if (!said) return failure{no_host_data{said.error(), true}};
-  const auto members = read_notices(**said, hosts);
+  auto members = read_notices(**said, hosts);
   if (!members) return failure{no_host_data{members.error()}};
+  bound_class_counts(*members, o);
   const auto scale = table == nullptr ? dataset::scaling::none : table->scale;
   auto joint = optimizers::agree(*members, scale);
   if (!joint) return failure{no_host_data{joint.error()}};
-  if (!is_among_notices(mine_alone->told, *members)) {
+  if (has_data && !is_among_notices(mine_alone->told, *members)) {
     for (auto& remark : optimizers::compare_units(mine_alone->told, *members)) {
       joint->remarks.push_back(std::move(remark));
     }

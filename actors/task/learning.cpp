@@ -135,7 +135,14 @@ std::shared_ptr<const optimizers::model> model_for(const swarm_options& o, const
         std::holds_alternative<dataset::pictures>(o.data)) {
       if (auto changed = optimizers::fit_layers(wanted, train)) data.remarks.push_back(*changed);
     }
-    auto made = optimizers::make_model(wanted, train, own.embedder);
+    // A coordinator without a table knows the shape of a row, which is all that a model needs.
+    std::optional<optimizers::dataset> blank;
+    if (train.size() == 0 &&
+        std::ranges::count(data.members, 0U, &optimizers::member_examples::nodes) > 0) {
+      blank.emplace(train).inputs.resize(train.features);
+      blank->targets.resize(1);
+    }
+    auto made = optimizers::make_model(wanted, blank ? *blank : train, own.embedder);
     if (!made) throw invalid_swarm("model", made.error());
     return for_rare_classes(*std::move(made), o, data);
   }
@@ -248,12 +255,12 @@ void add_learners(prepared& out, const plug_ins& own) {
                  most = o.evaluation.samples](const messages::tensor& model) {
     return optimizers::look_into(*learned, test.get(), most, model, scaled, members, threshold);
   };
-  const auto first_liar = o.nodes - o.adversaries.count;
+
   const auto taint = poisoner(out, own, data);
   run.strategies = [=, seed = o.seed, test_max = o.evaluation.samples,
                     threads = run.learning_threads, device = own.device](node_id id) {
     optimizers::shard examples{data.train, (*shares)[id.value]};
-    if (taint && id.value >= first_liar) taint(examples, id);
+    if (taint && is_adversary(o, id)) taint(examples, id);
     return learner({learned, std::move(examples), data.test, start},
                    {id, seed, test_max, *threads, device});
   };

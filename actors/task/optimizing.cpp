@@ -100,6 +100,12 @@ bool optimises(const swarm_options& o, const plug_ins& own) {
 void choose_best(swarm_options& o, const plug_ins& own) {
   const bool particles = own.population || strategy::as<strategy::swarm>(o.strategy);
   auto& rule = o.aggregation.rule;
+  if (particles && std::holds_alternative<rule::automatic>(rule)) {
+    throw invalid_swarm(
+        "aggregation.byzantine",
+        "withstanding liars needs no bound among particles, which check each other's "
+        "points (aggregation.verify); remove the key");
+  }
   if (particles && std::holds_alternative<rule::mean>(rule)) rule = rule::best{};
 }
 

@@ -123,6 +123,10 @@ std::shared_ptr<const optimizers::model> for_rare_classes(
   if (const auto how = weighting_of(o); how.any()) {
     const auto names = class_names_for("strategy.class_weights", o, *data.train);
     auto weights = class_weights_for(how, names, data);
+    if (o.privacy.protects_rows()) {  // clipping would undo a weight above 1
+      const float largest = std::max(1.0F, std::ranges::max(weights));
+      for (float& weight : weights) weight /= largest;
+    }
     data.remarks.push_back(weights_remark(names, weights));
     auto weighted = optimizers::with_class_weights(std::move(plain), std::move(weights));
     if (!weighted) throw invalid_swarm("strategy.class_weights", weighted.error());

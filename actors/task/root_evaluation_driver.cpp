@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "aggregation/robust/claim_bounds.hpp"
 #include "optimizers/federated/wrapping_strategy.hpp"
 
 namespace starling::actors {
@@ -85,7 +86,7 @@ class lending_node final : public optimizers::strategy {
   std::shared_ptr<lent_strategy> lent_;
 };
 
-/// The strategies of the honest nodes that live in this process, by node.
+/// The strategies of the nodes that live in this process, by node.
 struct lent_strategies {
   std::mutex mutex;
   std::vector<std::weak_ptr<lent_strategy>> by_node;
@@ -100,31 +101,27 @@ struct lent_strategies {
 
 void let_nodes_evaluate(plan& run) {
   const auto all = std::make_shared<lent_strategies>();
-  const auto honest = run.options.nodes - run.options.adversaries.count;
-  all->by_node.resize(honest);
-  run.strategies = [all, honest, make = std::move(run.strategies)](
+  all->by_node.resize(run.options.nodes);
+  run.strategies = [all, make = std::move(run.strategies)](
                        messages::node_id id) -> std::unique_ptr<optimizers::strategy> {
-    if (id.value >= honest) return make(id);
     auto lent = std::make_shared<lent_strategy>();
     lent->strategy = make(id);
     const std::lock_guard lock(all->mutex);
     all->by_node[id.value] = lent;
     return std::make_unique<lending_node>(std::move(lent));
   };
-  run.evaluate = [all](const tensor& model) -> optimizers::evaluation {
-    optimizers::evaluation sum;
-    double count = 0;
+  const auto liars = run.live.rules ? run.liars_tolerated({run.options.rounds.max}) : 0;
+  run.evaluate = [all, liars](const tensor& model) -> optimizers::evaluation {
+    std::vector<aggregation::weighted_claim> losses;
+    std::vector<aggregation::weighted_claim> accuracies;
     for (const auto& node : all->now()) {
       const auto lent = node.lock();
       const auto one = lent ? lent->evaluate(model) : std::nullopt;
       if (!one) continue;
-      sum.loss += one->loss;
-      sum.accuracy += one->accuracy;
-      ++count;
+      losses.push_back({one->loss});
+      accuracies.push_back({one->accuracy});
     }
-    constexpr double unknown = std::numeric_limits<double>::quiet_NaN();
-    if (count == 0) return {unknown, unknown};
-    return {sum.loss / count, sum.accuracy / count};
+    return {aggregation::bounded_mean(losses, liars), aggregation::bounded_mean(accuracies, liars)};
   };
 }
 

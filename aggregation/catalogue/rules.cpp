@@ -147,6 +147,9 @@ messages::result<std::unique_ptr<rule>, std::string> make_rule(const options::op
   for (const entry& own : own_rules) {
     if (own.holds(o)) return own.make(o);
   }
+  if (std::holds_alternative<options::automatic>(o)) {
+    return messages::failure{std::string("the rule auto needs a swarm to choose for; name a rule")};
+  }
   const auto& [name, byzantine, settings] = std::get<options::registered>(o);
   const auto factory = registered_factory(name);
   if (!factory) return messages::failure{unknown(name)};
@@ -183,6 +186,7 @@ std::string rule_name(const options::options& o) {
   for (const entry& own : own_rules) {
     if (own.holds(o)) return std::string(own.name);
   }
+  if (std::holds_alternative<options::automatic>(o)) return "auto";
   return std::get<options::registered>(o).name;
 }
 

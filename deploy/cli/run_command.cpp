@@ -77,7 +77,7 @@ int finish(const run_arguments& a, const whole_run& done, const report_input& in
   const auto& result = input.result;
   const bool well = write_results(a, done, input);
   const bool stopped = result.stopped_by == stop_reason::interrupted && stopped_successfully();
-  if (a.quiet && !result.succeeded() && !stopped) {
+  if ((a.quiet || logs_as_json()) && !result.succeeded() && !stopped) {
     const std::string& why = input.diagnosis.empty() ? result.detail : input.diagnosis;
     std::cerr << "starling: " << to_string(result.stopped_by) << (why.empty() ? "" : ": " + why)
               << '\n';
@@ -179,6 +179,7 @@ int run(const run_arguments& a) {
   std::optional<whole_run> all;
   try {
     auto wishes = wishes_of(a);
+    wishes.restart_if_changed = a.restart_if_changed;
     if (a.signing_key) wishes.signing_key = *a.signing_key;
     others.gather(a, wishes);
     all.emplace(file->options, actors::plug_ins(), std::move(wishes));
@@ -243,6 +244,9 @@ void add_more_run_flags(CLI::App& command, run_arguments& a) {
   command.add_flag("--skip-finished", a.skip_finished,
                    "Exit immediately with status 0 if the `--report` directory or the `--resume` "
                    "checkpoint shows that this run has already finished");
+  command.add_flag("--restart-if-changed", a.restart_if_changed,
+                   "Start a new run if the `--resume` checkpoint has other settings, instead of "
+                   "exiting with status 2");
   command.add_flag("--exit-zero-on-stop", a.exit_zero_on_stop,
                    "Exit with status 0 instead of 1 when a signal stops the run. Use this under a "
                    "service manager");

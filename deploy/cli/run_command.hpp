@@ -28,6 +28,7 @@ struct run_arguments {
   web_options page{};
   replicator::options replicate{};
   bool skip_finished = false;
+  bool restart_if_changed = false;
   bool exit_zero_on_stop = false;
   std::optional<std::string> signing_key{};
 };

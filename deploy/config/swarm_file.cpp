@@ -118,6 +118,10 @@ class applier {
       }
     }
     for (const setting* s : later) {
+      if (s->what->path == "aggregation.byzantine" && !chosen_.contains("aggregation.rule") &&
+          !s->what->belongs(options_)) {
+        options_.aggregation.rule = rule::automatic{};
+      }
       if (auto wrong = apply_value(*s)) return wrong;
     }
     return std::nullopt;
@@ -205,6 +209,15 @@ problem apply_overrides(std::vector<setting>& all, std::span<const override_valu
   return wrong;
 }
 
+privacy_options::mention privacy_mention(const swarm_file& file) {
+  using mention = privacy_options::mention;
+  if (file.positions.contains("privacy.epsilon")) return mention::section;
+  for (const auto& entry : file.positions) {
+    if (entry.first.starts_with("privacy.")) return mention::keys_without_epsilon;
+  }
+  return file.positions.contains("privacy") ? mention::section : mention::nothing;
+}
+
 /// A file that is not there can be written by the program itself.
 config_error missing_file(const std::filesystem::path& path, config_error error) {
   std::vector<std::string> names;
@@ -233,6 +246,7 @@ messages::result<swarm_file, config_error> read_swarm_document(
   if (!wrong && overrides.empty()) wrong = alone.missing(name);
   if (!wrong && !overrides.empty()) wrong = apply_overrides(all, overrides, file);
   if (wrong) return messages::failure{*wrong};
+  file.options.privacy.mentioned = privacy_mention(file);
   file.options.rounds.deadline_given = file.positions.contains("rounds.deadline");
   return file;
 }

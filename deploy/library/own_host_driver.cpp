@@ -22,10 +22,13 @@
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
+#include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "messages/codec/encode.hpp"
+#include "messages/types/blake3.hpp"
 #include "optimizers/datasets/catalogue/load.hpp"
+#include "optimizers/pretrained/pretrained_model.hpp"
 
 namespace starling::deploy {
 
@@ -187,6 +190,17 @@ actors::news_callback news_of_hosts(const news_listener& on_news) {
   };
 }
 
+void bind_settings(const host_flags& flags, const actors::plan& run, actors::host_settings& into) {
+  if (!flags.on_mismatch) return;
+  into.on_mismatch = flags.on_mismatch;
+  auto& binding = into.binding.emplace(binding_settings(run.options));
+  if (!flags.invitation.empty()) return;  // a guest takes the model as it finds it
+  if (!flags.start_fingerprint.empty())
+    binding["the model of --start-from"] = flags.start_fingerprint;
+  const auto files = optimizers::pretrained_fingerprint(run.options.model, run.options.data);
+  if (!files.empty()) binding["the files of the model or its tokenizer"] = files;
+}
+
 /// Empty where the options name no data.
 fs::path own_data_path(const swarm_options& options, const host_flags& host) {
   const auto* path = optimizers::path_of(options.data);
@@ -203,6 +217,15 @@ void check_privacy_flags(const privacy_options& privacy, const host_flags& host)
                         "file has no privacy.epsilon, or has seeded noise");
   }
   if (!privacy.protects_members() || privacy.danger_seeded_noise) return;
+  if (!host.ledger.empty()) {
+    const auto ledger = actors::open_ledger_store(host.ledger)->read();
+    if (ledger && ledger->unit != optimizers::ledger_unit::member) {
+      throw invalid_swarm("--ledger",
+                          "with privacy.unit: member, this host's updates would leave without "
+                          "noise; to allow that, run: starling privacy ledger " +
+                              host.ledger + " --trust-root");
+    }
+  }
   if (!host.evidence.empty() || !host.outgoing.empty()) {
     throw invalid_swarm(host.evidence.empty() ? "--outgoing" : "--evidence",
                         "with privacy.unit: member it would store updates that have no noise; "
@@ -277,6 +300,7 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
     }
   }
   settings->on_news = news_of_hosts(on_news);
+  bind_settings(flags, run, *settings);
   return std::shared_ptr<const actors::host_settings>(std::move(settings));
 }
 
@@ -322,6 +346,17 @@ messages::result<agreed_host, host_error> agree_as_host(const host_flags& flags,
   out.examples = std::move(agreed->examples);
   auto told = std::make_shared<actors::host_settings>(**settings);
   told->notices = std::move(agreed->notices);
+  for (std::size_t i = 0; i < options.hosts.list.size(); ++i) {
+    const bool heard = std::ranges::count(told->notices->all, i, &messages::notice::host) > 0;
+    if (options.hosts.list[i].is_site() && !heard) told->absent.push_back(i);
+  }
+  if (told->binding) {
+    auto& sites = (*told->binding)["the agreed description of the data"];
+    for (const auto& notice : told->notices->all) {
+      if (!options.privacy.enabled())
+        sites += messages::to_hex(messages::blake3(std::as_bytes(std::span(notice.content))));
+    }
+  }
   out.settings = std::move(told);
   return out;
 }

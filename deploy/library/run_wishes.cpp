@@ -16,6 +16,9 @@ recorder_options recorder_options_of(const run_wishes& wishes) {
   options.on_problem = [tell = wishes.on_news](const std::string& text) {
     if (tell) tell({run_news::kind::problem, text});
   };
+  options.on_remark = [tell = wishes.on_news](const std::string& text) {
+    if (tell) tell({run_news::kind::remark, text});
+  };
   if (!wishes.report) return options;
   auto signer = signer_of(wishes.signing_key.value_or(""));
   if (!signer) throw invalid_swarm("--key", signer.error());

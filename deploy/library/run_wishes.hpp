@@ -58,6 +58,8 @@ struct host_flags {
   std::string ledger{};
   /// Identifies the starting model to the other hosts. The run sets it; empty: it is not compared.
   std::string start_fingerprint{};
+  /// The run sets it where hosts with other settings are to be rejected, and hears of each.
+  std::function<void(std::string_view host, std::string_view keys)> on_mismatch{};
 };
 
 /// What is asked of a run beside its figures.
@@ -78,6 +80,7 @@ struct run_wishes {
   std::vector<std::string> unlisted_files{};
   /// Makes the bytes of the report's model.safetensors; where it returns none, the usual ones.
   std::function<std::string(const run_result&)> model_file{};
+  bool restart_if_changed = false;  ///< A `resume` of other settings starts a new run instead.
 };
 
 struct recorder_options;

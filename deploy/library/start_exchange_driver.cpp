@@ -8,6 +8,7 @@
 #include "actors/calls/runtime/endpoint_driver.hpp"
 #include "actors/calls/start_exchange.hpp"
 #include "actors/plan/plug_ins.hpp"
+#include "actors/task/optimizing.hpp"
 
 namespace starling::deploy {
 
@@ -47,6 +48,10 @@ agreed_start exchange_start(const swarm_options& options, host_flags host, actor
   }
   host.evidence.clear();  // the run claims this folder
   const auto run = std::make_shared<actors::plan>(actors::plan_without_data(options));
+  // A host that is already running must find its own rule here.
+  if (std::holds_alternative<rule::mean>(options.aggregation.rule) &&
+      actors::optimises(options, {}))
+    actors::choose_best(run->options, {});
   auto settings = host_settings_for(host, *run, on_news);
   auto ending = run_start_exchange({run, std::move(settings)}, std::move(own), interrupt);
   if (!ending.error.empty()) throw std::runtime_error(ending.error);

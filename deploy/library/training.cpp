@@ -1,5 +1,6 @@
 #include "deploy/library/training.hpp"
 
+#include "deploy/library/extension/start_model.hpp"
 #include "deploy/library/whole_run.hpp"
 
 namespace starling {
@@ -74,6 +75,11 @@ training& training::start_from(std::filesystem::path model) & {
   wishes_.start_from = std::move(model);
   return *this;
 }
+training& training::started_from(const std::filesystem::path& model) & {
+  own_.start_notes = deploy::notes_of_model(model);
+  return *this;
+}
+
 training& training::as_host(std::string name, deploy::host_flags how) & {
   how.name = std::move(name);
   wishes_.host = std::move(how);

@@ -80,6 +80,9 @@ class training {
   training& model_file(std::function<std::string(const run_result&)> make) &;
   /// All nodes begin with the model of an earlier run: its report folder or model.safetensors.
   training& start_from(std::filesystem::path model) &;
+  /// For strategies that load a trained model themselves: the privacy spent on it then counts, and
+  /// it competes under `patience`.
+  training& started_from(const std::filesystem::path& model) &;
   /// This process is one of the swarm's `hosts`, as `starling node` is:
   /// `as_host("ant", {.key = "ant.key"})`.
   training& as_host(std::string name, deploy::host_flags how) &;

@@ -153,6 +153,7 @@ void whole_run::prepare_training(actors::plug_ins own) {
   if (wishes_.host && !wishes_.resume) {
     wishes_.host->start_fingerprint = start_fingerprint(options_, own, wishes_.start_from);
   }
+  reject_other_settings();
   // A host is rejected before it waits for the others.
   if (wishes_.host) actors::plan_swarm(options_, own, context_of(options_, wishes_));
   actors::require_memory_for_nodes(options_);
@@ -182,6 +183,7 @@ void whole_run::prepare_training(actors::plug_ins own) {
   if (metrics_) metrics_->show(agents_);
   read_reputations();
   describe(own);
+  identify_run();
 }
 
 void whole_run::listen() {
@@ -190,21 +192,6 @@ void whole_run::listen() {
   if (!listening) throw invalid_swarm("--metrics", listening.error());
   metrics_ = *std::move(listening);
   tell(run_news::kind::remark, "metrics on port " + std::to_string(metrics_->page().port()));
-}
-
-void whole_run::check_and_record_names(const data_names& recorded) {
-  data_names now;
-  std::string why;
-  if (ready_.run.reinforcement) {
-    now.inputs = {ready_.run.environment_description, ready_.run.episodes_hash};
-    why = difference_in_experience(recorded, now);
-  } else if (const auto& train = ready_.data.train) {
-    now = {train->feature_names, train->class_names};
-    if (train->tokenizer) now.inputs = {"tokens of tokenizer " + train->tokenizer->fingerprint()};
-    why = difference_in_names(recorded, now);
-  }
-  if (!why.empty()) throw invalid_swarm("--resume", why);
-  checkpoints_.record(std::move(now));
 }
 
 /// Where each host has data of its own, they agree on them before there is a run.
@@ -231,7 +218,13 @@ void whole_run::make_ready(const actors::plug_ins& own) {
 void whole_run::join_hosts() {
   if (!wishes_.host) return;
   if (!host_) {
+    // Hosts compare the defence that was asked for, which they know before they have a plan.
+    auto& defence = ready_.run.options.aggregation;
+    const auto chosen = defence;
+    if (std::holds_alternative<rule::automatic>(options_.aggregation.rule))
+      defence = options_.aggregation;
     auto mine = own_host(*wishes_.host, ready_.run, wishes_.on_news);
+    defence = chosen;
     if (!mine) refuse(mine.error());
     host_ = *std::move(mine);
   }
@@ -285,9 +278,11 @@ void whole_run::review_training(actors::run_settings& settings) {
   std::ranges::for_each(actors::compatibility_warnings({ready_.run, own_, context}), warn);
   std::ranges::for_each(actors::unusual_value_warnings({ready_.run, own_, context}), warn);
   std::ranges::for_each(agent_data_warnings(options_.radio, ready_.data), warn);
+  std::ranges::for_each(ready_.run.warnings, warn);
+  warned_before_ = ready_.run.warnings.size();
   const auto threads = settings.threads > 0 ? settings.threads : optimizers::usable_cores();
   warn(memory_.warning(ready_.run, settings.virtual_time ? 1 : threads));
-  const auto privacy = forecast_privacy(ready_.run, wishes_.start_from.has_value());
+  const auto privacy = forecast_privacy(ready_.run, ready_.run.starts_trained);
   tell(run_news::kind::remark, privacy.plan);
   std::ranges::for_each(privacy.warnings, warn);
   if (ready_.run.external) ready_.run.external->on_warning(warn);
@@ -368,7 +363,10 @@ void whole_run::complete(run_result outcome, bool external) {
   tell(run_news::kind::warning, clipping_warning(result));
   tell(run_news::kind::warning, success_rate_warning(result, options_));
   tell(run_news::kind::warning, idle_agents_warning(result));
-  const auto found = diagnose(input_.result, options_, guessing_of(ready_.data, options_));
+  complete_warnings(result);
+  auto found = diagnose(input_.result, options_, guessing_of(ready_.data, options_));
+  if (found.found() && !result.warnings.empty())
+    found.advice.insert(found.advice.begin(), "the warning below is the likeliest cause");
   input_.diagnosis = to_string(external ? for_external_members(found) : found);
   if (wishes_.report && wishes_.model_file) {
     auto bytes = wishes_.model_file(result);

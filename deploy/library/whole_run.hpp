@@ -66,6 +66,7 @@ class whole_run {
   [[nodiscard]] bool encrypts() const { return key_ != nullptr; }
 
  private:
+  void reject_other_settings();
   void check_combinations(const actors::plug_ins& own);
   void listen();
   void prepare_training(actors::plug_ins own);
@@ -79,6 +80,11 @@ class whole_run {
   void describe(const actors::plug_ins& own);
   void make_ready(const actors::plug_ins& own);
   void join_hosts();
+  /// Gives the run its id, and a host what it needs to agree with the others.
+  void identify_run();
+  void keep_secure_sums();
+  /// Adds the hosts that were rejected to the result, and passes its new warnings on.
+  void complete_warnings(run_result& result);
   void keep_newer_checkpoint() const;
   void read_reputations();
   /// After this `input_` must not change: the audit log has the hashes of its files.
@@ -105,6 +111,10 @@ class whole_run {
   actors::memory_guard memory_;
   recorder_options recording_;
   std::unique_ptr<run_recorder> recorder_;
+  struct rejected_hosts;
+  std::shared_ptr<rejected_hosts> rejected_;
+  std::size_t warned_before_ = 0;
+  std::filesystem::path sums_file_;
 };
 
 }  // namespace starling::deploy

@@ -7,6 +7,7 @@
 
 #include "deploy/python/arrays_driver.hpp"
 #include "deploy/report/held_out/held_out_json.hpp"
+#include "deploy/report/members/record_json.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/report/run_json.hpp"
 
@@ -86,6 +87,13 @@ object dict_of(const run_result& r) {
   if (r.program) {  // as run.json has it
     out.set("program", object::import("json").attribute("loads")(deploy::to_json(r)).at("program"));
   }
+  out.set("run_id", r.run_id);
+  out.set("rule", r.rule);
+  out.set("model_scope", r.model_scope);
+  out.set("warnings", r.warnings);
+  if (r.agreed)
+    out.set("result_record",
+            object::import("json").attribute("loads")(deploy::record_json(*r.agreed)));
   out.set("model", view_of(r.model));
   return out;
 }

@@ -9,6 +9,7 @@
 #include "deploy/report/figures/node_names.hpp"
 #include "deploy/report/held_out/held_out_figure.hpp"
 #include "deploy/report/members/counted_figure.hpp"
+#include "deploy/report/members/record_json.hpp"
 #include "deploy/report/page/audit_table.hpp"
 #include "deploy/report/page/markup.hpp"
 #include "deploy/report/page/page_assets.hpp"
@@ -95,6 +96,13 @@ std::string header(const report_input& input) {
   if (!input.diagnosis.empty()) {
     out += "<p class=\"detail\">" + escaped(printable(input.diagnosis)) + "</p>";
   }
+  for (const auto& warning : input.result.warnings) {
+    out += "<p class=\"detail\">Warning: " + escaped(printable(warning)) + "</p>";
+  }
+  if (const auto& scope = input.result.model_scope; !scope.empty())
+    out += "<p>Saved: " + escaped(printable(scope)) + ".</p>";
+  if (input.result.agreed)
+    out += "<p>Record: " + escaped(sites_text(*input.result.agreed)) + ".</p>";
   if (!r.detail.empty()) out += "<p class=\"detail\">" + escaped(printable(r.detail)) + "</p>";
   return out + facts(input) + "</header>";
 }

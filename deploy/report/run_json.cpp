@@ -10,6 +10,7 @@
 #include "deploy/report/figures/program_json.hpp"
 #include "deploy/report/held_out/held_out_json.hpp"
 #include "deploy/report/members/counted_json.hpp"
+#include "deploy/report/members/record_json.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/report/reinforcement/reinforcement_json.hpp"
 
@@ -116,6 +117,10 @@ ordered summary_json(const run_result& result, std::string_view diagnosis) {
                  {"accuracy_min", json_number<ordered>(result.accuracy_min)},
                  {"samples", result.samples},
                  {"seconds", json_number<ordered>(result.seconds)}};
+  if (!result.run_id.empty()) out["run_id"] = printable(result.run_id);
+  if (!result.rule.empty()) out["rule"] = printable(result.rule);
+  if (!result.model_scope.empty()) out["model_scope"] = printable(result.model_scope);
+  for (const auto& warning : result.warnings) out["warnings"].push_back(printable(warning));
   if (!result.metrics.empty()) out["metrics"] = to_object(result.metrics);
   if (result.best_round > 0) out["best_round"] = result.best_round;
   if (!std::isnan(result.backdoor_success)) out["backdoor_success"] = result.backdoor_success;
@@ -202,7 +207,7 @@ void read_stop_reason(object_reader& in, stop_reason& out) {
   std::string name;
   in.require("stopped_by");
   in.read("stopped_by", name);
-  for (unsigned char i = 0; i <= static_cast<unsigned char>(stop_reason::program_stopped); ++i) {
+  for (unsigned char i = 0; i <= static_cast<unsigned char>(stop_reason::no_agreement); ++i) {
     if (name != to_string(static_cast<stop_reason>(i))) continue;
     out = static_cast<stop_reason>(i);
     return;
@@ -210,7 +215,7 @@ void read_stop_reason(object_reader& in, stop_reason& out) {
   in.complain(
       "stopped_by",
       "one of rounds_done, loss_reached, interrupted, quorum_lost, node_failed, hosts_gone, "
-      "no_improvement, banned, privacy_budget, program_stopped");
+      "no_improvement, banned, privacy_budget, program_stopped, nothing_trained, no_agreement");
 }
 
 void read_adversaries(object_reader& in, std::vector<node_id>& out) {
@@ -286,6 +291,9 @@ void read_head(object_reader& in, run_result& out) {
   in.read("rounds", out.rounds);
   read_stop_reason(in, out.stopped_by);
   in.read("detail", out.detail);
+  in.read("run_id", out.run_id);
+  in.read("rule", out.rule);
+  in.read("model_scope", out.model_scope);
   in.read("loss", out.loss);
   in.read("accuracy", out.accuracy);
   in.read("accuracy_min", out.accuracy_min);
@@ -316,6 +324,7 @@ std::string to_json(const run_result& result, std::string_view diagnosis) {
   std::string text = summary_json(result, diagnosis).dump(2);
   text.erase(text.size() - 2);  // "\n}"
   if (result.privacy) text += ",\n  \"privacy\": " + privacy_json(*result.privacy);
+  if (result.agreed) text += ",\n  \"result_record\": " + record_json(*result.agreed);
   const auto by_peer = [&](const char* open, bool wanted(const refusal_counts&), auto&& counts_of) {
     std::map<node_id, refusal_counts> some;
     for (const auto& [peer, counts] : result.refused_by_peer) {
@@ -372,6 +381,7 @@ messages::result<run_result, std::string> from_json(std::string_view text, std::
   if (root.is_object() && !complaint) complaint = read_personal(root, out.personal);
   if (root.is_object() && !complaint) complaint = read_privacy(root, out.privacy);
   if (root.is_object() && !complaint) complaint = read_reinforcement(root, out);
+  if (root.is_object() && !complaint) complaint = read_record(root, out);
   for (auto& round : out.per_round) round.seeded_noise = out.privacy && out.privacy->seeded;
   if (complaint) return failure{*complaint};
   return out;

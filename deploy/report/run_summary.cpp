@@ -14,6 +14,7 @@
 #include "deploy/report/figures/node_names.hpp"
 #include "deploy/report/held_out/precision_recall.hpp"
 #include "deploy/report/members/kept_out.hpp"
+#include "deploy/report/members/record_json.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
 
 namespace starling::deploy {
@@ -162,6 +163,11 @@ std::string privacy_lines(const privacy_summary& privacy) {
 /// The last lines of a summary.
 std::string hash_lines(const run_result& result, bool particles) {
   std::string out;
+  if (result.agreed) {
+    out += summary_line("record", sites_text(*result.agreed));
+    out += summary_line("run id", printable(result.run_id));
+  }
+  if (!result.model_scope.empty()) out += summary_line("saved", printable(result.model_scope));
   if (!result.model_hash.empty()) {
     out += summary_line(particles ? "point hash" : "model hash", printable(result.model_hash));
   }
@@ -270,6 +276,7 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
   line("stopped by",
        std::string(to_string(result.stopped_by)) + (told ? ": " + printable(result.detail) : ""));
   if (!diagnosis.empty()) line("diagnosis", printable(diagnosis));
+  for (const auto& warning : result.warnings) line("warning", printable(warning));
   line("rounds",
        grouped(result.rounds) +
            (result.best_round == 0 ? ""

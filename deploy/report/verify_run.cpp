@@ -11,9 +11,11 @@
 #include "actors/audit/retention/retention_record.hpp"
 #include "actors/audit/verification_driver.hpp"
 #include "deploy/report/html_report.hpp"
+#include "deploy/report/members/record_check.hpp"
 #include "deploy/report/page/search/comparison.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/report/run_json.hpp"
+#include "messages/text/listed.hpp"
 
 namespace starling::deploy {
 
@@ -83,6 +85,8 @@ std::string verdict_text(const run_verification& found) {
     case run_status::expired:
       return "expired: its content has been deleted; the hashes of " + records +
              " log records and the remaining files are intact";
+    case run_status::disputed:
+      return "disputed: the files are intact, but the hosts do not have one result";
     case run_status::no_manifest:
       break;
   }
@@ -165,6 +169,10 @@ std::string to_text(const run_verification& found) {
     text += "cosigned by " + one.witness + ": " + std::to_string(one.records) + " records, at " +
             actors::utc_text(one.time) + '\n';
   }
+  if (!found.result_signers.empty()) {
+    text += "result of run " + found.run_id + " signed by " +
+            messages::listed(found.result_signers) + '\n';
+  }
   for (const auto& note : found.notes) text += "note: " + note + '\n';
   const bool passed = found.intact() || found.status == run_status::unfinished ||
                       found.status == run_status::expired;
@@ -187,7 +195,9 @@ std::string to_json(const run_verification& found) {
                 {"records", found.records},
                 {"cosignatures", object::array()},
                 {"problems", object::array()},
-                {"notes", found.notes}};
+                {"notes", found.notes},
+                {"run_id", found.run_id},
+                {"result_signers", found.result_signers}};
   for (const auto& one : found.cosignatures) {
     out["cosignatures"].push_back(
         {{"witness", one.witness}, {"records", one.records}, {"time", one.time}});
@@ -204,6 +214,7 @@ starling::run_verification starling::verify_run(const std::filesystem::path& dir
                                                 const run_trust& trust) {
   auto found = actors::verify_directory(directory, trust, deploy::accept_redrawn_page);
   actors::check_encryption(directory, trust.key.get(), found);
+  deploy::check_result_record(directory, trust, found);
   return found;
 }
 

@@ -3,6 +3,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -84,6 +85,8 @@ struct data_split {
   std::vector<std::uint64_t> class_counts{};
   /// Set when the model is made, where a threshold or a positive class is named.
   std::optional<decision_threshold> threshold{};
+  /// By column without a factor: the unit in its cells, as in "110 lb".
+  std::map<std::string, std::string> cell_units{};
 };
 
 /// A square in the last rows and columns of an image, by which a backdoor knows it.

@@ -32,6 +32,23 @@ std::vector<float> missing_values(const trained_model& model) {
   return values;
 }
 
+/// Sets the input "a missing" to 1 where "a" is NaN. `instead`: what replaces each missing input.
+std::string with_missing_flags(const std::vector<std::string>& names, std::vector<float> instead,
+                               std::string x, onnx_graph& to) {
+  sizes sources;
+  bool any = false;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    const bool is_flag = i > 0 && names[i] == names[i - 1] + " missing";
+    sources.push_back(onnx_size(is_flag ? i - 1 : i));
+    if (is_flag) instead[i] = 1;
+    any = any || is_flag;
+  }
+  if (!any) return x;
+  const auto source = to.add("Gather", {x, to.constant(sources)}, {{"axis", std::int64_t{1}}});
+  return to.add("Where",
+                {to.add("IsNaN", {source}), to.constant({onnx_size(instead.size())}, instead), x});
+}
+
 /// Examples as they were learned from: unit factors, missing values, x' = (x - offset) factor.
 std::string scaled(const trained_model& model, const std::vector<float>& units, std::string x,
                    onnx_graph& to) {
@@ -41,6 +58,7 @@ std::string scaled(const trained_model& model, const std::vector<float>& units, 
   };
   if (!units.empty()) x = to.add("Mul", {x, row(units)});
   if (const auto instead = missing_values(model); !instead.empty()) {
+    x = with_missing_flags(model.schema.inputs, instead, std::move(x), to);
     x = to.add("Where", {to.add("IsNaN", {x}), row(instead), x});
   }
   if (s.offset.empty()) return x;
@@ -62,6 +80,7 @@ model_metadata onnx_notes(const trained_model& model, bool text,
   if (model.wants_planes) notes["channels_first"] = "true";
   if (!schema.inputs.empty()) notes["inputs"] = as_json(schema.inputs);
   if (!schema.classes.empty() && !text) notes["classes"] = as_json(schema.classes);
+  if (!schema.cell_units.empty()) notes["cell_units"] = as_json(schema.cell_units);
   if (!schema.label.empty()) notes["target"] = schema.label;
   if (const auto missing = missing_values(model); !missing.empty()) {
     notes["input_missing"] = as_json(missing);

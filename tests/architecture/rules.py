@@ -62,6 +62,7 @@ EXCEPTIONS = {
     ("actors/plan/round_gate.hpp", "#include <mutex>"): "what all threads hold while it changes",
     ("aggregation/catalogue/rules.cpp", "#include <mutex>"): "all threads share the rules by name",
     ("messages/compression/own_codec.cpp", "#include <mutex>"): "all threads share them by name",
+    ("actors/buckets/survivor_log.hpp", "#include <mutex>"): "the nodes of a host share the log",
     ("actors/task/server_plan.cpp", "#include <mutex>"): "members of a process share a step",
     ("transports/radio/airtime_scheduler.hpp", "#include <mutex>"): "leaves share a frequency",
     ("optimizers/kernels/blas.cpp", "getenv("): "OpenBLAS takes its kernel from the environment",
@@ -69,6 +70,15 @@ EXCEPTIONS = {
 
 # Units that are tables or parts, tested where their whole is: unit -> test.
 TESTED_AT = {
+    **{f"actors/{unit}.cpp": "tests/simulation/one_result_test.cpp" for unit in (
+        "agreement/agreement_outcome", "agreement/host_table", "agreement/model_transfer",
+        "agreement/run_agreement", "identity/run_identity", "swarm/monitor/progress_result")},
+    **{f"actors/{unit}.cpp": "tests/simulation/promises_test.cpp" for unit in (
+        "aggregator/aggregator_shape", "jury/defence", "plan/swarm_options",
+        "simulator/invariants/promise_invariants")},
+    **{f"deploy/report/members/record_{unit}.cpp": "tests/integration/one_result_test.py"
+       for unit in ("check", "json")},
+    "actors/identity/setting_lines.cpp": "tests/actors/host/wire/admission_test.cpp",
     **{f"optimizers/reinforcement/{unit}.cpp": f"tests/optimizers/reinforcement/{test}_test.cpp"
        for test, units in {
            "environments": "environment episode_runner environments/cart_pole "
@@ -97,7 +107,7 @@ TESTED_AT = {
     **{f"actors/compatibility/{unit}.cpp": "tests/actors/compatibility/table_test.cpp"
        for unit in ("external", "rejections", "rule_limits", "swarm_facts", "warnings")},
     **{f"actors/simulator/{unit}.cpp": "tests/simulation/fault_simulator_test.cpp"
-       for unit in ("scenario", "scenario_draw", "fault_schedule")},
+       for unit in ("scenario", "scenario_draw", "scenario_promises", "fault_schedule")},
     **{f"actors/simulator/hosts/simulated_{unit}.cpp": "tests/simulation/hosts_test.cpp"
        for unit in ("envelopes", "hosts", "members", "process")},
     "actors/simulator/drawn_swarms.cpp": "tests/simulation/chaos_test.cpp",

@@ -91,6 +91,7 @@ starling_fuzz(evidence starling::actors)
 starling_fuzz(audit_files starling::actors)
 starling_fuzz(compliance_files starling::actors
   SHELLS actors/audit/encryption/file_cipher_driver.cpp actors/audit/encryption/sealed_records.cpp)
+starling_fuzz(agreement starling::actors)
 starling_fuzz(cosigning starling::actors)
 starling_fuzz(member_datagram starling::actors)
 starling_fuzz(council starling::actors)

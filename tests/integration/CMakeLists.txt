@@ -71,6 +71,8 @@ if(TARGET starling)
     host_views_test.py ${program} ${source})
   starling_script_test("integration: sites whose tables differ in spelling and format train as one"
     sites_test.py ${program})
+  starling_script_test("integration: sites end with one model and a record that verifies"
+    one_result_test.py ${program} TIMEOUT 600 GROUP slow)
   if(STARLING_ONNX)
     starling_script_test("integration: starling program gives pooled statistics, or says why not"
       programs/command_test.py ${program} TIMEOUT 300)

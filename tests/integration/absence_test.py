@@ -132,7 +132,7 @@ class Absence(unittest.TestCase):
         self.fleet.kill("a")
         self.fleet.kill("b")
         self.hears("c", "host a, b: needed to go on; waited for, 1 s at most")
-        self.succeed("c")
+        self.assertEqual(self.fleet.wait("c"), {"c": 1})
         result = self.fleet.result("c")
         self.assertIn("cannot go on without a, b, gone for 1 s", result["detail"])
         self.assertGreaterEqual(result["rounds"], 3)

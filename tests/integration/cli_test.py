@@ -590,7 +590,7 @@ class Documents(Cli):
             words = ("run", str(self.source / "examples/quickstart.yaml"), *self.SMALL,
                      *shlex.split(flags))
             if "rejected" in remark or "refused" in remark:
-                self.refused(*words, says="largest legal")
+                self.refused(*words, says="at most 1")
             else:
                 self.call(*words)
 

@@ -139,7 +139,7 @@ class Federated(unittest.TestCase):
     def test_personal_models_are_left_to_be_asked(self) -> None:
         self.call("run", "swarm.yaml", "--report", "out", *flags("strategy.personal=[layers.1]"))
         self.assertEqual([one["node"] for one in self.read("out/run.json")["personal"]],
-                         [0, 1, 2, 3, 4])
+                         [0, 1, 2, 3, 4, 5])
         self.assertIn("layers.1.bias", self.call("describe", "out/personal-3.safetensors"))
         page = (self.folder / "out/report.html").read_text(encoding="utf-8")
         self.call("report", "out")

@@ -126,7 +126,7 @@ class Firmware(unittest.TestCase):
         counted = result["agents"]["leaf0"]
         self.assertEqual(counted["updates_stale"] + counted["rounds_missed"], 20)
         self.assertGreater(result["accuracy"], 0.3)
-        strict = self.run_swarm(*sets, "rounds.staleness_max=0")["agents"]["leaf0"]
+        strict = self.run_swarm(*sets, "rounds.staleness_max=0", status=1)["agents"]["leaf0"]
         self.assertEqual(strict["refused too_stale"] + strict["rounds_missed"], 20)
 
     def test_a_gateway_among_hosts_serves_its_agents(self):
@@ -153,7 +153,7 @@ class Firmware(unittest.TestCase):
             self.assertEqual(result["agents"]["leaf0"]["updates"], 3, ours)
             self.assertGreater(result["accuracy"], 0.3)
         self.call(self.starling, "keygen", "--force", "-o", "gateway.key")
-        self.assertEqual(self.run_swarm(virtual=False)["agents"]["leaf0"]["updates"], 0)
+        self.assertEqual(self.run_swarm(virtual=False, status=1)["agents"]["leaf0"]["updates"], 0)
         self.assertIn("agent leaf0 is refused: other_key", self.said)
 
     def test_an_image_without_libsodium_learns_its_own_samples_through_mosquitto(self):
@@ -181,7 +181,7 @@ class Firmware(unittest.TestCase):
         self.addCleanup(modem.disconnect)
         threading.Thread(daemon=True, target=lambda: [
             modem.publish("farm/leaf/up", up) for up in iter(lambda: line.recv(999), b"")]).start()
-        self.run_swarm(virtual=False)
+        self.run_swarm(virtual=False, status=1)
         self.assertIn("is refused: model_too_large", self.said)
         result = self.run_swarm("data.kind=csv", "data.path=rows.csv", "data.scale=none",
                                 virtual=False)

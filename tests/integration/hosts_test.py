@@ -219,11 +219,13 @@ class Hosts(unittest.TestCase):
             for start, named in ((None, ["host c"]), ("other", ["host c"]),
                                  ("first/model.safetensors", [])):
                 self.fleet.forget()
-                self.fleet.start("a", "b", more=("--start-from", "first"))
-                self.fleet.start("c", more=("--start-from", start) if start else ())
-                self.all_succeed()
-                said = [line for line in self.fleet.log("a").splitlines() if "differs" in line]
-                self.assertEqual([line.split(": its starting model")[0] for line in said], named)
+                wait = ("--set", "hosts.start_within=5s") if named else ()
+                self.fleet.start("a", "b", more=("--start-from", "first", *wait))
+                self.fleet.start("c", more=("--start-from", start, *wait) if start else wait)
+                self.assertEqual(self.fleet.wait(), dict.fromkeys("abc", 1 if named else 0))
+                said = ": is rejected, its settings differ in the model of --start-from"
+                self.assertEqual([line.split(said)[0] for line in self.fleet.log("a").splitlines()
+                                  if said in line], named)
 
     def test_a_third_may_lie_and_more_is_said_to_be_too_many(self):
         self.folder /= "five"

@@ -130,7 +130,7 @@ class Pretrained(unittest.TestCase):
     def test_hosts_with_different_tokenizers_do_not_begin(self):
         fleet = self.fleet()
         self.swap_merges("model-b/tokenizer.json")
-        fleet.start()
+        fleet.start(more=("--set", "hosts.start_within=8s"))
         self.assertNotIn(0, fleet.wait().values())
         self.assertIn("tokenizer", fleet.log("a"))
 

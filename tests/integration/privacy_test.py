@@ -3,6 +3,7 @@
 
 Usage: privacy_test.py STARLING [UNITTEST OPTION]…
 """
+import io
 import json
 import os
 import pathlib
@@ -170,7 +171,7 @@ class Privacy(unittest.TestCase):
         self.run_hosts()
         result = self.fleet.result("a")
         self.assertGreater(result["per_round"][0]["epsilon"], recorded)
-        self.assertLess(result["rounds"], 40)
+        self.assertEqual(result["model_hash"], self.fleet.result("b")["model_hash"])
         self.assertLessEqual(self.ledger_epsilon(), 3)
         self.assertIn("privacy_budget", {self.fleet.result(name)["stopped_by"] for name in "ab"})
 
@@ -188,7 +189,10 @@ class Privacy(unittest.TestCase):
                                    "--set", "hosts.finish_within=1s")
                     result = self.fleet.result(name)
                     self.assertEqual(result["stopped_by"], "privacy_budget")
-                    self.assertLessEqual(result["privacy"]["epsilon"], 2)
+                    own = json.loads(self.command("privacy", "ledger", "own.ledger", "--json"))
+                    self.assertLessEqual(own["epsilon"], 2)
+                    self.assertGreater(result["privacy"]["epsilon"], 2.9)  # the other host's
+                    self.assertIn(f"have no training of: {name}", self.fleet.log("a"))
         self.assertIn("private runs only", self.command(*self.fleet.words("b", *SEEDED)[1:],
                                                         status=2))
 
@@ -226,7 +230,7 @@ def shown_epsilons(log):
 
 def public_parts(sent):
     """What was sent, without tensors, times and signatures; how often depends on timing."""
-    letter, status, notices, update = 0, 1, 5, 1
+    letter, status, notices, posting, update, signature = 0, 1, 5, 6, 1, 3
     parts = set()
     for kind, body in sent:
         if kind == letter and body[2][0] == update:
@@ -234,6 +238,13 @@ def public_parts(sent):
             parts.add(f"model_update {body[:2]} {fields} {len(tensor)}")
         elif kind == notices:
             parts |= {f"notice {host} {content}" for host, _, _, content, _ in body[1] if host == 0}
+        elif kind == posting and body[3] == "starling/agreement/1":
+            what, number, size, text, record, *figures, _, _ = unpack(io.BytesIO(body[4]))
+            text = "" if what == signature else text
+            # Without the nonce, the run id and the hash of the noisy model.
+            parts.add(f"agreement {what} {number} {size} {text} {record[2:]} {figures}")
+        elif kind == posting:
+            parts.add(f"posting {body[3:5]}")
         elif kind != status:  # a phase and a round
             parts.add(f"{kind} {body}")
     return parts

@@ -108,7 +108,7 @@ PROVOKED = {
     "checkpoint.path: there is no folder …":
         f"{RUN} --set checkpoint.every=1 --set checkpoint.path=none/checkpoint",
     "it is no checkpoint": f"{RUN} --resume swarm.yaml",
-    "it is of another swarm, or its file has been changed since":
+    "it is of another swarm":
         f"{RUN} --resume plain --set model.layers=[64,9,10]",
     "the checkpoint is of round … nothing is left to do": f"{RUN} --resume plain",
     "it is sealed, and checkpoint.key names no key": f"{RUN} --resume sealed",

@@ -88,7 +88,7 @@ class Votes(unittest.TestCase):
         self.assertTrue(self.fleet.wait_for_round("a", 5))
         self.fleet.kill("b")
         self.fleet.kill("c")
-        self.assertEqual(self.fleet.wait("a", "d"), {"a": 0, "d": 0})  # with what was committed
+        self.assertEqual(self.fleet.wait("a", "d"), {"a": 1, "d": 1})  # with what was committed
         both = [self.committed(name) for name in ("a", "d")]
         models = self.agree(both)
         for name, committed in zip(("a", "d"), both):

@@ -142,6 +142,8 @@ inline const std::vector<parameters> all_parameters{
     {"aggregation.by_loss.drop=2",
      "aggregation.by_loss.examples=2; aggregation.by_loss.step=1; "
      "aggregation.by_loss.penalty=1000; aggregation.by_loss.leave_one_out=true"},
+    {"adversaries.count=1",
+     "adversaries.nodes=[0]; adversaries.from_round=3; adversaries.claims=[examples]"},
     {"adversaries.count=2; rounds.sample=0.5", "adversaries.in_every_draw=true"},
     {"adversaries.count=1; adversaries.attack=gaussian", "adversaries.pure=true"},
     {"adversaries.count=1; adversaries.attack=optimal_a_little_is_enough",
@@ -192,7 +194,7 @@ inline const std::vector<other_keys> keys_not_tried{
      "hosts.list hosts.start_within hosts.finish_within hosts.return_within hosts.heartbeat "
      "hosts.silence_max hosts.queue_max hosts.compression hosts.bandwidth hosts.beacon "
      "hosts.policy hosts.ask_gateway hosts.keep_majority hosts.bans hosts.ban_after "
-     "hosts.peers_max hosts.buffer_max"},
+     "hosts.peers_max hosts.buffer_max hosts.minimum"},
 };
 
 }  // namespace pair_matrix

@@ -166,7 +166,9 @@ inline outcome run_settings(const settings& all, bool with_checkpoints) {
     out.what = outcome::kind::rejected;
     out.rejection = e.what();
   } catch (const invalid_swarm& e) {
-    out.what = outcome::kind::invalid;
+    // The automatic defence is chosen before the table applies, and explains its own rejections.
+    const bool by_defence = std::string_view(e.what()).starts_with("withstanding");
+    out.what = by_defence ? outcome::kind::rejected : outcome::kind::invalid;
     out.rejection = e.what();
   }
   return out;

@@ -76,13 +76,18 @@ std::string log_file::open(std::uint64_t kept_bytes, const std::string& backup_i
   remove_abandoned_parts(heads);
   std::filesystem::remove(directory_ / expiry_file, error);
   if (kept_bytes == 0) std::filesystem::remove(heads, error);
+  size_ = kept_bytes;
   const bool cut = ::ftruncate(log_.number(), static_cast<off_t>(kept_bytes)) == 0;
   return cut ? std::string() : why(path, "cannot be written");
 }
 
 std::string log_file::append(std::string_view lines) {
-  if (write_fully(log_.number(), lines)) return {};
-  return why(directory_ / audit_log_file, "cannot be written");
+  // After a failure, the file may end with a part of the lines that are now written again.
+  torn_ = (torn_ && ::ftruncate(log_.number(), static_cast<off_t>(size_)) != 0) ||
+          !write_fully(log_.number(), lines);
+  if (torn_) return why(directory_ / audit_log_file, "cannot be written");
+  size_ += lines.size();
+  return {};
 }
 
 std::string log_file::sync(std::string_view heads) const {

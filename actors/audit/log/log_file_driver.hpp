@@ -43,6 +43,8 @@ class log_file {
 
   std::filesystem::path directory_;
   descriptor log_;
+  std::uint64_t size_ = 0;  ///< Of the whole lines.
+  bool torn_ = false;
 };
 
 }  // namespace starling::actors

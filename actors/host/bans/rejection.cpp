@@ -9,9 +9,10 @@ namespace starling::actors {
 namespace {
 
 constexpr std::string_view rejection_topic = "starling/rejection";
-constexpr std::array<std::string_view, 3> rejection_sentences = {
+constexpr std::array<std::string_view, 4> rejection_sentences = {
     "has banned this host", "rejects this host, whose attestation failed",
-    "rejects this host: it has as many connections as hosts.peers_max allows"};
+    "rejects this host: it has as many connections as hosts.peers_max allows",
+    "rejects this host, whose settings differ"};
 
 }  // namespace
 

@@ -11,7 +11,7 @@ namespace starling::actors {
 
 /// Why a host ends the connection with a peer that has proved its key.
 struct rejection {
-  enum class kind : std::uint8_t { banned, not_attested, too_many_peers };
+  enum class kind : std::uint8_t { banned, not_attested, too_many_peers, other_settings };
   static constexpr std::size_t detail_max = 200;  ///< Bytes.
 
   kind why = kind::banned;

@@ -12,6 +12,7 @@
 #include "actors/host/bans/ban_list_driver.hpp"
 #include "actors/host/evidence/signed_update.hpp"
 #include "actors/host/wire/sealed_line.hpp"
+#include "actors/identity/setting_lines.hpp"
 #include "actors/plan/residence.hpp"
 #include "actors/plan/swarm_options.hpp"
 #include "actors/topology/topology.hpp"
@@ -66,6 +67,9 @@ struct host_settings {
   /// Hosts that were waited for before the run and did not come: it begins without them.
   std::vector<std::size_t> absent{};
   std::shared_ptr<audit_log> audit{};  ///< Exchanges cosignatures with the others; null: nothing.
+  /// What another host must have alike to be admitted; none: nothing is compared.
+  std::optional<setting_map> binding{};
+  news_callback on_mismatch{};  ///< With a host that is rejected for its settings, and which.
 
   [[nodiscard]] bool tls() const { return !certificate.empty(); }
 };

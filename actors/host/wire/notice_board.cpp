@@ -78,7 +78,7 @@ notice_board::outcome notice_board::hear(notices said) {
     out.changed = true;
   }
   if (said.settled) {
-    out.changed = whole.missing().empty();
+    out.changed = whole.has_quorum();
     if (out.changed) known_ = {true, std::move(whole.known_.all)};
   }
   return out;
@@ -91,6 +91,18 @@ std::vector<std::size_t> notice_board::missing() const {
     if (terms_.speaks[i] && !there) out.push_back(i);
   }
   return out;
+}
+
+bool notice_board::has_quorum() const {
+  if (missing().empty()) return true;
+  if (terms_.nodes.empty() || known_.all.size() < std::max<std::size_t>(1, terms_.sites_min))
+    return false;
+  std::size_t all = 0;
+  std::size_t heard = 0;
+  for (std::size_t i = 0; i < terms_.nodes.size(); ++i)
+    all += terms_.speaks[i] ? terms_.nodes[i] : 0;
+  for (const auto& one : known_.all) heard += terms_.nodes[one.host];
+  return static_cast<double>(heard) >= terms_.quorum * static_cast<double>(all) - 1e-9;
 }
 
 }  // namespace starling::actors

@@ -27,6 +27,9 @@ struct notice_terms {
   std::string swarm;
   std::vector<std::string> peers{};  ///< Shape: hosts; 64 hexadecimal digits each.
   std::vector<bool> speaks{};        ///< Shape: hosts; who has something to say.
+  std::vector<std::size_t> nodes{};  ///< Shape: hosts. Empty: nothing is settled without all.
+  double quorum = 1;
+  std::size_t sites_min = 0;
 };
 
 /// What each host has said; the last word of each counts.
@@ -43,12 +46,15 @@ class notice_board {
     bool changed = false;  ///< There is something new to pass on.
     std::vector<notice_refusal> refused{};
   };
-  /// Takes what one host knows. What others have settled on, and is whole, replaces all.
+  /// Takes what one host knows. What others have settled on, with a quorum, replaces all.
   outcome hear(messages::notices said);
 
   [[nodiscard]] const messages::notices& all() const { return known_; }
   /// Numbers of those who have not spoken; none: the notices are whole, in the order of the hosts.
   [[nodiscard]] std::vector<std::size_t> missing() const;
+
+  /// Whether those who have spoken are enough to begin without the others.
+  [[nodiscard]] bool has_quorum() const;
 
  private:
   [[nodiscard]] bool refuses(const messages::notice& one, outcome& out) const;

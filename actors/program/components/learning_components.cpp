@@ -8,6 +8,7 @@
 #include "actors/program/roles/roles.hpp"
 #include "actors/program/roles/saved_values.hpp"
 #include "aggregation/catalogue/rules.hpp"
+#include "aggregation/robust/claim_bounds.hpp"
 #include "messages/compression/compress.hpp"
 #include "optimizers/models/mlp.hpp"
 
@@ -201,6 +202,7 @@ class rule_aggregator final : public collecting_aggregator {
                                {static_cast<std::uint64_t>(weight)},
                                weight});
     }
+    if (byzantine_ > 0) aggregation::bound_claims(contributions, byzantine_, true);
     aggregation::round_context round{.byzantine = byzantine_,
                                      .seed = messages::substream(seed_, "combine", rounds_++)};
     if (previous_.size() == held[0].size()) {

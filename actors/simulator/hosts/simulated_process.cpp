@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "actors/privacy/privacy_account_driver.hpp"
+#include "actors/privacy/private_training.hpp"
 #include "messages/types/timer_table.hpp"
 
 namespace starling::actors {
@@ -12,6 +14,10 @@ namespace {
 
 std::shared_ptr<const plan> started_on_host(plan run, messages::time_point now) {
   run.start = now;
+  if (run.privacy) {
+    run.privacy->follow_swarm();
+    run.options.rounds.max = run.privacy->last_round();
+  }
   run.presence = std::make_shared<host_presence>(run.home->hosts());
   run.presence->set_protocol(run.home->here(), host_protocol::v2);
   return std::make_shared<const plan>(std::move(run));
@@ -36,12 +42,14 @@ simulated_process::simulated_process(plan run, process_environment& environment,
 }
 
 void simulated_process::connected(std::size_t host) {
-  plan_->presence->set_protocol(host, host_protocol::v2);
+  plan_->presence->set_protocol(host, plan_->agreement ? host_protocol::v3 : host_protocol::v2);
+  tell_monitor({host, host_event::kind::connected});
   note(others_.connected(host, now()));
   carry_out(muster_.connected(host, now()));
 }
 
 void simulated_process::disconnected(std::size_t host) {
+  tell_monitor({host, host_event::kind::lost});
   note(others_.lost(host, now()));
   carry_out(muster_.lost(host, now()));
 }
@@ -50,6 +58,10 @@ void simulated_process::receive(std::size_t host, const messages::dispatch& what
   if (const auto* status = std::get_if<messages::host_status>(&what)) {
     note(others_.heard(host, *status, now()));
     return carry_out(muster_.heard(host, *status, now()));
+  }
+  if (const auto* posted = std::get_if<messages::posting>(&what)) {
+    if (posted->hops > 0 && !pass_on(*posted)) return;
+    return tell_monitor({posted->host, host_event::kind::message, posted->content});
   }
   const auto& message = std::get<messages::letter>(what);
   const auto round = proposed_round(message.what);
@@ -62,7 +74,37 @@ void simulated_process::interrupt() {
   publish({});
 }
 
-void simulated_process::publish(const std::vector<round_report>& closed) {
+void simulated_process::tell_monitor(host_event event) {
+  schedule(now(), [this, event = std::move(event)] {
+    progress_.hear(event, now());
+    publish({});
+  });
+}
+
+bool simulated_process::pass_on(const messages::posting& posted) {
+  auto& last = last_postings_[posted.host];
+  if (posted.number <= last) return false;
+  last = posted.number;
+  for (std::size_t other = 0; other < plan_->home->hosts(); ++other) {
+    if (other != host_ && other != posted.host) environment_->send(host_, other, posted);
+  }
+  return true;
+}
+
+void simulated_process::post(host_message message) {
+  messages::posting posted{};
+  posted.host = static_cast<std::uint32_t>(host_);
+  posted.topic = agreement_topic;
+  posted.content = std::move(message.bytes);
+  if (message.to) return environment_->send(host_, *message.to, posted);
+  posted.hops = 1;
+  posted.number = std::max(last_postings_[host_] + 1,
+                           static_cast<std::uint64_t>(now().time_since_epoch().count()));
+  pass_on(posted);
+}
+
+void simulated_process::publish(std::vector<round_report> closed) {
+  for (auto& message : progress_.settle(now(), closed)) post(std::move(message));
   for (const auto& report : closed) {
     round_ = report.round;
     recorder_->history().rounds.push_back({host_, report});
@@ -72,6 +114,8 @@ void simulated_process::publish(const std::vector<round_report>& closed) {
   while (auto due = progress_.take_checkpoint()) checkpoint_ = std::move(due);
   if (progress_.over() && !result_) {
     result_ = progress_.result(now());
+    result_->host = plan_->options.hosts.list[host_].name;
+    if (plan_->privacy) complete_private_result(*plan_->privacy, *result_);
     others_.finish();
     carry_out(muster_.finish(!result_->succeeded(), now()));
   }

@@ -76,7 +76,11 @@ class simulated_process {
   void crashed(messages::node_id id, const std::exception& problem);
   void send(const effects::outgoing& outgoing);
 
-  void publish(const std::vector<round_report>& closed);
+  void tell_monitor(host_event event);
+  void post(host_message message);
+  /// Sends a posting to all other hosts; false: it was seen before.
+  bool pass_on(const messages::posting& posted);
+  void publish(std::vector<round_report> closed);
   void carry_out(const muster::effects& todo);
   void note(const attendance::notices& news);
   void arm();
@@ -95,6 +99,7 @@ class simulated_process {
   std::map<messages::node_id, local_member> members_;
   std::optional<messages::time_point> armed_;  ///< For the muster, the attendance and the monitor.
   std::optional<run_result> result_;
+  std::map<std::size_t, std::uint64_t> last_postings_;  ///< By their first host.
   bool exited_ = false;
   std::uint64_t round_;
   std::vector<std::string> notices_;

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/identity/run_identity.hpp"
 #include "messages/types/content_hash.hpp"
 
 namespace starling::actors {
@@ -32,7 +33,10 @@ class watched_strategy final : public optimizers::strategy {
       : inner_(std::move(inner)), id_(id), history_(&history) {}
 
   optimizers::proposal propose(messages::round_number round) override {
+    const auto base = inner_->parameters();
     auto proposed = inner_->propose(round);
+    // A peer without a sum sends the common model, so an update that equals it tells nothing.
+    if (history_->graph->aggregators() == 0 && proposed.parameters == base) return proposed;
     history_->plain_updates.push_back({id_, round, proposed.parameters});
     return proposed;
   }
@@ -68,7 +72,7 @@ bool model_is_mean_of_sums(const plan& run) {
 }  // namespace
 
 void history_recorder::watch_strategies(plan& run) {
-  if (!model_is_mean_of_sums(run)) return;
+  if (!model_is_mean_of_sums(run) && !(run.buckets && run.graph->aggregators() == 0)) return;
   run.strategies = [this, make = std::move(run.strategies)](messages::node_id id) {
     return std::make_unique<watched_strategy>(make(id), id, history_);
   };
@@ -77,7 +81,9 @@ void history_recorder::watch_strategies(plan& run) {
 history_recorder::history_recorder(const plan& run, std::vector<message_crash> crashes)
     : history_{run.options, run.graph, run.buckets},
       crashes_(std::move(crashes)),
-      received_(run.graph->members()) {}
+      received_(run.graph->members()) {
+  history_.one_model = has_one_model(run);
+}
 
 void history_recorder::on_receive(const messages::letter& message) {
   if (is_heartbeat(message)) return;

@@ -32,14 +32,25 @@ enum class invariant : unsigned char {
   no_crash,
   determinism,
   resume_is_exact,
+  bounded_influence,
+  easy_task_is_learned,
+  one_result,
+  epsilon_covers_recount,
+  nothing_unmasked,
+  update_counts_once,
+  enough_hosts_finish,
 };
 
 inline constexpr auto invariant_names = std::to_array<std::string_view>(
-    {"RoundsIncrease", "OneUpdatePerSender", "NoStaleUpdate", "OnlyExpectedSenders",
-     "QuorumToClose", "NoReplay", "NeverBothShares", "OneSurvivorList", "ThresholdToUnmask",
-     "SumIsExact", "NoEquivocation", "Agreement", "FiniteModels", "EpsilonNeverFalls",
-     "EpsilonWithinBudget", "Termination", "NoCrash", "Determinism", "ResumeIsExact"});
-static_assert(invariant_names.size() == static_cast<std::size_t>(invariant::resume_is_exact) + 1);
+    {"RoundsIncrease",    "OneUpdatePerSender", "NoStaleUpdate",        "OnlyExpectedSenders",
+     "QuorumToClose",     "NoReplay",           "NeverBothShares",      "OneSurvivorList",
+     "ThresholdToUnmask", "SumIsExact",         "NoEquivocation",       "Agreement",
+     "FiniteModels",      "EpsilonNeverFalls",  "EpsilonWithinBudget",  "Termination",
+     "NoCrash",           "Determinism",        "ResumeIsExact",        "BoundedInfluence",
+     "EasyTaskIsLearned", "OneResult",          "EpsilonCoversRecount", "NothingUnmasked",
+     "UpdateCountsOnce",  "EnoughHostsFinish"});
+static_assert(invariant_names.size() ==
+              static_cast<std::size_t>(invariant::enough_hosts_finish) + 1);
 
 constexpr std::string_view to_string(invariant which) {
   return invariant_names[static_cast<std::size_t>(which)];

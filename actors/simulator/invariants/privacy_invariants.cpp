@@ -32,6 +32,7 @@ class unmasking_checker {
         note_confirmations(confirmed_[{in->message.to, round}], body);
       });
     } else if (const auto* out = std::get_if<run_history::sent>(&event.what)) {
+      check_masked(out->message);
       inspect(out->message, [&](round_number round, const aggregation::secure_body& body) {
         const node_id sender = out->message.from;
         const auto* shares = std::get_if<aggregation::revealed_shares>(&body);
@@ -72,6 +73,21 @@ class unmasking_checker {
     return std::ranges::count(in.survivors, member) > 0;
   }
 
+  /// A peer passes on its bucket's mean or the common model, but never what it has computed.
+  void check_masked(const messages::letter& message) {
+    if (message.from.value >= history_->options.nodes || !history_->is_honest(message.from)) return;
+    const auto* update = std::get_if<messages::model_update>(&message.what);
+    const auto is_sent = [&](const run_history::plain_update& own) {
+      return own.node == message.from && own.parameters == update->parameters;
+    };
+    const bool allowed = update == nullptr || update->parameters.empty() ||
+                         (history_->graph->aggregators() == 0 &&
+                          std::ranges::none_of(history_->plain_updates, is_sent));
+    checks_->check(invariant::nothing_unmasked, allowed, [&] {
+      return "node " + std::to_string(message.from.value) + " has sent an update without a mask";
+    });
+  }
+
   void check_reveal(node_id sender, round_number round, const aggregation::revealed_shares& now) {
     const auto revealing = [&] {
       return "node " + std::to_string(sender.value) + " revealed shares in round " +
@@ -95,9 +111,9 @@ class unmasking_checker {
       const auto in_both = [&](const aggregation::signed_keys& keys) {
         return std::ranges::count(now.masked_against, keys) > 0;
       };
+      other_list |= before.survivors != now.survivors;
       if (rounds_may_repeat_ && std::ranges::none_of(before.masked_against, in_both)) continue;
-      other_list |=
-          before.survivors != now.survivors || before.masked_against != now.masked_against;
+      other_list |= before.masked_against != now.masked_against;
       both |= one.sender == sender && reveals_both(before, now);
     }
     checks_->check(invariant::never_both_shares, !both,
@@ -161,8 +177,7 @@ class unmasking_checker {
   invariant_checks* checks_;
   std::map<std::pair<node_id, round_number>, member_set> confirmed_;               ///< By receiver.
   std::map<std::pair<round_number, std::uint32_t>, std::vector<reveal>> reveals_;  ///< By bucket.
-  /// A host that restarts may sum an earlier round again. Two reveals then belong to one sum only
-  /// if they have keys in common.
+  /// A host that restarts may sum an earlier round again, with new keys but the same survivors.
   bool rounds_may_repeat_ = false;
 };
 

@@ -5,8 +5,8 @@
 
 namespace starling::actors {
 
-/// Reads the shares that honest members reveal: NeverBothShares, OneSurvivorList and
-/// ThresholdToUnmask. With `plain_updates` also SumIsExact, up to the rounding to fixed point.
+/// Reads the shares that honest members reveal: NeverBothShares, OneSurvivorList, NothingUnmasked
+/// and ThresholdToUnmask. With `plain_updates` also SumIsExact, up to the rounding to fixed point.
 void check_unmasking(const run_history& history, invariant_checks& checks);
 
 /// EpsilonNeverFalls and EpsilonWithinBudget, for each host across its restarts.

@@ -59,9 +59,7 @@ class round_checker {
   void receive(const messages::letter& message) {
     auto& state = members_[message.to];
     if (const auto round = proposed_round(message.what)) {
-      // An asynchronous peer does not remember which updates it has used, so a copy counts again.
-      const bool is_new = state.received[message.from].insert(*round).second;
-      if (is_new || !tree()) ++state.unused[message.from];
+      if (state.received[message.from].insert(*round).second) ++state.unused[message.from];
     }
     const auto* update = std::get_if<messages::model_update>(&message.what);
     if (update != nullptr && !tree() && !update->parameters.all_finite()) {
@@ -131,7 +129,7 @@ class round_checker {
       checks_->check(invariant::no_stale_update, has_usable(received, report.round, state),
                      with(", from which it had received none for that round"));
       if (!asynchronous()) continue;
-      checks_->check(invariant::one_update_per_sender, --state.unused[peer] >= 0,
+      checks_->check(invariant::update_counts_once, --state.unused[peer] >= 0,
                      with(" that had counted in an earlier round"));
     }
     const auto senders = state.received.size() + 1;

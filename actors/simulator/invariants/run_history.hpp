@@ -57,16 +57,16 @@ struct run_history {
   std::shared_ptr<const bucket_layout> buckets{};  ///< Null without secure aggregation.
   std::vector<event> events{};                     ///< Without heartbeats.
   std::vector<closed_round> rounds{};
-  /// Only where the model after a round must be the plain mean of the updates in its secure sums.
+  /// Only in a secure mesh, or where the model must be the plain mean of the secure sums.
   std::vector<plain_update> plain_updates{};
   std::vector<run_result> results{};      ///< Of each process that reached its end.
   std::vector<std::string> exceptions{};  ///< Those that no injected fault explains.
   std::string resume_warning{};  ///< Why Starling does not promise that it resumes exactly.
   bool ended = true;             ///< False: the run had to be stopped.
 
-  [[nodiscard]] bool is_honest(messages::node_id id) const {
-    return id.value >= options.nodes || id.value + options.adversaries.count < options.nodes;
-  }
+  bool one_model = false;  ///< See `has_one_model`.
+
+  [[nodiscard]] bool is_honest(messages::node_id id) const { return !is_adversary(options, id); }
 };
 
 }  // namespace starling::actors

@@ -12,7 +12,8 @@ monitor_actor::monitor_actor(caf::actor_config& config, std::shared_ptr<const pl
                              round_callback on_round, refusal_callback on_refusal,
                              checkpoint_callback on_checkpoint,
                              std::shared_ptr<std::promise<run_result>> outcome,
-                             std::shared_ptr<message_batches> batches)
+                             std::shared_ptr<message_batches> batches,
+                             std::function<void(host_message)> to_hosts)
     : monitor_handle::base(config),
       plan_(std::move(shared)),
       progress_(plan_, plan_->start),
@@ -20,7 +21,8 @@ monitor_actor::monitor_actor(caf::actor_config& config, std::shared_ptr<const pl
       on_refusal_(std::move(on_refusal)),
       on_checkpoint_(std::move(on_checkpoint)),
       done_(std::move(outcome)),
-      batches_(std::move(batches)) {
+      batches_(std::move(batches)),
+      to_hosts_(std::move(to_hosts)) {
   // What the program's callback or evaluator throws is thrown again where the run was begun.
   set_exception_handler([this](std::exception_ptr& problem) -> caf::error {
     if (done_) done_->set_exception(problem);
@@ -39,6 +41,11 @@ monitor_actor::behavior_type monitor_actor::make_behavior() {
       [this](interrupt_run) {
         add_batch();
         progress_.interrupt();
+        publish({});
+      },
+      [this](const host_event& event) {
+        add_batch();
+        progress_.hear(event, clock().now());
         publish({});
       },
       [this](wake_up) {
@@ -69,7 +76,10 @@ void monitor_actor::exchange(archive& a, const checkpoint* from) {
   a(armed_);
 }
 
-void monitor_actor::publish(const std::vector<round_report>& closed) {
+void monitor_actor::publish(std::vector<round_report> closed) {
+  if (to_hosts_) {
+    for (auto& message : progress_.settle(clock().now(), closed)) to_hosts_(std::move(message));
+  }
   for (const auto& round : closed) {
     if (on_round_) on_round_(round);
   }

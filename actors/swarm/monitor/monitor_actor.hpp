@@ -23,7 +23,8 @@ class monitor_actor : public monitor_handle::base {
   monitor_actor(caf::actor_config& config, std::shared_ptr<const plan> shared,
                 round_callback on_round, refusal_callback on_refusal,
                 checkpoint_callback on_checkpoint, std::shared_ptr<std::promise<run_result>> done,
-                std::shared_ptr<message_batches> batches = {});
+                std::shared_ptr<message_batches> batches = {},
+                std::function<void(host_message)> to_hosts = {});
 
   behavior_type make_behavior() override;
 
@@ -34,7 +35,7 @@ class monitor_actor : public monitor_handle::base {
   void add(const member_report& report, messages::time_point now);
   /// Before any other message is handled, so that none overtakes a report.
   void add_batch();
-  void publish(const std::vector<round_report>& closed);
+  void publish(std::vector<round_report> closed);
 
   std::shared_ptr<const plan> plan_;
   progress progress_;
@@ -44,6 +45,7 @@ class monitor_actor : public monitor_handle::base {
   std::shared_ptr<std::promise<run_result>> done_;
   std::optional<messages::time_point> armed_;
   std::shared_ptr<message_batches> batches_;
+  std::function<void(host_message)> to_hosts_;
 };
 
 }  // namespace starling::actors

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <limits>
 
-#include "actors/buckets/bucket_summary.hpp"
+#include "actors/agreement/run_agreement.hpp"
 #include "actors/external/work_tracker.hpp"
 
 namespace starling::actors {
@@ -37,12 +37,17 @@ progress::progress(std::shared_ptr<const plan> shared, time_point now)
   for (std::uint32_t i = 0; i < result_.nodes; ++i) {
     if (plan_->lies(node_id{i})) result_.adversaries.push_back(node_id{i});
   }
+  result_.warnings = plan_->warnings;
+  if (plan_->agreement && plan_->home) agreement_ = std::make_shared<run_agreement>(plan_);
   if (plan_->resumed) resume(*plan_->resumed);
 }
 
 std::vector<round_report> progress::add(const member_report& report, time_point now) {
-  if (over()) return {};
+  if (!std::exchange(begun_, true) && !stopped()) begin(now);
+  if (stopped()) return {};
   count_refusals(report);
+  warn_of_shapes(report);
+  if (agreement_) agreement_->hosts().count_senders(report);
   if (report.what == member_report::kind::quorum_lost) {
     lose_quorum(report);
     return {};
@@ -84,7 +89,7 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
     }
   }
   if (tree()) {
-    if (root && r != nullptr) r->passed = live();
+    if (root && r != nullptr) r->passed = std::max<std::size_t>(live(), 1);
   } else if (node) {
     pass(report.member, number);
   }
@@ -92,7 +97,7 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
 }
 
 std::vector<round_report> progress::gone(node_id member, const std::string& why, time_point now) {
-  if (over()) return {};
+  if (stopped()) return {};
   if (is_root(member)) {
     fail(member, why);
     return {};
@@ -123,18 +128,20 @@ bool progress::is_root(node_id member) const {
 }
 
 void progress::interrupt() {
-  if (!over()) stopped_by_ = stop_reason::interrupted;
+  if (agreement_ && stopped()) agreement_->abort();
+  if (!stopped()) stopped_by_ = stop_reason::interrupted;
 }
 
 std::vector<round_report> progress::wake(time_point now) {
-  if (over() || !give_up_at_ || now < *give_up_at_) return {};
+  if (stopped() || !give_up_at_ || now < *give_up_at_) return {};
   if (any_working(*plan_)) {
     give_up_at_ = now + plan_->options.rounds.deadline;
     return {};
   }
   std::vector<round_report> closed;
-  while (!open_.empty() && !over()) close_front(now, closed);
-  if (!over()) stopped_by_ = stop_reason::rounds_done;
+  while (!open_.empty() && !stopped()) close_front(now, closed);
+  give_up_at_.reset();
+  if (!stopped() && undecided_.empty()) stopped_by_ = stop_reason::rounds_done;
   return closed;
 }
 
@@ -189,8 +196,9 @@ void progress::count_overrun(const member_report& report, open_round& r) {
 
 /// Two honest members that commit to different models are beyond what a vote promises.
 void progress::count_commitment(const member_report& report, open_round& r) {
-  if (!report.committed || plan_->lies(report.member)) return;
+  if (!report.committed) return;
   committed_until_ = std::max(committed_until_, report.round.value);
+  if (plan_->lies(report.member)) return;
   if (!r.committed) r.committed = {report.member, *report.committed};
   auto& [first, what] = *r.committed;
   what.term = std::max(what.term, report.committed->term);
@@ -245,6 +253,7 @@ progress::open_round* progress::find(std::uint64_t number) {
 
 /// How many members close a round: a quorum, but all of them in the last one.
 std::size_t progress::enough() const {
+  if (tree() && live() == 0) return 1;  // the root alone
   if (first_open_ == plan_->options.rounds.max) return live();
   const double share = plan_->options.rounds.quorum * static_cast<double>(plan_->nodes_here());
   return std::min(live(), static_cast<std::size_t>(std::max(1.0, std::ceil(share - 1e-9))));
@@ -258,10 +267,10 @@ bool progress::decided() const {
 
 std::vector<round_report> progress::close_ready(time_point now) {
   std::vector<round_report> closed;
-  while (!over() && !open_.empty() && open_.front().passed >= enough() && decided()) {
+  while (!stopped() && !open_.empty() && open_.front().passed >= enough() && decided()) {
     close_front(now, closed);
   }
-  if (over()) return closed;
+  if (stopped()) return closed;
   const auto max = plan_->options.rounds.max;
   const bool last = first_open_ == max && !open_.empty();
   const auto share = plan_->options.rounds.quorum * static_cast<double>(plan_->nodes_here());
@@ -310,23 +319,16 @@ void progress::close_front(time_point now, std::vector<round_report>& closed) {
   judge(report, r);
   if (plan_->external) add_external_metrics(report, r);
   if (plan_->privacy) add_privacy(report);
+  if (!r.verdicts.empty()) last_evaluated_ = report.round;
   if (report.round <= reported_before_) {
+    check_goal(report);
     if (!r.verdicts.empty()) check_patience(report);
-    return stopped_by_.reset();
+    if (report.round < reported_before_) stopped_by_.reset();
+    return;
   }
-  if (plan_->on_round_model && !r.verdicts.empty() && !result_.model.empty()) {
-    plan_->on_round_model(report.round, result_.model);
-  }
-  result_.rounds = report.round;
-  result_.per_round.push_back(report);
-  report.counted = r.shares.mean(*plan_->graph);
-  shares_.add(report.counted);
-  check_goal(report);
-  if (!r.verdicts.empty()) check_patience(report);
-  if (!over()) check_failures(r);
-  if (!over() && report.round == plan_->options.rounds.max) stopped_by_ = stop_reason::rounds_done;
-  if (plan_->checkpointed({report.round})) assemble_checkpoint({report.round});
-  closed.push_back(std::move(report));
+  judged_round judged{std::move(report), std::move(r), latest_figures()};
+  if (pools_evaluations()) return share_evaluation(std::move(judged), now);
+  conclude(std::move(judged), closed);
 }
 
 /// Too many rounds in a row that no member could combine, and the run is lost.
@@ -362,29 +364,6 @@ void progress::lose_quorum(const member_report& report) {
   }
   result_.detail = "round " + std::to_string(report.round.value) +
                    " found no quorum; missing: " + (missing.empty() ? "nobody" : "node " + missing);
-}
-
-run_result progress::result(time_point now) const {
-  run_result r = result_;
-  r.stopped_by = stopped_by_.value_or(stop_reason::interrupted);
-  const auto& c = *plan_->counters;
-  r.samples = c.samples_worked.load(std::memory_order_relaxed);
-  r.bytes_sent = c.bytes_sent.load(std::memory_order_relaxed);
-  r.claims_checked = c.claims_checked.load(std::memory_order_relaxed);
-  r.restarts = c.restarts.load(std::memory_order_relaxed);
-  r.seconds = seconds_between(started_, now);
-  r.counted = shares_.result();
-  if (plan_->buckets) r.secure_aggregation = summarise_buckets(*plan_);
-  take_best(r);
-  if (!r.model.empty()) {
-    messages::content_hash hash;
-    hash.add(r.model.bytes());
-    r.model_hash = hash.hex();
-    if (plan_->examine) r.held_out = plan_->examine(r.model);
-    if (plan_->replay) r.replay = plan_->replay(r.model);
-    if (plan_->backdoor) r.backdoor_success = plan_->backdoor(r.model).accuracy;
-  }
-  return r;
 }
 
 }  // namespace starling::actors

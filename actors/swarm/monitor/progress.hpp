@@ -5,6 +5,7 @@
 #include <limits>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -19,6 +20,8 @@
 #include "messages/types/time.hpp"
 
 namespace starling::actors {
+
+class run_agreement;
 
 /// Where nothing was measured.
 inline constexpr double unknown_figure = std::numeric_limits<double>::quiet_NaN();
@@ -38,7 +41,7 @@ class progress {
                                  messages::time_point now);
   void interrupt();
   /// When all that is still missing is given up; none while most are at work.
-  [[nodiscard]] std::optional<messages::time_point> next_deadline() const { return give_up_at_; }
+  [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
   std::vector<round_report> wake(messages::time_point now);
 
   /// The next checkpoint that has become due, oldest first; null: there is none.
@@ -48,7 +51,13 @@ class progress {
   void resume_snapshot(const checkpoint& from, archive& a, messages::time_point now);
   /// For a snapshot.
   void exchange(archive& a);
-  [[nodiscard]] bool over() const { return stopped_by_.has_value(); }
+  /// On a host: news of another host.
+  void hear(const host_event& event, messages::time_point now);
+  /// On a host, after every event: goes on with the agreement. Adds the rounds that now have the
+  /// evaluations of all hosts to `closed`, and returns what to send.
+  std::vector<host_message> settle(messages::time_point now, std::vector<round_report>& closed);
+
+  [[nodiscard]] bool over() const;
   /// Everything but the figures that only the shell knows (times of day, memory, hashes of traces).
   [[nodiscard]] run_result result(messages::time_point now) const;
 
@@ -89,6 +98,31 @@ class progress {
     }
   };
 
+  /// A round that has closed here. On a host it may wait for the evaluations of the others.
+  struct judged_round {
+    round_report report;
+    open_round round;
+    evaluated_round figures;  ///< Of the last round so far that had a model.
+    messages::time_point due{};
+  };
+
+  [[nodiscard]] bool stopped() const { return stopped_by_.has_value(); }
+  [[nodiscard]] bool pools_evaluations() const;
+  /// Reports the round, and decides whether the run ends with it.
+  void conclude(judged_round judged, std::vector<round_report>& closed);
+  void share_evaluation(judged_round judged, messages::time_point now);
+  /// Decides by the figures of all hosts, and adds them to the report.
+  void decide_on_pooled(round_report& report);
+  /// At the first report: lets a trained starting model compete, or ends a run that was finished.
+  void begin(messages::time_point now);
+  /// Has the data or the members in this process evaluate any model; NaN where they cannot.
+  evaluated_round evaluate_model(const messages::tensor& model, std::uint64_t round) const;
+  [[nodiscard]] evaluated_round latest_figures() const;
+  [[nodiscard]] run_result own_result() const;
+  void describe_model(run_result& into) const;
+  void warn_of_shapes(const member_report& report);
+  /// Leaves the finite models of the commonest size.
+  static void drop_unusable(std::vector<verdict>& verdicts);
   void count_refusals(const member_report& report);
   void count_verdict(const member_report& report, open_round& r);
   void count_overrun(const member_report& report, open_round& r);
@@ -153,6 +187,13 @@ class progress {
   run_result result_;
   evaluated_round best_;       ///< The best round so far, where `rounds.patience` asks for it.
   std::uint64_t in_vain_ = 0;  ///< Evaluations since then.
+  bool begun_ = false;
+  bool models_differed_ = false;  ///< Among the nodes here, in some evaluated round.
+  std::uint64_t last_evaluated_ = 0;
+  mutable std::uint64_t examples_evaluated_ = 0;  ///< By the last evaluation of external members.
+  std::set<messages::node_id> wrongly_shaped_;
+  std::shared_ptr<run_agreement> agreement_;  ///< Null in one process.
+  std::deque<judged_round> undecided_;
 
   static auto saved_fields(auto& self) {
     return std::tie(self.last_closed_, self.first_open_, self.open_, self.committed_until_,

@@ -1,7 +1,9 @@
 // The checkpoints that become due as rounds close, and the monitor's own part in them.
 
+#include "actors/agreement/run_agreement.hpp"
 #include "actors/checkpoint/archive.hpp"
 #include "actors/checkpoint/resume.hpp"
+#include "actors/privacy/privacy_account_driver.hpp"
 #include "actors/swarm/monitor/progress.hpp"
 
 namespace starling::actors {
@@ -12,11 +14,18 @@ void progress::assemble_checkpoint(messages::round_number number) {
   auto next = saved_.assemble(number);
   next.host = host_name(*plan_);
   saved_progress so_far{best_, in_vain_, {}};
-  if (plan_->best_wins() && !result_.model.empty()) {
-    so_far.best_point = {number.value, result_.loss, result_.accuracy, result_.accuracy_min,
-                         result_.model};
+  next.notes = plan_->checkpoint_notes;
+  if (plan_->privacy) plan_->privacy->save_into(next.notes);
+  if (agreement_) agreement_->hosts().save_into(next.notes);
+  // The model lets a run go on after its sites or rows have changed. A large one is not worth it.
+  constexpr std::size_t spare_parameters_max = std::size_t{1} << 20U;
+  const bool spare = plan_->agreement && result_.model.size() <= spare_parameters_max;
+  if (!result_.model.empty() &&
+      (plan_->best_wins() || spare || stopped_by_ == stop_reason::loss_reached)) {
+    so_far.best_point = latest_figures();
+    if (plan_->best_wins()) so_far.best_point.round = number.value;
   }
-  if (so_far.best.round != 0 || so_far.best_point.round != 0) {
+  if (so_far.best.round != 0 || !so_far.best.model.empty() || so_far.best_point.round != 0) {
     archive a;
     a(so_far);
     next.progress = a.take();
@@ -39,6 +48,8 @@ void progress::resume(const checkpoint& from) {
     in_vain_ = so_far.without_improvement;
   }
   if (so_far.best_point.round == 0) return;
+  last_evaluated_ = so_far.best_point.round;
+  result_.metrics = so_far.best_point.metrics;
   result_.model = so_far.best_point.model;
   result_.loss = so_far.best_point.loss;
   result_.accuracy = so_far.best_point.accuracy;
@@ -50,6 +61,7 @@ void progress::resume_snapshot(const checkpoint& from, archive& a, messages::tim
   reported_before_ = from.round.value;
   started_ = now;
   exchange(a);
+  result_.rounds = std::max(reported_before_, first_open_ - 1);
   if (first_open_ == 0 || members_live_ > down_.size()) a.reject();
   if (plan_->options.rounds.patience > 0) return;
   best_ = {};

@@ -36,7 +36,9 @@ void take_evaluation(const round_metrics& measured, round_report& report) {
 }  // namespace
 
 void progress::add_external_metrics(round_report& report, const open_round& r) {
-  const auto measured = plan_->external->take({report.round});
+  const auto measured =
+      plan_->external->take({report.round}, plan_->liars_tolerated({report.round}));
+  examples_evaluated_ = measured.evaluation.examples.value;
   // A root whose members all train elsewhere has only their scores, in which 0 stands for none.
   const bool scores_only = tree() && plan_->home && !measured.any_fit && report.train_loss != 0;
   if (!scores_only) report.train_loss = measured.fit.value_of("loss");

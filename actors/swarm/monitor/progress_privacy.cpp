@@ -8,7 +8,11 @@ void progress::add_privacy(round_report& report) {
   report.seeded_noise = plan_->options.privacy.danger_seeded_noise;
   if (!plan_->external) report.train_loss = unknown_figure;  // private updates carry no loss
   if (auto own = report.metrics.extract("epsilon")) report.metrics["metric_epsilon"] = own.mapped();
-  if (plan_->privacy->refusal()) stopped_by_ = stop_reason::privacy_budget;
+  const auto refusal = plan_->privacy->refusal();
+  if (!refusal) return;
+  const bool spent = refusal->cause == optimizers::ledger_error::kind::over_budget;
+  if (!spent) stopped_by_ = stop_reason::node_failed;
+  if (spent && !plan_->privacy->outlasts_budget()) stopped_by_ = stop_reason::privacy_budget;
 }
 
 }  // namespace starling::actors

@@ -3,17 +3,19 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <map>
 #include <stdexcept>
 #include <string>
 
 #include "actors/swarm/monitor/progress.hpp"
 #include "actors/task/crowd.hpp"
+#include "aggregation/robust/claim_bounds.hpp"
 
 namespace starling::actors {
 
 using messages::tensor;
 
-/// The honest nodes' mean, and the spread over them.
+/// The swarm's model, and the spread over the honest nodes.
 void progress::judge(round_report& report, open_round& r) {
   if (r.verdicts.empty()) return;
   judge_models(report, r);
@@ -22,27 +24,46 @@ void progress::judge(round_report& report, open_round& r) {
   result_.metrics = report.metrics = plan_->metrics(result_.model);
 }
 
+void progress::drop_unusable(std::vector<verdict>& verdicts) {
+  const auto kind_of = [](const verdict& v) {
+    return std::pair(v.model.all_finite(), v.model.size());
+  };
+  std::map<std::pair<bool, std::size_t>, std::size_t> counts;
+  for (const auto& v : verdicts) ++counts[kind_of(v)];
+  const auto rank = [](const auto& entry) { return std::pair(entry.first.first, entry.second); };
+  const auto common = std::ranges::max_element(counts, {}, rank)->first;
+  std::erase_if(verdicts, [&](const verdict& v) { return kind_of(v) != common; });
+}
+
 void progress::judge_models(round_report& report, open_round& r) {
   std::sort(r.verdicts.begin(), r.verdicts.end(),
             [](const verdict& a, const verdict& b) { return a.node < b.node; });
-  if (plan_->best_wins()) return judge_points(report, r);
+  if (plan_->best_wins()) {
+    // Without simulated adversaries, the nodes here are trusted to have verified what they hold.
+    if (plan_->objective && plan_->options.adversaries.count > 0 &&
+        plan_->options.aggregation.verify.best) {
+      for (auto& v : r.verdicts) {
+        if (v.model.empty()) continue;
+        const auto point = v.model.doubles();
+        v.loss = plan_->objective->space().contains(point) ? plan_->objective->evaluate(point)
+                                                           : unknown_figure;
+      }
+    }
+    return judge_points(report, r);
+  }
+  if (r.verdicts.size() > 1) drop_unusable(r.verdicts);
+  const auto liars = plan_->liars_tolerated({report.round});
   std::vector<tensor> models;
   models.reserve(r.verdicts.size());
-  double loss_sum = 0;
-  double accuracy_sum = 0;
+  std::vector<aggregation::weighted_claim> losses;
+  std::vector<aggregation::weighted_claim> accuracies;
   report.loss_min = report.accuracy_min = std::numeric_limits<double>::infinity();
   report.loss_max = report.accuracy_max = -std::numeric_limits<double>::infinity();
   for (auto& v : r.verdicts) {
-    if (!models.empty() && v.model.size() != models.front().size()) {
-      throw std::runtime_error(
-          "the model of node " + std::to_string(r.verdicts.front().node.value) + " has " +
-          std::to_string(models.front().size()) + " parameters, and that of node " +
-          std::to_string(v.node.value) + " has " + std::to_string(v.model.size()) +
-          " (accepted: the same number at every node)");
-    }
     models.push_back(std::move(v.model));
-    loss_sum += v.loss;
-    accuracy_sum += v.accuracy;
+    losses.push_back({v.loss});
+    accuracies.push_back({v.accuracy});
+    if (plan_->lies(v.node)) continue;  // the spread is only reported
     report.loss_min = std::min(report.loss_min, v.loss);
     report.loss_max = std::max(report.loss_max, v.loss);
     report.accuracy_min = std::min(report.accuracy_min, v.accuracy);
@@ -51,23 +72,24 @@ void progress::judge_models(round_report& report, open_round& r) {
   if (!std::isfinite(report.accuracy_min))
     report.accuracy_min = report.accuracy_max = unknown_figure;
   if (report.loss_min > report.loss_max) report.loss_min = report.loss_max = unknown_figure;
-  result_.model = mean_of(models);
-  const bool one = models.size() == 1 || result_.model.same_storage(models.front());
+  result_.model = robust_mean_of(models, liars);
+  const bool one =
+      std::ranges::all_of(models, [&](const tensor& m) { return m.same_storage(result_.model); });
+  models_differed_ =
+      models_differed_ ||
+      (!one && std::ranges::any_of(models, [&](const tensor& m) { return m != result_.model; }));
   // A node's figures are not always those of the model that it reports. External members evaluate
   // on different data, and some on none. Other nodes include what they have not exchanged.
   const auto& exchange = plan_->options.exchange;
   const bool keeps_local = plan_->personal || exchange.fragments > 1 || exchange.overlap;
   const bool by_library = (plan_->external || keeps_local) && plan_->evaluate && !tree();
-  if (one && !by_library) {
-    report.loss = r.verdicts.front().loss;
-    report.accuracy = r.verdicts.front().accuracy;
-  } else if (plan_->evaluate) {
+  if (plan_->evaluate && (!one || by_library)) {
     const auto judged = plan_->evaluate(result_.model);
     report.loss = judged.loss;
     report.accuracy = judged.accuracy;
   } else {
-    report.loss = loss_sum / static_cast<double>(models.size());
-    report.accuracy = accuracy_sum / static_cast<double>(models.size());
+    report.loss = aggregation::bounded_mean(losses, liars);
+    report.accuracy = aggregation::bounded_mean(accuracies, liars);
   }
   result_.loss = report.loss;
   result_.accuracy = report.accuracy;
@@ -127,19 +149,20 @@ void progress::check_goal(const round_report& report) {
 void progress::check_patience(const round_report& report) {
   const auto& rounds = plan_->options.rounds;
   if (rounds.patience == 0) return;
-  const bool better = best_.round == 0 || report.loss < best_.loss - rounds.min_delta;
+  const bool first = best_.round == 0 && best_.model.empty();
+  const bool better = first || report.loss < best_.loss - rounds.min_delta;
   if (better && !std::isnan(report.loss)) {
     best_ = {report.round,        report.loss,   report.accuracy,
              report.accuracy_min, result_.model, report.metrics};
     in_vain_ = 0;
     return;
   }
-  if (best_.round == 0) return;  // nobody can tell a loss, or it is none yet
-  if (++in_vain_ >= rounds.patience && !over()) stopped_by_ = stop_reason::no_improvement;
+  if (first) return;  // nobody can tell a loss, or it is none yet
+  if (++in_vain_ >= rounds.patience && !stopped()) stopped_by_ = stop_reason::no_improvement;
 }
 
 void progress::take_best(run_result& into) const {
-  if (best_.round == 0) return;
+  if (best_.round == 0 && best_.model.empty()) return;
   into.best_round = best_.round;
   if (plan_->best_wins()) return;  // what was found once stays anyway
   into.loss = best_.loss;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <limits>
+#include <utility>
 
 namespace starling::aggregation {
 
@@ -45,6 +47,24 @@ sign_shares mode_from(sign_shares at, std::span<const sign_shares> points, doubl
   return at;
 }
 
+/// The smallest ball around one of the points that holds more than half of them.
+std::vector<std::size_t> tightest_majority(std::span<const sign_shares> points) {
+  std::pair<double, sign_shares> tightest{std::numeric_limits<double>::infinity(), {}};
+  std::vector<double> distances(points.size());
+  for (const sign_shares& centre : points) {
+    for (std::size_t j = 0; j < points.size(); ++j) distances[j] = distance(centre, points[j]);
+    std::sort(distances.begin(), distances.end());
+    const double radius = distances[points.size() / 2];
+    const bool ties = std::abs(radius - tightest.first) <= slack;
+    if (ties ? centre < tightest.second : radius < tightest.first) tightest = {radius, centre};
+  }
+  std::vector<std::size_t> members;
+  for (std::size_t j = 0; j < points.size(); ++j) {
+    if (distance(tightest.second, points[j]) <= tightest.first + slack) members.push_back(j);
+  }
+  return members;
+}
+
 }  // namespace
 
 std::vector<std::size_t> largest_cluster(std::span<const sign_shares> points) {
@@ -63,8 +83,10 @@ std::vector<std::size_t> largest_cluster(std::span<const sign_shares> points) {
       members[static_cast<std::size_t>(known - modes.begin())].push_back(i);
     }
   }
-  return *std::max_element(members.begin(), members.end(),
-                           [](const auto& a, const auto& b) { return a.size() < b.size(); });
+  for (const auto& cluster : members) {
+    if (2 * cluster.size() > points.size()) return cluster;
+  }
+  return tightest_majority(points);
 }
 
 }  // namespace starling::aggregation

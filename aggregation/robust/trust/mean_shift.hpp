@@ -10,7 +10,8 @@ namespace starling::aggregation {
 /// The shares of positive, zero and negative values.
 using sign_shares = std::array<double, 3>;
 
-/// The indices of the largest cluster, ascending; of equal ones that of the lowest index.
+/// The indices of the largest cluster, ascending. If it is no majority: those in the smallest ball
+/// around a point that holds one.
 ///
 /// A flat mean shift from every point: each moves to the mean of the points within the bandwidth
 /// until it rests, and where it rests within the bandwidth of an earlier mode it belongs to that

@@ -36,6 +36,7 @@ struct up_arguments {
   bool quiet = false;
   std::string services{};
   std::string image = "starling:" STARLING_VERSION;
+  bool force = false;
 };
 
 int write_services(const up_arguments& a, const fleet& f) {
@@ -46,7 +47,7 @@ int write_services(const up_arguments& a, const fleet& f) {
     fs::create_directories(path.parent_path());
     actors::pending_file file(path);
     auto wrong = file.write(one.content, static_cast<fs::perms>(one.rights));
-    if (wrong.empty()) wrong = file.publish(false);
+    if (wrong.empty()) wrong = file.publish(a.force);
     if (!wrong.empty()) return refuse(wrong, exit_failed);
     std::cout << path.string() << '\n';
   }
@@ -154,6 +155,9 @@ void add_up(CLI::App& program, int& status) {
   command->footer(
       "Ctrl-C stops the hosts gracefully, and a second Ctrl-C kills them. A host also stops by "
       "itself if this command ends in any other way or the connection to the host is lost.");
+  command
+      ->add_flag("--force", a->force, "Replace the files that an earlier `--services` has written")
+      ->needs("--services");
   command->callback([a, &status] { status = up(*a); });
 }
 

@@ -33,6 +33,7 @@ struct ledger_arguments {
   std::optional<double> delta;
   std::optional<double> limit;
   bool no_limit = false;
+  bool trust_root = false;
   bool json = false;
 };
 
@@ -119,11 +120,14 @@ int print_ledger(const ledger_arguments& a) {
   const auto problem =
       limit ? optimizers::budget_problem(*limit) : optimizers::delta_problem(delta);
   if (!problem.empty()) return refuse(problem);
-  if (std::error_code error; !limit && !std::filesystem::exists(a.file, error) && !error) {
+  if (std::error_code error;
+      !limit && !a.trust_root && !std::filesystem::exists(a.file, error) && !error) {
     return refuse(a.file + ": no such file; a private run or --limit creates a ledger");
   }
   actors::ledger_file file(a.file);
   auto ledger = file.read();
+  if (!ledger) return refuse(ledger.error().message);
+  if (a.trust_root) ledger = file.set_unit(optimizers::ledger_unit::member);
   if (!ledger) return refuse(ledger.error().message);
   if (limit || a.no_limit) ledger = file.set_limit(limit);
   if (!ledger) return refuse(ledger.error().message, exit_failed);
@@ -193,10 +197,13 @@ void add_privacy_ledger(CLI::App& privacy, int& status) {
                     ->type_name("D");
   auto* limit = command
                     .add_option("--limit", a->limit,
-                                "Store this host's own limit on epsilon, which overrides the swarm "
-                                "file's budget. Creates the ledger if necessary")
+                                "Store this host's own limit on the total of all runs. Each run "
+                                "also keeps its `privacy.epsilon`. Creates the ledger if necessary")
                     ->type_name("E")
                     ->needs(delta);
+  command.add_flag("--trust-root", a->trust_root,
+                   "Count for each member. A host with this ledger then accepts `privacy.unit: "
+                   "member`, where its updates reach the root without noise");
   command.add_flag("--no-limit", a->no_limit, "Remove the ledger's own limit")->excludes(limit);
   command.add_flag("--json", a->json, "Print the result as JSON");
   command.callback([a, &status] { status = print_ledger(*a); });

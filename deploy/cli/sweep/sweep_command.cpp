@@ -3,6 +3,7 @@
 #include <iostream>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <system_error>
 #include <vector>
@@ -10,6 +11,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/ledger/ledger_file_driver.hpp"
 #include "actors/system/output_directory_driver.hpp"
 #include "actors/system/passing_folder_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
@@ -21,8 +23,11 @@
 #include "deploy/experiments/sweep/sweep_runs_driver.hpp"
 #include "deploy/library/state/run_recorder_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
+#include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "optimizers/machine/cores_driver.hpp"
+#include "optimizers/privacy/accounting/accountant.hpp"
+#include "optimizers/privacy/ledger/ledger_text.hpp"
 
 namespace starling::deploy {
 
@@ -134,6 +139,32 @@ void show(const sweep& s, const sweep_run& run, std::size_t done) {
   std::cerr << (run.succeeded() ? "" : (run.found ? "  " : "") + printable(run.why)) << std::endl;
 }
 
+/// Choosing one of the models reveals something of all runs.
+std::string privacy_of_sweep(const sweep& s, const privacy_options& common) {
+  std::vector<optimizers::gaussian_steps> all;
+  std::set<std::string> units;
+  for (const auto& run : s.runs) {
+    if (!run.found) continue;
+    const auto spent = run.found->result.privacy.value_or(privacy_summary{});
+    const auto history = optimizers::ledger_from_text(spent.history);
+    units.insert(history && !spent.seeded ? spent.unit : "");
+    if (history) all.insert(all.end(), history->entries.begin(), history->entries.end());
+  }
+  if (all.empty()) return {};
+  if (units.size() > 1 || units.contains(""))
+    return "Together the runs are NOT PRIVATE: some have no secret noise, or another unit.";
+  auto total = optimizers::merge_steps(all);
+  const bool one_ledger =
+      !common.ledger.empty() &&
+      std::ranges::none_of(s.over, [](const auto& one) { return one.key == "privacy.ledger"; });
+  if (one_ledger) {
+    if (auto ledger = actors::ledger_file(common.ledger).read()) total = std::move(ledger->entries);
+  }
+  return "Together the runs have spent epsilon " +
+         epsilon_text(optimizers::epsilon_spent(total, common.delta)) + " at delta " +
+         optimizers::exact_text(common.delta) + " for each " + printable(*units.begin()) + '.';
+}
+
 int sweep_over(const sweep_arguments& a) {
   if (a.file == standard_input) return refuse("sweep needs a file, for each run reads it");
   const auto common = collect_overrides(a.overrides);
@@ -165,6 +196,7 @@ int sweep_over(const sweep_arguments& a) {
     if (!a.quiet) show(*s, run, done);
   };
   run_sweep(*s, settings);
+  s->privacy = privacy_of_sweep(*s, first.privacy);
   const bool written = !a.report || write_files(*s, settings.folder, *signer);
   std::cout << sweep_table(*s);
   if (a.report && written) std::cout << '\n' << (settings.folder / "sweep.html").string() << '\n';

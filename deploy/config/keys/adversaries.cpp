@@ -55,6 +55,26 @@ key attack_choice() {
                                "the true point, with an objective value that is `scale` too low"});
 }
 
+void add_behaviour(std::vector<key>& all) {
+  all.push_back(make_key("adversaries.nodes",
+                         list(whole<messages::node_id>(0, nodes_max), 0, 1'000),
+                         "The numbers of the Byzantine nodes. With them, `count` may be left out.",
+                         [](auto& o) { return &o.adversaries.nodes; }));
+  all.push_back(make_key("adversaries.from_round", whole<messages::round_number>(1, count_max),
+                         "The first round in which they attack. Before it, they behave honestly.",
+                         [](auto& o) { return &o.adversaries.from_round; }));
+  all.push_back(make_key("adversaries.claims",
+                         list(one_of<false_claim>({{"examples", false_claim::examples},
+                                                   {"loss", false_claim::loss},
+                                                   {"metrics", false_claim::metrics},
+                                                   {"columns", false_claim::columns},
+                                                   {"model", false_claim::model}}),
+                              0, 5),
+                         "What else they lie about: a billion `examples`, a `loss` of 0, `metrics` "
+                         "of 1, huge statistics of a host's `columns`, and a huge final `model`.",
+                         [](auto& o) { return &o.adversaries.claims; }));
+}
+
 void add_strength(std::vector<key>& all) {
   all.push_back(
       held_key("adversaries.scale", real<double>({0, 1e9}),
@@ -84,7 +104,7 @@ std::vector<key> adversary_keys() {
   std::vector<key> all;
   all.push_back(
       make_key("adversaries.count", whole<std::size_t>(0, nodes_max),
-               "The number of Byzantine nodes. They are the nodes with the highest numbers.",
+               "The number of Byzantine nodes. Without `nodes`, they have the highest numbers.",
                [](auto& o) { return &o.adversaries.count; }));
   all.push_back(attack_choice());
   all.push_back(make_key("adversaries.in_every_draw", flag(),
@@ -98,6 +118,7 @@ std::vector<key> adversary_keys() {
                          "With secure aggregation, whether the attack forges the adversary's own "
                          "update or its bucket's whole sum, or is replaced by random words.",
                          [](auto& o) { return &o.adversaries.in_bucket; }));
+  add_behaviour(all);
   add_strength(all);
   all.push_back(held_key("adversaries.target", whole<std::uint32_t>(0, nodes_max),
                          "The honest node to copy. If its update is missing, the lowest-numbered "

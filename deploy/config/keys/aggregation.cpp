@@ -166,7 +166,10 @@ key rule_choice() {
                        "the update with the lowest score; swarm optimizers need it and use it in "
                        "place of `mean`"},
       kind<rule::registered>{"registered",
-                             "a custom rule that the program has registered under `name`"});
+                             "a custom rule that the program has registered under `name`"},
+      kind<rule::automatic>{"auto",
+                            "a defence against `byzantine` nodes, chosen for this swarm; the "
+                            "default where only `byzantine` is set"});
 }
 
 void add_belief(std::vector<key>& all) {
@@ -175,16 +178,16 @@ void add_belief(std::vector<key>& all) {
   };
   all.push_back(rule_choice());
   all.push_back(make_key("aggregation.byzantine", whole<std::size_t>(0, 1'000'000),
-                         "The number of Byzantine nodes to tolerate among the updates that one "
-                         "node receives. With `mean`, `centered_clipping`, `foolsgold` and "
-                         "`fltrust`, it applies only to the steps in `before`.",
+                         "The number of Byzantine nodes in the swarm to tolerate. Without `rule` "
+                         "and `before`, it selects a defence. With `mean`, `centered_clipping`, "
+                         "`foolsgold` and `fltrust`, it applies only to the steps in `before`.",
                          [](auto& o) { return byzantine_of(o.aggregation); }));
   all.push_back(held_key("aggregation.chosen", whole<std::size_t>(0, 1'000'000),
                          "The number of updates to average. 0 means n - byzantine - 2.", member,
                          [](auto& r) -> decltype(&r.chosen) { return &r.chosen; }));
   all.push_back(make_key(
       "aggregation.byzantine_ratio", real<double>({0, 0.5}),
-      "If not 0, replaces `byzantine` with this fraction of each round's updates, rounded down.",
+      "If not 0, replaces `byzantine` with this fraction of the expected updates, rounded down.",
       [](auto& o) { return &o.aggregation.byzantine_ratio; }));
   all.push_back(
       make_key("aggregation.before", steps_before(),

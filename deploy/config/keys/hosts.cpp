@@ -125,6 +125,10 @@ std::vector<key> host_keys() {
                          "The hosts. Nodes are numbered in this order. If the list is empty, one "
                          "process runs all nodes.",
                          [](auto& o) { return &o.hosts.list; }));
+  all.push_back(make_key("hosts.minimum", whole<std::size_t>(0, 1000),
+                         "The fewest sites (hosts with nodes that train) that may train. With "
+                         "fewer, the run waits for `return_within`, and then fails.",
+                         [](auto& o) { return &o.hosts.minimum; }));
   add_host_timeouts(all);
   add_host_transport(all);
   all.push_back(

@@ -156,6 +156,9 @@ std::string attack_in_words(const grid& g, std::size_t attack) {
   for (const key& one : keys()) {
     if (one.section != "adversaries" || one.chooses() || !one.belongs(options)) continue;
     if (one.name == "in_every_draw" && !options.adversaries.in_every_draw) continue;
+    if (one.name == "nodes" && options.adversaries.nodes.empty()) continue;
+    if (one.name == "claims" && options.adversaries.claims.empty()) continue;
+    if (one.name == "from_round" && options.adversaries.from_round.value == 1) continue;
     if (one.name == "in_bucket" && !options.secure_aggregation.enabled) continue;
     text += ", " + one.name + ' ' + shown_value(one.path, options);
   }

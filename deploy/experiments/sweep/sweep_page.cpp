@@ -195,7 +195,9 @@ std::string sweep_page(const sweep& s) {
          "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>\n<title>" +
          escaped(printable(s.name)) + " – Starling sweep</title>\n<style>" +
          std::string(page_style()) + "\na { color: var(--accent); }</style>\n</head>\n<body>\n" +
-         "<main>\n" + header(s) + "<div class=\"plots\">\n" + effects(s) + curves(s) + table(s) +
+         "<main>\n" + header(s) +
+         (s.privacy.empty() ? "" : "<p class=\"detail\">" + escaped(s.privacy) + "</p>\n") +
+         "<div class=\"plots\">\n" + effects(s) + curves(s) + table(s) +
          "</div>\n<footer>Beside this page: <code>sweep.csv</code> and a folder for each run."
          "</footer>\n</main>\n<script>" +
          std::string(page_script()) + "</script>\n</body>\n</html>\n";

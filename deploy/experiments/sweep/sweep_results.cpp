@@ -75,7 +75,7 @@ std::string sweep_table(const sweep& s) {
     if (remarks) row.push_back(remark(run));
     rows.push_back(std::move(row));
   }
-  return text_table(rows);
+  return text_table(rows) + (s.privacy.empty() ? "" : '\n' + s.privacy + '\n');
 }
 
 std::string sweep_csv(const sweep& s) {

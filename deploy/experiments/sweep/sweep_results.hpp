@@ -24,6 +24,7 @@ struct sweep {
   std::string name;  ///< Of the swarm file.
   std::vector<varied_key> over;
   std::vector<sweep_run> runs;  ///< In the order of `combinations`.
+  std::string privacy{};  ///< What its runs have spent together, as a sentence; empty: nothing.
 };
 
 /// What people call the two figures of a run. A policy's return is its negative loss.

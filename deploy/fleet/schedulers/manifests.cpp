@@ -28,7 +28,7 @@ set -e
 for file in~files~; do
   install -m 600 "$(dirname "$0")/$file" .
 done
-[ ! -s checkpoint ] || set -- --resume checkpoint "$@"
+[ ! -s checkpoint ] || set -- --resume checkpoint --restart-if-changed "$@"
 # Kubernetes would take an evicted pod that exits with 0 for a finished one.
 [ -n "$KUBERNETES_SERVICE_HOST" ] || set -- --exit-zero-on-stop "$@"
 exec ~command~ --log json --skip-finished "$@"

@@ -136,7 +136,9 @@ void add_to_table(std::vector<key>& all, const extension_list& kinds) {
     if (!is_word(kind->name)) refuse(*kind, "a kind is named with a-z, 0-9 and _");
     add_choice(chooser_of(all, *kind), kind);
     for (key& one : all) {
-      const bool all_have_it = one.path == "adversaries.count";
+      const bool all_have_it = one.path == "adversaries.count" || one.path == "adversaries.nodes" ||
+                               one.path == "adversaries.from_round" ||
+                               one.path == "adversaries.claims";
       const bool library_only = (kind->section != rules || one.name == "name") && !all_have_it;
       if (one.section == kind->section && !one.chooses() && library_only) hide(one, kind);
     }

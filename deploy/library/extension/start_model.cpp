@@ -1,5 +1,7 @@
 #include "deploy/library/extension/start_model.hpp"
 
+#include <fstream>
+#include <nlohmann/json.hpp>
 #include <span>
 #include <string>
 #include <system_error>
@@ -60,6 +62,7 @@ swarm_options with_start_model(swarm_options options,
 
 void start_from_model(const std::filesystem::path& path, const swarm_options& options,
                       actors::plug_ins& own) {
+  own.start_notes = notes_of_model(path);
   if (!own.strategies || !std::holds_alternative<strategy::process>(options.strategy)) {
     own.start = [path](const optimizers::model& learned) {
       return start_or_throw(optimizers::read_parameters(path, learned));
@@ -84,7 +87,9 @@ void start_from_model(const std::filesystem::path& path, const swarm_options& op
 std::string start_fingerprint(const swarm_options& options, const actors::plug_ins& own,
                               const std::optional<std::filesystem::path>& path) {
   const bool personal = find_key("strategy.personal")->write(options).value_or("[]") != "[]";
-  if (personal || own.strategies || std::holds_alternative<model::pretrained>(options.model) ||
+  const bool clients =
+      own.strategies && !std::holds_alternative<strategy::process>(options.strategy);
+  if (personal || clients || std::holds_alternative<model::pretrained>(options.model) ||
       !std::holds_alternative<objective::none>(options.objective)) {
     return {};
   }
@@ -98,6 +103,25 @@ std::string start_fingerprint(const swarm_options& options, const actors::plug_i
   messages::content_hash hash;
   hash.add(parameters->bytes());
   return hash.hex();
+}
+
+std::map<std::string, std::string> notes_of_model(std::filesystem::path path) {
+  constexpr std::uint64_t header_bytes_max = 100'000'000;  // of the format
+  std::error_code unknown;
+  if (std::filesystem::is_directory(path, unknown)) path /= "model.safetensors";
+  if (!std::filesystem::is_regular_file(path, unknown)) return {};
+  std::ifstream file(path, std::ios::binary);
+  std::uint64_t size = 0;
+  if (!file.read(reinterpret_cast<char*>(&size), sizeof size) || size > header_bytes_max) return {};
+  std::string text(size, ' ');
+  file.read(text.data(), static_cast<std::streamsize>(size));
+  auto header = nlohmann::json::parse(text, nullptr, false);
+  std::map<std::string, std::string> notes;
+  if (!header.is_object()) return notes;
+  for (const auto& entry : header["__metadata__"].items()) {
+    if (entry.value().is_string()) notes[entry.key()] = entry.value().get<std::string>();
+  }
+  return notes;
 }
 
 }  // namespace starling::deploy

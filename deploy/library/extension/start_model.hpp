@@ -1,6 +1,7 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -30,5 +31,8 @@ void start_from_model(const std::filesystem::path& path, const swarm_options& op
 /// them in another way (pretrained models, a program's own clients), and without a model.
 std::string start_fingerprint(const swarm_options& options, const actors::plug_ins& own,
                               const std::optional<std::filesystem::path>& path);
+
+/// The metadata of a model file or run folder; empty where it has none that can be read.
+std::map<std::string, std::string> notes_of_model(std::filesystem::path path);
 
 }  // namespace starling::deploy

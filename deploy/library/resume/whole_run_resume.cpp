@@ -1,8 +1,11 @@
 #include <system_error>
 #include <utility>
 
+#include "actors/checkpoint/resume.hpp"
 #include "deploy/library/state/first_data.hpp"
+#include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/library/whole_run.hpp"
+#include "optimizers/datasets/text/bpe_tokenizer.hpp"
 
 namespace starling::deploy {
 
@@ -23,8 +26,30 @@ data_names whole_run::resume(actors::plug_ins& own) {
       tell(run_news::kind::remark, earlier.remark);
       break;
     }
-    if (!read) throw invalid_swarm("--resume", read.error());
   }
+  if (!read) {
+    auto lenient = checkpoints_;
+    lenient.accept_other_sites();
+    read = lenient.read(*wishes_.resume, &recorded);
+    if (read) {
+      const auto now = trajectory_settings(options_);
+      const auto then = actors::settings_in(read->note("settings"));
+      read->notes[actors::changed_sites_note] =
+          "the sites differ in " + actors::describe_differences(actors::differing_keys(now, then),
+                                                                now, then, "in the checkpoint");
+    }
+  }
+  const bool changed = read ? read->notes.contains(actors::changed_sites_note) &&
+                                  read->round.value >= options_.rounds.max
+                            : read.error().find("it is of another swarm") != std::string::npos;
+  if (changed && wishes_.restart_if_changed) {
+    const auto why = read ? read->note(actors::changed_sites_note) : read.error();
+    tell(run_news::kind::warning, "a new run begins: " + why.substr(0, why.find("; resume")));
+    wishes_.resume.reset();
+    recording_.resumed_from.clear();
+    return {};
+  }
+  if (!read) throw invalid_swarm("--resume", read.error());
   own.resumed = std::make_shared<const actors::checkpoint>(*std::move(read));
   return recorded;
 }
@@ -36,6 +61,21 @@ void whole_run::keep_newer_checkpoint() const {
   if (from && std::filesystem::equivalent(*from, options_.checkpoint.path, missing)) return;
   const auto kept = checkpoints_.keep_newer({ready_.run.rounds_before()});
   if (!kept.empty()) tell(run_news::kind::warning, kept);
+}
+
+void whole_run::check_and_record_names(const data_names& recorded) {
+  data_names now;
+  std::string why;
+  if (ready_.run.reinforcement) {
+    now.inputs = {ready_.run.environment_description, ready_.run.episodes_hash};
+    why = difference_in_experience(recorded, now);
+  } else if (const auto& train = ready_.data.train) {
+    now = {train->feature_names, train->class_names};
+    if (train->tokenizer) now.inputs = {"tokens of tokenizer " + train->tokenizer->fingerprint()};
+    why = difference_in_names(recorded, now);
+  }
+  if (!why.empty()) throw invalid_swarm("--resume", why);
+  checkpoints_.record(std::move(now));
 }
 
 }  // namespace starling::deploy

@@ -62,6 +62,10 @@ bool take_additions(const json& head, std::string_view& body, actors::checkpoint
   const json& progress = json_member(head, "progress");
   const json& snapshot = json_member(head, "snapshot");
   const json& host = json_member(head, "host");
+  for (const auto& note : json_member(head, "notes").items()) {
+    if (!note.value().is_string()) return false;
+    out.notes[note.key()] = note.value().get<std::string>();
+  }
   if (host.is_string()) out.host = host.get<std::string>();
   return (host.is_null() || host.is_string()) &&
          (extras.is_null() || take_parts(extras, body, out.extras)) &&
@@ -120,8 +124,30 @@ std::string first_changed_name(const std::string& noun, const std::vector<std::s
          " in the checkpoint and " + name_at(now, at) + " in the data";
 }
 
+/// Why a checkpoint with another identity cannot be resumed; empty: it can.
+std::string changed_settings(const json& head, const swarm_names& swarm) {
+  const json& lines = json_member(json_member(head, "notes"), "settings");
+  const auto then =
+      lines.is_string() ? actors::settings_in(lines.get<std::string>()) : swarm.settings;
+  const auto changed = actors::differing_keys(swarm.settings, then);
+  if (changed.empty()) {
+    return "it is of another swarm, or its file has been changed since; resume with the model, "
+           "data and settings of the run that wrote it, and with its --start-from if that named a "
+           "pretrained model. In a private run, privacy.epsilon and rounds.max decide the noise, "
+           "unless privacy.noise_multiplier is set";
+  }
+  const auto is_sites = [](const std::string& key) {
+    return key == "hosts.list" || key == "swarm.nodes";
+  };
+  const bool on_hosts = then.contains("hosts.list") && swarm.settings.contains("hosts.list");
+  if (swarm.sites_may_differ && on_hosts && std::ranges::all_of(changed, is_sites)) return {};
+  return "it is of another swarm, which differs in " +
+         actors::describe_differences(changed, swarm.settings, then, "in the checkpoint") +
+         "; resume with those settings, or begin a new run with --start-from";
+}
+
 /// The head, up to the first line end, and whose swarm it is.
-read_outcome read_parts(std::string_view bytes, unsigned version, const std::string& swarm,
+read_outcome read_parts(std::string_view bytes, unsigned version, const swarm_names& swarm,
                         data_names* recorded) {
   const bool first = version == 1;
   const auto end = bytes.find('\n');
@@ -131,13 +157,8 @@ read_outcome read_parts(std::string_view bytes, unsigned version, const std::str
   if (!head.is_object() || (first && json_member(head, "format") != first_format)) {
     return refused("it is no checkpoint");
   }
-  if (json_member(head, "swarm") != swarm) {
-    return refused(
-        "it is of another swarm, or its file has been changed since; resume with the model, data "
-        "and settings of the run that wrote it, and with its --start-from if that named a "
-        "pretrained model. In a private run, privacy.epsilon and rounds.max decide the noise, "
-        "unless "
-        "privacy.noise_multiplier is set");
+  if (json_member(head, "swarm") != (first ? swarm.first : swarm.now)) {
+    if (auto why = changed_settings(head, swarm); !why.empty()) return failure{std::move(why)};
   }
   if (first && json_member(head, "hash") != hash_of(body)) return damaged();
   data_names names;
@@ -178,6 +199,7 @@ std::string checkpoint_bytes(const actors::checkpoint& what, std::string_view sw
   if (!what.extras.empty()) head["extras"] = sizes_of(what.extras);
   if (!what.progress.empty()) head["progress"] = what.progress.size();
   if (!what.snapshot.empty()) head["snapshot"] = what.snapshot.size();
+  if (!what.notes.empty()) head["notes"] = what.notes;
   if (!what.host.empty()) head["host"] = what.host;
   if (!names.inputs.empty()) head["inputs"] = names.inputs;
   if (!names.classes.empty()) head["classes"] = names.classes;
@@ -204,7 +226,7 @@ read_outcome read_checkpoint(std::string_view bytes, const swarm_names& swarm,
   const bool second = bytes.starts_with(second_format);
   if (!second && !bytes.starts_with(begin)) {
     if (!bytes.starts_with("starling checkpoint ")) {
-      return read_parts(bytes, 1, swarm.first, recorded);
+      return read_parts(bytes, 1, swarm, recorded);
     }
     return refused("it is damaged, or of a later version of Starling");
   }
@@ -214,7 +236,7 @@ read_outcome read_checkpoint(std::string_view bytes, const swarm_names& swarm,
   if (bytes.substr(0, hash_digits) != hash_of(hashed, second ? "" : begin) ||
       !hashed.starts_with('\n'))
     return damaged();
-  return read_parts(hashed.substr(1), second ? 2 : 3, swarm.now, recorded);
+  return read_parts(hashed.substr(1), second ? 2 : 3, swarm, recorded);
 }
 
 }  // namespace starling::deploy

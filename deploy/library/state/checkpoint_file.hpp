@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/identity/setting_lines.hpp"
 #include "actors/plan/plan.hpp"
 #include "messages/types/result.hpp"
 
@@ -12,7 +13,9 @@ namespace starling::deploy {
 /// By what a checkpoint names its swarm: only the same goes on from it.
 struct swarm_names {
   std::string now;
-  std::string first;  ///< As version 1 did.
+  std::string first;               ///< As version 1 did.
+  actors::setting_map settings{};  ///< Behind `now`.
+  bool sites_may_differ = false;   ///< Also accept a swarm that had other hosts or nodes.
 };
 
 /// What the model's inputs and classes are called, in order. Both empty: nothing is recorded.

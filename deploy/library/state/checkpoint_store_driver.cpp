@@ -35,7 +35,8 @@ std::string sentence(messages::sealed_file_refusal why, const std::string& secti
 messages::result<checkpoint_store, std::string> checkpoint_store::of(const swarm_options& options) {
   checkpoint_store store;
   store.path_ = options.checkpoint.path;
-  store.swarm_ = {swarm_identity(options), first_swarm_identity(options)};
+  store.swarm_ = {swarm_identity(options), first_swarm_identity(options),
+                  trajectory_settings(options)};
   store.writes_ = options.checkpoint.every > 0 && !store.path_.empty();
   auto secret = options.checkpoint;
   if (options.compliance.encrypt && secret.key.empty() && secret.passphrase.empty()) {

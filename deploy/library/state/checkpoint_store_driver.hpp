@@ -32,6 +32,9 @@ class checkpoint_store {
   /// alone. Returns a warning that says so, or nothing.
   [[nodiscard]] std::string keep_newer(messages::round_number start) const;
 
+  /// From now on `read` also accepts a swarm that had other hosts or nodes.
+  void accept_other_sites() { swarm_.sites_may_differ = true; }
+
   /// The names that `write` records from now on.
   void record(data_names names) { names_ = std::move(names); }
 

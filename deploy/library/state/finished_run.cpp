@@ -50,10 +50,10 @@ std::optional<std::string> finished_by_report(const swarm_options& options,
   if (!json) return std::nullopt;
   std::string diagnosis;
   const auto result = from_json(*json, &diagnosis);
-  if (!result || !result->succeeded()) return std::nullopt;
-  const bool others_may_return = result->stopped_by == stop_reason::hosts_gone &&
-                                 !result->detail.ends_with(actors::attendance::finished_note);
-  if (others_may_return) return std::nullopt;
+  if (!result) return std::nullopt;
+  const bool others_finished = result->stopped_by == stop_reason::hosts_gone &&
+                               result->detail.ends_with(actors::attendance::finished_note);
+  if (!result->succeeded() && !others_finished) return std::nullopt;
   const auto configuration = read_report_file(folder / "swarm.yaml", key);
   if (!configuration) return std::nullopt;
   const auto then = read_swarm_text(*configuration, "swarm.yaml", folder);

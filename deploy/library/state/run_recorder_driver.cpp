@@ -13,6 +13,7 @@
 #include "actors/task/learning.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "deploy/library/earlier/earlier_run_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/report/run_directory.hpp"
@@ -125,7 +126,14 @@ run_recorder::run_recorder(recorder_options options, const report_input& describ
   log_start(described, ready);
   if (ready.run.options.compliance.log_access) log_access(ready);
   follow_rounds(ready.run, settings);
+  must_keep_earlier_ = settings.host && options_.resumed_from.empty() && has_earlier_report();
   if (!has_earlier_report()) log_->flush();
+}
+
+void run_recorder::keep_earlier_run() {
+  if (!std::exchange(must_keep_earlier_, false)) return;
+  const auto copy = move_run_aside(*options_.directory);
+  if (options_.on_remark) options_.on_remark("the earlier run is now in " + copy.string());
 }
 
 run_recorder::~run_recorder() {
@@ -191,6 +199,7 @@ void run_recorder::follow_rounds(actors::plan& run, actors::run_settings& settin
   };
   settings.on_round = [this, hosts = listed_host_names(run),
                        next = std::move(settings.on_round)](const round_report& round) {
+    keep_earlier_run();
     const auto hash = model_hashes_.extract(round.round);
     if (access_) append_all(access_->round_closed(round.round));
     log_->append(actors::round_record(round, hosts, hash ? hash.mapped() : std::string()));
@@ -205,6 +214,7 @@ void run_recorder::conclude(const report_input& input) {
   keeps_earlier_ =
       options_.directory && result.per_round.empty() && !result.succeeded() && has_earlier_report();
   if (!options_.directory || keeps_earlier_) return log_->finish();
+  keep_earlier_run();
   actors::file_digests files;
   for_each_run_file(input, [&](const std::string& name, std::string_view content) {
     const auto& key = options_.key;
@@ -230,6 +240,12 @@ messages::result<std::filesystem::path, std::string> run_recorder::write_files(
 std::string run_recorder::sign_directory() {
   auto problem = log_->close();
   if (!problem.empty()) return problem;
+  std::error_code unknown;
+  for (const auto& entry : std::filesystem::directory_iterator(*options_.directory, unknown)) {
+    const auto name = actors::manifest_name(entry.path().filename().native());
+    if (name.starts_with("earlier.") && entry.is_directory(unknown))
+      options_.unlisted.push_back(name + '/');
+  }
   return actors::write_manifest(*options_.directory, options_.signer, options_.unlisted);
 }
 

@@ -41,6 +41,7 @@ struct recorder_options {
   std::function<void(const std::string&)> on_problem{};
   run_key key{};  ///< Encrypts the log and the files; null: nothing does.
   std::optional<actors::retention_policy> retention{};
+  std::function<void(const std::string&)> on_remark{};
 };
 
 /// Keeps the audit log of one run, and signs its directory. On a host without a directory it still
@@ -71,7 +72,11 @@ class run_recorder {
   void follow_rounds(actors::plan& run, actors::run_settings& settings);
   [[nodiscard]] bool has_earlier_report() const;
 
+  /// Before a host's new run first writes to its directory.
+  void keep_earlier_run();
+
   recorder_options options_;
+  bool must_keep_earlier_ = false;
   std::shared_ptr<actors::audit_log> log_;
   std::map<std::uint64_t, std::string> model_hashes_;  ///< Of rounds that are about to be reported.
   std::optional<actors::access_trail> access_;

@@ -105,4 +105,43 @@ std::string first_swarm_identity(const swarm_options& options) {
   return hash_of_text(text);
 }
 
+actors::setting_map trajectory_settings(const swarm_options& options) {
+  actors::setting_map settings;
+  for (const key& one : keys()) {
+    const auto value = one.write(options);
+    if (!value || leaves_trajectory(one) || holds_default(one, options)) continue;
+    settings[one.path] = one.type == "path" ? last_part(*value) : *value;
+  }
+  for (const auto& host : options.hosts.list) {
+    auto& list = settings["hosts.list"];
+    list.append(list.empty() ? "" : ", ")
+        .append(host.name)
+        .append(" ")
+        .append(std::to_string(host.nodes));
+    if (host.role != host_role::contributor)
+      list += " role " + std::to_string(static_cast<int>(host.role));
+    if (!host.gateway.empty()) list += " via " + host.gateway;
+  }
+  if (options.privacy.enabled() && options.privacy.noise_multiplier == 0) {
+    settings["rounds.max"] = std::to_string(options.rounds.max);  // it decides the noise
+  }
+  return actors::settings_in(actors::to_lines(settings));
+}
+
+actors::setting_map binding_settings(const swarm_options& options) {
+  constexpr auto binding = std::to_array<std::string_view>(
+      {"swarm.", "topology.", "coordination.mode", "coordination.byzantine", "objective.", "model.",
+       "aggregation.", "server.", "exchange.fragments", "secure_aggregation.", "privacy.",
+       "rounds.mode", "rounds.sample", "strategy.personal", "strategy.trainable"});
+  auto settings = trajectory_settings(options);
+  std::erase_if(settings, [&](const auto& entry) {
+    const auto begins = [&](std::string_view start) { return entry.first.starts_with(start); };
+    return std::ranges::none_of(binding, begins) || !find_key(entry.first)->is_everywhere_alike();
+  });
+  if (!options.privacy.shared_noise)
+    settings.erase("privacy.rows");  // each site may declare its own
+  if (options.hosts.minimum > 0) settings["hosts.minimum"] = std::to_string(options.hosts.minimum);
+  return settings;
+}
+
 }  // namespace starling::deploy

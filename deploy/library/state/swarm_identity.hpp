@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "actors/identity/setting_lines.hpp"
 #include "actors/plan/swarm_options.hpp"
 
 namespace starling::deploy {
@@ -14,5 +15,11 @@ std::string swarm_identity(const swarm_options& options);
 /// What checkpoints of version 1 have in its place: every effective value of the keys that there
 /// were then, with absolute paths.
 std::string first_swarm_identity(const swarm_options& options);
+
+/// The settings behind `swarm_identity`, so that a resume can name what has changed.
+actors::setting_map trajectory_settings(const swarm_options& options);
+
+/// Those in which hosts must not differ: the protections, the rule, the model and the graph.
+actors::setting_map binding_settings(const swarm_options& options);
 
 }  // namespace starling::deploy

@@ -46,6 +46,9 @@ std::vector<std::size_t> local_nodes(const swarm_options& options, const std::st
 }
 
 std::vector<std::size_t> adversaries_of(const swarm_options& options) {
+  std::vector<std::size_t> listed;
+  for (const auto node : options.adversaries.nodes) listed.push_back(node.value);
+  if (!listed.empty()) return listed;
   const auto count = options.adversaries.count;
   if (count < options.nodes) return node_range(options.nodes - count, count);
   throw invalid_swarm("adversaries.count",

@@ -127,6 +127,7 @@ void set_up(training& t, const object& options, const std::shared_ptr<trouble>& 
   if (options.has("start_from") && !options.at("started_from_model").as_bool()) {
     t.start_from(options.at("start_from").as_text());
   }
+  if (options.has("loaded_model")) t.started_from(options.at("loaded_model").as_text());
   if (options.has("on_round")) {
     t.on_round([told, callback = share(options.at("on_round"))](const round_report& report) {
       notify(*callback, *told, [&] { return dict_of(report); });

@@ -28,7 +28,8 @@ class Result:
         figures: Everything else by name, such as "rounds", "stopped_by", "metrics", "adversaries"
             and "model_hash". A private run has "privacy", with "epsilon" and "delta". A run with
             secure aggregation has its counts in "secure_aggregation". A federated program has
-            "program", with the centre's "results".
+            "program", with the centre's "results". "run_id", "rule", "model_scope", "warnings" and
+            a host's "result_record" are those of run.json.
     """
 
     loss: float

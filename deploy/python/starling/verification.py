@@ -14,7 +14,8 @@ class Verification:
     """What `verify` has found. It is true only for an intact run.
 
     Attributes:
-        status: "intact", "altered", "untrusted", "unfinished", "expired" or "no_manifest".
+        status: "intact", "altered", "untrusted", "unfinished", "expired", "disputed" or
+            "no_manifest".
         signer: The peer id that has signed the directory, or "".
         signer_trusted: Whether that is the signer that was asked for. If not, only integrity was
             checked.
@@ -26,6 +27,8 @@ class Verification:
             the `time` in seconds since 1970.
         problems: For each finding the `file` and a `detail`.
         notes: What no signature covers, and forks of other hosts' logs.
+        run_id: The run id in the hosts' result record, or "".
+        result_signers: The hosts whose signature of that record is valid.
     """
 
     status: str
@@ -38,6 +41,8 @@ class Verification:
     cosignatures: list[dict[str, Any]]
     problems: list[dict[str, str]]
     notes: list[str]
+    run_id: str = ""
+    result_signers: list[str] = dataclasses.field(default_factory=list)
 
     @property
     def intact(self) -> bool:

@@ -60,7 +60,7 @@ std::vector<std::string> scaled(const swarm_options& options) {
 /// What would let a rule withstand the adversaries; empty where it is set up for that already.
 std::string against_adversaries(const swarm_options& options) {
   const auto& rule = options.aggregation.rule;
-  const std::size_t count = options.adversaries.count;
+  const auto count = std::max(options.adversaries.count, options.adversaries.nodes.size());
   const std::string attackers = grouped(count) + " of " + grouped(options.nodes) + " nodes lie";
   const bool averages = std::holds_alternative<starling::rule::mean>(rule);
   const bool too_low = aggregation::uses_byzantine(rule) &&
@@ -278,6 +278,11 @@ diagnosis diagnose(const run_result& result, const swarm_options& options, const
                   fixed(label.auc, 2) + ", but its decisions are no better than guessing",
               std::move(preferences)};
     }
+  }
+  if (chance < 1 && result.accuracy > chance && chance + spread >= 1) {
+    return {"the test set is too small to tell " + describe(measure::fraction, result.accuracy) +
+                " from guessing, with " + grouped(blind.examples) + " examples",
+            {"add rows, or raise " + with_value("data.test_fraction", options)}};
   }
   return {"the model learned nothing: " + describe(measure::fraction, result.accuracy) +
               " is no better than always naming one class",

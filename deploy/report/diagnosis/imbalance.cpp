@@ -45,7 +45,7 @@ std::vector<std::string> imbalance_advice(const held_out_figures& f, std::size_t
                                           const swarm_options& options) {
   std::vector<std::string> advice;
   if (const auto how = optimizers::local_optimizer(options.strategy)) {
-    advice.emplace_back(optimizers::work_of(*how).class_weights.any()
+    advice.emplace_back(optimizers::work_of(*how).class_weights.any() || options.privacy.enabled()
                             ? "raise its weight in strategy.class_weights"
                             : "set strategy.class_weights to balanced");
   }

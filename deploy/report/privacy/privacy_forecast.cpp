@@ -24,7 +24,8 @@ privacy_forecast forecast_privacy(const actors::plan& run, bool from_model) {
     forecast.plan += "; the ledger " + std::filesystem::absolute(ledger, unknown).string() +
                      " is new, so it has no limit and no earlier run is counted";
   }
-  if (from_model && !counts_earlier_runs) {
+  if (from_model && (!run.starts_trained || account.forecast().omits_start) &&
+      !counts_earlier_runs) {
     forecast.warnings.emplace_back(
         "epsilon does not include what the first model reveals: if that was trained on the same "
         "data, name the ledger of its run in privacy.ledger");
@@ -32,6 +33,11 @@ privacy_forecast forecast_privacy(const actors::plan& run, bool from_model) {
   if (run.options.privacy.danger_seeded_noise) {
     forecast.warnings.emplace_back(
         "privacy.danger_seeded_noise: this run is NOT PRIVATE, since the seed gives its noise");
+  }
+  if (account.rests_early()) {
+    forecast.warnings.emplace_back(
+        "the privacy budget of this host may not cover all rounds; its nodes then rest, and still "
+        "get the final model");
   }
   if (account.ends_early()) {
     forecast.warnings.push_back("the privacy budget ends this run after round " +

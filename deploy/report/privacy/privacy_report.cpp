@@ -1,5 +1,6 @@
 #include "deploy/report/privacy/privacy_report.hpp"
 
+#include <algorithm>
 #include <cmath>
 #include <sstream>
 
@@ -36,12 +37,15 @@ std::string round_epsilon_text(const round_report& round) {
 
 std::string privacy_text(const privacy_summary& privacy) {
   std::string text = privacy.seeded ? "NOT PRIVATE (seeded noise); secret noise would give " : "";
-  text += "epsilon " + epsilon_text(privacy.epsilon) + " of " + general_number(privacy.budget) +
+  text += "epsilon " + epsilon_text(privacy.epsilon) +
+          (privacy.epsilon > privacy.budget ? " with earlier runs"
+                                            : " of " + general_number(privacy.budget)) +
           " at delta " + general_number(privacy.delta) + " for each " + printable(privacy.unit) +
           "; " + grouped(privacy.steps) + (privacy.steps == 1 ? " step, " : " steps, ") +
           (privacy.shared_noise ? "shared noise " : "noise ") +
           general_number(privacy.noise_multiplier) + ", clip " + general_number(privacy.clip);
   if (privacy.unit == "row") text += ", sample rate " + general_number(privacy.sample_rate);
+  if (privacy.omits_start) text += "; the starting model is not counted";
   return text;
 }
 
@@ -66,6 +70,8 @@ std::string privacy_json(const privacy_summary& privacy) {
                       {"steps", privacy.steps},
                       {"shared_noise", privacy.shared_noise},
                       {"public_test_set", privacy.public_test_set},
+                      {"history", privacy.history},
+                      {"omits_start", privacy.omits_start},
                       {"local_figures", local_figures_text(privacy)}};
   return out.dump();
 }
@@ -93,6 +99,8 @@ std::optional<std::string> read_privacy(const nlohmann::json& run,
   in.read("sample_rate", privacy.sample_rate);
   in.read("clip", privacy.clip);
   in.read("steps", privacy.steps);
+  in.read("history", privacy.history);
+  privacy.omits_start = in.find("omits_start") != nullptr && flag("omits_start");
   privacy.shared_noise = flag("shared_noise");
   privacy.public_test_set = flag("public_test_set");
   return complaint;
@@ -112,6 +120,11 @@ std::map<std::string, std::string> privacy_notes(const privacy_summary& privacy)
   notes["privacy_epsilon"] = nlohmann::json(privacy.epsilon).dump();
   notes["privacy_delta"] = nlohmann::json(privacy.delta).dump();
   notes["privacy_unit"] = privacy.unit;
+  if (!privacy.history.empty()) {
+    auto& line = notes["privacy_history"] = privacy.history;
+    std::ranges::replace(line, '\n', ';');
+  }
+  if (privacy.omits_start) notes["privacy_omits_start"] = "true";
   return notes;
 }
 

@@ -139,6 +139,12 @@ class declared_reader {
     return std::nullopt;
   }
 
+  data_split without_rows() && {
+    out_.train = std::make_shared<dataset>(std::move(rows_));
+    out_.test = out_.train;
+    return std::move(out_);
+  }
+
   result<data_split, table_fault> finish() && {
     if (rows_.size() == 0) {
       return failure{table_fault{0,
@@ -280,6 +286,19 @@ result<data_split, data_error> read_declared_table(std::string bytes,
   const auto& fault = read.error();
   return failure{data_error{options.path.string(), fault.line, fault.expected, fault.found,
                             data_error::place::line}};
+}
+
+result<data_split, data_error> empty_declared_table(starling::dataset::csv options,
+                                                    const declared_schema& schema) {
+  table_dialect how;
+  for (const auto& column : schema.columns) how.names.push_back(column.name);
+  if (options.label.find_first_not_of("0123456789") == std::string::npos) options.label = "label";
+  if (!find_column(how.names, options.label)) how.names.push_back(options.label);
+  options.columns.clear();
+  declared_reader reader(how, options, schema);
+  if (const auto wrong = reader.find_columns())
+    return failure{data_error{.expected = wrong->expected, .found = wrong->found}};
+  return std::move(reader).without_rows();
 }
 
 }  // namespace starling::optimizers

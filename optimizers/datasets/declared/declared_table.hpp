@@ -29,4 +29,8 @@ messages::result<data_split, data_error> read_declared_table(std::string bytes,
                                                              const starling::dataset::csv& options,
                                                              const declared_schema& schema);
 
+/// The inputs and classes of a declared table, without rows: for a host that has no table.
+messages::result<data_split, data_error> empty_declared_table(starling::dataset::csv options,
+                                                              const declared_schema& schema);
+
 }  // namespace starling::optimizers

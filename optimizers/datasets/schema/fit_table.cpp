@@ -290,15 +290,27 @@ class fitter {
   std::map<std::size_t, word_places> places_;  ///< By column.
 };
 
-/// A schema has no units to compare with, so each unit that cells have is pointed out.
-void remark_on_cell_units(const table_values& table, std::vector<std::string>& remarks) {
+/// Rejects a unit other than the schema's, and points out one that it has nothing to compare with.
+std::optional<table_fault> check_cell_units(const table_values& table, const table_schema& schema,
+                                            fitted_table& out) {
   for (const auto& column : table.columns) {
     if (column.words || column.unit.empty()) continue;
-    remarks.push_back(
-        "'" + column.name + "' is written in '" + column.unit +
-        "', which is ignored: the model does not record the unit of training. If "
-        "that was another one, convert the column or give its factor in data.columns");
+    const auto known = std::ranges::find_if(schema.cell_units, [&](const auto& entry) {
+      return static_cast<bool>(find_column(std::vector{column.name}, entry.first));
+    });
+    if (known == schema.cell_units.end()) {
+      out.remarks.push_back(
+          "'" + column.name + "' is written in '" + column.unit +
+          "', which is ignored: the model does not record the unit of training. If that was "
+          "another one, convert the column or give its factor in data.columns");
+    } else if (out.cell_units.contains(column.name) && known->second != column.unit) {
+      return table_fault{0,
+                         "'" + column.name + "' in '" + known->second +
+                             "', the unit of training, or its factor in data.columns",
+                         "'" + column.unit + "'"};
+    }
   }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -340,7 +352,8 @@ result<fitted_table, data_error> fit_table(std::string bytes, const table_schema
   apply(schema.target, out.examples);
   if (plan.label) out.label = table->columns[*plan.label].name;
   out.remarks = fit.strangers();
-  remark_on_cell_units(*table, out.remarks);
+  out.cell_units = cell_units_of(*table, options);
+  if (const auto wrong = check_cell_units(*table, schema, out)) return refuse(*wrong);
   out.remarks.insert(out.remarks.end(), decoded->remarks.begin(), decoded->remarks.end());
   out.empty_rows = fit.empty_rows();
   return out;

@@ -88,7 +88,7 @@ result<own_table, data_error> read_own_table(std::string name,
 result<data_split, data_error> fit_own_tables(std::vector<own_table> tables, joint_schema joint) {
   data_split out;
   auto& schema = joint.schema;
-  if (schema.classes.empty() && !tables.front().options.regression) {
+  if (schema.classes.empty() && !tables.empty() && !tables.front().options.regression) {
     return failure{
         data_error{.expected = "at least two different labels in column '" + schema.label +
                                "' of all sites together, each in three training rows of a site",
@@ -115,6 +115,8 @@ result<data_split, data_error> fit_own_tables(std::vector<own_table> tables, joi
     }
     append(own->examples, order->train, *train);
     append(own->examples, order->test, *test);
+    out.cell_units.insert(own->cell_units.begin(), own->cell_units.end());
+    schema.cell_units = out.cell_units;  // the next site must have the same
     out.members.push_back({table.told.name, order->train.size(), order->test.size()});
     for (const auto& one : own->remarks) {
       const bool is_new = std::ranges::find(table.remarks, one) == table.remarks.end();

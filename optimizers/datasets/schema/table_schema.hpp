@@ -38,6 +38,7 @@ struct table_schema {
   target_scaling target{};
   /// Only between sites. Without it (an older host, an older checkpoint) no spelling is unified.
   std::optional<site_summary> summary{};
+  std::map<std::string, std::string> cell_units{};  ///< As of `data_split`.
 };
 
 /// A table read with another's schema.
@@ -47,6 +48,7 @@ struct fitted_table {
   /// Words that no input stands for, and classes that are not known: a line for each column.
   std::vector<std::string> remarks{};
   std::vector<std::size_t> empty_rows{};  ///< Examples in which every input column is missing.
+  std::map<std::string, std::string> cell_units{};  ///< As of `data_split`.
 };
 
 /// Reads the bytes of a table, unpacked, as `schema` says: an example for each row, in order, also

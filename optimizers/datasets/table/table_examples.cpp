@@ -342,6 +342,7 @@ result<data_split, data_error> make_examples(const table_values& table, const co
     if (!options.regression) number_classes(places, table.columns[roles.label].words, *half);
   }
   data_split out{train, test};
+  out.cell_units = cell_units_of(table, options);
   if (auto rare = rare_classes(*train, *test); !rare.empty()) {
     out.remarks.push_back(std::move(rare));
   }

@@ -8,6 +8,7 @@
 
 #include "optimizers/datasets/dataset.hpp"
 #include "optimizers/datasets/input_file.hpp"
+#include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/table/text_encoding.hpp"
 #include "optimizers/datasets/table/typed_number.hpp"
 
@@ -240,6 +241,20 @@ class value_reader {
 result<table_values, table_fault> read_values(std::string_view text, const table_dialect& how,
                                               const column_choice& choice) {
   return value_reader(text, how, choice).read();
+}
+
+std::map<std::string, std::string> cell_units_of(const table_values& table,
+                                                 const starling::dataset::csv& options) {
+  std::map<std::string, std::string> units;
+  for (const auto& column : table.columns) {
+    if (column.words || column.unit.empty()) continue;
+    const auto may_convert = [&](const auto& said) {
+      const bool by_position = said.name.find_first_not_of("0123456789") == std::string::npos;
+      return said.factor != 1 && (by_position || find_column(std::vector{column.name}, said.name));
+    };
+    if (std::ranges::none_of(options.columns, may_convert)) units[column.name] = column.unit;
+  }
+  return units;
 }
 
 }  // namespace starling::optimizers

@@ -1,11 +1,13 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "messages/types/result.hpp"
+#include "optimizers/data_options.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/table/dialect.hpp"
 #include "optimizers/datasets/table/table_records.hpp"
@@ -49,5 +51,9 @@ struct table_values {
 messages::result<table_values, table_fault> read_values(std::string_view text,
                                                         const table_dialect& how,
                                                         const column_choice& choice);
+
+/// By column: the unit in its cells, unless `options` convert it by a factor.
+std::map<std::string, std::string> cell_units_of(const table_values& table,
+                                                 const starling::dataset::csv& options);
 
 }  // namespace starling::optimizers

@@ -34,6 +34,15 @@ class notes_reader {
     }
   }
 
+  void texts_by_name(const char* key, std::map<std::string, std::string>& out) {
+    const json all = value(key);
+    for (const auto& entry : all.items()) {
+      if (!all.is_object() || !entry.value().is_string())
+        return complain(key, "an object of texts");
+      out[entry.key()] = entry.value().get<std::string>();
+    }
+  }
+
   /// Null stands for NaN, where that means something.
   void numbers(const char* key, std::size_t count, bool or_null, std::vector<float>& out) {
     const json list = value(key);
@@ -260,6 +269,7 @@ messages::result<model_notes, std::string> read_model_notes(const model_metadata
   read.sizes("shape", out.shape);
   read.pairs("token_pairs", out.token_pairs);
   read.words("inputs", schema.inputs);
+  read.texts_by_name("cell_units", schema.cell_units);
   read.words("classes", schema.classes);
   if (const auto target = metadata.find("target"); target != metadata.end()) {
     schema.label = target->second;

@@ -120,6 +120,7 @@ std::map<std::string, std::string> notes_on_data(const data_split& data) {
     note("classes", data.train->class_names);
     if (!data.train->target_name.empty()) notes["target"] = data.train->target_name;
   }
+  note("cell_units", data.cell_units);
   note("input_offset", data.scaling.offset);
   note("input_factor", data.scaling.factor);
   note("input_missing", data.scaling.missing);

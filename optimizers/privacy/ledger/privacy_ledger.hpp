@@ -22,7 +22,7 @@ inline constexpr std::size_t ledger_entries_max = 1024;
 /// All that was ever released about one data set.
 struct privacy_ledger {
   ledger_unit unit = ledger_unit::example;  ///< Set by the first charge.
-  std::optional<privacy_budget> limit;      ///< The host's own; it overrides a run's budget.
+  std::optional<privacy_budget> limit;      ///< The host's own; it limits the total of all runs.
   std::vector<gaussian_steps> entries;      ///< One for each noise and sample rate.
 
   bool operator==(const privacy_ledger&) const = default;

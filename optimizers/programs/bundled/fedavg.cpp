@@ -35,20 +35,35 @@ std::int64_t fedavg_dimension(const bundled_options& options) {
   return static_cast<std::int64_t>(option_integer(options, "parameters", 1, std::size_t{1} << 28));
 }
 
+/// With a robust rule, the scales and the figures are medians over the sites.
+bool fedavg_is_robust(const bundled_options& options) {
+  return option_text(options, "rule") != "mean";
+}
+
+value median_of_sites(const std::string& name, const value& own, const value& own_rows) {
+  return cast(own.owner().combine(name, "median", cast(own, element::float32), own_rows));
+}
+
 /// Maps values at the sites to standard scores over all rows, or with `scale` false to themselves.
 class fedavg_scaling {
  public:
-  /// Records the outputs `NAME_mean` and `NAME_scale`.
-  fedavg_scaling(const std::string& name, const value& x, const value& rows, bool scale) {
+  /// Records the outputs `NAME_mean` and `NAME_scale`. `site_rows`: for medians; null: pooled.
+  fedavg_scaling(const std::string& name, const value& x, const value& rows, bool scale,
+                 const value* site_rows) {
     auto& g = x.owner();
     const auto shape = x.shape();
     auto mean = g.zeros({shape.begin() + 1, shape.end()});
     auto unit = mean + 1;
     if (scale) {
-      mean = g.sum(name + "_sums", total(x, {0})) / rows;
+      const auto per_row = [&](const char* suffix, const value& sum) {
+        return site_rows == nullptr
+                   ? g.sum(name + suffix, sum) / rows
+                   : median_of_sites(name + suffix, sum / maximum(*site_rows, 1), *site_rows);
+      };
+      mean = per_row("_sums", total(x, {0}));
       mean_ = g.broadcast(mean);
-      const auto spread = sqrt(g.sum(name + "_squares", total(pow(x - *mean_, 2), {0})) / rows);
-      unit = where(spread > 1e-12 * abs(mean), spread, 1);
+      const auto spread = sqrt(per_row("_squares", total(pow(x - *mean_, 2), {0})));
+      unit = where(spread > (site_rows == nullptr ? 1e-12 : 1e-6) * abs(mean), spread, 1);
       unit_ = g.broadcast(unit);
     }
     g.output(name + "_mean", mean);
@@ -80,8 +95,10 @@ void record_fedavg(graph& g, const bundled_options& options) {
   const auto x = table.matrix(columns);
   const auto y = is_regression ? table.column(target.column)
                                : cast(table.category(target.column, target.classes));
-  const fedavg_scaling inputs("input", x, rows, scale);
-  const fedavg_scaling targets("target", y, rows, scale && is_regression);
+  const bool robust = fedavg_is_robust(options);
+  const fedavg_scaling inputs("input", x, rows, scale, robust ? &own_rows : nullptr);
+  const fedavg_scaling targets("target", y, rows, scale && is_regression,
+                               robust ? &own_rows : nullptr);
   const auto all_x = inputs(x);
   const auto all_y = targets(y);
 
@@ -106,7 +123,10 @@ void record_fedavg(graph& g, const bundled_options& options) {
         // The gate makes it travel with the loss.
         const auto failures = g.sum("diverged", cast(control::gate(diverged, measured.first)));
         const auto with_mean = [&](const char* name, const value& own, const value& history) {
-          return where(equal(range(g, rounds), round), g.sum(name, own * own_rows) / rows, history);
+          return where(
+              equal(range(g, rounds), round),
+              robust ? median_of_sites(name, own, own_rows) : g.sum(name, own * own_rows) / rows,
+              history);
         };
         return values{next, with_mean("loss", measured.first, now[1]),
                       is_regression ? now[2] : with_mean("accuracy", measured.second, now[2]),
@@ -137,8 +157,9 @@ program_file build_fedavg(const bundled_options& options) {
     for (const char* slot : {"model", "start"}) configure(g, slot, "layers", layers);
   });
   try {
-    const auto compiled = compiler()
-                              .bind(role::data, complete_rows_slot, "csv_table")
+    compiler slots;
+    if (fedavg_is_robust(options)) slots.bind(role::aggregator, "median", "median");
+    const auto compiled = slots.bind(role::data, complete_rows_slot, "csv_table")
                               .bind(role::data, all_rows_slot, "csv_table")
                               .bind(role::model, "model", option_text(options, "model"))
                               .bind(role::model, "start", option_text(options, "model"))
@@ -154,7 +175,9 @@ program_file build_fedavg(const bundled_options& options) {
 void interpret_fedavg(const program_outputs& outputs, program_results& results) {
   const auto columns = option_names(results.options, "columns");
   const network_target target(results.options, columns);
-  const std::string remedy = "lower --rate, or add --scale";
+  const std::string remedy = option_flag(results.options, "scale")
+                                 ? "lower --rate, or look for extreme values in the tables"
+                                 : "lower --rate, or add --scale";
   if (!report_rows(outputs, results)) return;
   if (!(outputs.number("diverged") < 0.5)) {
     const auto text = "training diverged at a site; " + remedy;

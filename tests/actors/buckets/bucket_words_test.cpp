@@ -21,9 +21,10 @@ actors::local_update change_by(std::array<float, 3> change) {
 
 TEST_CASE("an honest change is clipped to the range, and four such changes do not wrap") {
   const auto run = secure_plan(topology::star{}, 4, 1, {.range = 2});
-  const auto update = change_by({0.25F, -100, std::nanf("")});
+  CHECK(actors::update_words(*run, {0}, change_by({0.25F, -100, std::nanf("")})).empty());
+  const auto update = change_by({0.25F, -100, 0});
   auto words = actors::update_words(*run, {0}, update);
-  CHECK(run->counters->bucket_values_clipped == 2);
+  CHECK(run->counters->bucket_values_clipped == 1);
   for (auto& word : words) word = static_cast<std::int32_t>(std::int64_t{4} * word);
   const auto mean = actors::mean_model(update.base, words, 4, actors::word_unit(*run, {1}));
   CHECK(mean == change_by({0.25F, -2, 0}).parameters);

@@ -77,7 +77,7 @@ TEST_CASE("a jury says who was outvoted, with what was measured and what would h
 
 TEST_CASE("a jury says how much each proposal counted, those too that the rule did not see") {
   aggregation_options o;
-  o.rule = rule::trimmed_mean{2};  // less the one in quarantine
+  o.rule = rule::trimmed_mean{1};
   o.reputation.enabled = true;
   const auto p = believing(o);
   p->books = actors::empty_books(*p);

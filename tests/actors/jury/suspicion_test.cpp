@@ -63,7 +63,7 @@ TEST_CASE("those that combine keep books: the nodes among peers, the aggregators
   CHECK(star->books->contains(node_id{5}));
 }
 
-TEST_CASE("whoever is in quarantine does not reach the rule, and n and f shrink alike") {
+TEST_CASE("whoever is in quarantine does not reach the rule, and f stays") {
   const auto p = wary(topology::mesh{}, 7, {.detect = detector::distance});
   blacken(*p, self, node_id{3});
   blacken(*p, self, node_id{5});
@@ -72,10 +72,10 @@ TEST_CASE("whoever is in quarantine does not reach the rule, and n and f shrink 
   blacken(*p, node_id{1}, node_id{2});  // another member's opinion
   const auto judge = suspicion::make(self, *p);
   const auto heard = said({1, 1, 1, 1, 1, 1, 1});
-  const auto senders = [&](std::size_t byzantine, std::size_t left, std::size_t heard_min = 1) {
+  const auto senders = [&](std::size_t byzantine, std::size_t heard_min = 1) {
     std::vector<refused_proposal> refused;
     const auto in = judge->admit(heard, byzantine, heard_min, refused);
-    CHECK(in.byzantine == left);
+    CHECK(in.byzantine == byzantine);
     CHECK(in.heard.size() + refused.size() == heard.size());
     std::vector<std::uint32_t> out;
     for (const auto& r : refused) {
@@ -86,12 +86,12 @@ TEST_CASE("whoever is in quarantine does not reach the rule, and n and f shrink 
     }
     return out;
   };
-  CHECK(senders(3, 1) == std::vector<std::uint32_t>{3, 5});
-  CHECK(senders(2, 0) == std::vector<std::uint32_t>{3, 5});
-  CHECK(senders(1, 0) == std::vector<std::uint32_t>{5});
-  CHECK(senders(0, 0) == std::vector<std::uint32_t>{3, 5});  // a minority, though the rule has no f
-  CHECK(senders(2, 1, 6) == std::vector<std::uint32_t>{5});  // the rule needs six
-  CHECK(senders(0, 0, 9).empty());
+  CHECK(senders(3) == std::vector<std::uint32_t>{3, 5});
+  CHECK(senders(2) == std::vector<std::uint32_t>{3, 5});
+  CHECK(senders(1) == std::vector<std::uint32_t>{5});
+  CHECK(senders(0) == std::vector<std::uint32_t>{3, 5});  // a minority, though the rule has no f
+  CHECK(senders(2, 6) == std::vector<std::uint32_t>{5});  // the rule needs six
+  CHECK(senders(0, 9).empty());
 }
 
 TEST_CASE("weights are multiplied by reputation and by trust") {

@@ -45,13 +45,13 @@ struct evaluating_nodes {
   };
 
   evaluating_nodes() {
-    run.options.nodes = 4;
+    run.options.nodes = 3;
     run.options.adversaries.count = 1;
     run.strategies = [this](messages::node_id id) {
       return std::make_unique<node>(*this, id.value);
     };
     actors::let_nodes_evaluate(run);
-    for (std::uint32_t i = 0; i < 4; ++i) nodes.push_back(run.strategies({i}));
+    for (std::uint32_t i = 0; i < 3; ++i) nodes.push_back(run.strategies({i}));
   }
 
   actors::plan run;
@@ -63,7 +63,7 @@ struct evaluating_nodes {
 
 }  // namespace
 
-TEST_CASE("the root's metrics are the means over the honest nodes") {
+TEST_CASE("the root's metrics are the means over all nodes") {
   evaluating_nodes swarm;
   const auto result = swarm.run.evaluate(model_of_one(10));
   CHECK(result.loss == 11);

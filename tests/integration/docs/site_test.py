@@ -47,7 +47,7 @@ class Site(unittest.TestCase):
             results = found["searches"][query]
             self.assertIn(query.lower(), results["first_text"].lower())
             self.assertTrue(any("/docs/" in page for page in results["pages"]), results["pages"])
-        self.assertIn("rule: trimmed_mean", found["example"])
+        self.assertIn("byzantine: 2", found["example"])
         self.assertIn("Swarm", found["python"])
         self.assertIn("starling::training Class Reference", found["cpp"])
         self.assertIn("Getting started", found["index"])

@@ -103,6 +103,8 @@ class Run:
 
         members.agree_on_start(source, exchange if "host" in native and not shares else None)
         native.update(members.options(), started_from_model=start_from is not None)
+        if start_from is not None:
+            native["loaded_model"] = start_from
         if "resume" in native:
             members.prepare_to_resume()
 
@@ -150,11 +152,10 @@ class Run:
         figures = result.figures
         detail = f": {figures['detail']}" if figures["detail"] else ""
         after = f"after {figures['rounds']} rounds ({figures['stopped_by']}){detail}"
+        refused = sum(one["refused"] for one in result.history)
+        ended = figures["succeeded"] or figures["stopped_by"] == "nothing_trained"
+        if ended and has_members and refused and not any(one["accepted"] for one in result.history):
+            raise RunFailed(f"the run trained nothing: all {refused} updates were rejected", result)
         if not figures["succeeded"]:
             raise RunFailed(f"the run failed {after}", result)
-        if figures["stopped_by"] == "hosts_gone":
-            self.warn(f"the run ended early, {after}")
-        refused = sum(one["refused"] for one in result.history)
-        if has_members and refused and not any(one["accepted"] for one in result.history):
-            raise RunFailed(f"the run trained nothing: all {refused} updates were rejected", result)
         return result

@@ -25,6 +25,6 @@ TEST_CASE("a posting with a key, another topic, or content out of bounds is no r
   CHECK_FALSE(changed([](auto& p) { p.key.value[0] = std::byte{1}; }));
   CHECK_FALSE(changed([](auto& p) { p.topic = "news"; }));
   CHECK_FALSE(changed([](auto& p) { p.content.clear(); }));
-  CHECK_FALSE(changed([](auto& p) { p.content[0] = 3; }));
+  CHECK_FALSE(changed([](auto& p) { p.content[0] = 4; }));
   CHECK_FALSE(changed([](auto& p) { p.content.resize(2 + rejection::detail_max); }));
 }

@@ -93,7 +93,7 @@ TEST_CASE("NeverBothShares fires across a restart, unless a host sums again with
   SUBCASE("on hosts, with new keys") {
     h.options.hosts.list.resize(2);
     attempt = 1;
-    expected.clear();
+    expected = {"OneSurvivorList"};
   }
   h.confirm_and_reveal(0, {0, 1, 2, 3});
   h.add(run_history::restarted{{0}});

@@ -36,14 +36,14 @@ TEST_CASE("OneUpdatePerSender fires when a sender counts twice") {
   CHECK(h.violations() == names{"OneUpdatePerSender"});
 }
 
-TEST_CASE("OneUpdatePerSender fires when an asynchronous root uses one update in two rounds") {
+TEST_CASE("UpdateCountsOnce fires when an asynchronous root uses one update in two rounds") {
   history h(topology::star{});
   h.options.rounds.mode = round_mode::asynchronous;
   h.receive(4, 1, {2, 2});
   h.close(4, 1, {2});
   CHECK(h.violations().empty());
   h.close(4, 2, {2});
-  CHECK(h.violations() == names{"OneUpdatePerSender"});
+  CHECK(h.violations() == names{"UpdateCountsOnce"});
 }
 
 TEST_CASE("NoStaleUpdate fires for an earlier round's update, and for a later one unless asked") {

@@ -22,6 +22,7 @@ member_report about(std::uint32_t member, std::uint64_t round, kind what = kind:
   r.member = {member};
   r.round = {round};
   r.what = what;
+  r.accepted = what == kind::closed && member == 0 ? 1 : 0;
   return r;
 }
 
@@ -530,15 +531,14 @@ TEST_CASE("where nodes vote a round closes when one knows its model, or a later 
   CHECK(run.result(zero).stopped_by == stop_reason::quorum_lost);
 }
 
-TEST_CASE("models of different sizes are not averaged, and the error has both sizes") {
-  for (const std::uint32_t odd : {0U, 1U}) {
-    progress run(mesh(2, 10), zero);
-    auto larger = judged(odd, 1, 0);
-    larger.model = tensor::uninitialised(5);
-    CHECK(run.add(larger, zero).empty());
-    const auto* sizes = odd == 0 ? "node 0 has 5 parameters, and that of node 1 has 1"
-                                 : "node 0 has 1 parameters, and that of node 1 has 5";
-    CHECK_THROWS_WITH(static_cast<void>(run.add(judged(1 - odd, 1, 0), zero)),
-                      doctest::Contains(sizes));
+TEST_CASE("a model of another size is left out of the mean, in any position") {
+  for (const std::uint32_t odd : {0U, 1U, 2U}) {
+    progress run(mesh(3, 10), zero);
+    for (std::uint32_t node = 0; node < 3; ++node) {
+      auto report = judged(node, 1, 0);
+      if (node == odd) report.model = tensor(5);
+      static_cast<void>(run.add(report, zero));
+    }
+    CHECK(run.result(zero).model.size() == 1);
   }
 }

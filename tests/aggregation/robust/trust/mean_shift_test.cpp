@@ -33,9 +33,11 @@ TEST_CASE("points that are all alike are one cluster, and so is one point") {
   CHECK(largest_cluster(std::span(alike).first(1)).size() == 1);
 }
 
-TEST_CASE("of equal clusters the one of the lowest index is kept") {
+TEST_CASE("the cluster that is kept is a majority, in any order") {
   const std::vector<sign_shares> points{{1, 0, 0}, {0, 0, 1}, {1, 0, 0}, {0, 0, 1}};
-  CHECK(largest_cluster(points) == std::vector<std::size_t>{0, 2});
+  CHECK(largest_cluster(points) == std::vector<std::size_t>{0, 1, 2, 3});
+  const std::vector<sign_shares> three{{1, 0, 0}, {0, 0, 1}, {0.1, 0, 0.9}};
+  CHECK(largest_cluster(three) == std::vector<std::size_t>{1, 2});
 }
 
 }  // namespace

@@ -69,7 +69,7 @@ oracle::row resting_place(oracle::row at, const oracle::rows& points, double ban
   }
 }
 
-/// Of the points 1 where they are in the largest cluster, of equal ones that of the lowest.
+/// Of the points 1 where they are in the cluster of the majority, or else its smallest ball.
 oracle::row in_largest_cluster(const oracle::rows& points) {
   double bandwidth = counts_alike;
   for (const auto& p : points) {
@@ -91,9 +91,21 @@ oracle::row in_largest_cluster(const oracle::rows& points) {
     }
     members[at][i] = 1;
   }
-  return *std::max_element(members.begin(), members.end(), [](const auto& a, const auto& b) {
-    return std::count(a.begin(), a.end(), 1.0) < std::count(b.begin(), b.end(), 1.0);
-  });
+  for (const auto& cluster : members) {
+    if (2 * std::ranges::count(cluster, 1.0) > std::ssize(points)) return cluster;
+  }
+  std::vector<std::pair<double, oracle::row>> balls;
+  for (const auto& p : points) {
+    oracle::row distances;
+    for (const auto& q : points) distances.push_back(length_between(p, q));
+    std::sort(distances.begin(), distances.end());
+    balls.emplace_back(distances[points.size() / 2], p);
+  }
+  const auto ball = *std::min_element(balls.begin(), balls.end());
+  oracle::row inside;
+  for (const auto& p : points)
+    inside.push_back(length_between(ball.second, p) <= ball.first ? 1 : 0);
+  return inside;
 }
 
 /// 1 where sign guard keeps a change, by its definition.

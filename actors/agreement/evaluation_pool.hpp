@@ -1,0 +1,40 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+namespace starling::actors {
+
+/// The hosts' evaluations of the rounds, each on its own held-out examples.
+class evaluation_pool {
+ public:
+  /// Of one host; older ones are dropped.
+  static constexpr std::size_t rounds_kept_max = 4096;
+
+  struct figures {
+    double loss = 0;
+    double accuracy = 0;
+    std::uint64_t examples = 0;  ///< 0: there are no figures.
+  };
+
+  explicit evaluation_pool(std::size_t hosts) : by_host_(hosts) {}
+
+  void add(std::size_t host, std::uint64_t round, const figures& measured);
+  /// Whether the host has reported this round or a later one.
+  [[nodiscard]] bool has_passed(std::size_t host, std::uint64_t round) const;
+
+  /// The bounded mean over the `counted` hosts. A host without figures of this round counts with
+  /// its last, so that rounds stay comparable. NaN where no host has any.
+  [[nodiscard]] figures pooled(std::uint64_t round, const std::vector<bool>& counted,
+                               std::size_t liars) const;
+
+ private:
+  struct host_figures {
+    std::uint64_t next_round = 0;
+    std::map<std::uint64_t, figures> by_round;
+  };
+  std::vector<host_figures> by_host_;
+};
+
+}  // namespace starling::actors

@@ -1,0 +1,20 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "actors/identity/setting_lines.hpp"
+
+namespace starling::actors {
+
+/// The topic of the posting with which a host begins each connection: its binding settings.
+inline constexpr std::string_view settings_topic = "starling/settings/1";
+
+/// Names the keys in which two hosts differ; empty where they may train together. A key with a
+/// space, such as "starting model", is a fingerprint, and counts only if both have it.
+std::string binding_differences(const setting_map& own, std::string_view their_lines);
+
+/// The same for a host of an earlier release, of which only the differing sections are known.
+std::string binding_sections(const setting_map& own, std::string_view sections, bool starts_differ);
+
+}  // namespace starling::actors

@@ -1,0 +1,70 @@
+set(wabt_sources
+  jobs/sandbox/wabt_interpreter_driver.cpp
+  jobs/sandbox/wabt_loop_driver.cpp
+  jobs/sandbox/wabt_meter_driver.cpp
+  jobs/sandbox/wabt_module_driver.cpp
+  jobs/sandbox/wabt_rewrite_driver.cpp
+  jobs/sandbox/wabt_translator_driver.cpp)
+starling_optional_part(starling_actors STARLING_JOBS
+  CORES
+    jobs/sandbox/module_run.cpp
+    jobs/scheduler/assignments.cpp
+    jobs/scheduler/interface/reasons.cpp
+    jobs/scheduler/interface/shares.cpp
+    jobs/scheduler/jobs.cpp
+    jobs/scheduler/links.cpp
+    jobs/scheduler/placement.cpp
+    jobs/scheduler/polling.cpp
+    jobs/scheduler/pools.cpp
+    jobs/scheduler/results.cpp
+    jobs/scheduler/scheduler.cpp
+    jobs/scheduler/sessions.cpp
+    jobs/simulation/simulated_jobs.cpp
+    jobs/simulation/simulation_options.cpp
+    jobs/worker/assigned_task.cpp
+    jobs/worker/result_outbox.cpp
+    jobs/worker/runtime/connection_log.cpp
+    jobs/worker/shard_queue.cpp
+    jobs/worker/worker.cpp
+  SHELLS
+    jobs/dispatcher/change_log.cpp
+    jobs/dispatcher/client_requests.cpp
+    jobs/dispatcher/dispatcher.cpp
+    jobs/dispatcher/dispatcher_actor.cpp
+    jobs/dispatcher/job_service_driver.cpp
+    jobs/dispatcher/job_views.cpp
+    jobs/dispatcher/open_jobs.cpp
+    jobs/dispatcher/polling_workers.cpp
+    jobs/dispatcher/receipts.cpp
+    jobs/dispatcher/result_intake.cpp
+    jobs/sandbox/cell_driver.cpp
+    jobs/sandbox/sandbox_driver.cpp
+    jobs/simulation/job_simulation_driver.cpp
+    jobs/simulation/simulated_cluster_driver.cpp
+    jobs/simulation/virtual_agenda_driver.cpp
+    jobs/store/cache/report_cache_driver.cpp
+    jobs/store/commit_queue.cpp
+    jobs/store/content_table.cpp
+    jobs/store/disk_space_driver.cpp
+    jobs/store/job_queries.cpp
+    jobs/store/job_store_driver.cpp
+    jobs/store/job_table.cpp
+    jobs/store/log_sync_driver.cpp
+    jobs/store/pointer_table.cpp
+    jobs/store/schema.cpp
+    jobs/store/worker_rows.cpp
+    jobs/worker/runtime/command_runner_driver.cpp
+    jobs/worker/runtime/local_workers_driver.cpp
+    jobs/worker/runtime/remote_worker_driver.cpp
+    jobs/worker/runtime/task_runner_driver.cpp
+    jobs/worker/runtime/worker_process_driver.cpp
+    jobs/worker/sandbox_actor.cpp
+    jobs/worker/worker_actor.cpp
+    system/sqlite_driver.cpp
+    ${wabt_sources}
+  SHELL_DEPENDS sqlite3 wabt)
+if(STARLING_JOBS AND STARLING_SHELLS)
+  include(jobs/sandbox/runtime.cmake)
+endif()
+# The headers of wabt are not valid C++20 for g++ 12.
+set_source_files_properties(${wabt_sources} PROPERTIES COMPILE_OPTIONS -std=c++17)

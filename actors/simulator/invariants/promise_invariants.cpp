@@ -1,0 +1,145 @@
+#include "actors/simulator/invariants/promise_invariants.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+#include "optimizers/gradient/update_rule.hpp"
+#include "optimizers/privacy/accounting/accountant.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+/// The message of an honest node that an event has sent; null for other events.
+const messages::letter* sent_by_honest_node(const run_history& history,
+                                            const run_history::event& event) {
+  const auto* out = std::get_if<run_history::sent>(&event.what);
+  if (out == nullptr || out->message.from.value >= history.options.nodes) return nullptr;
+  return history.is_honest(out->message.from) ? &out->message : nullptr;
+}
+
+/// Honest training moves no parameter of the small models by more than a few units, and the attacks
+/// that are drawn with a defence are a million times as strong as an update.
+void check_influence(const run_history& history, invariant_checks& checks) {
+  const auto check = [&](const messages::tensor& model, std::uint64_t round) {
+    if (model.empty() || model.precision() != messages::precision::float32) return;
+    const bool bounded =
+        std::ranges::all_of(model.values(), [](float one) { return std::abs(one) < 100; });
+    checks.check(invariant::bounded_influence, bounded, [&] {
+      return "a parameter has left the range of honest training in round " + std::to_string(round);
+    });
+  };
+  for (const auto& event : history.events) {
+    const auto* report = std::get_if<member_report>(&event.what);
+    if (report != nullptr && history.is_honest(report->member))
+      check(report->model, report->round.value);
+  }
+  if (!history.options.hosts.list.empty()) return;
+  for (const auto& result : history.results) check(result.model, result.rounds);
+}
+
+/// The results of the processes without an adversary.
+std::vector<const run_result*> honest_results(const run_history& history) {
+  std::set<std::string> lying;
+  std::uint32_t node = 0;
+  for (const auto& host : history.options.hosts.list) {
+    for (std::size_t i = 0; i < host.nodes; ++i) {
+      if (!history.is_honest({node++})) lying.insert(host.name);
+    }
+  }
+  std::vector<const run_result*> honest;
+  for (const auto& result : history.results) {
+    if (!lying.contains(result.host)) honest.push_back(&result);
+  }
+  return honest;
+}
+
+void check_one_result(const std::vector<const run_result*>& results, invariant_checks& checks) {
+  const run_result* first = nullptr;
+  for (const auto* result : results) {
+    if (!result->succeeded()) continue;
+    if (first == nullptr) first = result;
+    const bool recorded =
+        !result->agreed || result->agreed->record.model_hash == result->model_hash;
+    checks.check(invariant::one_result, recorded && result->model_hash == first->model_hash, [&] {
+      return "hosts " + first->host + " and " + result->host +
+             " have finished with different models";
+    });
+  }
+}
+
+/// The most rounds up to `last` in which one node has sent a new update, or the root has used any.
+std::uint64_t rounds_on_the_wire(const run_history& history, std::uint64_t last) {
+  std::map<messages::node_id, std::set<std::uint64_t>> rounds;
+  for (const auto& event : history.events) {
+    if (history.options.privacy.protects_members()) {
+      const auto* report = std::get_if<member_report>(&event.what);
+      if (report != nullptr && report->accepted > 0)
+        rounds[report->member].insert(report->round.value);
+    } else if (const auto* message = sent_by_honest_node(history, event)) {
+      const auto* update = std::get_if<messages::model_update>(&message->what);
+      if (update != nullptr && update->samples.value > 0)
+        rounds[message->from].insert(update->round.value);
+    }
+  }
+  std::ptrdiff_t most = 0;
+  for (const auto& entry : rounds)
+    most = std::max(most, std::distance(entry.second.begin(), entry.second.upper_bound(last)));
+  return static_cast<std::uint64_t>(most);
+}
+
+/// Counts from the messages, without the ledgers. Near its budget a node may send without working.
+void check_recount(const run_history& history, invariant_checks& checks) {
+  const auto& privacy = history.options.privacy;
+  const auto how = optimizers::local_optimizer(history.options.strategy);
+  if (!privacy.enabled() || privacy.noise_multiplier == 0 || !how) return;
+  std::map<std::uint64_t, double> recounts;
+  for (const auto& result : history.results) {
+    if (!result.succeeded() || result.stopped_by == stop_reason::privacy_budget) continue;
+    if (!recounts.contains(result.rounds)) {
+      optimizers::gaussian_steps steps{privacy.noise_multiplier, 1,
+                                       rounds_on_the_wire(history, result.rounds)};
+      if (privacy.protects_rows()) {
+        steps.sample_rate = privacy.sample_rate;
+        steps.steps *= optimizers::work_of(*how).local_steps;
+      }
+      recounts[result.rounds] = optimizers::epsilon_spent(std::vector{steps}, privacy.delta);
+    }
+    const double recount = std::min(recounts[result.rounds], privacy.epsilon / 2);
+    const double stated = result.privacy ? result.privacy->epsilon : 0;
+    constexpr double discretisation = 1e-3;
+    checks.check(invariant::epsilon_covers_recount, stated >= recount * (1 - discretisation), [&] {
+      return "a result states epsilon " + std::to_string(stated) +
+             ", and the updates that were sent cost " + std::to_string(recount);
+    });
+  }
+}
+
+}  // namespace
+
+void check_promises(const run_history& history, const run_promises& promised,
+                    invariant_checks& checks) {
+  const auto honest = honest_results(history);
+  if (promised.bounded_influence) check_influence(history, checks);
+  if (promised.one_result && history.one_model) check_one_result(honest, checks);
+
+  check_recount(history, checks);
+  for (const auto* result : honest) {
+    if (!promised.learns || !result->succeeded()) continue;
+    constexpr double thrice_guessing = 0.3;
+    checks.check(invariant::easy_task_is_learned, result->accuracy >= thrice_guessing,
+                 [&] { return "the accuracy is " + std::to_string(result->accuracy); });
+  }
+  for (const auto& host : promised.finishing_hosts) {
+    const auto result = std::ranges::find(history.results, host, &run_result::host);
+    const bool ended = result != history.results.end();
+    checks.check(invariant::enough_hosts_finish, ended && result->succeeded(), [&] {
+      return "host " + host + " has not finished" +
+             (ended ? ": " + std::string(to_string(result->stopped_by)) + ' ' + result->detail
+                    : "");
+    });
+  }
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,23 @@
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "actors/simulator/invariants/invariant.hpp"
+#include "actors/simulator/invariants/run_history.hpp"
+
+namespace starling::actors {
+
+/// The promises whose conditions a run meets.
+struct run_promises {
+  bool bounded_influence = false;  ///< There are at most as many adversaries as the defence allows.
+  bool learns = false;             ///< The task is easy, and nothing slows learning down.
+  bool one_result = false;         ///< No part of the swarm is asked to go on by itself.
+  std::set<std::string> finishing_hosts{};  ///< They have enough others to finish with.
+};
+
+/// BoundedInfluence, EasyTaskIsLearned, OneResult, EpsilonCoversRecount and  EnoughHostsFinish.
+void check_promises(const run_history& history, const run_promises& promised,
+                    invariant_checks& checks);
+
+}  // namespace starling::actors

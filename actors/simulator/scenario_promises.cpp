@@ -1,0 +1,63 @@
+#include "actors/simulator/scenario_promises.hpp"
+
+#include <algorithm>
+
+namespace starling::actors {
+
+namespace {
+
+/// Whether every message of a running host arrives well before its deadline.
+bool has_timely_links(const swarm_options& o) {
+  const auto& links = o.emulate;
+  const auto work = o.faults.work * (o.faults.slow > 0 ? o.faults.slow_factor : 1.0);
+  return links.loss == 0 && links.partitions.empty() && o.faults.absent == 0 &&
+         o.faults.absences.empty() && work + 8 * (links.latency + links.jitter) < o.rounds.deadline;
+}
+
+/// The hosts without faults, if they have the root, a quorum and a majority.
+std::set<std::string> hosts_that_finish(const scenario& drawn) {
+  const auto& o = drawn.options;
+  std::set<std::string> names;
+  std::size_t nodes = 0;
+  for (std::size_t i = 0; i < o.hosts.list.size(); ++i) {
+    if (std::ranges::count(drawn.host_faults, i, &host_fault::host) > 0) continue;
+    names.insert(o.hosts.list[i].name);
+    nodes += o.hosts.list[i].nodes;
+  }
+  const bool crashes = !o.faults.crashes.empty() || !drawn.message_crashes.empty();
+  if (nodes == o.nodes && !crashes) return names;
+  const bool flat = std::holds_alternative<starling::topology::mesh>(o.topology) ||
+                    (std::holds_alternative<starling::topology::star>(o.topology) &&
+                     names.contains(o.hosts.list.front().name));
+  // Secure sums, votes and samples have quorums of their own.
+  const bool one_quorum = !o.secure_aggregation.enabled &&
+                          o.coordination.mode == coordination_mode::gossip &&
+                          o.rounds.sample >= 1 && !o.rounds.fedbuff && !o.aggregation.trusted;
+  const bool enough = 2 * nodes > o.nodes &&
+                      static_cast<double>(nodes) >= o.rounds.quorum * static_cast<double>(o.nodes);
+  return flat && one_quorum && enough ? names : std::set<std::string>();
+}
+
+}  // namespace
+
+run_promises promises_of(const scenario& drawn) {
+  const auto& o = drawn.options;
+  const auto* defence = std::get_if<rule::automatic>(&o.aggregation.rule);
+  const auto liars = std::max(o.adversaries.count, o.adversaries.nodes.size());
+  const bool withstood = liars == 0 || (defence != nullptr && o.aggregation.changes.empty() &&
+                                        liars <= defence->byzantine_max);
+  const bool parts_go_on = std::holds_alternative<starling::topology::mesh>(o.topology) &&
+                           (o.rounds.quorum <= 0.5 || o.rounds.mode == round_mode::asynchronous) &&
+                           !drawn.host_faults.empty();
+  run_promises promised{.bounded_influence = liars > 0 && withstood &&
+                                             std::holds_alternative<objective::none>(o.objective),
+                        .learns = withstood &&
+                                  std::ranges::count(drawn.features, "easy_task") > 0 &&
+                                  has_timely_links(o),
+                        .one_result = drawn.on_hosts() && !parts_go_on};
+  if (drawn.on_hosts() && liars == 0 && has_timely_links(o))
+    promised.finishing_hosts = hosts_that_finish(drawn);
+  return promised;
+}
+
+}  // namespace starling::actors

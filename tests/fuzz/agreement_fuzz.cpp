@@ -1,0 +1,24 @@
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+
+#include "actors/agreement/agreement_message.hpp"
+#include "actors/buckets/survivor_log.hpp"
+#include "actors/host/wire/admission.hpp"
+#include "tests/fuzz/require.hpp"
+
+using namespace starling;
+
+/// What a host sends about its settings and its result, and what it stores about secure sums.
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  const std::string text(data, data + size);
+  require(actors::binding_differences({{"privacy.epsilon", "1"}}, text).size() < 8192);
+  actors::survivor_log sums(text);
+  require(!sums.allows(1, 0, "0,") || !sums.allows(1, 0, "1,"));
+  const auto message = actors::decode_agreement(std::span(data, size), 1);
+  if (!message) return 0;
+  require(actors::decode_agreement(encode_agreement(*message), 1).has_value());
+  require(actors::signer_of_record(message->record, message->text).size() <= 64);
+  return 0;
+}

@@ -1,0 +1,116 @@
+#!/usr/bin/python3
+"""Sites with their own tables, each in a process, end with one model and a record of it.
+
+Usage: one_result_test.py STARLING [UNITTEST OPTION]…
+"""
+import json
+import pathlib
+import random
+import subprocess
+import sys
+import tempfile
+import unittest
+
+from hosts import Fleet, clean_environment, free_ports
+
+SWARM = """
+swarm: {nodes: 5}
+topology: {kind: star}
+model: {kind: mlp, layers: [auto, 8, auto]}
+data: {kind: csv, path: "{host}.csv", label: label}
+rounds: {max: 5, deadline: 60s}
+hosts:
+"""
+PRIVATE = ("privacy.epsilon=3", "privacy.classes=[ill, well]",
+           "privacy.columns=[{name: x}, {name: y}]")
+
+
+def flags(*settings):
+    return [word for one in settings for word in ("--set", one)]
+
+
+class OneResult(unittest.TestCase):
+    starling = None
+
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.fleet = Fleet(self.starling, self.folder,
+                           [f"127.0.0.1:{port}" for port in free_ports(6)], nodes_each=1)
+        self.addCleanup(self.fleet.close)
+        self.fleet.nodes["a"] = 0
+        self.fleet.write(SWARM)
+        self.fleet.flags = {name: ["--report", name] for name in "abcdef"}
+        draw = random.Random(1)
+        for name in "bcdef":
+            points = [(draw.gauss(0, 1), draw.gauss(0, 1)) for _ in range(300)]
+            rows = "".join(f"{x:.3f},{y:.3f},{'ill' if x > y else 'well'}\n" for x, y in points)
+            (self.folder / f"{name}.csv").write_text("x,y,label\n" + rows, encoding="utf-8")
+
+    def call(self, *words, status=0):
+        done = subprocess.run([self.starling, *words], cwd=self.folder, capture_output=True,
+                              text=True, check=False, timeout=120, env=clean_environment())
+        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def common_record(self, names):
+        self.assertEqual(self.fleet.wait(*names), dict.fromkeys(names, 0),
+                         [self.fleet.log(name)[-1000:] for name in names])
+        record = self.fleet.result(names[0])["result_record"]
+        for name in names:
+            result = self.fleet.result(name)
+            self.assertEqual((result["model_hash"], result["run_id"]),
+                             (record["model_hash"], record["run_id"]))
+            found = json.loads(self.call("verify", name, "--json"))
+            self.assertLessEqual(set(names), set(found["result_signers"]))
+        return record
+
+    def test_a_liar_a_restart_and_early_stopping(self):
+        settings = flags("aggregation.byzantine=1", "adversaries.nodes=[0]", "adversaries.scale=50",
+                         "adversaries.claims=[examples, loss, metrics, columns, model]",
+                         "rounds.max=1000", "rounds.patience=30", "rounds.min_delta=0.05",
+                         "faults.work=50ms", "hosts.minimum=5")
+        self.fleet.start(more=settings)
+        self.assertTrue(self.fleet.wait_for_round("d", 3), self.fleet.log("d"))
+        self.fleet.kill("d")
+        self.fleet.start("d", more=settings)
+        self.assertEqual(self.common_record("acdef")["stopped_by"], "no_improvement")
+        self.assertGreater(self.fleet.result("d")["accuracy"], 0.9)
+
+    def test_the_coordinator_states_the_epsilon_of_the_sites(self):
+        self.fleet.start(more=flags(*PRIVATE))
+        record = self.common_record("abcdef")
+        self.assertAlmostEqual(record["epsilon"], 3, delta=0.05)
+        self.assertEqual(self.fleet.result("a")["privacy"]["epsilon"], record["epsilon"])
+
+    def test_a_site_without_masks_is_rejected_and_the_others_go_on(self):
+        settings = flags("rounds.quorum=0.8", "hosts.start_within=8s")
+        self.fleet.start("f", more=settings)
+        self.fleet.start(*"abcde", more=settings + flags("secure_aggregation.enabled=true",
+                                                         "secure_aggregation.bucket_size=5"))
+        site = self.common_record("abcde")["sites"][5]
+        self.assertEqual((site["state"], site["rounds"]), ("absent", 0))
+        self.assertEqual(self.fleet.wait("f"), {"f": 1})
+        for name in "af":
+            self.assertIn("secure_aggregation.enabled (", self.fleet.log(name))
+
+    def test_a_second_run_keeps_the_first(self):
+        records = []
+        for _ in range(2):
+            self.fleet.start()
+            records.append(self.common_record("abcdef"))
+        self.assertEqual(records[0]["model_hash"], records[1]["model_hash"])
+        self.assertNotEqual(records[0]["run_id"], records[1]["run_id"])
+        self.assertIn(records[0]["run_id"], self.call("verify", "b.1"))
+
+    def test_a_model_carries_its_epsilon_into_the_next_run(self):
+        (self.folder / "alone.yaml").write_text(
+            SWARM.replace("{host}", "b").replace("hosts:", ""), encoding="utf-8")
+        self.call("run", "alone.yaml", *flags(*PRIVATE), "--report", "first")
+        self.call("run", "alone.yaml", *flags(*PRIVATE), "--start-from", "first",
+                  "--json", "second.json")
+        self.assertGreater(self.fleet.result("second")["privacy"]["epsilon"], 3.3)
+
+
+if __name__ == "__main__":
+    OneResult.starling = str(pathlib.Path(sys.argv.pop(1)).resolve())
+    unittest.main()

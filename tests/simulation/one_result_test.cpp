@@ -1,0 +1,81 @@
+#include <algorithm>
+#include <string>
+
+#include <doctest/doctest.h>
+
+#include "tests/simulation/written_scenario.hpp"
+
+using namespace starling;
+using namespace std::chrono_literals;
+
+namespace {
+
+/// Checks that so many hosts end with one model, and all sign its record. Returns the first result.
+run_result common_result(const actors::scenario& drawn, std::size_t hosts) {
+  const auto results = actors::run_scenario(drawn).results;
+  REQUIRE(results.size() == hosts);
+  for (const auto& one : results) {
+    REQUIRE_MESSAGE(one.succeeded(), one.detail);
+    const auto& agreed = one.agreed.value();
+    CHECK(agreed.record == results.front().agreed.value().record);
+    CHECK(agreed.record.model_hash == one.model_hash);
+    CHECK(agreed.signatures.size() == hosts);
+  }
+  return results.front();
+}
+
+}  // namespace
+
+TEST_CASE("one result: hosts stop together, with a liar first and a restart") {
+  for (const std::string kind : {"star", "mesh"}) {
+    CAPTURE(kind);
+    auto drawn = written_scenario(
+        "topology.kind=" + kind +
+            "; swarm.nodes=5; aggregation.byzantine=1; rounds.quorum=0.8; rounds.max=99; "
+            "rounds.patience=30; rounds.min_delta=1e9; adversaries.nodes=[0]; "
+            "adversaries.claims=[examples, loss, metrics, model]",
+        {1, 1, 1, 1, 1});
+    drawn.host_faults = {{actors::host_fault::kind::restart, 3, 300ms, 200ms}};
+    const auto result = common_result(drawn, 5);
+    CHECK(result.stopped_by == stop_reason::no_improvement);
+    CHECK(result.rounds == 31);
+    CHECK(result.loss < 3);
+  }
+}
+
+TEST_CASE("one result: peers whose models differ combine them, in several chunks") {
+  const auto result = common_result(
+      written_scenario(
+          "topology.kind=mesh; swarm.nodes=4; aggregation.rule=monna; aggregation.byzantine=1; "
+          "rounds.max=2; model.layers=[16, 3000, 10]",
+          {1, 1, 1, 1}),
+      4);
+  CHECK(result.model.size() == 81'010);
+}
+
+TEST_CASE("one result: the coordinator of a hierarchy saves the model") {
+  CHECK(common_result(
+            written_scenario("topology.kind=hierarchical; topology.branching=3; swarm.nodes=9",
+                             {0, 3, 6}),
+            3)
+            .model.size() == 118);
+}
+
+TEST_CASE("one result: the record and a warning name a site that is lost") {
+  auto drawn = written_scenario("topology.kind=star", {3, 3, 1});
+  drawn.host_faults = {{actors::host_fault::kind::kill, 2, 130ms}};
+  const auto result = common_result(drawn, 2);
+  CHECK(result.warnings.at(0) ==
+        "the run went on with fewer sites: c (2 of 6 rounds, absent at the end)");
+  drawn.options.hosts.minimum = 3;
+  const auto results = actors::run_scenario(drawn).results;
+  CHECK(std::ranges::count(results, stop_reason::hosts_gone, &run_result::stopped_by) == 2);
+}
+
+TEST_CASE("one result: a ring says that its models differ") {
+  const auto result =
+      actors::run_scenario(written_scenario("topology.kind=ring", {3, 4})).results.at(0);
+  CHECK(result.agreed.value().record.model_hash.empty());
+  CHECK(result.agreed.value().signatures.size() == 2);
+  CHECK(result.model_scope.starts_with("this host's model, as models differ by design"));
+}

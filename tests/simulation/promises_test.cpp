@@ -1,0 +1,133 @@
+#include <string>
+
+#include <doctest/doctest.h>
+
+#include "actors/simulator/invariants/run_invariants.hpp"
+#include "actors/swarm/prepare.hpp"
+#include "tests/simulation/written_scenario.hpp"
+
+using namespace starling;
+using namespace std::chrono_literals;
+using actors::invariant;
+
+namespace {
+
+const std::string defended =
+    "aggregation.byzantine=1; adversaries.nodes=[0]; adversaries.scale=1e6; ";
+
+void needs_guard(invariant which, actors::scenario drawn, void (*remove_guard)(actors::plan&)) {
+  INFO(std::string(to_string(which)));
+  const auto guarded = actors::simulate_scenario(drawn);
+  for (const auto& one : guarded.checks.violations) FAIL_CHECK(one.detail);
+  CHECK(guarded.checks.count(which) > 0);
+  drawn.tamper = remove_guard;
+  CHECK(actors::simulate_scenario(drawn).checks.violated(which));
+}
+
+void remove_defence(actors::plan& run) {
+  run.live.rules = std::make_shared<actors::rule_schedule>(actors::in_force({}).value());
+}
+
+void remove_agreement(actors::plan& run) {
+  run.agreement = nullptr;
+}
+
+run_result result_with(const std::string& settings) {
+  return actors::run_scenario(written_scenario(settings)).results.at(0);
+}
+
+}  // namespace
+
+TEST_CASE("promises: each invariant fails without its guard") {
+  needs_guard(invariant::bounded_influence, written_scenario(defended + "topology.kind=mesh"),
+              remove_defence);
+  auto easy = written_scenario(
+      defended +
+      "topology.kind=star; model.layers=[100, 10]; data.side=10; data.samples=600; "
+      "strategy.batch=16; strategy.local_steps=8; strategy.learning_rate=0.5");
+  easy.features = {"easy_task"};
+  needs_guard(invariant::easy_task_is_learned, easy, remove_defence);
+  needs_guard(invariant::one_result,
+              written_scenario("topology.kind=mesh; rounds.quorum=0.6", {2, 2, 3}),
+              remove_agreement);
+  needs_guard(
+      invariant::epsilon_covers_recount,
+      written_scenario("topology.kind=star; privacy.epsilon=1000; privacy.noise_multiplier=1; "
+                       "privacy.sample_rate=0.3; privacy.danger_seeded_noise=true",
+                       {0, 3, 4}),
+      remove_agreement);
+  needs_guard(invariant::nothing_unmasked,
+              written_scenario("topology.kind=star; secure_aggregation.enabled=true; swarm.nodes=4",
+                               {1, 1, 1, 1}),
+              [](actors::plan& run) {
+                if (run.home->here() == 1) run.buckets = nullptr;
+              });
+  auto lossy = written_scenario("topology.kind=star; rounds.quorum=0.6", {3, 3, 1});
+  lossy.host_faults = {{actors::host_fault::kind::kill, 2, 120ms}};
+  needs_guard(invariant::enough_hosts_finish, lossy,
+              [](actors::plan& run) { run.options.hosts.minimum = 3; });
+}
+
+TEST_CASE("promises: an asynchronous peer rejects the copy of an update, which would count twice") {
+  auto history = actors::run_scenario(written_scenario(
+      "topology.kind=ring; rounds.mode=asynchronous; rounds.max=15; "
+      "links.emulate.duplicate=0.5; links.emulate.latency=10ms; links.emulate.jitter=9ms"));
+  actors::invariant_checks checks;
+  actors::check_history(history, checks);
+  CHECK(checks.violations.empty());
+  for (auto& event : history.events) {
+    auto* report = std::get_if<actors::member_report>(&event.what);
+    if (report == nullptr) continue;
+    for (const auto& one : report->refused) {
+      if (one.why == messages::refusal::duplicate) report->counted.emplace_back().peer = one.peer;
+    }
+  }
+  actors::check_history(history, checks);
+  CHECK(checks.violated(invariant::update_counts_once));
+}
+
+TEST_CASE("defence: a swarm that cannot keep the promise is rejected with values that can") {
+  const std::vector<std::pair<std::string, std::string>> cases{
+      {"topology.kind=star; rounds.quorum=0.5", "rounds.quorum: 0.715"},
+      {"topology.kind=star; rounds.sample=0.5", "rounds.sample: 0.715"},
+      {"topology.kind=gossip", "topology.fanout: 4"},
+      {"topology.kind=mesh; swarm.nodes=4", "swarm.nodes: 5"}};
+  for (const auto& one : cases) {
+    auto settings = actors::merge_settings({one.first, "aggregation.byzantine=2"}).value();
+    const auto prepare = [&] {
+      return actors::prepare(deploy::small_swarm_reader().read(settings).value());
+    };
+    CHECK_THROWS_WITH(prepare(), doctest::Contains(one.second.c_str()));
+    const auto advice = actors::split_at(one.second, ": ");
+    settings[advice[0]] = advice[1];
+    CHECK_NOTHROW(prepare());
+  }
+}
+
+TEST_CASE("defence: a named rule runs, with a warning where it cannot keep its bound") {
+  const std::string ratio = "aggregation.rule=trimmed_mean; aggregation.byzantine_ratio=0.3; ";
+  CHECK(result_with(ratio + "topology.kind=star").warnings.empty());
+  CHECK(result_with(ratio + "topology.kind=ring")
+            .warnings.at(0)
+            .starts_with("trimmed_mean cannot withstand 2"));
+}
+
+TEST_CASE("defence: a missing update does not lower f") {
+  const std::string swarm =
+      "topology.kind=star; swarm.nodes=10; rounds.quorum=0.9; adversaries.count=2; "
+      "aggregation.rule=trimmed_mean; ";
+  CHECK(result_with(swarm + "aggregation.byzantine_ratio=0.2").model_hash ==
+        result_with(swarm + "aggregation.byzantine=2").model_hash);
+}
+
+TEST_CASE("defence: false claims change neither the model nor the last round") {
+  const auto swarm = defended + "topology.kind=mesh; rounds.until_loss_below=2";
+  const auto lied_to = result_with(swarm + "; adversaries.claims=[examples, loss, metrics, model]");
+  CHECK(lied_to.rounds == 6);
+  CHECK(lied_to.loss == doctest::Approx(result_with(swarm).loss).epsilon(1e-3));
+}
+
+TEST_CASE("adversaries: until they attack, the run treats them like any node") {
+  CHECK(result_with("topology.kind=ring; adversaries.nodes=[0, 3]; adversaries.from_round=7")
+            .model_hash == result_with("topology.kind=ring").model_hash);
+}
