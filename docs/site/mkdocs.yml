@@ -203,6 +203,7 @@ nav:
       - docs/protocols/membership.md
       - docs/protocols/vote.md
       - docs/protocols/cosigning.md
+      - docs/protocols/agreement.md
       - docs/protocols/shards.md
       - docs/protocols/buckets.md
       - docs/protocols/ranges.md
@@ -255,5 +256,6 @@ nav:
           - docs/decisions/0034-the-ros-bridge-speaks-dds.md
           - docs/decisions/0035-images-and-one-library.md
           - docs/decisions/0036-tests-run-on-the-quick-build.md
+          - docs/decisions/0037-hosts-agree-on-one-result.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md
