@@ -19,7 +19,7 @@ tensor model_of_one(float value) {
   return tensor(std::vector<float>{value});
 }
 
-/// Three honest nodes and an adversary; the loss of each is its model plus its number.
+/// Two honest nodes and an adversary; the loss of each is its model plus its number.
 struct evaluating_nodes {
   class node final : public optimizers::strategy {
    public:
@@ -77,7 +77,7 @@ TEST_CASE("a strategy with state adopts a model once, although it evaluates it f
   for (const auto& node : swarm.nodes) node->propose({1});
   CHECK(swarm.run.evaluate(model_of_one(10)).loss == 11);
   for (const auto& node : swarm.nodes) node->adopt({model_of_one(10), {}}, {1});
-  CHECK(swarm.adoptions == 4);
+  CHECK(swarm.adoptions == 3);
   for (const auto& node : swarm.nodes) CHECK(node->parameters() == model_of_one(10));
 }
 
