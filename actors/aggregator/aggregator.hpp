@@ -174,7 +174,7 @@ class aggregator {
   std::size_t held_for_liars_ = 0;              ///< As the last verdict said.
   std::unique_ptr<downlink> downlink_;          ///< Null: models are sent as they are.
   std::unique_ptr<announced_round> announced_;  ///< Null: all updates of this round came whole.
-  /// Null unless its children are nodes that mask their updates. Never saved.
+  /// Null unless its children are nodes that mask their updates.
   std::unique_ptr<bucket_collector> buckets_;
   std::optional<messages::time_point> held_until_;  ///< While finished sums wait for hosts.
   /// By size and sender, the updates of a round whose right size is not known yet.

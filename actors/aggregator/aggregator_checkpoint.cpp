@@ -72,6 +72,7 @@ void aggregator::exchange(archive& a) {
   a(saved_fields(*this));
   if ((held_for_liars_ & more) != 0) a(downlink_, announced_);
   held_for_liars_ &= ~more;
+  if (buckets_) a(*buckets_);
   if (a.reading() && !a.failed() && downlink_) downlink_->replace(origin());
 }
 

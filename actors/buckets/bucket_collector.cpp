@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "actors/buckets/bucket_layout.hpp"
+#include "actors/checkpoint/archive.hpp"
 #include "messages/types/timer_table.hpp"
 
 namespace starling::actors {
@@ -66,6 +67,18 @@ bucket_collector::outcome bucket_collector::take() {
   finished_ = summed_ = 0;
   due_.reset();
   return all;
+}
+
+void bucket_collector::exchange(archive& a) {
+  a(finished_, summed_, due_);
+  for (std::size_t bucket = 0; bucket < plan_->buckets->count(); ++bucket) {
+    bool is_open = sums_.contains(bucket);
+    a(is_open);
+    if (!is_open) continue;
+    const auto entry = sums_.try_emplace(bucket, plan_, bucket, messages::round_number{1},
+                                         plan_->initial, messages::time_point{});
+    a(entry.first->second);
+  }
 }
 
 }  // namespace starling::actors

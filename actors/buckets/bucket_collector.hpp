@@ -34,6 +34,8 @@ class bucket_collector {
   };
   /// Ends the round; unfinished buckets are missing.
   [[nodiscard]] outcome take();
+  /// For a snapshot.
+  void exchange(archive& a);
 
  private:
   void note_if_finished(const bucket_sum& sum);

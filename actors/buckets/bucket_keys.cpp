@@ -1,6 +1,9 @@
 #include "actors/buckets/bucket_keys.hpp"
 
+#include <stdexcept>
 #include <utility>
+
+#include "messages/security/stream/key_stream.hpp"
 
 namespace starling::actors {
 
@@ -18,9 +21,20 @@ void bucket_keys::use_host_identity(std::shared_ptr<const messages::identity> ho
   on_host_ = true;
 }
 
-messages::key_material bucket_keys::fresh_entropy() const {
+void bucket_keys::simulate() {
+  if (on_host_) throw std::logic_error("a host must keep the keys of its secure sums secret");
+  simulated_ = true;
+  identity_ = std::make_shared<const messages::identity>(messages::signing_seed(),
+                                                         messages::agreement_seed());
+}
+
+messages::key_material bucket_keys::entropy_for(std::uint64_t sum) const {
   messages::key_material fresh;
-  entropy_(fresh.mutate());
+  if (simulated_) {
+    messages::key_stream(messages::stream_key(), sum).fill(fresh.mutate());
+  } else {
+    entropy_(fresh.mutate());
+  }
   return fresh;
 }
 

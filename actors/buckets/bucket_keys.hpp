@@ -1,9 +1,11 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <span>
+#include <tuple>
 #include <vector>
 
 #include "actors/buckets/survivor_log.hpp"
@@ -30,7 +32,15 @@ class bucket_keys {
   [[nodiscard]] bool on_host() const { return on_host_; }
   [[nodiscard]] const messages::identity& identity() const { return *identity_; }
 
-  [[nodiscard]] messages::key_material fresh_entropy() const;
+  /// Replaces the secrets by public ones, which a snapshot need not hold. Only for virtual time in
+  /// one process, where no packet leaves the process that holds all updates.
+  void simulate();
+  [[nodiscard]] bool simulated() const { return simulated_; }
+  /// Numbers the sums of a simulation.
+  std::uint64_t next_sum() { return simulated_ ? ++sums_begun_ : 0; }
+  /// Fresh and secret; in a simulation, a function of `sum`.
+  [[nodiscard]] messages::key_material entropy_for(std::uint64_t sum) const;
+  static auto saved_fields(auto& self) { return std::tie(self.sums_begun_, self.last_rounds_); }
   /// The last round in which `node` began a sum. It outlives a restart of the node's actor.
   [[nodiscard]] messages::round_number& last_round(messages::node_id node) {
     return last_rounds_[node.value];
@@ -45,6 +55,8 @@ class bucket_keys {
   entropy_source entropy_;
   std::shared_ptr<const messages::identity> identity_;
   bool on_host_ = false;
+  bool simulated_ = false;
+  std::uint64_t sums_begun_ = 0;
   std::vector<messages::round_number> last_rounds_;
 };
 

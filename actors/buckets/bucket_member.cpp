@@ -5,6 +5,7 @@
 #include "actors/buckets/bucket_keys.hpp"
 #include "actors/buckets/bucket_layout.hpp"
 #include "actors/buckets/bucket_session.hpp"
+#include "actors/checkpoint/archive.hpp"
 
 namespace starling::actors {
 
@@ -13,25 +14,43 @@ bucket_member::bucket_member(messages::node_id id, std::shared_ptr<const plan> s
 
 bool bucket_member::begin(const local_update& update) {
   sum_.reset();
-  const auto& layout = *plan_->buckets;
-  if (!layout.contains(id_)) return false;
-  const auto words = update_words(*plan_, id_, update);
-  if (words.empty()) return false;
+  if (!plan_->buckets->contains(id_)) return false;
   auto& keys = *plan_->secure_keys;
-  auto begun = aggregation::secure_member::begin(
-      bucket_session(*plan_, layout.bucket_of(id_), update.round, update.base),
-      layout.position_of(id_), keys.identity().signing(), keys.fresh_entropy(),
-      keys.last_round(id_));
-  if (!begun) return false;
+  sum_inputs inputs{update.round, update.base, update_words(*plan_, id_, update), keys.next_sum()};
+  if (inputs.words.empty() || !start(inputs, keys.last_round(id_))) return false;
   keys.last_round(id_) = update.round;
-  sum_.emplace(*std::move(begun));
-  static_cast<void>(sum_->contribute(words));  // nothing is due before the shares have arrived
+  if (keys.simulated()) inputs_ = std::move(inputs);
   return true;
+}
+
+bool bucket_member::start(const sum_inputs& inputs, messages::round_number last_round) {
+  const auto& layout = *plan_->buckets;
+  const auto& keys = *plan_->secure_keys;
+  auto begun = aggregation::secure_member::begin(
+      bucket_session(*plan_, layout.bucket_of(id_), inputs.round, inputs.base),
+      layout.position_of(id_), keys.identity().signing(), keys.entropy_for(inputs.number),
+      last_round);
+  if (!begun) return false;
+  sum_.emplace(*std::move(begun));
+  static_cast<void>(sum_->contribute(inputs.words));  // nothing is due before the shares arrive
+  for (const auto& packet : inputs.received)
+    static_cast<void>(sum_->receive(to_secure_packet(packet)));
+  return true;
+}
+
+void bucket_member::exchange(archive& a) {
+  bool summing = sum_.has_value();
+  a(summing);
+  if (!summing) return;
+  a(inputs_.round, inputs_.base, inputs_.words, inputs_.number, inputs_.received);
+  if (a.reading() && (a.failed() || !plan_->buckets->contains(id_) || !start(inputs_, {})))
+    a.reject();
 }
 
 std::optional<messages::bucket_packet> bucket_member::answer(const messages::bucket_packet& asked) {
   if (!sum_ || asked.round != sum_->session().round) return std::nullopt;
   if (asked.step >= sum_->sent().size() && !asked.control.empty()) {
+    if (plan_->secure_keys->simulated()) inputs_.received.push_back(asked);
     const auto taken = sum_->receive(to_secure_packet(asked));
     if (!taken) count_rejection(*plan_, taken.error());
   }

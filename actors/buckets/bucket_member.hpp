@@ -1,7 +1,9 @@
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
+#include <vector>
 
 #include "actors/buckets/bucket_words.hpp"
 #include "actors/plan/plan.hpp"
@@ -26,13 +28,25 @@ class bucket_member {
   void end() { sum_.reset(); }
   /// Allows earlier rounds again, after the root has restarted; see `survivor_log`.
   void rewind();
+  /// For a snapshot. It holds the inputs of the current sum, which reading replays.
+  void exchange(archive& a);
 
  private:
+  struct sum_inputs {
+    messages::round_number round;
+    messages::tensor base;
+    std::vector<std::int32_t> words;
+    std::uint64_t number = 0;
+    std::vector<messages::bucket_packet> received{};
+  };
+
+  bool start(const sum_inputs& inputs, messages::round_number last_round);
   [[nodiscard]] bool may_send(const aggregation::member_packet& packet) const;
 
   messages::node_id id_;
   std::shared_ptr<const plan> plan_;
   std::optional<aggregation::secure_member> sum_;
+  sum_inputs inputs_;  ///< Kept only with simulated keys.
 };
 
 /// Returns the request for a member's first packet of `round`.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/buckets/bucket_layout.hpp"
+#include "actors/checkpoint/archive.hpp"
 
 namespace starling::actors {
 
@@ -78,6 +79,17 @@ std::optional<messages::contribution> bucket_peer::take() {
   auto row = sum_->row();
   sum_.reset();
   return row;
+}
+
+void bucket_peer::exchange(archive& a) {
+  bool has_sum = sum_.has_value();
+  a(round_, member_, update_, early_, has_sum);
+  if (!has_sum) return;
+  if (!plan_->buckets->contains(id_)) return a.reject();
+  if (a.reading())
+    sum_.emplace(plan_, plan_->buckets->bucket_of(id_), round_, plan_->initial,
+                 messages::time_point{});
+  a(*sum_);
 }
 
 }  // namespace starling::actors

@@ -32,6 +32,8 @@ class bucket_peer {
   [[nodiscard]] bool finished() const { return sum_ && sum_->finished(); }
   /// Requires `finished`. Returns the bucket's mean; none if it is missing.
   [[nodiscard]] std::optional<messages::contribution> take();
+  /// For a snapshot.
+  void exchange(archive& a);
 
  private:
   void begin(messages::time_point now, std::vector<bucket_request>& out);

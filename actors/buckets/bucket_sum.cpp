@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/buckets/bucket_keys.hpp"
 #include "actors/buckets/bucket_layout.hpp"
 #include "actors/buckets/bucket_session.hpp"
 #include "actors/buckets/bucket_words.hpp"
+#include "actors/checkpoint/archive.hpp"
 #include "actors/external/work_tracker.hpp"
 
 namespace starling::actors {
@@ -49,7 +51,9 @@ void bucket_sum::receive(node_id from, const messages::bucket_packet& packet, ti
                          std::vector<bucket_request>& out) {
   if (finished() || packet.round != round_) return;
   const auto before = combiner_->step();
-  const auto next = combiner_->receive(plan_->buckets->position_of(from), to_secure_packet(packet));
+  const auto position = plan_->buckets->position_of(from);
+  if (plan_->secure_keys->simulated()) inputs_.emplace_back(std::in_place, position, packet);
+  const auto next = combiner_->receive(position, to_secure_packet(packet));
   if (!next) return count_rejection(*plan_, next.error());
   follow_step(*next, before, now, out);
   wake(now, out);
@@ -94,6 +98,7 @@ void bucket_sum::pass_deadline(time_point now, std::vector<bucket_request>& out)
 /// False: too few members have answered.
 bool bucket_sum::close_step(time_point now, std::vector<bucket_request>& out) {
   const auto before = combiner_->step();
+  if (plan_->secure_keys->simulated()) inputs_.emplace_back();
   const auto packets = combiner_->close_step();
   if (combiner_->step() == before) return false;
   follow_step(packets, before, now, out);
@@ -147,6 +152,24 @@ void bucket_sum::give_up() {
   if (finished()) return;
   plan_->counters->buckets_missing.fetch_add(1, std::memory_order_relaxed);
   combiner_.reset();
+}
+
+void bucket_sum::exchange(archive& a) {
+  bool ended = finished();
+  a(ended, round_, base_, repeat_at_, overdue_at_, deadlines_passed_, row_, survivors_);
+  if (ended) return combiner_.reset();
+  a(inputs_);
+  if (!a.reading()) return;
+  if (a.failed() || base_.size() != plan_->initial.size()) return a.reject();
+  combiner_.emplace(bucket_session(*plan_, bucket_, round_, base_),
+                    aggregation::combiner_role::leader);
+  for (const auto& input : inputs_) {
+    if (input) {
+      static_cast<void>(combiner_->receive(input->first, to_secure_packet(input->second)));
+    } else {
+      static_cast<void>(combiner_->close_step());
+    }
+  }
 }
 
 }  // namespace starling::actors

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "actors/plan/plan.hpp"
@@ -13,6 +14,8 @@
 #include "messages/vocabulary/contribution.hpp"
 
 namespace starling::actors {
+
+class archive;
 
 /// A packet for one node.
 struct bucket_request {
@@ -48,6 +51,9 @@ class bucket_sum {
   /// Whose updates `row` holds, ascending.
   [[nodiscard]] const std::vector<messages::node_id>& survivors() const { return survivors_; }
 
+  /// For a snapshot. It holds the combiner's inputs, which reading replays.
+  void exchange(archive& a);
+
  private:
   void restart_timers(messages::time_point now);
   void follow_step(const std::vector<aggregation::combiner_packet>& packets,
@@ -70,6 +76,8 @@ class bucket_sum {
   std::uint64_t deadlines_passed_ = 0;  ///< In all steps together.
   std::optional<messages::contribution> row_;
   std::vector<messages::node_id> survivors_;
+  /// Kept only with simulated keys: each packet with its sender, and none where a step was closed.
+  std::vector<std::optional<std::pair<aggregation::member_index, messages::bucket_packet>>> inputs_;
 };
 
 /// Returns what a rule sees of a bucket: `survivors` is all that weighs, not their examples.

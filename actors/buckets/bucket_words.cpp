@@ -4,8 +4,10 @@
 #include <cmath>
 #include <limits>
 #include <stdexcept>
+#include <utility>
 
 #include "actors/buckets/bucket_layout.hpp"
+#include "actors/checkpoint/archive.hpp"
 #include "aggregation/secure/fixed_point_scale.hpp"
 #include "messages/types/random.hpp"
 #include "optimizers/privacy/training/integer_update.hpp"
@@ -109,6 +111,13 @@ messages::tensor mean_model(const messages::tensor& base, std::span<const std::i
     to[i] = static_cast<float>(static_cast<double>(from[i]) + step * sum[i]);
   }
   return model;
+}
+
+void local_update::exchange(archive& a) {
+  auto integers = exact ? *exact : optimizers::integer_update{};
+  a(round, base, parameters, integers.values, integers.unit);
+  if (a.reading() && !integers.values.empty())
+    exact = std::make_shared<const optimizers::integer_update>(std::move(integers));
 }
 
 }  // namespace starling::actors

@@ -12,6 +12,8 @@
 
 namespace starling::actors {
 
+class archive;
+
 /// `secure_aggregation.range` where the swarm file does not set it.
 inline constexpr double bucket_range_default = 64;
 
@@ -21,6 +23,8 @@ struct local_update {
   messages::tensor base;        ///< Shape: d; the model that it started from.
   messages::tensor parameters;  ///< Shape: d.
   std::shared_ptr<const optimizers::integer_update> exact{};  ///< With shared noise.
+
+  void exchange(archive& a);
 };
 
 /// Returns the change of a parameter that the integer 1 stands for.

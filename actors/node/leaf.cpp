@@ -195,4 +195,9 @@ void leaf::write_down(effects& out) {
   out.reports.push_back(std::move(r));
 }
 
+void leaf::exchange(archive& a) {
+  participant::exchange(a);
+  if (bucket_) bucket_->exchange(a);
+}
+
 }  // namespace starling::actors

@@ -21,8 +21,8 @@ class leaf final : public participant {
   /// Whenever `next_deadline` has passed.
   void wake(messages::time_point now, effects& out);
   [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
-  /// For a snapshot; a leaf has no state beyond a participant's.
-  using participant::exchange;
+  /// For a snapshot.
+  void exchange(archive& a);
 
  private:
   void hear_start(const messages::start_round& s, messages::time_point now, effects& out);
@@ -46,7 +46,7 @@ class leaf final : public participant {
   }
 
   messages::node_id parent_;
-  std::unique_ptr<bucket_member> bucket_;  ///< Null without secure aggregation; never saved.
+  std::unique_ptr<bucket_member> bucket_;  ///< Null without secure aggregation.
 };
 
 }  // namespace starling::actors

@@ -186,7 +186,7 @@ class node final : public participant {
   std::size_t held_for_liars_ = 0;  ///< As the last verdict said.
   /// Null where updates are always exchanged whole. A snapshot holds it only if it is there.
   std::unique_ptr<sharded_exchange> shards_;
-  std::unique_ptr<bucket_peer> bucket_;  ///< Null without secure aggregation; never saved.
+  std::unique_ptr<bucket_peer> bucket_;  ///< Null without secure aggregation.
   /// Asynchronous rounds: the latest updates that were accepted, ascending.
   std::vector<std::pair<messages::round_number, messages::node_id>> used_updates_;
 

@@ -53,6 +53,7 @@ void node::exchange(archive& a) {
   if ((held_for_liars_ & more) != 0) a(used_updates_);
   held_for_liars_ &= ~more;
   if (shards_) a(*shards_);
+  if (bucket_) a(*bucket_);
 }
 
 }  // namespace starling::actors

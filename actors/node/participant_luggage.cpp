@@ -55,6 +55,7 @@ bool participant::resume(round_number saved_in) {
 
 void participant::exchange(archive& a) {
   a(saved_fields(*this));
+  if (plan_->buckets) a(unmasked_);
   // Most leaves of a large population have not worked yet, and get the model when they are called.
   constexpr std::size_t large_population = 1000;
   const bool idle_leaf = !used_ && adopted_.value == 0 && plan_->graph->parent(id_);

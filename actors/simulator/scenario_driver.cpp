@@ -51,7 +51,6 @@ run_history run_in_one_process(const scenario& drawn, const saved_run& from,
   settings.on_checkpoint = [&](const checkpoint& c) {
     written.push_back({std::make_shared<const checkpoint>(c), ledger->read().value()});
   };
-  history.resume_warning = resume_warning(run, settings);
   try {
     history.results.push_back(run_in_process(std::move(run), settings));
     // Virtual time also interrupts a run in which no message and no timer is left.

@@ -12,6 +12,7 @@
 #include <caf/send.hpp>
 
 #include "actors/adversary/conspiracy_actor.hpp"
+#include "actors/buckets/bucket_keys.hpp"
 #include "actors/checkpoint/archive.hpp"
 #include "actors/external/external_members_driver.hpp"
 #include "actors/link/link_actor.hpp"
@@ -75,6 +76,7 @@ class snapshot_walk {
     a_(scheduler_.clock().current_time);
     list<monitor_actor>(wires_.monitor).exchange(a_, from_);
     a_(list<supervisor_actor>(swarm_.supervisor));
+    if (wires_.shared->secure_keys) a_(*wires_.shared->secure_keys);
     if (wires_.shared->books) {
       for (auto& [member, book] : *wires_.shared->books) a_(book);
     }

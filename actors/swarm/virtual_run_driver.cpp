@@ -9,6 +9,7 @@
 #include <caf/scheduler/test_coordinator.hpp>
 #include <caf/send.hpp>
 
+#include "actors/buckets/bucket_keys.hpp"
 #include "actors/checkpoint/save_schedule.hpp"
 #include "actors/swarm/swarm_driver.hpp"
 
@@ -22,7 +23,6 @@ constexpr std::size_t jobs_per_look = 100;
 /// Why a run on virtual time can have no snapshot; null: it can.
 const char* snapshot_obstacle(const plan& run, const run_settings& settings) {
   if (!run.options.radio.agents.empty()) return "the state of radio.agents cannot be saved";
-  if (run.buckets && !in_lockstep(run.options)) return "the keys of secure sums are never saved";
   if (settings.links) return "the state of the program's own links cannot be saved";
   return settings.host ? "other hosts take part" : nullptr;
 }
@@ -81,7 +81,10 @@ virtual_run::virtual_run(plan& description, const run_settings& settings)
       takes_snapshots_(settings.on_checkpoint && description.options.checkpoint.every > 0 &&
                        !in_lockstep(description.options) &&
                        snapshot_obstacle(description, settings) == nullptr) {
-  if (!description.resumed || unusable_snapshot(description, settings) != nullptr) return;
+  const bool restores = description.resumed && unusable_snapshot(description, settings) == nullptr;
+  if (description.secure_keys && (takes_snapshots_ || restores))
+    description.secure_keys->simulate();
+  if (!restores) return;
   resumed_ = std::exchange(description.resumed, nullptr);
   auto initial = initial_model_of_snapshot(resumed_->snapshot);
   if (initial.size() == description.initial.size()) description.initial = std::move(initial);

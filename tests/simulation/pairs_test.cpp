@@ -4,7 +4,6 @@
 
 #include <cmath>
 
-#include "actors/checkpoint/save_schedule.hpp"
 #include "deploy/config/key.hpp"
 #include "tests/simulation/pair_parameters.hpp"
 #include "tests/simulation/pair_runs.hpp"
@@ -86,11 +85,6 @@ std::string check_resuming(const settings& all) {
   if (written.empty()) return "it ends before its first checkpoint";
   if (!run.options.radio.agents.empty()) return {};  // firmware keeps its state to itself
   const auto rest = resumed(run, run.checkpoints.front());
-  if (run.options.secure_aggregation.enabled && !actors::in_lockstep(run.options)) {
-    // A snapshot would hold keys, so there is none, and the resumed run is warned that it may
-    // differ.
-    return rest.succeeded() && rest.rounds == run.result.rounds ? "" : "the resumed run ends early";
-  }
   const bool same = rest.succeeded() && rest.rounds == run.result.rounds &&
                     final_models(rest) == final_models(run.result) &&
                     rest.metrics == run.result.metrics;

@@ -61,8 +61,7 @@ struct run_history {
   std::vector<plain_update> plain_updates{};
   std::vector<run_result> results{};      ///< Of each process that reached its end.
   std::vector<std::string> exceptions{};  ///< Those that no injected fault explains.
-  std::string resume_warning{};  ///< Why Starling does not promise that it resumes exactly.
-  bool ended = true;             ///< False: the run had to be stopped.
+  bool ended = true;                      ///< False: the run had to be stopped.
 
   bool one_model = false;  ///< See `has_one_model`.
 

@@ -62,7 +62,7 @@ void check_resumed(const run_history& whole, const run_history& resumed, invaria
   const auto spent = [](const run_result& r) {
     return r.stopped_by == stop_reason::privacy_budget;
   };
-  if (std::ranges::any_of(resumed.results, spent) || !resumed.resume_warning.empty()) return;
+  if (std::ranges::any_of(resumed.results, spent)) return;
   checks.check(invariant::resume_is_exact, ending_of(whole) == ending_of(resumed), [&] {
     return "the resumed run ends with " + ending_of(resumed) + ", the uninterrupted one with " +
            ending_of(whole);
