@@ -194,7 +194,8 @@ void courier_actor::lose() {
   cutter_.forget_bases();
   count(wires_->shared->between_hosts->frames_dropped, queue_.clear() + outbox_.clear());
   count(wires_->shared->between_hosts->connections_lost);
-  send(muster_, host_line{host_, false, rejected_here_ || rejected_there_});
+  send(muster_,
+       host_line{host_, false, rejected_here_ || rejected_there_, false, !mismatch_.empty()});
   connect();
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/host/wire/admission.hpp"
 #include "actors/plan/plan.hpp"
 
 namespace starling::actors {
@@ -85,6 +86,7 @@ muster::muster(muster_options options, time_point now)
 muster::effects muster::connected(std::size_t host, time_point /*now*/) {
   effects out;
   peers_[host].connected = true;
+  rejected_.erase(host);
   tell(host, out);
   look(out);
   return out;
@@ -175,12 +177,14 @@ bool muster::enough() const {
   if (sites < options_.sites_min) return false;
   std::size_t here = options_.nodes[options_.here];
   std::size_t all = here;
+  std::size_t rejected = 0;
   for (std::size_t i = 0; i < peers_.size(); ++i) {
     if (!options_.speaks_with[i] || is_seat(i)) continue;
     all += options_.nodes[i];
+    if (rejected_.contains(i)) rejected += options_.nodes[i];
     if (peers_[i].connected && peers_[i].phase) here += options_.nodes[i];
   }
-  return static_cast<double>(here) >= options_.quorum * static_cast<double>(all) - 1e-9;
+  return is_start_quorum(here, rejected, all, options_.quorum);
 }
 
 std::optional<time_point> muster::next_deadline() const {

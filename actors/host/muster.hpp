@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -57,6 +58,8 @@ class muster {
 
   effects connected(std::size_t host, messages::time_point now);
   effects lost(std::size_t host, messages::time_point now);
+  /// Notes that a host has other settings; see `is_start_quorum`.
+  void reject(std::size_t host) { rejected_.insert(host); }
   effects heard(std::size_t host, const messages::host_status& what, messages::time_point now);
   /// A round has closed here. In a tree that may be before all have met, since nodes work when the
   /// root calls them: then the run has begun.
@@ -95,6 +98,7 @@ class muster {
 
   muster_options options_;
   std::vector<peer> peers_;
+  std::set<std::size_t> rejected_;
   state state_ = state::gathering;
   bool leaving_ = false;
   messages::round_number round_;

@@ -58,6 +58,7 @@ muster_actor::behavior_type muster_actor::make_behavior() {
           send_cosign(line.host, audit_->connected(line.host));
         }
         if (line.new_guest) others_.replace_guest(line.host);
+        if (line.other_settings) core_->reject(line.host);
         if (line.rejected) note(others_.rejected(line.host, now));
         note(line.connected ? others_.connected(line.host, now) : others_.lost(line.host, now));
         carry_out(line.connected ? core_->connected(line.host, now) : core_->lost(line.host, now));

@@ -23,6 +23,7 @@ notice_actor::behavior_type notice_actor::make_behavior() {
   end_if_whole();
   return {
       [this](const host_line& line) {
+        if (line.other_settings) what_.board.reject(line.host);
         if (!line.connected) {
           connected_.erase(line.host);
         } else if (connected_.insert(line.host).second) {

@@ -222,7 +222,7 @@ class Hosts(unittest.TestCase):
                 wait = ("--set", "hosts.start_within=5s") if named else ()
                 self.fleet.start("a", "b", more=("--start-from", "first", *wait))
                 self.fleet.start("c", more=("--start-from", start, *wait) if start else wait)
-                self.assertEqual(self.fleet.wait(), dict.fromkeys("abc", 1 if named else 0))
+                self.assertEqual(self.fleet.wait(), {"a": 0, "b": 0, "c": 1 if named else 0})
                 said = ": is rejected, its settings differ in the model of --start-from"
                 self.assertEqual([line.split(said)[0] for line in self.fleet.log("a").splitlines()
                                   if said in line], named)

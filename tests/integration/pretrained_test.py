@@ -127,11 +127,11 @@ class Pretrained(unittest.TestCase):
         for name in "abc":
             self.assertEqual(fleet.result(name)["model_hash"], alone["model_hash"])
 
-    def test_hosts_with_different_tokenizers_do_not_begin(self):
+    def test_a_host_with_another_tokenizer_does_not_begin(self):
         fleet = self.fleet()
         self.swap_merges("model-b/tokenizer.json")
         fleet.start(more=("--set", "hosts.start_within=8s"))
-        self.assertNotIn(0, fleet.wait().values())
+        self.assertEqual(fleet.wait(), {"a": 0, "b": 1, "c": 0, "d": 0})
         self.assertIn("tokenizer", fleet.log("a"))
 
 

@@ -65,8 +65,9 @@ struct errand_under_way {
 struct host_line {
   std::size_t host = 0;
   bool connected = false;
-  bool rejected = false;   ///< There is none because one of the two hosts rejects the other.
-  bool new_guest = false;  ///< It is with a guest who was not the last on this seat.
+  bool rejected = false;        ///< There is none because one of the two hosts rejects the other.
+  bool new_guest = false;       ///< It is with a guest who was not the last on this seat.
+  bool other_settings = false;  ///< It is rejected because its binding settings differ.
 };
 /// To a courier: look whether your host has been banned, or its ban lifted.
 struct check_ban {};

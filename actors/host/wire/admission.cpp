@@ -29,4 +29,9 @@ std::string binding_sections(const setting_map& own, std::string_view sections,
   return names;
 }
 
+bool is_start_quorum(std::size_t ready, std::size_t rejected, std::size_t all, double quorum) {
+  if (2 * ready > all) all -= rejected;
+  return static_cast<double>(ready) >= quorum * static_cast<double>(all) - 1e-9;
+}
+
 }  // namespace starling::actors

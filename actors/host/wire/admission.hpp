@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 
@@ -16,5 +17,11 @@ std::string binding_differences(const setting_map& own, std::string_view their_l
 
 /// The same for a host of an earlier release, of which only the differing sections are known.
 std::string binding_sections(const setting_map& own, std::string_view sections, bool starts_differ);
+
+/// Whether `ready` of `all` nodes may begin. The `rejected` nodes, whose hosts have other settings,
+/// are left out of the quorum if the ready ones are a majority, so two groups cannot both gain by
+/// it.
+[[nodiscard]] bool is_start_quorum(std::size_t ready, std::size_t rejected, std::size_t all,
+                                   double quorum);
 
 }  // namespace starling::actors

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "actors/host/wire/admission.hpp"
 #include "messages/security/octets.hpp"
 #include "messages/security/signed_statement.hpp"
 
@@ -65,6 +66,7 @@ notice_board::outcome notice_board::hear(notices said) {
   };
   std::erase_if(said.all, [&](const notice& one) { return !known(one) && refuses(one, out); });
   notice_board whole(terms_);
+  whole.rejected_ = rejected_;
   for (auto& one : said.all) {
     auto& all = said.settled ? whole.known_.all : known_.all;
     const auto place = std::ranges::lower_bound(all, one.host, {}, &notice::host);
@@ -102,7 +104,9 @@ bool notice_board::has_quorum() const {
   for (std::size_t i = 0; i < terms_.nodes.size(); ++i)
     all += terms_.speaks[i] ? terms_.nodes[i] : 0;
   for (const auto& one : known_.all) heard += terms_.nodes[one.host];
-  return static_cast<double>(heard) >= terms_.quorum * static_cast<double>(all) - 1e-9;
+  std::size_t rejected = 0;
+  for (const auto host : missing()) rejected += rejected_.contains(host) ? terms_.nodes[host] : 0;
+  return is_start_quorum(heard, rejected, all, terms_.quorum);
 }
 
 }  // namespace starling::actors

@@ -3,6 +3,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -48,6 +49,8 @@ class notice_board {
   };
   /// Takes what one host knows. What others have settled on, with a quorum, replaces all.
   outcome hear(messages::notices said);
+  /// Notes that a host has other settings; see `is_start_quorum`.
+  void reject(std::size_t host) { rejected_.insert(host); }
 
   [[nodiscard]] const messages::notices& all() const { return known_; }
   /// Numbers of those who have not spoken; none: the notices are whole, in the order of the hosts.
@@ -60,6 +63,7 @@ class notice_board {
   [[nodiscard]] bool refuses(const messages::notice& one, outcome& out) const;
 
   notice_terms terms_;
+  std::set<std::size_t> rejected_;
   messages::notices known_;
 };
 

@@ -24,3 +24,11 @@ TEST_CASE("admission: an earlier release may differ in its strategy unless the r
         "strategy or privacy");
   CHECK(actors::binding_sections({}, "aggregation", true) == "--start-from, aggregation");
 }
+
+TEST_CASE("admission: only a majority begins without the hosts that have other settings") {
+  CHECK(starling::actors::is_start_quorum(2, 1, 3, 1));
+  CHECK_FALSE(starling::actors::is_start_quorum(2, 0, 3, 1));
+  CHECK_FALSE(starling::actors::is_start_quorum(2, 2, 4, 1));
+  CHECK_FALSE(starling::actors::is_start_quorum(3, 1, 5, 1));
+  CHECK(starling::actors::is_start_quorum(3, 1, 5, 0.75));
+}
