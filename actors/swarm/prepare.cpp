@@ -58,10 +58,13 @@ void add_changes(plan& run) {
 void place_adversaries(swarm_options& o, const plug_ins& own) {
   auto& all = o.adversaries;
   const auto poison = own.attack ? own.poison : aggregation::poison_of(all.how);
-  if (all.from_round.value > 1 && (poison.flip_labels || poison.trigger > 0)) {
-    throw invalid_swarm(
-        "adversaries.from_round",
-        "this attack poisons the data before round 1 (accepted: 1, or an attack on the updates)");
+  const bool own_training = own.strategies || own.learner || own.external_clients ||
+                            std::holds_alternative<strategy::process>(o.strategy) ||
+                            o.program.enabled() || !o.radio.agents.empty();
+  if (own_training && all.from_round.value > 1 && (poison.flip_labels || poison.trigger > 0)) {
+    throw invalid_swarm("adversaries.from_round",
+                        "with clients, programs or agents, data are poisoned before round 1 "
+                        "(accepted: 1, or an attack on the updates)");
   }
   if (all.nodes.empty()) return;
   std::sort(all.nodes.begin(), all.nodes.end());

@@ -4,6 +4,7 @@
 #include <new>
 #include <string>
 
+#include "actors/adversary/late_poisoner.hpp"
 #include "actors/privacy/private_data.hpp"
 #include "actors/privacy/private_training.hpp"
 #include "actors/resources/memory_needs.hpp"
@@ -257,12 +258,19 @@ void add_learners(prepared& out, const plug_ins& own) {
   };
 
   const auto taint = poisoner(out, own, data);
-  run.strategies = [=, seed = o.seed, test_max = o.evaluation.samples,
-                    threads = run.learning_threads, device = own.device](node_id id) {
-    optimizers::shard examples{data.train, (*shares)[id.value]};
-    if (taint && is_adversary(o, id)) taint(examples, id);
-    return learner({learned, std::move(examples), data.test, start},
+  const auto make = [=, train = data.train, test = data.test, seed = o.seed,
+                     test_max = o.evaluation.samples, threads = run.learning_threads,
+                     device = own.device](node_id id, bool poisoned) {
+    optimizers::shard examples{train, (*shares)[id.value]};
+    if (poisoned) taint(examples, id);
+    return learner({learned, std::move(examples), test, start},
                    {id, seed, test_max, *threads, device});
+  };
+  run.strategies = [make, taint, o](node_id id) -> std::unique_ptr<optimizers::strategy> {
+    const bool poisons = taint && is_adversary(o, id);
+    if (!poisons || o.adversaries.from_round.value <= 1) return make(id, poisons);
+    return std::make_unique<late_poisoner>([make, id](bool poisoned) { return make(id, poisoned); },
+                                           o.adversaries.from_round);
   };
 }
 

@@ -131,3 +131,19 @@ TEST_CASE("adversaries: until they attack, the run treats them like any node") {
   CHECK(result_with("topology.kind=ring; adversaries.nodes=[0, 3]; adversaries.from_round=7")
             .model_hash == result_with("topology.kind=ring").model_hash);
 }
+
+TEST_CASE("adversaries: poisoned data count from the round in which the attack begins") {
+  const auto clean = result_with("topology.kind=star");
+  for (const char* attack : {"label_flip", "backdoor"}) {
+    const auto late = std::string(
+                          "topology.kind=star; checkpoint.every=1; adversaries.nodes=[0]; "
+                          "adversaries.from_round=4; adversaries.attack=") +
+                      attack;
+    const auto poisoned = result_with(late);
+    CHECK(poisoned.per_round.at(2).loss == clean.per_round.at(2).loss);
+    CHECK(poisoned.per_round.at(3).loss != clean.per_round.at(3).loss);
+    const auto checks = actors::simulate_scenario(written_scenario(late)).checks;
+    CHECK(checks.count(invariant::resume_is_exact) == 1);
+    CHECK(checks.violations.empty());
+  }
+}
