@@ -74,7 +74,7 @@ std::string accuracy_on_host(const run_result& r) {
   const auto host = printable(r.host);
   const bool own_data = r.held_out && !r.held_out->members.empty();
   auto out = tile("Accuracy", describe(measure::fraction, r.accuracy),
-                  own_data ? "on the data of " + host : "honest nodes of " + host + ", mean");
+                  own_data ? "on the data of " + host : "of the model of " + host);
   if (own_nodes(r).count > 1) {
     out += tile("Worst node here", describe(measure::fraction, r.accuracy_min), "accuracy");
   }
@@ -90,7 +90,7 @@ std::string how_good(const run_result& r) {
   if (std::isnan(r.accuracy) && !std::isnan(r.loss) && !r.held_out) return "";
   if (!r.host.empty()) return accuracy_on_host(r);
   const bool pooled = r.held_out && r.held_out->members.size() > 1;
-  return tile("Accuracy", describe(measure::fraction, r.accuracy), "honest nodes, mean") +
+  return tile("Accuracy", describe(measure::fraction, r.accuracy), "of the final model") +
          tile("Worst honest node", describe(measure::fraction, r.accuracy_min),
               pooled ? "accuracy on the data of all" : "accuracy");
 }

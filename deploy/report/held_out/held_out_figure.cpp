@@ -270,7 +270,7 @@ std::string of_all(const held_out_figures* figures) {
   if (figures->labels.empty()) return errors(*figures);
   if (figures->confusion.empty()) return least_right(*figures);
   return figure_block("Confusion matrix",
-                      "Rows are the true classes, columns those that the honest nodes' mean model "
+                      "Rows are the true classes, columns those that the final model "
                       "predicts, on " +
                           grouped(figures->examples) + " held-out examples." + mistakes(*figures),
                       draw_legend({{"peer", "correct"}, {"adversary", "mistaken"}}),

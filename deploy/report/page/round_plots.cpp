@@ -41,7 +41,7 @@ std::string loss_figure(const run_result& r) {
   return figure_block("Loss",
                       "On held-out data, and as the nodes report it of their training." +
                           of_this_host(r) + shared("point", parts),
-                      draw_legend({{"accent", "mean of the honest nodes"},
+                      draw_legend({{"accent", "all nodes combined"},
                                    {"accent", "least to greatest of them", true},
                                    {"warm", "in training"}}),
                       draw(plot));
@@ -76,10 +76,10 @@ std::string accuracy_figure(const run_result& r) {
   plot.band_high =
       series{"best node", "accent",
              figures(r, parts, merged::greatest, [](const auto& x) { return x.accuracy_max; })};
-  return figure_block("Accuracy", "On held-out data." + of_this_host(r) + shared("point", parts),
-                      draw_legend({{"accent", "mean of the honest nodes"},
-                                   {"accent", "worst to best of them", true}}),
-                      draw(plot));
+  return figure_block(
+      "Accuracy", "On held-out data." + of_this_host(r) + shared("point", parts),
+      draw_legend({{"accent", "all nodes combined"}, {"accent", "worst to best of them", true}}),
+      draw(plot));
 }
 
 /// One figure for each of the program's own metrics, up to a dozen; of the rest the last value.
@@ -104,8 +104,7 @@ std::string own_figures(const run_result& r) {
                      return found == x.metrics.end() ? std::numeric_limits<double>::quiet_NaN()
                                                      : found->second;
                    })}};
-    out +=
-        figure_block(name, "Of the honest nodes' mean." + shared("point", parts), "", draw(plot));
+    out += figure_block(name, "Of all nodes combined." + shared("point", parts), "", draw(plot));
   }
   if (rest.empty()) return out;
   return out + figure_block("Further metrics", "Their last values; rounds.csv has all rounds.", "",

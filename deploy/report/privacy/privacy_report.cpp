@@ -32,7 +32,8 @@ std::string epsilon_text(double epsilon) {
 
 std::string round_epsilon_text(const round_report& round) {
   if (std::isnan(round.epsilon)) return {};
-  return "epsilon " + epsilon_text(round.epsilon) + (round.seeded_noise ? " (NOT PRIVATE)" : "");
+  return "epsilon " + epsilon_text(round.epsilon) + (round.epsilon == 0 ? " on this host" : "") +
+         (round.seeded_noise ? " (NOT PRIVATE)" : "");
 }
 
 std::string privacy_text(const privacy_summary& privacy) {

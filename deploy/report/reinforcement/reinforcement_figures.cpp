@@ -31,7 +31,7 @@ std::string return_figure(const run_result& result) {
   plot.band_low = series{"worst node", "accent", negated(merged::least, &round_report::loss_max)};
   plot.band_high =
       series{"best node", "accent", negated(merged::greatest, &round_report::loss_min)};
-  std::vector<legend_entry> legend{{"accent", "the honest nodes' mean policy"},
+  std::vector<legend_entry> legend{{"accent", "the nodes' combined policy"},
                                    {"accent", "worst to best node", true}};
   if (result.samples > 0 && !result.privacy) {
     plot.lines.push_back({"training", "warm", negated(merged::mean, &round_report::train_loss)});

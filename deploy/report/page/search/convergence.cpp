@@ -36,7 +36,7 @@ std::string convergence_figure(const report_input& input) {
               : "Lower is better; the minimum is not known.";
   return figure_block(
       "Convergence", sentence + shared("point", parts, "the last"),
-      draw_legend({{"accent", "best of the swarm so far"}, {"warm", "median of the honest nodes"}}),
+      draw_legend({{"accent", "best of the swarm so far"}, {"warm", "median of the nodes"}}),
       draw(plot));
 }
 
