@@ -110,6 +110,30 @@ class OneResult(unittest.TestCase):
                   "--json", "second.json")
         self.assertGreater(self.fleet.result("second")["privacy"]["epsilon"], 3.3)
 
+    def test_a_stored_record_of_version_1_verifies(self):
+        sample = pathlib.Path(__file__).resolve().parents[1] / "actors/audit/samples/result1"
+        found = json.loads(self.call("verify", sample, "--json"))
+        self.assertEqual(found["result_signers"], ["a", "b"])
+
+    def test_a_site_with_a_ledger_must_choose_to_trust_the_root(self):
+        settings = flags(*PRIVATE, "privacy.unit=member")
+        self.fleet.flags["b"] += ["--ledger", "b.ledger"]
+        self.assertIn("--trust-root", self.call(*self.fleet.words("b", *settings)[1:], status=2))
+        self.call("privacy", "ledger", "b.ledger", "--trust-root")
+        self.fleet.start(more=settings)
+        self.assertAlmostEqual(self.common_record("abcdef")["epsilon"], 3, delta=0.05)
+
+    def test_a_model_knows_the_unit_in_its_cells(self):
+        for unit in "kg", "lb":
+            rows = "".join(f"{w} {unit},{'ill' if w > 90 else 'well'}\n" for w in range(40, 140))
+            (self.folder / f"{unit}.csv").write_text("w,label\n" + rows, encoding="utf-8")
+            (self.folder / f"{unit}.yaml").write_text(
+                SWARM.replace("{host}", unit).replace("hosts:", ""), encoding="utf-8")
+        self.call("run", "kg.yaml", "--report", "first")
+        self.call("predict", "first", "kg.csv")
+        self.assertIn("'w' in 'kg'", self.call("predict", "first", "lb.csv", status=2))
+        self.assertIn("'w' in 'kg'", self.call("run", "lb.yaml", "--start-from", "first"))
+
 
 if __name__ == "__main__":
     OneResult.starling = str(pathlib.Path(sys.argv.pop(1)).resolve())

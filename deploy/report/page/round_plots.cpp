@@ -42,7 +42,7 @@ std::string loss_figure(const run_result& r) {
                       "On held-out data, and as the nodes report it of their training." +
                           of_this_host(r) + shared("point", parts),
                       draw_legend({{"accent", "all nodes combined"},
-                                   {"accent", "least to greatest of them", true},
+                                   {"accent", "range of honest nodes", true},
                                    {"warm", "in training"}}),
                       draw(plot));
 }
@@ -78,7 +78,7 @@ std::string accuracy_figure(const run_result& r) {
              figures(r, parts, merged::greatest, [](const auto& x) { return x.accuracy_max; })};
   return figure_block(
       "Accuracy", "On held-out data." + of_this_host(r) + shared("point", parts),
-      draw_legend({{"accent", "all nodes combined"}, {"accent", "worst to best of them", true}}),
+      draw_legend({{"accent", "all nodes combined"}, {"accent", "range of honest nodes", true}}),
       draw(plot));
 }
 
