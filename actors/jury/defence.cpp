@@ -74,6 +74,12 @@ void choose_defence(plan& run) {
   const bool by_coordinate =
       run.options.exchange.shards == shard_mode::on || *heard.rbegin() > filtered_updates_max;
   if (by_coordinate || !how.before.empty()) return;
+  // Of three updates the filter keeps the closest two, and an unchanged model is close to any
+  // other.
+  if (*heard.rbegin() == 3) {
+    how.rule = rule::sign_guard{f};
+    return;
+  }
   how.before = {before::arc};
   how.rule = rule::covariance_filter{f};
 }

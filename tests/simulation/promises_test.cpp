@@ -147,3 +147,9 @@ TEST_CASE("adversaries: poisoned data count from the round in which the attack b
     CHECK(checks.violations.empty());
   }
 }
+
+TEST_CASE("defence: the choice depends on the number of updates") {
+  const std::string star = "topology.kind=star; aggregation.byzantine=1; swarm.nodes=";
+  CHECK(result_with(star + "3").rule.starts_with("sign_guard"));
+  CHECK(result_with(star + "4").rule.starts_with("arc + covariance_filter"));
+}
