@@ -383,19 +383,7 @@ std::vector<std::string> warnings_on_start(const std::filesystem::path& path,
   auto schema = notes->schema;
   schema.scaling = data.scaling;
   name += ": ";
-  for (const auto& [column, unit] : data.cell_units) {
-    const auto before = schema.cell_units.find(column);
-    if (before == schema.cell_units.end() || before->second == unit) continue;
-    warnings.push_back(name);
-    warnings.back()
-        .append("it was trained on '")
-        .append(column)
-        .append("' in '")
-        .append(before->second)
-        .append("', and these data have '")
-        .append(unit)
-        .append("'; give a factor in data.columns");
-  }
+  for (const auto& warning : cell_unit_warnings(schema, data)) warnings.push_back(name + warning);
   for (const auto& warning : range_warnings(notes->range, schema, *data.train)) {
     warnings.push_back(name + warning);
   }

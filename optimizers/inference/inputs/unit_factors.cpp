@@ -163,4 +163,16 @@ std::string describe_sites(const unit_factors& units) {
   return text;
 }
 
+std::vector<std::string> cell_unit_warnings(const table_schema& trained, const data_split& data) {
+  std::vector<std::string> warnings;
+  for (const auto& [column, unit] : data.cell_units) {
+    const auto before = trained.cell_units.find(column);
+    if (before == trained.cell_units.end() || before->second == unit) continue;
+    warnings.push_back("it was trained on '" + column + "' in '");
+    warnings.back() += before->second + "', and these data have '";
+    warnings.back() += unit + "'; give a factor in data.columns";
+  }
+  return warnings;
+}
+
 }  // namespace starling::optimizers

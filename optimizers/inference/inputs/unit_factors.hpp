@@ -56,4 +56,7 @@ std::string describe_factors(const column_factors& factors);
 /// "north, west: no unit factors; south: sugar × 0.0555".
 std::string describe_sites(const unit_factors& units);
 
+/// One sentence for each column whose cells name another unit than in training.
+std::vector<std::string> cell_unit_warnings(const table_schema& trained, const data_split& data);
+
 }  // namespace starling::optimizers
