@@ -81,6 +81,7 @@ class SmallDisk(standing.Standing):
                 "input_base64": b64(draw.randbytes(8000))})):
             accepted.append(answer["id"])
         self.assertEqual((answer["error"], api.status), ("store_full", 507))
+        self.wait_for_readiness(503)  # It changes just after the answer has left.
         self.assertEqual((api("GET", "/readyz")["error"], api.status), ("store_full", 503))
         self.assertGreater(len(accepted), 100)
         self.worker()
