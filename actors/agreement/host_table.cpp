@@ -58,6 +58,7 @@ std::string host_table::run_id() const {
 void host_table::count_senders(const member_report& report) {
   // The hosts that start together have compared their nonces by then.
   if (report.round.value > 1) established_ = true;
+  if (!report.failure.empty()) return;
   for (const auto sender : report.senders) {
     if (sender.value >= plan_->graph->nodes()) continue;
     auto& site = entries_[plan_->home->host_of(sender)];

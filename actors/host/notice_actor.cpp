@@ -50,7 +50,8 @@ notice_actor::behavior_type notice_actor::make_behavior() {
           names += (names.empty() ? "" : ", ") + wires_->shared->options.hosts.list[i].name;
         }
         tell_it(messages::failure{"nothing was heard of the data of " + names +
-                                  "; the others are too few for rounds.quorum or hosts.minimum"});
+                                  " (not reached, or rejected as reported above); the others are "
+                                  "too few for rounds.quorum or hosts.minimum"});
       },
   };
 }

@@ -93,6 +93,14 @@ class OneResult(unittest.TestCase):
         for name in "af":
             self.assertIn("secure_aggregation.enabled (", self.fleet.log(name))
 
+    def test_rounds_with_too_few_sites_for_the_defence_count_for_nobody(self):
+        settings = flags("hosts.start_within=8s", "hosts.return_within=1s")
+        self.fleet.start("f", more=settings)
+        self.fleet.start(*"abcde", more=settings + flags("aggregation.byzantine=2"))
+        self.assertEqual(self.fleet.wait(), dict.fromkeys("abcdef", 1))
+        sites = self.fleet.result("a")["result_record"]["sites"]
+        self.assertEqual({site["rounds"] for site in sites}, {0})
+
     def test_a_second_run_keeps_the_first(self):
         records = []
         for _ in range(2):
