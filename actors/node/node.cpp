@@ -122,9 +122,13 @@ void node::begin(round_number r, time_point now, effects& out) {
   if (pace_ == pace::behind) skip_work(out);
   const bool proposed = pace_ == pace::behind || begin_work(now, out);
   if (shards_) open_exchange(d, out);
-  round_.open(r, expected(r), sharded() ? 1 : d, now);
+  auto senders = expected(r);
+  // With shards, the model of a node that is not sampled is not used, so it is no part of a quorum.
+  const bool unused = sharded() && !roster.drawn(id_, r);
+  if (unused) std::erase(senders, id_);
+  round_.open(r, std::move(senders), sharded() ? 1 : d, now);
   const bool masked = bucket_ && roster.drawn(id_, r);
-  if (proposed && roster.active(id_, r) && !masked) offer(id_, mine_, now);
+  if (proposed && roster.active(id_, r) && !masked && !unused) offer(id_, mine_, now);
   const auto due = asynchronous() ? early_.take_all() : early_.take(r);
   for (const auto& e : due) offer(e.from, e.update, now);
   if (!shards_) return;

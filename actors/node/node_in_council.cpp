@@ -1,6 +1,8 @@
 // A node of a swarm that votes: no round begins before all before it have one model.
 
 #include "actors/external/work_tracker.hpp"
+
+#include <algorithm>
 #include "actors/node/node.hpp"
 
 namespace starling::actors {
@@ -69,7 +71,10 @@ void node::await_quorum(time_point now) {
   const auto& rounds = plan_->options.rounds;
   if (rounds.deadline.count() == 0) return timers_.stop(timer::give_up);
   const auto deadlines = static_cast<int>(plan_->deadlines_missed_max());
-  timers_.set(timer::give_up, now + rounds.deadline * deadlines);
+  constexpr int waits_in_two_terms = 3 + 6;
+  const auto limit = std::max<messages::duration>(
+      rounds.deadline * deadlines, plan_->options.coordination.wait * waits_in_two_terms);
+  timers_.set(timer::give_up, now + limit);
 }
 
 void node::carry(council_effects& said, effects& out) {

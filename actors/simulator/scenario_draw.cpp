@@ -197,6 +197,11 @@ std::string draw_once(scenario& drawn, const scenario_theme& theme, const settin
   draw_adversaries(drawn.options, random);
   if (theme.on_hosts) draw_hosts(drawn.options, random);
   draw_fault_schedule(drawn, random);
+  // A round of an asynchronous star has one update, and the task needs as many as in other swarms.
+  auto& rounds = drawn.options.rounds;
+  if (theme.protocol == &easy_task_feature && drawn.topology == "star" &&
+      rounds.mode == round_mode::asynchronous)
+    rounds.max *= drawn.options.nodes;
   try {
     check_scenario(drawn, reader);
   } catch (const incompatible_settings&) {

@@ -17,6 +17,8 @@ bool has_timely_links(const swarm_options& o) {
 /// The hosts without faults, if they have the root, a quorum and a majority.
 std::set<std::string> hosts_that_finish(const scenario& drawn) {
   const auto& o = drawn.options;
+  // Voters without a common update may never agree, and the run warns of that.
+  if (o.coordination.mode == coordination_mode::vote && o.rounds.quorum <= 0.5) return {};
   std::set<std::string> names;
   std::size_t nodes = 0;
   for (std::size_t i = 0; i < o.hosts.list.size(); ++i) {

@@ -248,6 +248,11 @@ plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& c
   add_rules(run, own);
   add_changes(run);
   if (!own.rules) run.warnings = defence_warnings(run);
+  if (run.votes() && run.options.rounds.quorum <= 0.5) {
+    run.warnings.emplace_back(
+        "with a rounds.quorum of 0.5 or less, voters may have no update in common, and then reject "
+        "each other's models; raise it if the run ends with quorum_lost");
+  }
   check_compatibility({run, own, context});
   check_weights(run.options, *run.graph);
   check_coordination(run);

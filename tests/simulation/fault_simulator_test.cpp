@@ -108,3 +108,27 @@ TEST_CASE("a vote that loses its quorum to absences in the last round ends the r
   CHECK_FALSE(report.failed());
   CHECK(report.outcome == "quorum_lost");
 }
+
+TEST_CASE("simulator: seeds that resume an untrained run, or sample with shards, pass") {
+  for (const std::uint64_t seed : {4000689U, 4012736U, 4014235U}) {
+    const auto report =
+        actors::simulate_scenario(actors::draw_scenario(seed, deploy::small_swarm_reader()));
+    CHECK_MESSAGE(report.checks.violations.empty(), seed);
+  }
+}
+
+TEST_CASE("voters without a common update reject each other's models, and have been warned") {
+  auto drawn = actors::draw_scenario(4000315, deploy::small_swarm_reader());
+  const auto result = actors::run_scenario(drawn).results.at(0);
+  CHECK(result.stopped_by == stop_reason::quorum_lost);
+  CHECK(result.warnings.at(0).starts_with("with a rounds.quorum of 0.5 or less"));
+  drawn.options.rounds.quorum = 0.7;
+  CHECK(actors::run_scenario(drawn).results.at(0).succeeded());
+}
+
+TEST_CASE("a vote outlasts an absent leader, however short the deadlines are") {
+  const auto history = actors::run_scenario(
+      scenario_with("topology.kind=mesh; coordination.mode=vote; rounds.quorum=0.7; "
+                    "rounds.deadline=50ms; faults.absences=[{node: 3, from: 2, until: 4}]"));
+  CHECK(history.results.at(0).succeeded());
+}

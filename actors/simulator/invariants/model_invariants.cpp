@@ -27,7 +27,11 @@ class agreement_checker {
       const auto* request = std::get_if<messages::request_update>(&out->message.what);
       const auto* part = std::get_if<messages::shard_request>(&out->message.what);
       if (request != nullptr) peers_[out->message.from].requested = request->round;
-      if (part != nullptr) peers_[out->message.from].requested = part->round;
+      if (part != nullptr) {
+        auto& peer = peers_[out->message.from];
+        peer.requested = part->round;
+        if (part->part == messages::shard_part::result) peer.requested_result = part->round;
+      }
     } else if (const auto* restart = std::get_if<run_history::restarted>(&event.what)) {
       restarted_.insert(restart->member);
     } else if (const auto* report = std::get_if<member_report>(&event.what)) {
@@ -39,6 +43,7 @@ class agreement_checker {
   struct peer_state {
     round_number complete{};  ///< Up to this round it has used the updates of all nodes.
     round_number requested{};
+    round_number requested_result{};
     round_number latest_update{};
   };
   struct first_model {
@@ -72,7 +77,10 @@ class agreement_checker {
     if (history_->graph->aggregators() > 0) return true;
     // Each peer weighs the others by reputations of its own.
     if (history_->graph->kind() != "mesh" || o.aggregation.weights.reputation) return false;
+    if (std::holds_alternative<rule::monna>(o.aggregation.rule)) return false;  // centred on itself
     auto& peer = peers_[report.member];
+    // It may have replaced the owner of a shard, whose deadline has cut differently.
+    if (peer.requested_result >= report.round) return false;
     const bool may_have_substituted =
         peer.requested >= report.round && peer.latest_update > report.round;
     if (report.accepted != o.nodes || may_have_substituted) return false;

@@ -7,6 +7,7 @@
 #include "actors/external/external_members_driver.hpp"
 #include "actors/external/metric_names.hpp"
 #include "actors/identity/run_identity.hpp"
+#include "actors/jury/defence.hpp"
 #include "actors/swarm/monitor/progress.hpp"
 #include "messages/types/timer_table.hpp"
 
@@ -208,9 +209,16 @@ run_result progress::own_result() const {
   run_result r = result_;
   r.stopped_by = stopped_by_.value_or(stop_reason::interrupted);
   take_best(r);
-  const bool sees_all = !plan_->program && !plan_->root_elsewhere() && !r.per_round.empty() &&
-                        r.per_round.front().round == 1 && (tree() || !plan_->home);
-  const bool accepted_none = sees_all && std::ranges::none_of(r.per_round, &round_report::accepted);
+  const bool sees_nodes = !plan_->program && !plan_->root_elsewhere() && (tree() || !plan_->home);
+  const bool sees_all = sees_nodes && !r.per_round.empty() && r.per_round.front().round == 1;
+  // Of the rounds before a checkpoint, only the failures and the model are known.
+  const auto none_before = [&] {
+    return sees_all || (r.rounds > 0 && failed_in_a_row_ >= r.rounds) ||
+           (!r.model.empty() && !plan_->initial.empty() &&
+            r.model == plan_->model_in(plan_->initial));
+  };
+  const bool accepted_none =
+      sees_nodes && std::ranges::none_of(r.per_round, &round_report::accepted) && none_before();
   const bool agents_idle = sees_all && !plan_->home && plan_->agents.size() == r.nodes &&
                            plan_->counters->samples_worked == 0;
   if (r.stopped_by == stop_reason::rounds_done && (accepted_none || agents_idle)) {
@@ -270,7 +278,7 @@ run_result progress::result(time_point now) const {
     r.secure_aggregation = summarise_buckets(*plan_);
     for (auto& warning : bucket_warnings(*plan_)) r.warnings.push_back(std::move(warning));
   }
-  if (c.defence_weakened && plan_->warnings.empty()) {
+  if (c.defence_weakened && defence_warnings(*plan_).empty()) {
     r.warnings.emplace_back(
         "some rounds had too few updates to withstand aggregation.byzantine_ratio of the swarm");
   }
