@@ -45,11 +45,21 @@ std::string lack_of_support(const plan& run, const host_table& hosts, const agre
   std::size_t dissenting = 0;
   std::size_t silent = 0;
   std::optional<bool> first_agrees;
+  const auto confirms = [&](std::size_t i) {
+    const auto& said = hosts[i].signature;
+    return !hosts[i].withdrawn &&
+           (said ? said->record.model_hash == record.model_hash : hosts.is_older(i));
+  };
+  // A host that has left may have returned to those that do not confirm, if there are any.
+  bool unanimous = true;
+  for (std::size_t i = 0; i < hosts.size(); ++i)
+    unanimous = unanimous && (hosts.weight(i) == 0 || hosts[i].withdrawn || confirms(i));
+  if (unanimous) return {};
   std::string others;
   for (std::size_t i = 0; i < hosts.size(); ++i) {
-    if (hosts.weight(i) == 0 || hosts[i].withdrawn) continue;
-    const auto& said = hosts[i].signature;
-    const bool agrees = said ? said->record.model_hash == record.model_hash : hosts.is_older(i);
+    if (hosts.weight(i) == 0) continue;
+    const bool said = hosts[i].signature && !hosts[i].withdrawn;
+    const bool agrees = confirms(i);
     if (!first_agrees) first_agrees = agrees;
     auto& side = agrees ? agreeing : said ? dissenting : silent;
     side += hosts.weight(i);

@@ -57,6 +57,9 @@ void node::confer(time_point now, effects& out) {
   if (state_ == state::deciding && reached > number_) {
     v.body.seek(round_number{reached.value - 1}, now, said);
   }
+  // The others may have finished the run meanwhile, and then say nothing unasked.
+  if (state_ == state::deciding && timers_.due(timer::give_up, now))
+    v.body.seek(number_, now, said);
   carry(said, out);
   take_decision(out);
   if (!timers_.due(timer::give_up, now)) return;

@@ -88,7 +88,9 @@ void participant::go_on(time_point now, effects& out) {
     timers_.set(timer::listen, now + patience());
     send(*plan_->roster().comes_from(id_, number_), messages::request_update{number_}, out);
   }
-  if (telling_ == telling::working && timers_.due(timer::work, now)) deliver(out);
+  if (!timers_.due(timer::work, now)) return;
+  timers_.stop(timer::work);  // it may be left from a round whose work was abandoned
+  if (telling_ == telling::working) deliver(out);
 }
 
 void participant::work_or_rest(effects& out) {

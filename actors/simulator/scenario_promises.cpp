@@ -51,11 +51,14 @@ run_promises promises_of(const scenario& drawn) {
   const bool parts_go_on = std::holds_alternative<starling::topology::mesh>(o.topology) &&
                            (o.rounds.quorum <= 0.5 || o.rounds.mode == round_mode::asynchronous) &&
                            !drawn.host_faults.empty();
+  // Elsewhere a host saves its own model, and the faults may have taken its neighbours.
+  const bool keeps_neighbours = drawn.host_faults.empty() || drawn.topology == "star" ||
+                                drawn.topology == "mesh" || drawn.topology == "hierarchy";
   run_promises promised{.bounded_influence = liars > 0 && withstood &&
                                              std::holds_alternative<objective::none>(o.objective),
                         .learns = withstood &&
                                   std::ranges::count(drawn.features, "easy_task") > 0 &&
-                                  has_timely_links(o),
+                                  keeps_neighbours && has_timely_links(o),
                         .one_result = drawn.on_hosts() && !parts_go_on};
   if (drawn.on_hosts() && liars == 0 && has_timely_links(o))
     promised.finishing_hosts = hosts_that_finish(drawn);

@@ -109,8 +109,9 @@ TEST_CASE("a vote that loses its quorum to absences in the last round ends the r
   CHECK(report.outcome == "quorum_lost");
 }
 
-TEST_CASE("simulator: seeds that resume an untrained run, or sample with shards, pass") {
-  for (const std::uint64_t seed : {4000689U, 4012736U, 4014235U}) {
+TEST_CASE("simulator: seeds with rare coincidences of faults pass") {
+  for (const std::uint64_t seed :
+       {4000689U, 4012736U, 4014235U, 6013268U, 6005132U, 6005456U, 6006133U}) {
     const auto report =
         actors::simulate_scenario(actors::draw_scenario(seed, deploy::small_swarm_reader()));
     CHECK_MESSAGE(report.checks.violations.empty(), seed);

@@ -55,6 +55,13 @@ std::vector<const run_result*> honest_results(const run_history& history) {
   return honest;
 }
 
+std::string ending_of_host(const run_result& result) {
+  auto text = "; host " + result.host + " closed " + std::to_string(result.per_round.size()) +
+              " rounds of run " + result.run_id;
+  for (const auto& warning : result.warnings) text += ", " + warning;
+  return text;
+}
+
 void check_one_result(const std::vector<const run_result*>& results, invariant_checks& checks) {
   const run_result* first = nullptr;
   for (const auto* result : results) {
@@ -63,8 +70,8 @@ void check_one_result(const std::vector<const run_result*>& results, invariant_c
     const bool recorded =
         !result->agreed || result->agreed->record.model_hash == result->model_hash;
     checks.check(invariant::one_result, recorded && result->model_hash == first->model_hash, [&] {
-      return "hosts " + first->host + " and " + result->host +
-             " have finished with different models";
+      return "two hosts have finished with different models" + ending_of_host(*first) +
+             ending_of_host(*result);
     });
   }
 }
@@ -128,8 +135,9 @@ void check_promises(const run_history& history, const run_promises& promised,
   for (const auto* result : honest) {
     if (!promised.learns || !result->succeeded()) continue;
     constexpr double thrice_guessing = 0.3;
-    checks.check(invariant::easy_task_is_learned, result->accuracy >= thrice_guessing,
-                 [&] { return "the accuracy is " + std::to_string(result->accuracy); });
+    checks.check(invariant::easy_task_is_learned, result->accuracy >= thrice_guessing, [&] {
+      return "the accuracy is " + std::to_string(result->accuracy) + ending_of_host(*result);
+    });
   }
   for (const auto& host : promised.finishing_hosts) {
     const auto result = std::ranges::find(history.results, host, &run_result::host);

@@ -350,7 +350,9 @@ void progress::lose_quorum(const member_report& report) {
                            ? static_cast<double>(std::min(plan_->voting_liars(), here - 1))
                            : static_cast<double>(here) * (1 - plan_->options.rounds.quorum);
   // Nodes that are away do not vote either.
-  const auto lost = r == nullptr ? 0 : r->lost + (plan_->votes() ? r->away : 0);
+  auto lost = r == nullptr ? 0 : r->lost + (plan_->votes() ? r->away : 0);
+  // Some voters may have seen a decision that the others lack, and be stuck in the next round.
+  for (const auto& other : open_) lost += plan_->votes() && &other != r ? other.lost : 0;
   const bool fatal = tree() ? is_root(report.member) : static_cast<double>(lost) > spare + 1e-9;
   if (!fatal) return;
   stopped_by_ = stop_reason::quorum_lost;
