@@ -111,8 +111,12 @@ class unmasking_checker {
       const auto in_both = [&](const aggregation::signed_keys& keys) {
         return std::ranges::count(now.masked_against, keys) > 0;
       };
-      other_list |= before.survivors != now.survivors;
-      if (rounds_may_repeat_ && std::ranges::none_of(before.masked_against, in_both)) continue;
+      // A node that has revealed nothing cannot know that a round is repeated. Any two sums that
+      // reach the threshold have a node in common, which does know.
+      const bool repeated =
+          rounds_may_repeat_ && std::ranges::none_of(before.masked_against, in_both);
+      if (!repeated || one.sender == sender) other_list |= before.survivors != now.survivors;
+      if (repeated) continue;
       other_list |= before.masked_against != now.masked_against;
       both |= one.sender == sender && reveals_both(before, now);
     }

@@ -156,7 +156,8 @@ class round_checker {
       unusable.insert(report.member);
     }
     for (const auto& one : report.refused) {
-      if (one.why == messages::refusal::non_finite || one.why == messages::refusal::wrong_shape) {
+      if (one.why == messages::refusal::non_finite || one.why == messages::refusal::wrong_shape ||
+          (tree() && one.why == messages::refusal::wrong_model)) {
         unusable.insert(one.peer);
       }
     }

@@ -51,6 +51,9 @@ void progress::judge_models(round_report& report, open_round& r) {
     }
     return judge_points(report, r);
   }
+  // A restarted node may report a round twice, and is still only one of the f.
+  const auto same_node = [](const verdict& a, const verdict& b) { return a.node == b.node; };
+  r.verdicts.erase(std::unique(r.verdicts.begin(), r.verdicts.end(), same_node), r.verdicts.end());
   if (r.verdicts.size() > 1) drop_unusable(r.verdicts);
   const auto liars = plan_->liars_tolerated({report.round});
   std::vector<tensor> models;
@@ -78,6 +81,14 @@ void progress::judge_models(round_report& report, open_round& r) {
   models_differed_ =
       models_differed_ ||
       (!one && std::ranges::any_of(models, [&](const tensor& m) { return m != result_.model; }));
+  const auto f =
+      liars > 0 ? plan_->live.rules->at({report.round})->byzantine(plan_->options.nodes) : 0;
+  if (!plan_->home && !tree() && models.size() <= 2 * f &&
+      static_cast<std::size_t>(std::ranges::count(models, result_.model)) <= f) {
+    const std::string warning =
+        "too few nodes closed some rounds to keep false models out of their result";
+    if (std::ranges::count(result_.warnings, warning) == 0) result_.warnings.push_back(warning);
+  }
   // A node's figures are not always those of the model that it reports. External members evaluate
   // on different data, and some on none. Other nodes include what they have not exchanged.
   const auto& exchange = plan_->options.exchange;
