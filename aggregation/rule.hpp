@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "aggregation/gathering.hpp"
+#include "aggregation/rule_traits.hpp"
 #include "messages/types/result.hpp"
 #include "messages/vocabulary/contribution.hpp"
 
@@ -60,6 +61,8 @@ class rule {
   /// Whether each coordinate of the result depends only on that coordinate of the contributions and
   /// on their weights, so that slices give the same bits as whole updates.
   [[nodiscard]] virtual bool works_by_coordinate() const { return false; }
+
+  [[nodiscard]] virtual rule_traits traits() const { return {}; }
 
   /// Sets aside what is not finite (with a judgement; each lowers f by one), checks the rest, and
   /// decides. Contributions come sorted by sender.

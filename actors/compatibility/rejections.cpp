@@ -177,8 +177,7 @@ void reject_attacks(rejection_rows& rows) {
   rows.push_back({{"adversaries.attack that hides in the spread of the honest updates",
                    [](facts f) {
                      const auto how = attack_of(f);
-                     return how && !f.own.attack && how->eavesdrops() &&
-                            !how->name().ends_with("inner_product");
+                     return how && !f.own.attack && how->needs_spread();
                    }},
                   {"objective.kind other than none and a gradient strategy",
                    [](facts f) { return f.searches && f.gradients; }},

@@ -21,28 +21,6 @@ namespace {
 struct scheduled_rule {
   std::string section;
   std::shared_ptr<const rule_in_force> rule;
-
-  [[nodiscard]] bool has_step(const std::string& step) const {
-    return rule->name.find(step + " + ") != std::string::npos;
-  }
-  /// Without the steps before it.
-  [[nodiscard]] std::string last() const { return rule->name.substr(rule->name.rfind(' ') + 1); }
-  [[nodiscard]] bool is_any_of(std::initializer_list<std::string_view> names) const {
-    return std::ranges::find(names, last()) != names.end();
-  }
-  /// With f = 0 these rules average all updates.
-  [[nodiscard]] bool trims() const {
-    return is_any_of(
-        {"trimmed_mean", "meamed", "phocas", "mda", "monna", "covariance_filter", "smea", "dnc"});
-  }
-  /// Two updates are equally far from each other: it takes a third to make one an outlier.
-  [[nodiscard]] std::size_t updates_to_compare() const {
-    const bool finds_outliers =
-        trims() || is_any_of({"median", "geometric_median", "krum", "multi_krum", "bulyan",
-                              "sign_guard", "foolsgold"});
-    if (finds_outliers) return 3;
-    return is_any_of({"fltrust"}) ? 2 : 1;
-  }
 };
 
 std::vector<scheduled_rule> scheduled_rules(const plan& run) {
@@ -202,21 +180,16 @@ bool rule_cannot_compare(const swarm_facts& facts, conflict& found) {
     found.key = one.section + ".rule";
     found.setting = found.key;
     found.setting.append(": ").append(one.rule->name);
-    const bool mixes = one.has_step("nnm") || one.has_step("bucketing") || one.has_step("arc");
-    const auto rows = one.updates_to_compare();
-    if (lacks_updates(facts, std::max<std::size_t>(rows, mixes ? 2 : 1), found)) return true;
-    const auto bucket = facts.options.aggregation.bucket;
-    if (one.has_step("bucketing") && lacks_updates(facts, (rows - 1) * bucket + 1, found)) {
-      found.remedy.insert(0, "lower aggregation.bucket, ");
-      return true;
-    }
+    if (!lacks_updates(facts, one.rule->make()->traits().updates_to_compare, found)) continue;
+    if (facts.uses_step(before::bucketing)) found.remedy.insert(0, "lower aggregation.bucket, ");
+    return true;
   }
   return false;
 }
 
 bool rule_excludes_nobody(const swarm_facts& facts, conflict& found) {
   for (const auto& one : scheduled_rules(facts.run)) {
-    const bool needs_f = one.trims() || one.has_step("nnm") || one.has_step("arc");
+    const bool needs_f = one.rule->make()->traits().needs_byzantine;
     if (!needs_f || one.rule->byzantine(updates_max(facts)) > 0) continue;
     found.setting = one.section + ".rule: ";
     found.setting += one.rule->name;

@@ -44,13 +44,6 @@ std::string settings_for_updates(const plan& run, std::size_t needed) {
          quorum + (rounds.sample < 1 ? " and rounds.sample: 1" : "");
 }
 
-/// Whether one update can move the aggregate without limit, although the rule has an f.
-bool has_no_bound(const std::string& rule, const std::vector<before>& steps) {
-  const auto clips = [](before step) { return step == before::clipping || step == before::arc; };
-  return (rule == "dnc" || rule == "foolsgold" || rule == "mean") &&
-         std::ranges::none_of(steps, clips);
-}
-
 }  // namespace
 
 void choose_defence(plan& run) {
@@ -99,7 +92,7 @@ std::vector<std::string> defence_warnings(const plan& run) {
         std::min((fewest - 1) / 2, byzantine_among(*rule, *rule->make(), terms, fewest));
     auto text = rule->name + " cannot withstand " + std::to_string(f) + " Byzantine " +
                 (f == 1 ? "node" : "nodes");
-    if (has_no_bound(entry.rule, entry.before)) {
+    if (rule->make()->traits().unbounded) {
       text += ": it averages whatever passes its filter, so their influence has no bound";
     } else if (withstood < f) {
       text += " here: an aggregation of " + std::to_string(fewest) + " updates withstands only " +

@@ -2,13 +2,11 @@
 
 #include <algorithm>
 #include <numeric>
-#include <string_view>
 
 namespace starling::actors {
 
 bool compares_directions(const aggregation::rule& rule) {
-  const std::string_view name = rule.name();
-  return name.ends_with("foolsgold") || name.ends_with("fltrust") || name.ends_with("sign_guard");
+  return rule.traits().compares_directions;
 }
 
 messages::result<messages::combination, aggregation::rule_error> combine_without_statistics(

@@ -39,6 +39,9 @@ class attack {
  public:
   virtual ~attack() = default;
   [[nodiscard]] virtual std::string_view name() const = 0;
+
+  /// Whether it has no effect where all honest updates are equal.
+  [[nodiscard]] virtual bool needs_spread() const { return eavesdrops(); }
   /// Whether it needs to know the honest proposals of the round before it speaks.
   [[nodiscard]] virtual bool eavesdrops() const { return false; }
   /// Whether those who overheard the same, from the same base, forge the same: then it is asked

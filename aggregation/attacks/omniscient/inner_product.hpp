@@ -17,6 +17,7 @@ class inner_product : public attack {
   explicit inner_product(const starling::attack::inner_product& options) : scale_(options.scale) {}
 
   [[nodiscard]] std::string_view name() const override { return "inner_product"; }
+  [[nodiscard]] bool needs_spread() const override { return false; }
   [[nodiscard]] bool eavesdrops() const override { return true; }
   [[nodiscard]] bool forges_alike() const override { return true; }
   [[nodiscard]] std::optional<messages::tensor> forge(const knowledge& known) const override;
@@ -33,6 +34,7 @@ class optimal_inner_product : public attack {
       : options_(options) {}
 
   [[nodiscard]] std::string_view name() const override { return "optimal_inner_product"; }
+  [[nodiscard]] bool needs_spread() const override { return false; }
   [[nodiscard]] bool eavesdrops() const override { return true; }
   [[nodiscard]] bool forges_alike() const override { return true; }
   [[nodiscard]] std::optional<messages::tensor> forge(const knowledge& known) const override;

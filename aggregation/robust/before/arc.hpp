@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <string_view>
 
@@ -15,6 +16,11 @@ namespace starling::aggregation {
 class arc final : public pre_step {
  public:
   [[nodiscard]] std::string_view name() const override { return "arc"; }
+  void adjust(rule_traits& traits) const override {
+    traits.updates_to_compare = std::max<std::size_t>(traits.updates_to_compare, 2);
+    traits.needs_byzantine = true;
+    traits.unbounded = false;
+  }
   [[nodiscard]] std::size_t rows_min(std::size_t byzantine) const override {
     return 2 * byzantine + 1;
   }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <string_view>
 
@@ -21,6 +22,10 @@ class bucketing final : public pre_step {
   explicit bucketing(std::size_t bucket) : bucket_(bucket) {}
 
   [[nodiscard]] std::string_view name() const override { return "bucketing"; }
+  void adjust(rule_traits& traits) const override {
+    traits.updates_to_compare =
+        std::max<std::size_t>((traits.updates_to_compare - 1) * bucket_ + 1, 2);
+  }
   [[nodiscard]] std::size_t rows_min(std::size_t byzantine) const override {
     return 2 * bucket_ * byzantine + 1;
   }

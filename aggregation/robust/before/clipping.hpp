@@ -23,6 +23,7 @@ class clipping final : public pre_step {
   explicit clipping(double norm_max) : norm_max_(norm_max) {}
 
   [[nodiscard]] std::string_view name() const override { return "clipping"; }
+  void adjust(rule_traits& traits) const override { traits.unbounded = false; }
   [[nodiscard]] std::size_t rows_min(std::size_t /*byzantine*/) const override { return 1; }
   void apply(gathering& heard) const override { clip_changes(heard, norm_max_); }
 

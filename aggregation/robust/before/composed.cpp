@@ -43,4 +43,10 @@ messages::result<messages::combination, rule_error> composed::decide(gathering& 
   return last_->decide(heard);
 }
 
+rule_traits composed::traits() const {
+  auto all = last_->traits();
+  for (auto step = before_.rbegin(); step != before_.rend(); ++step) (*step)->adjust(all);
+  return all;
+}
+
 }  // namespace starling::aggregation

@@ -20,6 +20,7 @@ class composed final : public rule {
 
   /// "nnm + trimmed_mean".
   [[nodiscard]] std::string_view name() const override { return name_; }
+  [[nodiscard]] rule_traits traits() const override;
   /// The fewest from which on every step and the rule have enough rows.
   [[nodiscard]] std::size_t contributions_min(std::size_t byzantine) const override;
   [[nodiscard]] bool too_costly(std::size_t n, std::size_t f) const override;

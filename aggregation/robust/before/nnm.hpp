@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <string_view>
 
@@ -17,6 +18,10 @@ namespace starling::aggregation {
 class nnm final : public pre_step {
  public:
   [[nodiscard]] std::string_view name() const override { return "nnm"; }
+  void adjust(rule_traits& traits) const override {
+    traits.updates_to_compare = std::max<std::size_t>(traits.updates_to_compare, 2);
+    traits.needs_byzantine = true;
+  }
   [[nodiscard]] std::size_t rows_min(std::size_t byzantine) const override {
     return 2 * byzantine + 1;
   }

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "aggregation/gathering.hpp"
+#include "aggregation/rule_traits.hpp"
 
 namespace starling::aggregation {
 
@@ -17,6 +18,9 @@ class pre_step {
   /// How many rows it makes of n.
   [[nodiscard]] virtual std::size_t rows_after(std::size_t n) const { return n; }
   virtual void apply(gathering& heard) const = 0;
+
+  /// Turns the traits of what follows this step into those of both.
+  virtual void adjust(rule_traits& /*traits*/) const {}
 };
 
 }  // namespace starling::aggregation

@@ -23,6 +23,7 @@ namespace starling::aggregation {
 class bulyan : public rule {
  public:
   [[nodiscard]] std::string_view name() const override { return "bulyan"; }
+  [[nodiscard]] rule_traits traits() const override { return {.updates_to_compare = 3}; }
   [[nodiscard]] std::size_t contributions_min(std::size_t byzantine) const override {
     return 4 * byzantine + 3;
   }

@@ -17,6 +17,7 @@ namespace starling::aggregation {
 class krum : public rule {
  public:
   [[nodiscard]] std::string_view name() const override { return "krum"; }
+  [[nodiscard]] rule_traits traits() const override { return {.updates_to_compare = 3}; }
   [[nodiscard]] std::size_t contributions_min(std::size_t byzantine) const override {
     return 2 * byzantine + 3;
   }

@@ -22,6 +22,9 @@ class mda : public rule {
   static constexpr std::size_t nodes_max = 1'000'000;
 
   [[nodiscard]] std::string_view name() const override { return "mda"; }
+  [[nodiscard]] rule_traits traits() const override {
+    return {.updates_to_compare = 3, .needs_byzantine = true};
+  }
   [[nodiscard]] std::size_t contributions_min(std::size_t byzantine) const override {
     return 2 * byzantine + 1;
   }

@@ -19,6 +19,9 @@ namespace starling::aggregation {
 class monna : public rule {
  public:
   [[nodiscard]] std::string_view name() const override { return "monna"; }
+  [[nodiscard]] rule_traits traits() const override {
+    return {.updates_to_compare = 3, .needs_byzantine = true};
+  }
   [[nodiscard]] std::size_t contributions_min(std::size_t byzantine) const override {
     return 2 * byzantine + 1;
   }

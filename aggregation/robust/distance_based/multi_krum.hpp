@@ -21,6 +21,7 @@ class multi_krum : public rule {
   explicit multi_krum(const starling::rule::multi_krum& options = {}) : chosen_(options.chosen) {}
 
   [[nodiscard]] std::string_view name() const override { return "multi_krum"; }
+  [[nodiscard]] rule_traits traits() const override { return {.updates_to_compare = 3}; }
   [[nodiscard]] std::size_t contributions_min(std::size_t byzantine) const override;
   [[nodiscard]] std::string precondition() const override;
   messages::result<messages::combination, rule_error> decide(gathering& heard) override;

@@ -27,6 +27,9 @@ class covariance_filter : public rule {
   explicit covariance_filter(const starling::rule::covariance_filter& /*options*/ = {}) {}
 
   [[nodiscard]] std::string_view name() const override { return "covariance_filter"; }
+  [[nodiscard]] rule_traits traits() const override {
+    return {.updates_to_compare = 3, .needs_byzantine = true};
+  }
   [[nodiscard]] std::size_t contributions_min(std::size_t byzantine) const override {
     return 2 * byzantine + 1;
   }

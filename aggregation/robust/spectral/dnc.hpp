@@ -25,6 +25,9 @@ class dnc : public rule {
   explicit dnc(const starling::rule::dnc& options = {}) : options_(options) {}
 
   [[nodiscard]] std::string_view name() const override { return "dnc"; }
+  [[nodiscard]] rule_traits traits() const override {
+    return {.updates_to_compare = 3, .needs_byzantine = true, .unbounded = true};
+  }
   [[nodiscard]] std::size_t contributions_min(std::size_t byzantine) const override;
   messages::result<messages::combination, rule_error> decide(gathering& heard) override;
 

@@ -30,6 +30,9 @@ class smea : public rule {
   explicit smea(const starling::rule::smea& /*options*/ = {}) {}
 
   [[nodiscard]] std::string_view name() const override { return "smea"; }
+  [[nodiscard]] rule_traits traits() const override {
+    return {.updates_to_compare = 3, .needs_byzantine = true};
+  }
   [[nodiscard]] std::size_t contributions_min(std::size_t byzantine) const override {
     return 2 * byzantine + 1;
   }

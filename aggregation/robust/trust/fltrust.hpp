@@ -25,6 +25,9 @@ class fltrust : public rule {
   explicit fltrust(const starling::rule::fltrust& /*options*/ = {}) {}
 
   [[nodiscard]] std::string_view name() const override { return "fltrust"; }
+  [[nodiscard]] rule_traits traits() const override {
+    return {.updates_to_compare = 2, .compares_directions = true};
+  }
   [[nodiscard]] std::size_t contributions_min(std::size_t /*byzantine*/) const override {
     return 1;
   }

@@ -41,6 +41,9 @@ class foolsgold : public rule {
   explicit foolsgold(const starling::rule::foolsgold& /*options*/ = {}) {}
 
   [[nodiscard]] std::string_view name() const override { return "foolsgold"; }
+  [[nodiscard]] rule_traits traits() const override {
+    return {.updates_to_compare = 3, .compares_directions = true, .unbounded = true};
+  }
   [[nodiscard]] bool carries_state() const override { return true; }
   [[nodiscard]] std::optional<std::vector<std::byte>> memory() const override;
   [[nodiscard]] bool recall(std::span<const std::byte> memory) override;

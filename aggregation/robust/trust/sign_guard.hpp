@@ -29,6 +29,9 @@ class sign_guard : public rule {
   explicit sign_guard(const starling::rule::sign_guard& /*options*/ = {}) {}
 
   [[nodiscard]] std::string_view name() const override { return "sign_guard"; }
+  [[nodiscard]] rule_traits traits() const override {
+    return {.updates_to_compare = 3, .compares_directions = true};
+  }
   [[nodiscard]] std::size_t contributions_min(std::size_t byzantine) const override {
     return 2 * byzantine + 1;
   }
