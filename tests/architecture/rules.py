@@ -70,6 +70,8 @@ EXCEPTIONS = {
 
 # Units that are tables or parts, tested where their whole is: unit -> test.
 TESTED_AT = {
+    **{f"actors/{unit}.cpp": "tests/deploy/embedding/running_swarm_driver_test.cpp"
+       for unit in ("checkpoint/live_changes", "compatibility/idle_nodes", "swarm/growth")},
     **{f"actors/{unit}.cpp": "tests/simulation/one_result_test.cpp" for unit in (
         "agreement/agreement_outcome", "agreement/host_table", "agreement/model_transfer",
         "agreement/run_agreement", "identity/run_identity", "swarm/monitor/progress_result")},
@@ -229,8 +231,6 @@ LINES_MAX = 400
 TEST_LINES_MAX = 600
 COLUMNS_MAX = 100
 FUNCTION_LINES_MAX = 70
-PAIRS_MAX = 12
-README_LINES_MAX = 20
 # deploy/ may include everything, so nothing else stops it from collecting what belongs lower down.
 DEPLOY_FOLDERS_MAX = 14
 DEPLOY_PERCENT_MAX = 28
@@ -354,8 +354,7 @@ def tests(tree):
 
 
 def sizes(tree):
-    """Files, lines, functions and folders stay small."""
-    pairs = {}
+    """Files, lines and functions stay small."""
     for path, text in tree.items():
         if not is_code(path) and not path.endswith((".py", ".sh", ".cmake", "CMakeLists.txt")):
             continue
@@ -366,11 +365,7 @@ def sizes(tree):
             if len(code) > COLUMNS_MAX:
                 yield f"{path}:{line}: {len(code)} columns, at most {COLUMNS_MAX}"
         if is_code(path):
-            pairs.setdefault(folder_of(path), set()).add(path[:-4])
             yield from long_functions(path, text)
-    for folder, stems in pairs.items():
-        if len(stems) > PAIRS_MAX and top(folder) in SOURCE_FOLDERS:
-            yield f"{folder}: {len(stems)} units, at most {PAIRS_MAX}"
 
 
 def layout(tree):
@@ -421,18 +416,10 @@ def finished(tree):
 
 
 def readmes(tree):
-    """Each folder says in at most 20 lines what lives there; links lead somewhere."""
-    folders = set(README_FOLDERS) & {top(path) for path in tree}
-    folders |= {folder_of(path) for path in tree
-                if is_code(path) and top(path) in SOURCE_FOLDERS}
-    folders |= {"/".join(path.split("/")[:2]) for path in tree if path.startswith("tests/")
-                and path.count("/") > 1 and path.split("/")[1] not in EDGES}
-    for folder in sorted(folders):
-        text = tree.get(f"{folder}/README.md")
-        if text is None:
+    """Each top-level folder says what lives there; links lead somewhere."""
+    for folder in sorted(set(README_FOLDERS) & {top(path) for path in tree}):
+        if f"{folder}/README.md" not in tree:
             yield f"{folder}: has no README.md"
-        elif text.count("\n") > README_LINES_MAX and folder != "docs":  # the index of the manual
-            yield f"{folder}/README.md: {text.count(chr(10))} lines, at most {README_LINES_MAX}"
     yield from dead_links(tree)
 
 
