@@ -91,6 +91,7 @@ void end_host_fault(simulated_hosts& hosts, const host_fault& fault) {
     default:
       break;
   }
+  if (hosts.process(fault.host).has_succeeded()) return;  // another start would be another run
   try {
     hosts.restart(fault.host, fault.what == host_fault::kind::resume);
   } catch (const invalid_swarm& e) {

@@ -50,6 +50,7 @@ class simulated_process {
 
   /// The last round that has closed here.
   [[nodiscard]] std::uint64_t round() const { return round_; }
+  [[nodiscard]] bool has_succeeded() const { return exited_ && result_ && result_->succeeded(); }
   [[nodiscard]] const attendance& others() const { return others_; }
   /// What it has printed about other hosts.
   [[nodiscard]] const std::vector<std::string>& notices() const { return notices_; }
