@@ -55,6 +55,7 @@ starling_library(actors
     calls/start_exchange.cpp
     calls/start_table.cpp
     checkpoint/archive.cpp
+    checkpoint/live_changes.cpp
     checkpoint/resume.cpp
     checkpoint/save_schedule.cpp
     checkpoint/saved_states.cpp
@@ -63,6 +64,7 @@ starling_library(actors
     external/metric_records.cpp
     gateway/agent_dialogue.cpp
     compatibility/bucket_rejections.cpp
+    compatibility/idle_nodes.cpp
     compatibility/privacy_rejections.cpp
     compatibility/reinforcement.cpp
     compatibility/rejections.cpp
@@ -206,6 +208,7 @@ starling_library(actors
     simulator/scenario_promises.cpp
     simulator/seed_report.cpp
     supervisor/restart_policy.cpp
+    swarm/growth.cpp
     swarm/memory_forecast.cpp
     swarm/prepare.cpp
     swarm/monitor/counted_shares.cpp
@@ -282,6 +285,7 @@ starling_library(actors
     membership/membership_actor.cpp
     metrics/agent_metrics_driver.cpp
     metrics/checkpoint_metrics_driver.cpp
+    metrics/collector_driver.cpp
     metrics/host_metrics_driver.cpp
     metrics/metric_text_driver.cpp
     metrics/metrics_site.cpp
@@ -291,6 +295,8 @@ starling_library(actors
     peer/memory_link_actor.cpp
     peer/peer_actor.cpp
     plan/handles_actor.cpp
+    plan/pause_switch_driver.cpp
+    plan/worker_pool_actor.cpp
     privacy/ledger_store_driver.cpp
     privacy/privacy_account_driver.cpp
     simulator/scenario_driver.cpp
@@ -313,6 +319,7 @@ starling_library(actors
     swarm/snapshot_driver.cpp
     swarm/swarm_driver.cpp
     swarm/virtual_run_driver.cpp
+    swarm/wiring_driver.cpp
   DEPENDS starling::messages starling::transports starling::aggregation starling::optimizers
   SHELL_DEPENDS CAF::core CAF::io CAF::openssl prometheus-cpp::core crypto)
 target_link_libraries(starling_actors PRIVATE

@@ -64,6 +64,7 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples/robots ${PROJECT_SOURCE_DIR}/ex
   DESTINATION ${starling_examples} FILES_MATCHING PATTERN "*.cpp" PATTERN "*.hpp")
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples/project ${PROJECT_SOURCE_DIR}/examples/own_program
   ${PROJECT_SOURCE_DIR}/examples/codec ${PROJECT_SOURCE_DIR}/examples/topics
+  ${PROJECT_SOURCE_DIR}/examples/embedding
   DESTINATION ${starling_examples})
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR}-dev
   RENAME copyright)
@@ -77,7 +78,7 @@ if(TARGET starling)
   endif()
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples/ DESTINATION ${starling_examples}
     FILES_MATCHING PATTERN "project" EXCLUDE PATTERN "own_program" EXCLUDE
-      PATTERN "codec" EXCLUDE PATTERN "topics" EXCLUDE
+      PATTERN "codec" EXCLUDE PATTERN "topics" EXCLUDE PATTERN "embedding" EXCLUDE
       PATTERN "*.yaml" PATTERN "*.tsp" PATTERN "*.wat" PATTERN "README.md"
       REGEX "/jobs/[^/]+$")
   file(GLOB starling_robot_scripts CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/examples/robots/*.sh)

@@ -126,6 +126,10 @@ starling_library(deploy
     config/suggestions/nearest.cpp
     cli/texts/zsh_completion.cpp
   SHELLS
+    embedding/running_swarm_driver.cpp
+    embedding/session_driver.cpp
+    embedding/swarm_actor.cpp
+    embedding/trainer_actor.cpp
     experiments/attack/cell_runs_driver.cpp
     library/calls/network_driver.cpp
     jobs/job_client_driver.cpp
@@ -146,6 +150,7 @@ starling_library(deploy
     library/described_swarm.cpp
     library/guest_seat_driver.cpp
     library/model_record.cpp
+    library/run_metrics_driver.cpp
     library/run_wishes.cpp
     library/saved_model.cpp
     library/swarm_builder.cpp

@@ -119,6 +119,7 @@ starling_library(optimizers
     inference/request/input_columns.cpp
     inference/request/predict_request.cpp
     kernels/blas.cpp
+    kernels/blas_threads_driver.cpp
     kernels/curves.cpp
     kernels/halves.cpp
     kernels/max_pool.cpp

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <exception>
 
+#include "actors/plan/run_clock_actor.hpp"
 #include "optimizers/machine/memory.hpp"
 
 namespace starling::actors {
@@ -39,7 +40,7 @@ conspiracy_actor::behavior_type conspiracy_actor::make_behavior() {
 
 template <class Step>
 void conspiracy_actor::step(Step&& run) {
-  const auto now = clock().now();
+  const auto now = step_time(*plan_, clock());
   std::vector<conspiracy::instruction> todo;
   run(now, todo);
   for (auto& t : todo) {
@@ -48,7 +49,7 @@ void conspiracy_actor::step(Step&& run) {
   const auto next = core_.next_deadline();
   if (!next || armed_) return;  // a timer that fires early arms the next
   armed_ = next;
-  delayed_send(conspiracy_handle(this), std::max(*next - now, messages::duration{}), wake_up{});
+  wake_after<conspiracy_handle>(*this, *plan_, std::max(*next - now, messages::duration{}));
 }
 
 void conspiracy_actor::fail(const std::string& why) {
@@ -56,6 +57,11 @@ void conspiracy_actor::fail(const std::string& why) {
   for (std::uint32_t i = 0; i < nodes; ++i) {
     if (plan_->lies({i})) send(monitor_, member_gone{{i}, why});
   }
+}
+
+caf::resumable::resume_result conspiracy_actor::resume(caf::execution_unit* worker,
+                                                       std::size_t messages_max) {
+  return resume_on_workers(*this, *plan_, worker, messages_max);
 }
 
 }  // namespace starling::actors

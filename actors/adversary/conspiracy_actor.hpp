@@ -20,6 +20,8 @@ class conspiracy_actor : public conspiracy_handle::base {
                    std::shared_ptr<const directory> members, monitor_handle monitor);
 
   behavior_type make_behavior() override;
+  caf::resumable::resume_result resume(caf::execution_unit* worker,
+                                       std::size_t messages_max) override;
 
   /// What a snapshot holds of it; see actors/checkpoint/archive.hpp.
   static auto saved_fields(auto& self) { return std::tie(self.core_, self.armed_); }

@@ -107,7 +107,7 @@ void aggregator::hear(const messages::letter& what, time_point now, effects& out
 }
 
 void aggregator::hear_snapshot(const messages::model_snapshot& snapshot, effects& out) {
-  const bool last = snapshot.round.value >= plan_->options.rounds.max;
+  const bool last = snapshot.round.value >= plan_->last_round();
   if (last && downlink_) {
     if (take_model(snapshot.model, snapshot.round, out)) send_last_model(snapshot.round, out);
     return;
@@ -147,7 +147,7 @@ std::optional<time_point> aggregator::next_deadline() const {
 }
 
 void aggregator::begin(round_number r, time_point now, effects& out) {
-  if (r.value > plan_->options.rounds.max) return finish(out);
+  if (r.value > plan_->last_round()) return finish(out);
   const auto before = std::exchange(number_, r);
   const auto answered = std::exchange(answered_, {});
   plan_->live.gate->begun(r);
@@ -190,6 +190,10 @@ void aggregator::call(node_id child, time_point now, effects& out) {
 }
 
 void aggregator::hear_update(node_id from, messages::model_update u, time_point now, effects& out) {
+  if (u.round > number_) {  // it answers a call from before a restart
+    refused_.push_back({from, messages::refusal::late});
+    return rewind_child(from, u.round, out);
+  }
   if (plan_->codec && collecting_) {
     u.parameters =
         optimizers::update_codec::unpack(u.parameters, plan_->fragments().of(origin(), number_));

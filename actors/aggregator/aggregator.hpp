@@ -44,6 +44,7 @@ class aggregator {
   }
   /// For a snapshot: `saved_fields`, then the downlink and the ranges if they are in use.
   void exchange(archive& a);
+  [[nodiscard]] std::vector<std::byte> rule_memory() { return jury_.memory(); }
 
  private:
   static constexpr auto never = messages::time_point::max();

@@ -49,7 +49,7 @@ void aggregator::hear_async(node_id from, const messages::model_update& u, time_
   }
   freshness /= static_cast<double>(heard.size());
   step_by(heard, options.mixing * freshness, out);
-  if (number_.value == options.max) return finish(out);
+  if (number_.value == plan_->last_round()) return finish(out);
   plan_->live.gate->begun(++number_);
   const auto again = options.buffer > usable ? round_.spoilers() : std::vector<node_id>();
   round_.open(number_, children_, dimension(), now);
@@ -109,7 +109,7 @@ void aggregator::hear_buffered(node_id from, const messages::model_update& u, ti
   constexpr std::size_t answers_per_place_max = 4;
   const auto& options = plan_->options.rounds;
   const auto places = std::min(options.buffer, workers_);
-  const bool last = number_.value == options.max;
+  const bool last = number_.value == plan_->last_round();
   const bool overdue = (last || buffer_.answers() >= answers_per_place_max * places) &&
                        buffer_.members() >= jury_.contributions_min(number_, places);
   if (buffer_.members() < places && !overdue) {

@@ -47,7 +47,7 @@ void aggregator::hear_model_request(messages::node_id child, const messages::mod
   const auto slot = slot_of(child);
   if (!downlink_ || slot == children_.size()) return;
   downlink_->correct(slot, {request.model.value});
-  const messages::round_number last{plan_->options.rounds.max};
+  const messages::round_number last{plan_->last_round()};
   if (request.round > last) {
     const bool finished = parent_ || (!collecting_ && number_ == last);
     if (finished) send(child, messages::model_snapshot{last, model_}, out);

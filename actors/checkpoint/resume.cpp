@@ -5,6 +5,7 @@
 #include <span>
 #include <vector>
 
+#include "actors/checkpoint/live_changes.hpp"
 #include "actors/plan/plug_ins.hpp"
 #include "messages/text/hexadecimal.hpp"
 #include "messages/types/blake3.hpp"
@@ -122,6 +123,7 @@ void prepare_resume(plan& run) {
   if (!run.resumed) return;
   if (const auto change = run.resumed->note(changed_sites_note); !change.empty())
     return continue_from_model(run, change);
+  if (run.resumed->notes.contains(live_changes_note)) run.checkpoint_notes[live_changes_note] = "";
   if (note_has_changed(run, "rows")) {
     return continue_from_model(run, "the training rows have changed from " +
                                         run.resumed->note("rows") + " in the checkpoint to " +

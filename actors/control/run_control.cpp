@@ -1,8 +1,10 @@
 #include "actors/control/run_control.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
+#include "actors/plan/handover.hpp"
 #include "actors/plan/plan.hpp"
 
 namespace starling {
@@ -44,19 +46,30 @@ std::string unfit(const population_options& events, std::size_t nodes, node_id n
   return {};
 }
 
+/// Returns why the events cannot replace those of the run, or nothing.
+std::string replace_population(const actors::live_plan& run, population_options events,
+                               round_number from) {
+  auto why = run.check ? run.check(events, run.rules, from) : std::string();
+  if (why.empty()) run.population->replace(std::move(events));
+  return why;
+}
+
 }  // namespace
 
 template <class Change>
 run_control::changed run_control::between_rounds(std::uint64_t from, Change change) {
-  const auto running = running_.load();
-  if (running == nullptr) return refused("no run is under way");
-  return running->gate->between_rounds([&](round_number first) -> changed {
-    const round_number round{std::max(from, first.value)};
-    if (round.value > running->rounds_max) return refused("the run is over before that");
-    auto why = change(*running, round);
-    if (!why.empty()) return refused(std::move(why));
-    return round.value;
-  });
+  while (const auto running = running_.load()) {
+    auto answer = running->gate->between_rounds([&](round_number first) -> std::optional<changed> {
+      if (running_.load() != running) return std::nullopt;  // the swarm has grown meanwhile
+      const round_number round{std::max(from, first.value)};
+      if (round.value > running->rounds_max) return refused("the run is over before that");
+      auto why = change(*running, round);
+      if (!why.empty()) return refused(std::move(why));
+      return changed(round.value);
+    });
+    if (answer) return *std::move(answer);
+  }
+  return refused("no run is under way");
 }
 
 run_control::changed run_control::change(const aggregation_options& options, std::uint64_t from) {
@@ -67,6 +80,12 @@ run_control::changed run_control::change(const aggregation_options& options, std
     auto next = actors::in_force(options);
     if (!next) return next.error();
     if (auto unfit = actors::refuse_rule(*next, run.terms, "")) return std::move(unfit->why);
+    if (run.check) {
+      auto why =
+          run.check(run.population->now(), std::make_shared<actors::rule_schedule>(*next), round);
+      if (!why.empty()) return why;
+    }
+    rule_changed_ = true;
     next->from = round;
     run.rules->change(*std::move(next));
     return std::string();
@@ -90,8 +109,7 @@ run_control::changed run_control::retire(node_id node, std::uint64_t from) {
     auto why = unfit(events, run.nodes, node, round, false);
     if (!why.empty()) return why;
     events.retire.push_back({node, round});
-    run.population->replace(std::move(events));
-    return why;
+    return replace_population(run, std::move(events), round);
   });
 }
 
@@ -104,12 +122,32 @@ run_control::changed run_control::move(node_id node, node_id to, std::uint64_t f
     if (why.empty()) why = unfit(events, run.nodes, to, round, true);
     if (!why.empty()) return why;
     events.move.push_back({node, to, round});
-    run.population->replace(std::move(events));
-    return why;
+    return replace_population(run, std::move(events), round);
   });
 }
 
+run_control::changed run_control::hand_over(const std::shared_ptr<actors::handover>& to) {
+  auto last =
+      between_rounds(0, [&](const actors::live_plan& run, round_number round) -> std::string {
+        if (round.value == run.rounds_max) return "the run is over before that";
+        auto& next = to->next.run.live;
+        if (rule_changed_) next.rules = run.rules;
+        for (const auto start : next.rules->starts()) {
+          const auto rule = next.rules->at(std::max(start, round));
+          if (auto unfit = actors::refuse_rule(*rule, next.terms, "")) return unfit->why;
+        }
+        auto why = replace_population(next, run.population->now(), {round.value + 1});
+        if (!why.empty()) return why;
+        next.gate->begun(round);
+        run.gate->end_after(round, to);
+        running_ = std::make_shared<const actors::live_plan>(next);
+        return {};
+      });
+  return last ? changed(*last + 1) : last;
+}
+
 void run_control::attach(const actors::live_plan& running) {
+  rule_changed_ = false;
   running_ = std::make_shared<const actors::live_plan>(running);
 }
 

@@ -10,6 +10,7 @@
 #include "messages/types/strong.hpp"
 
 namespace starling::actors {
+struct handover;
 struct live_plan;
 }  // namespace starling::actors
 
@@ -19,7 +20,8 @@ namespace starling {
 /// any thread.
 ///
 /// Each change takes effect in round `from`, or in the first round that no member has begun,
-/// whichever is later, and returns that round; or one sentence that says why not.
+/// whichever is later, and returns that round; or why not. A change is rejected if a swarm file
+/// with it would be, or if it leaves too few updates for the rule.
 class run_control {
  public:
   using changed = messages::result<std::uint64_t, std::string>;
@@ -37,12 +39,17 @@ class run_control {
 
   /// A run begins.
   void attach(const actors::live_plan& running);
+  /// The run has ended.
+  void detach() { running_.store(nullptr); }
+  /// For `running_swarm::add_nodes`: a larger swarm takes over after the next round.
+  changed hand_over(const std::shared_ptr<actors::handover>& to);
 
  private:
   template <class Change>
   changed between_rounds(std::uint64_t from, Change change);
 
   std::atomic<std::shared_ptr<const actors::live_plan>> running_;
+  std::atomic<bool> rule_changed_ = false;
 };
 
 }  // namespace starling

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/checkpoint/archive.hpp"
+#include "actors/plan/run_clock_actor.hpp"
 #include "messages/codec/encoded_size.hpp"
 #include "transports/emulation/emulated_link.hpp"
 
@@ -89,7 +90,8 @@ void link_actor::pass(const Handle& to, messages::letter& what, std::uint64_t si
   if (!link_) return send(to, std::move(what));
   thread_local std::vector<messages::duration> arrivals;
   const auto now = clock().now();
-  link_->carry({what.from, what.to, {size}}, now - wires_->shared->start, arrivals);
+  link_->carry({what.from, what.to, {size}},
+               now - time_paused(*wires_->shared) - wires_->shared->start, arrivals);
   // Without a sender, which even CAF's `delayed_anon_send` names. A letter on its way outlives the
   // member, and would leave the last reference to this link with the clock's thread: an actor that
   // ends there writes to the clock's own queue, and waits for ever if that is full.

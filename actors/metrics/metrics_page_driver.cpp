@@ -10,19 +10,16 @@
 #include <atomic>
 #include <charconv>
 #include <ctime>
-#include <iterator>
-#include <mutex>
 #include <system_error>
 #include <utility>
 #include <vector>
 
+#include "actors/metrics/collector_driver.hpp"
 #include "actors/metrics/metrics_site.hpp"
 #include "transports/http/server_driver.hpp"
 
 namespace starling::actors {
 namespace {
-
-using families = std::vector<prometheus::MetricFamily>;
 
 constexpr std::array<std::string_view, 4> rejection_reasons = {"malformed", "too_long", "too_slow",
                                                                "too_many"};
@@ -54,13 +51,6 @@ std::string date_field() {
 const transports::http_route& only_route(const std::vector<transports::http_route>& routes,
                                          const transports::http_request& /*head*/) {
   return routes.front();
-}
-
-/// The text format has each name once: what several collect under one name belongs together.
-void add_family(families& all, prometheus::MetricFamily&& one) {
-  const auto same = std::ranges::find(all, one.name, &prometheus::MetricFamily::name);
-  if (same == all.end()) return all.push_back(std::move(one));
-  std::ranges::move(one.metric, std::back_inserter(same->metric));
 }
 
 }  // namespace
@@ -98,13 +88,7 @@ struct metrics_page::state {
   }
 
   [[nodiscard]] std::string text() const {
-    families all;
-    {
-      const std::lock_guard held(guard);
-      for (const auto& one : shown) {
-        for (auto& family : one->Collect()) add_family(all, std::move(family));
-      }
-    }
+    auto all = shown.Collect();
     prometheus::MetricFamily own{
         "starling_http_refused_total",
         "Connections to the metrics endpoint that were rejected, by reason.",
@@ -115,12 +99,11 @@ struct metrics_page::state {
       metric.label.push_back({"reason", std::string(rejection_reasons[i])});
       metric.counter.value = static_cast<double>(rejected[i]);
     }
-    add_family(all, std::move(own));
+    all.push_back(std::move(own));
     return prometheus::TextSerializer{}.Serialize(all);
   }
 
-  mutable std::mutex guard;
-  std::vector<std::shared_ptr<prometheus::Collectable>> shown;
+  metric_sources shown;
   std::array<std::atomic<std::uint64_t>, rejection_reasons.size()> rejected{};
   transports::http_server server;  ///< Last, because its thread uses the other members.
 };
@@ -140,8 +123,7 @@ messages::result<std::unique_ptr<metrics_page>, std::string> metrics_page::liste
 }
 
 void metrics_page::show(std::shared_ptr<prometheus::Collectable> what) {
-  const std::lock_guard held(state_->guard);
-  state_->shown.push_back(std::move(what));
+  state_->shown.add(std::move(what));
 }
 
 std::uint16_t metrics_page::port() const {

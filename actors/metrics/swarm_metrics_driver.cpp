@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/metrics/collector_driver.hpp"
 #include "actors/plan/plan.hpp"
 
 namespace starling::actors {
@@ -99,13 +100,15 @@ struct swarm_metrics::instruments {
   Gauge& build_info = gauge("starling_build_info", "Always 1; the version is in the label.",
                             {{"version", STARLING_VERSION}});
 
+  std::shared_ptr<metric_sources> sources = std::make_shared<metric_sources>();
   std::unique_ptr<metrics_page> page;
 
   explicit instruments(std::unique_ptr<metrics_page> on) : page(std::move(on)) {
     loss.Set(std::numeric_limits<double>::quiet_NaN());
     accuracy.Set(std::numeric_limits<double>::quiet_NaN());
     build_info.Set(1);
-    page->show(registry);
+    sources->add(registry);
+    if (page) page->show(sources);
   }
 
   Counter& counter(const char* name, const char* help, const prometheus::Labels& labels = {}) {
@@ -127,6 +130,8 @@ struct swarm_metrics::instruments {
 };
 
 swarm_metrics::swarm_metrics(std::unique_ptr<instruments> parts) : instruments_(std::move(parts)) {}
+swarm_metrics::swarm_metrics() : swarm_metrics(std::make_unique<instruments>(nullptr)) {}
+
 swarm_metrics::~swarm_metrics() = default;
 
 messages::result<std::unique_ptr<swarm_metrics>, std::string> swarm_metrics::listen(
@@ -198,7 +203,11 @@ const metrics_page& swarm_metrics::page() const {
 }
 
 void swarm_metrics::show(std::shared_ptr<prometheus::Collectable> more) {
-  instruments_->page->show(std::move(more));
+  instruments_->sources->add(std::move(more));
+}
+
+std::shared_ptr<prometheus::Collectable> swarm_metrics::collectable() const {
+  return instruments_->sources;
 }
 
 }  // namespace starling::actors

@@ -22,6 +22,8 @@ class swarm_metrics {
   static messages::result<std::unique_ptr<swarm_metrics>, std::string> listen(
       const std::string& host_port);
 
+  /// Without a page: only `collectable` shows them.
+  swarm_metrics();
   ~swarm_metrics();
 
   /// Counts one closed round. Loss and accuracy keep their last value where the round was not
@@ -35,6 +37,8 @@ class swarm_metrics {
   void show(std::shared_ptr<prometheus::Collectable> more);
 
   [[nodiscard]] const metrics_page& page() const;
+  /// All that it shows; may outlive this.
+  [[nodiscard]] std::shared_ptr<prometheus::Collectable> collectable() const;
 
  private:
   struct instruments;

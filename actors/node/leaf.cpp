@@ -136,7 +136,7 @@ void leaf::hear_start(const messages::start_round& s, time_point now, effects& o
   if (bucket_) bucket_->end();
   renew(s.round);
   adopt(fragment ? parts.with(strategy_->parameters(), *model, before) : *model, before, out);
-  if (s.round.value > plan_->options.rounds.max) return timers_.stop_all();
+  if (s.round.value > plan_->last_round()) return timers_.stop_all();
   enter(s.round);
   mine_.parameters = {};  // only peers are asked for an earlier one
   if (firmware() != nullptr) {

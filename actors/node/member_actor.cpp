@@ -6,6 +6,8 @@
 #include "actors/external/work_tracker.hpp"
 #include "actors/host/settings/host_counters.hpp"
 #include "actors/link/batches_actor.hpp"
+#include "actors/plan/handover.hpp"
+#include "actors/plan/run_clock_actor.hpp"
 #include "actors/reports/member_observer.hpp"
 #include "messages/codec/encoded_size.hpp"
 #include "optimizers/machine/memory.hpp"
@@ -91,7 +93,25 @@ auto member_actor<Core>::resume(caf::execution_unit* worker, std::size_t message
   for (std::size_t at = 0; at < sizeof(*this); at += cache_line_bytes) {
     __builtin_prefetch(bytes + at);
   }
-  return member_handle::base::resume(worker, messages_max);
+  return resume_on_workers(*this, *wires_->shared, worker, messages_max);
+}
+
+template <class Core>
+void member_actor<Core>::on_exit() {
+  links_.clear();
+  if constexpr (!std::is_same_v<Core, program_core>) {
+    auto* next = wires_->shared->live.gate->successor();
+    if (next == nullptr || !next->collecting) return;
+    auto& legacy = next->legacies[id_.value];
+    try {
+      if constexpr (!std::is_same_v<Core, leaf>) legacy.memory = core_.rule_memory();
+      if constexpr (std::is_base_of_v<participant, Core>) {
+        if (next->keeps_states) legacy.state = core_.strategy_state();
+      }
+    } catch (...) {
+      ++wires_->shared->counters->restarts;  // it starts afresh, as after any crash
+    }
+  }
 }
 
 template <class Core>
@@ -100,7 +120,7 @@ void member_actor<Core>::step(Step&& run) {
   const work_tracker::step tracked(wires_->shared->work.get(), id_);
   thread_local effects todo;
   todo.clear();
-  auto now = clock().now();
+  auto now = step_time(*wires_->shared, clock());
   run(now, todo);
   for (;;) {
     const bool again = todo.again;
@@ -110,7 +130,7 @@ void member_actor<Core>::step(Step&& run) {
       send(member_handle(this), wake_up{});
       break;
     }
-    now = clock().now();
+    now = step_time(*wires_->shared, clock());
     core_.wake(now, todo);
   }
   arm(now);
@@ -165,9 +185,13 @@ void member_actor<Core>::send_letter(effects::outgoing&& letter) {
 template <class Core>
 void member_actor<Core>::arm(messages::time_point now) {
   const auto next = core_.next_deadline();
-  if (!next || (armed_ && *armed_ <= *next)) return;
-  armed_ = *next;
-  delayed_send(member_handle(this), std::max(*next - now, messages::duration{}), wake_up{});
+  if (!next) return;
+  const auto due = *next + time_paused(*wires_->shared);
+  if (armed_ && *armed_ <= due) return;
+  armed_ = due;
+  // A pause during the step moves `due`, and the timer must not fire before it.
+  const auto delay = wires_->shared->live.pause ? due - clock().now() : *next - now;
+  wake_after<member_handle>(*this, *wires_->shared, std::max(delay, messages::duration{}));
 }
 
 template <class Core>

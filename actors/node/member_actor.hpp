@@ -29,7 +29,7 @@ class member_actor : public member_handle::base {
   caf::resumable::resume_result resume(caf::execution_unit* worker,
                                        std::size_t messages_max) override;
   /// Lets go of the links: a timer that is still armed keeps this object, and they would live on.
-  void on_exit() override { links_.clear(); }
+  void on_exit() override;
 
   /// For a snapshot: the core, the timer, and which links exist, but not their state.
   void exchange(archive& a);
@@ -51,8 +51,8 @@ class member_actor : public member_handle::base {
   bool started_ = false;  ///< By the first `wake_up`, or the first letter of its parent.
   std::shared_ptr<const wiring> wires_;
   std::vector<link_handle> links_;
-  std::optional<messages::time_point> armed_;
-  std::uint64_t sent_bytes_ = 0;  ///< Since the last report of a closed round.
+  std::optional<messages::time_point> armed_;  ///< On the clock, which goes on in a pause.
+  std::uint64_t sent_bytes_ = 0;               ///< Since the last report of a closed round.
 };
 
 extern template class member_actor<node>;

@@ -96,7 +96,7 @@ std::optional<time_point> node::next_deadline() const {
 
 void node::begin(round_number r, time_point now, effects& out) {
   if (shards_) shards_->abandon(out);
-  if (r.value > plan_->options.rounds.max) return finish();
+  if (r.value > plan_->last_round()) return finish();
   if (bucket_) bucket_->enter(r);
   enter(r);
   timers_.stop(timer::listen);
@@ -106,7 +106,7 @@ void node::begin(round_number r, time_point now, effects& out) {
     if (shards_) shards_->aggregator().mark_outdated();
     out.reports.push_back(made_report(member_report::kind::away));
     save_into(out.reports.back());
-    if (r.value == plan_->options.rounds.max) return finish();
+    if (r.value == plan_->last_round()) return finish();
     state_ = state::away;
     silent_ = true;
     timers_.set(timer::listen, now + patience());

@@ -38,6 +38,7 @@ class node final : public participant {
   [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
   /// For a snapshot.
   void exchange(archive& a);
+  [[nodiscard]] std::vector<std::byte> rule_memory() { return jury_->memory(); }
 
  private:
   /// Where not all hear each other, some may be so many rounds ahead though nothing was lost.

@@ -37,7 +37,7 @@ void node::hear_update(const messages::letter& l, const messages::model_update& 
 }
 
 void node::hear_request(node_id from, round_number wanted, effects& out) {
-  if (state_ == state::listening && wanted <= round_number{plan_->options.rounds.max}) {
+  if (state_ == state::listening && wanted <= round_number{plan_->last_round()}) {
     wanted_ = std::max(wanted_, wanted);
   }
   if (hand_over_again(from, wanted, out)) return;
@@ -81,7 +81,7 @@ std::optional<messages::refusal> node::admit(node_id from, const messages::model
 /// A link may deliver a copy after the round that used the original has closed.
 std::optional<messages::refusal> node::admit_once(node_id from, const messages::model_update& u,
                                                   time_point now) {
-  if (u.round.value > plan_->options.rounds.max) return messages::refusal::unknown_sender;
+  if (u.round.value > plan_->last_round()) return messages::refusal::unknown_sender;
   const auto age_max = std::min(number_.value, plan_->options.rounds.staleness_max);
   const std::pair oldest{round_number{number_.value - age_max}, node_id{0}};
   auto& used = used_updates_;

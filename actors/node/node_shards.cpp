@@ -76,7 +76,7 @@ void node::send_own_part(node_id to, const shard_request& wanted, effects& out) 
 
 /// A node that has no current model catches up from whole updates, as in the full exchange.
 void node::follow_later_round(node_id from, round_number r, time_point now, effects& out) {
-  if (r <= number_ || r.value > plan_->options.rounds.max || plan_->roster().away(id_, r)) return;
+  if (r <= number_ || r.value > plan_->last_round() || plan_->roster().away(id_, r)) return;
   const bool next = r.value == number_.value + 1;
   if (state_ == state::away && next) return begin(r, now, out);
   const bool in_step = state_ == state::idle || (next && state_ != state::listening);

@@ -23,6 +23,8 @@ class archive;
 class participant {
  public:
   [[nodiscard]] messages::node_id id() const { return id_; }
+  /// Empty where the strategy cannot save it.
+  [[nodiscard]] std::vector<std::byte> strategy_state() const;
 
  protected:
   /// What has become of its own proposal.

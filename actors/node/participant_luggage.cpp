@@ -21,6 +21,11 @@ std::vector<std::byte> participant::written_state() const {
   return s.written();
 }
 
+std::vector<std::byte> participant::strategy_state() const {
+  optimizers::state s;
+  return strategy_->exchange(s) ? s.written() : std::vector<std::byte>();
+}
+
 std::vector<std::byte> participant::checkpoint_state() const {
   auto written = written_state();
   const auto learned = attack_ ? attack_->memory() : std::vector<double>();
@@ -33,6 +38,12 @@ bool participant::resume(round_number saved_in) {
   const auto last = plan_->resumed->round;
   number_ = last;
   if (const auto& model = plan_->resumed->fallback_model; !model.empty()) {
+    if (const auto& kept = plan_->resumed->states.at(id_.value); !kept.empty()) {
+      optimizers::state s(kept);
+      strategy_->exchange(s);
+      if (s.broken()) throw std::runtime_error("the strategy cannot read the state that it saved");
+      worked_ = reported_ = strategy_->worked().value;
+    }
     optimizers::go_on_from(*strategy_, model, last);
     adopted_ = last;
     return true;

@@ -86,6 +86,10 @@ struct checkpoint {
   }
 };
 
+class pause_switch;
+class progress;
+class worker_pool;
+
 /// What can be changed of a run that is under way, and what a change must respect.
 struct live_plan {
   std::shared_ptr<round_gate> gate = std::make_shared<round_gate>();
@@ -95,6 +99,13 @@ struct live_plan {
   std::size_t nodes = 0;
   std::uint64_t rounds_max = 0;
   bool movable = false;  ///< Particles may go from node to node.
+  /// Why the run cannot have this population and these rules from a round on; empty: it can.
+  std::function<std::string(const population_options&, std::shared_ptr<rule_schedule>,
+                            messages::round_number)>
+      check{};
+  std::shared_ptr<pause_switch> pause{};      ///< Null: the run cannot be paused.
+  std::shared_ptr<worker_pool> pool{};        ///< Null: the run has an actor system of its own.
+  std::shared_ptr<const progress> earlier{};  ///< The rounds before the swarm grew; else null.
 };
 
 struct agreement_terms;
@@ -264,6 +275,10 @@ struct plan {
   }
   /// The last round that is over before the run begins.
   [[nodiscard]] std::uint64_t rounds_before() const { return resumed ? resumed->round.value : 0; }
+  /// The last round of these members: `rounds.max`, unless the swarm grows before it.
+  [[nodiscard]] std::uint64_t last_round() const {
+    return std::min(options.rounds.max, live.gate->last());
+  }
   /// Whether a checkpoint is due after round `r`.
   [[nodiscard]] bool checkpointed(messages::round_number r) const {
     const auto every = options.checkpoint.every;
@@ -288,7 +303,7 @@ struct plan {
   }
   [[nodiscard]] bool evaluated(messages::round_number r) const {
     const auto every = options.evaluation.every;
-    return r.value == options.rounds.max || (every != 0 && r.value % every == 0);
+    return r.value == last_round() || (every != 0 && r.value % every == 0);
   }
 };
 

@@ -9,6 +9,7 @@ using messages::round_number;
 
 population_schedule::population_schedule(population_options first) {
   replace(std::move(first));
+  first_ = &now();
 }
 
 void population_schedule::replace(population_options next) {

@@ -22,9 +22,13 @@ class population_schedule {
   /// Of rounds that have begun `next` says what `now` said.
   void replace(population_options next);
 
+  /// Whether `replace` has been called.
+  [[nodiscard]] bool changed() const { return &now() != first_; }
+
  private:
   std::deque<population_options> all_;  // members may still look at an older one
   std::atomic<const population_options*> newest_;
+  const population_options* first_ = nullptr;
 };
 
 /// Whether `node` has a particle in `round`: it has been spawned, and neither retired nor moved.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include "actors/plan/swarm_options.hpp"
 #include "actors/topology/permutation.hpp"
@@ -68,6 +69,15 @@ round_roster::stratum round_roster::stratum_of(node_id node, round_number round)
 
 bool round_roster::active(node_id node, round_number round) const {
   return !observes(node) && has_particle(*events_, node, round);
+}
+
+std::vector<node_id> round_roster::idle(round_number round) const {
+  std::set<node_id> named;
+  for (const auto& e : events_->spawn) named.insert(e.node);
+  for (const auto& e : events_->retire) named.insert(e.node);
+  for (const auto& m : events_->move) named.insert({m.from, m.to});
+  std::erase_if(named, [&](node_id node) { return has_particle(*events_, node, round); });
+  return {named.begin(), named.end()};
 }
 
 bool round_roster::observes(node_id node) const {

@@ -43,6 +43,9 @@ class round_roster {
   [[nodiscard]] std::size_t voters() const;
   /// Whether `node` has a particle in `round`: it has been spawned, and neither retired nor moved.
   [[nodiscard]] bool active(messages::node_id node, messages::round_number round) const;
+  /// The nodes without a particle in `round`, ascending.
+  [[nodiscard]] std::vector<messages::node_id> idle(messages::round_number round) const;
+
   /// Where the particle of `node` goes in `round`, and whose particle comes; none: it stays.
   [[nodiscard]] std::optional<messages::node_id> moves_to(messages::node_id node,
                                                           messages::round_number round) const;

@@ -63,6 +63,13 @@ std::shared_ptr<const rule_in_force> rule_schedule::at(round_number r) const {
   return *std::prev(after);
 }
 
+std::vector<round_number> rule_schedule::starts() const {
+  std::vector<round_number> rounds;
+  const auto rules = rules_.load();
+  for (const auto& rule : *rules) rounds.push_back(rule->from);
+  return rounds;
+}
+
 void rule_schedule::change(rule_in_force next) {
   changed_ = true;
   auto rules = *rules_.load();

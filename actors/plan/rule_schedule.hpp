@@ -68,6 +68,9 @@ class rule_schedule {
   /// From `next.from` on, a round that no member has begun, `next` is in force; what was planned
   /// for that round or later is not.
   void change(rule_in_force next);
+  /// The first round of each rule.
+  [[nodiscard]] std::vector<messages::round_number> starts() const;
+
   /// Whether all rounds still have the first rule. Unlike `at`, it writes no shared memory.
   [[nodiscard]] bool constant() const { return !changed_.load(std::memory_order_acquire); }
 

@@ -8,10 +8,16 @@
 #include "actors/reports/run_result.hpp"
 #include "transports/link/link.hpp"
 
+namespace caf {
+class actor_system;
+}  // namespace caf
+
 namespace starling::actors {
 
 struct checkpoint;
 struct host_settings;
+class pause_switch;
+struct prepared;
 
 /// Called after each closed round, on the monitor's thread.
 using round_callback = std::function<void(const round_report&)>;
@@ -32,6 +38,13 @@ struct run_settings {
   /// Once, when the members have ended and the other hosts are still connected. It may complete
   /// the result.
   std::function<void(run_result&)> on_result{};
+  /// The application's system, which then holds the actors. Hosts and virtual time need their own.
+  caf::actor_system* system = nullptr;
+  std::shared_ptr<pause_switch> pause{};
+  /// Gets the model of each round that has one, before `on_round`.
+  std::function<void(std::uint64_t round, const messages::tensor&)> on_model{};
+  /// Called between two rounds with the larger swarm that is about to go on.
+  std::function<void(const prepared&)> on_growth{};
 };
 
 }  // namespace starling::actors

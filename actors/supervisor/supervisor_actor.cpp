@@ -3,6 +3,7 @@
 #include <exception>
 
 #include "actors/node/member_actor.hpp"
+#include "actors/plan/run_clock_actor.hpp"
 #include "optimizers/machine/memory.hpp"
 
 namespace starling::actors {
@@ -106,6 +107,11 @@ void supervisor_actor::crashed(const caf::down_msg& what) {
     }
     return;
   }
+}
+
+caf::resumable::resume_result supervisor_actor::resume(caf::execution_unit* worker,
+                                                       std::size_t messages_max) {
+  return resume_on_workers(*this, *wires_->shared, worker, messages_max);
 }
 
 }  // namespace starling::actors

@@ -8,6 +8,7 @@
 #include "actors/adversary/adversary.hpp"
 #include "actors/buckets/bucket_setup_driver.hpp"
 #include "actors/checkpoint/resume.hpp"
+#include "actors/compatibility/idle_nodes.hpp"
 #include "actors/compatibility/rule_limits.hpp"
 #include "actors/compatibility/table.hpp"
 #include "actors/external/external_members_driver.hpp"
@@ -220,6 +221,24 @@ void add_adversaries(plan& run, const plug_ins& own) {
   };
 }
 
+/// A change during the run passes the same checks as a swarm file that has it.
+auto check_of_changes(swarm_options options, plug_ins own) {
+  own.resumed.reset();
+  return [options = std::move(options), own = std::move(own)](const population_options& events,
+                                                              std::shared_ptr<rule_schedule> rules,
+                                                              round_number from) -> std::string {
+    auto changed = options;
+    changed.population = events;
+    try {
+      auto run = plan_swarm(std::move(changed), own, {});
+      run.live.rules = std::move(rules);
+      return too_few_working(run, from);
+    } catch (const invalid_swarm& error) {
+      return error.what();
+    }
+  };
+}
+
 }  // namespace
 
 plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& context) {
@@ -244,6 +263,8 @@ plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& c
   if (run.options.secure_aggregation.enabled) add_buckets(run);
   run.live.terms = terms_of(run);
   if (optimises(run.options, own)) choose_best(run.options, own);
+  const bool promised =
+      !own.rules && std::holds_alternative<rule::automatic>(run.options.aggregation.rule);
   if (!own.rules) choose_defence(run);
   add_rules(run, own);
   add_changes(run);
@@ -254,6 +275,12 @@ plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& c
         "each other's models; raise it if the run ends with quorum_lost");
   }
   check_compatibility({run, own, context});
+  if (auto why = too_few_working(run, {1}); !why.empty()) {
+    if (promised)
+      throw invalid_swarm("aggregation.byzantine",
+                          why + "\nhint: keep more nodes working, or lower aggregation.byzantine");
+    run.warnings.push_back("population: " + why);
+  }
   check_weights(run.options, *run.graph);
   check_coordination(run);
   return run;
@@ -261,8 +288,9 @@ plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& c
 
 prepared prepare(swarm_options options, plug_ins own) {
   const run_context context;
-  prepared out{plan_swarm(std::move(options), own, context), {}, {}, {}};
+  prepared out{plan_swarm(options, own, context), {}, {}, {}};
   auto& run = out.run;
+  run.live.check = check_of_changes(std::move(options), own);
   const swarm_facts facts(run, own, context);
   run.books = empty_books(run);
   if (run.options.privacy.enabled()) open_privacy_account(run, own);
@@ -315,6 +343,7 @@ prepared prepare(swarm_options options, plug_ins own) {
   if (out.data.train) record_data(run, *out.data.train);
   check_state(run);
   prepare_resume(run);
+  run.live.gate->begun({run.rounds_before()});
   return out;
 }
 

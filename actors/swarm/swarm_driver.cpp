@@ -8,8 +8,6 @@
 #include <sys/resource.h>
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
-#include <caf/scheduler/test_coordinator.hpp>
-#include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>
 
 #include "actors/adversary/conspiracy_actor.hpp"
@@ -21,16 +19,18 @@
 #include "actors/host/settings/host_counters.hpp"
 #include "actors/jury/suspicion.hpp"
 #include "actors/jury/thread_workers_driver.hpp"
-#include "actors/link/link_actor.hpp"
+#include "actors/plan/run_clock_actor.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "actors/privacy/private_training.hpp"
 #include "actors/reports/program_run.hpp"
 #include "actors/supervisor/supervisor_actor.hpp"
+#include "actors/swarm/growth.hpp"
 #include "actors/swarm/monitor/monitor_actor.hpp"
 #include "actors/swarm/virtual_run_driver.hpp"
+#include "actors/swarm/wiring_driver.hpp"
 #include "actors/task/member_figures.hpp"
+#include "optimizers/kernels/blas_threads_driver.hpp"
 #include "optimizers/machine/cores_driver.hpp"
-#include "transports/emulation/emulated_link.hpp"
 
 namespace starling::actors {
 
@@ -42,14 +42,6 @@ std::uint64_t peak_rss_bytes() {
   rusage usage{};
   getrusage(RUSAGE_SELF, &usage);
   return static_cast<std::uint64_t>(usage.ru_maxrss) * 1024;
-}
-
-transports::link_factory emulated_links(const swarm_options& options) {
-  if (!transports::emulates(options.emulate)) return nullptr;
-  return [traits = options.emulate, seed = options.seed](messages::node_id from, std::size_t slot) {
-    return std::make_unique<transports::emulated_link>(
-        traits, messages::substream(seed, "link", from.value, slot));
-  };
 }
 
 std::size_t threads_of(const run_settings& settings) {
@@ -104,61 +96,6 @@ void run_really(const run_settings& settings, const std::future<run_result>& don
       told = true;
     }
   }
-}
-
-void take_down(caf::actor_system& system, const wiring& wires, const supervisor_handle& supervisor,
-               bool virtual_time) {
-  caf::anon_send_exit(supervisor, caf::exit_reason::user_shutdown);
-  if (!virtual_time) {
-    // The supervisor may still be making a member, which it then enters in the directory.
-    for (std::uint32_t i = 0; i < wires.shared->graph->members(); ++i) {
-      caf::anon_send_exit(wires.members->find({i}), caf::exit_reason::user_shutdown);
-    }
-    caf::scoped_actor(system)->wait_for(supervisor);
-  }
-  for (const auto& member : wires.members->release()) {
-    caf::anon_send_exit(member, caf::exit_reason::user_shutdown);
-  }
-  for (const auto& link : wires.direct_links) {
-    caf::anon_send_exit(link, caf::exit_reason::user_shutdown);
-  }
-  if (wires.conspiracy) caf::anon_send_exit(wires.conspiracy, caf::exit_reason::user_shutdown);
-  caf::anon_send_exit(wires.monitor, caf::exit_reason::user_shutdown);
-  if (!virtual_time) {  // it calls what its owner will not have for much longer
-    caf::scoped_actor(system)->wait_for(wires.monitor);
-    return;
-  }
-  auto& scheduler = dynamic_cast<caf::scheduler::test_coordinator&>(system.scheduler());
-  scheduler.run();
-  while (scheduler.clock().has_pending_timeout()) {
-    scheduler.trigger_timeout();
-    scheduler.run();
-  }
-}
-
-/// Links that only hand on, a few for all members.
-void spawn_direct_links(caf::actor_system& system, const std::shared_ptr<wiring>& wires) {
-  constexpr std::size_t direct_links_max = 64;
-  const auto count = std::min(direct_links_max, wires->shared->graph->members());
-  for (std::size_t i = 0; i < count; ++i) {
-    auto* batched = wires->batches ? &wires->batches->links.emplace_back() : nullptr;
-    const auto link = system.spawn<link_actor, caf::lazy_init>(
-        nullptr, wires, batched != nullptr ? &batched->letters : nullptr);
-    if (batched != nullptr) batched->actor = link;
-    wires->direct_links.emplace_back(link);
-  }
-}
-
-std::shared_ptr<wiring> make_wiring(caf::actor_system& system,
-                                    const std::shared_ptr<const plan>& shared,
-                                    const run_settings& settings) {
-  auto wires = std::make_shared<wiring>();
-  wires->shared = shared;
-  wires->members = std::make_shared<directory>(shared->graph->members());
-  wires->links = settings.links ? settings.links : emulated_links(shared->options);
-  if (!settings.virtual_time) wires->batches = std::make_shared<message_batches>();
-  if (!wires->links) spawn_direct_links(system, wires);
-  return wires;
 }
 
 /// What a program here publishes goes to those on other hosts, until `disconnect_topics`.
@@ -216,8 +153,11 @@ void open(host_actors& hosts, const std::function<void()>& end_others) {
 
 std::shared_ptr<const plan> started_plan(plan description, const run_settings& settings,
                                          messages::time_point now) {
-  description.start = now;
-  if (settings.virtual_time) description.trace = std::make_unique<messages::content_hash>();
+  if (settings.virtual_time && !description.trace)
+    description.trace = std::make_unique<messages::content_hash>();
+  description.live.pause = settings.pause;
+  description.start = now - time_paused(description);
+  if (description.live.earlier) description.start -= description.live.earlier->elapsed();
   if (settings.host) {
     const auto& hosts = description.options.hosts.list;
     if (const auto& self = settings.host->self; description.secure_keys) {
@@ -247,12 +187,40 @@ void conclude(run_result& result, const plan& shared, const run_settings& settin
   hosts->dismiss();
 }
 
-run_result run_actors(plan description, const run_settings& settings) {
-  const auto wall_start = steady_clock::now();
+/// The application's actor system, with threads for the swarm; or else a system of the run's own.
+class system_of_run {
+ public:
+  system_of_run(plan& run, const run_settings& settings) : system_(settings.system) {
+    if (system_ == nullptr || settings.virtual_time || settings.host) {
+      system_ = &own_.emplace(config_.emplace(settings, run));
+    } else {
+      run.live.pool = pool_ = std::make_shared<worker_pool>(*system_, threads_of(settings));
+    }
+  }
+  ~system_of_run() {
+    if (pool_) pool_->stop();
+  }
+  system_of_run(const system_of_run&) = delete;
+  system_of_run& operator=(const system_of_run&) = delete;
+
+  caf::actor_system& operator*() const { return *system_; }
+
+ private:
+  std::optional<configuration> config_;
+  std::optional<caf::actor_system> own_;
+  caf::actor_system* system_;
+  std::shared_ptr<worker_pool> pool_;
+};
+
+/// The result; or the plan that has ended, where its successor goes on.
+using stage_end = std::variant<run_result, std::shared_ptr<const plan>>;
+
+stage_end run_actors(plan description, const run_settings& settings,
+                     steady_clock::time_point wall_start) {
   std::optional<virtual_run> simulated;
   if (settings.virtual_time) simulated.emplace(description, settings);
-  configuration config(settings, description);
-  caf::actor_system system(config);
+  const system_of_run runtime(description, settings);
+  auto& system = *runtime;
   const auto shared = started_plan(std::move(description), settings, system.clock().now());
 
   auto promise = std::make_shared<std::promise<run_result>>();
@@ -309,6 +277,12 @@ run_result run_actors(plan description, const run_settings& settings) {
     throw;
   }
   disconnect_topics(settings);
+  if (auto* next = shared->live.gate->successor(); next != nullptr && next->history) {
+    next->legacies.resize(shared->graph->members());
+    next->collecting = true;
+    take_down(system, *wires, supervisor, settings.virtual_time);
+    return shared;
+  }
   if (hosts) leave(*hosts, *shared, result);
   take_measures(result, *shared, wall_start);
   take_down(system, *wires, supervisor, settings.virtual_time);
@@ -348,9 +322,8 @@ void share_threads(plan& run, std::size_t threads) {
   };
 }
 
-}  // namespace
-
-run_result run_in_process(plan description, const run_settings& settings) {
+stage_end run_stage(plan description, const run_settings& settings,
+                    steady_clock::time_point wall_start) {
   if (settings.virtual_time) let_work_take_time(description);
   if (description.privacy) description.options.rounds.max = description.privacy->last_round();
   const auto threads = description.options.aggregation.threads;
@@ -361,7 +334,30 @@ run_result run_in_process(plan description, const run_settings& settings) {
   if (description.external) {
     description.external->begin(settings.virtual_time ? 1 : threads_of(settings), description.work);
   }
-  return run_actors(std::move(description), with_topics);
+  return run_actors(std::move(description), with_topics, wall_start);
+}
+
+}  // namespace
+
+run_result run_in_process(plan description, const run_settings& settings) {
+  const optimizers::single_blas_thread limit(optimizers::single_blas_thread::span::run);
+  const auto wall_start = steady_clock::now();
+  if (settings.on_model) {
+    description.on_round_model = [&settings, first = description.on_round_model](
+                                     std::uint64_t round, const messages::tensor& model) {
+      if (first) first(round, model);
+      settings.on_model(round, model);
+    };
+  }
+  for (;;) {
+    auto end = run_stage(std::move(description), settings, wall_start);
+    if (auto* result = std::get_if<run_result>(&end)) return std::move(*result);
+    const plan& ended = *std::get<std::shared_ptr<const plan>>(end);
+    auto& successor = *ended.live.gate->successor();
+    take_over(ended, successor);
+    if (settings.on_growth) settings.on_growth(successor.next);
+    description = std::move(successor.next.run);
+  }
 }
 
 }  // namespace starling::actors

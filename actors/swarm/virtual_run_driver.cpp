@@ -124,6 +124,7 @@ void virtual_run::run(const virtual_swarm& swarm, const std::future<run_result>&
 void virtual_run::after_step(const virtual_swarm& swarm) {
   if (!takes_snapshots_) return;
   const plan& run = *swarm.wires->shared;
+  if (run.live.gate->successor() != nullptr) return write_due({});  // it would hold finished nodes
   const auto max = run.options.rounds.max;
   if (!before_last_round_ && latest_round_begun(run) + 1 >= max) {
     before_last_round_ = snapshot_or_none(swarm);

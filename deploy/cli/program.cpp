@@ -107,6 +107,7 @@ int program(int count, char** words, const extensions& own) {
   if (count == 6 && words[1] == actors::cell_word)
     actors::be_cell(std::span<char*, 4>(words + 2, 4), own.tasks());
   restart_with_better_blas(words);
+  optimizers::use_one_blas_thread();
   deploy::filter_terminal_output();
   deploy::explain_uncaught_bad_alloc();
   try {

@@ -13,6 +13,7 @@
 
 namespace starling {
 
+class metrics_collector;
 struct run_result;
 class topics;
 
@@ -81,6 +82,7 @@ struct run_wishes {
   /// Makes the bytes of the report's model.safetensors; where it returns none, the usual ones.
   std::function<std::string(const run_result&)> model_file{};
   bool restart_if_changed = false;  ///< A `resume` of other settings starts a new run instead.
+  std::shared_ptr<metrics_collector> collector{};  ///< The application's; null: it has none.
 };
 
 struct recorder_options;

@@ -79,6 +79,13 @@ training swarm::train(optimizers::strategy_factory strategies,
   return make(std::move(options), std::move(own));
 }
 
+training swarm::train(external_trainers trainers) const {
+  auto with_clients = *this;
+  with_clients.own_.external_clients = true;
+  with_clients.own_.initial = std::move(trainers.initial);
+  return with_clients.train(std::move(trainers.make));
+}
+
 training swarm::compute(std::shared_ptr<const actors::program_inputs> inputs) const {
   auto own = own_;
   own.program = std::move(inputs);

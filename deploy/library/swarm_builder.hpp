@@ -20,6 +20,12 @@ using optimizer_choice = std::variant<strategy::options, actors::population_fact
 using data_choice = std::variant<dataset::options, optimizers::data_split>;
 using environment_choice = std::variant<environment::options, optimizers::environment_factory>;
 
+/// Trainers that hold their own data, such as those of `actor_trainers`.
+struct external_trainers {
+  optimizers::strategy_factory make;  ///< Makes an `optimizers::external_member` for each node.
+  messages::tensor initial;
+};
+
 /// Nodes, topology, rule and links that a training can run on, any number of times.
 class swarm {
  public:
@@ -40,6 +46,8 @@ class swarm {
   /// Anything that proposes and adopts. Without an evaluator each node's own `evaluate` counts.
   [[nodiscard]] training train(optimizers::strategy_factory strategies,
                                optimizers::evaluator evaluate = {}) const;
+
+  [[nodiscard]] training train(external_trainers trainers) const;
 
   /// Looks for the least value of an objective, by the library's name for it or of one's own:
   /// `objective::function{"rastrigin", 10}` or `std::make_shared<my_objective>()`,

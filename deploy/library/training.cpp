@@ -27,6 +27,13 @@ training& training::patience(std::uint64_t rounds, double min_delta) & {
   return *this;
 }
 training& training::on_round(actors::round_callback callback) & {
+  if (callback && settings_.on_round) {
+    callback = [first = std::move(settings_.on_round),
+                second = std::move(callback)](const round_report& report) {
+      first(report);
+      second(report);
+    };
+  }
   settings_.on_round = std::move(callback);
   return *this;
 }
@@ -50,6 +57,11 @@ training& training::metrics(std::string host_port) & {
   wishes_.metrics = std::move(host_port);
   return *this;
 }
+training& training::collect_metrics(std::shared_ptr<metrics_collector> into) & {
+  wishes_.collector = std::move(into);
+  return *this;
+}
+
 training& training::checkpoint(std::filesystem::path file, std::uint64_t every,
                                std::filesystem::path key) & {
   options_.checkpoint = {every, std::move(file), std::move(key), {}};
@@ -96,9 +108,17 @@ training& training::on_news(std::function<void(const run_news&)> callback) & {
 
 training::training(swarm_options options, actors::plug_ins own, actors::run_settings settings)
     : options_(std::move(options)), own_(std::move(own)), settings_(std::move(settings)) {}
-training::training(const training&) = default;
+training::training(const training& other)
+    : options_(other.options_),
+      own_(other.own_),
+      settings_(other.settings_),
+      wishes_(other.wishes_),
+      said_(other.said_) {}
 training::training(training&&) noexcept = default;
-training& training::operator=(const training&) = default;
+training& training::operator=(const training& other) {
+  if (this != &other) *this = training(other);
+  return *this;
+}
 training& training::operator=(training&&) noexcept = default;
 training::~training() = default;
 
@@ -135,6 +155,9 @@ training training::stop_when(const std::atomic<bool>& flag) && {
 training training::metrics(std::string host_port) && {
   return std::move(metrics(std::move(host_port)));
 }
+training training::collect_metrics(std::shared_ptr<metrics_collector> into) && {
+  return std::move(collect_metrics(std::move(into)));
+}
 training training::checkpoint(std::filesystem::path file, std::uint64_t every,
                               std::filesystem::path key) && {
   return std::move(checkpoint(std::move(file), every, std::move(key)));
@@ -165,10 +188,16 @@ training training::on_news(std::function<void(const run_news&)> callback) && {
 }
 
 run_result training::run() {
+  return execute({});
+}
+
+run_result training::execute(const std::function<void(const deploy::whole_run&)>& on_ready) {
   wishes_.interrupt = settings_.interrupt;
   if (wishes_.host) wishes_.host->said = said_;
   deploy::whole_run all(options_, own_, wishes_);
   control_->attach(all.ready().run.live);
+  const std::shared_ptr<run_control> attached(control_.get(), std::mem_fn(&run_control::detach));
+  if (on_ready) on_ready(all);
   auto result = all.run(settings_).result;
   auto why = all.write_reputations();
   const auto report = all.write_report();

@@ -15,8 +15,13 @@
 #include "actors/plan/swarm_options.hpp"
 #include "actors/reports/run_result.hpp"
 #include "deploy/library/run_wishes.hpp"
+#include "deploy/library/running_swarm.hpp"
 
 namespace starling {
+
+namespace deploy {
+class whole_run;
+}  // namespace deploy
 
 /// What `training::run` throws where the run is over and a file that it was to leave could not be
 /// written: the result is here.
@@ -51,7 +56,7 @@ class training {
   /// rounds; the result is the best one's model.
   training& patience(std::uint64_t rounds, double min_delta = 0) &;
   /// Called after each closed round, one at a time, on a thread of the runtime. What it throws ends
-  /// the run, and `run` throws it.
+  /// the run, and `run` throws it. Each call adds an observer; an empty callback removes them all.
   training& on_round(actors::round_callback callback) &;
   /// Adds figures of the program's own to rounds, results, report and Prometheus.
   training& own_metrics(actors::own_metrics metrics) &;
@@ -64,6 +69,8 @@ class training {
 
   /// Serves Prometheus metrics at HOST:PORT while it runs; port 0 picks one, which `on_news` tells.
   training& metrics(std::string host_port) &;
+  /// Adds the run to a collector of <starling/metrics.hpp>, for the application's own exposer.
+  training& collect_metrics(std::shared_ptr<metrics_collector> into) &;
   /// Writes down the state of all nodes after every so many rounds, in place of the one before.
   /// `key`: a key file that seals it; empty: it is in the clear.
   training& checkpoint(std::filesystem::path file, std::uint64_t every = 1,
@@ -103,6 +110,7 @@ class training {
   training threads(std::size_t count) &&;
   training stop_when(const std::atomic<bool>& flag) &&;
   training metrics(std::string host_port) &&;
+  training collect_metrics(std::shared_ptr<metrics_collector> into) &&;
   training checkpoint(std::filesystem::path file, std::uint64_t every = 1,
                       std::filesystem::path key = {}) &&;
   training resume(std::filesystem::path from) &&;
@@ -114,14 +122,27 @@ class training {
   training topics(std::shared_ptr<class topics> said) &&;
   training on_news(std::function<void(const run_news&)> callback) &&;
 
-  /// To change the rule or where the particles are while it runs, for example from `on_round`.
+  /// To change the rule or where the particles are while it runs, for example from `on_round`. It
+  /// serves `run` of this object: a copy has its own, and so has the handle from `start`.
   [[nodiscard]] std::shared_ptr<run_control> control() const { return control_; }
   [[nodiscard]] const swarm_options& options() const { return options_; }
 
   /// Blocks until the run is over. Throws: invalid_swarm, before it begins; unwritten, after it.
   run_result run();
+  /// Starts a copy of this run in the background, and returns at once.
+  [[nodiscard]] running_swarm start() const;
+  /// Starts a copy of this run in a `caf::actor_system`, and returns its `swarm_actor`. Any
+  /// subscribers get all events from the first round on. Needs <starling/actor.hpp>.
+  template <class System, class... Subscribers>
+  [[nodiscard]] auto spawn(System& system, const Subscribers&... subscribers) const {
+    return spawn_training(*this, system, {subscribers...});
+  }
 
  private:
+  friend class deploy::swarm_session;
+  /// `on_ready` is called before the first round.
+  run_result execute(const std::function<void(const deploy::whole_run&)>& on_ready);
+
   swarm_options options_;
   actors::plug_ins own_;
   actors::run_settings settings_;

@@ -15,7 +15,6 @@
 #include "actors/host/settings/host_counters.hpp"
 #include "actors/metrics/checkpoint_metrics_driver.hpp"
 #include "actors/metrics/host_metrics_driver.hpp"
-#include "actors/metrics/swarm_metrics_driver.hpp"
 #include "actors/privacy/public_figures.hpp"
 #include "actors/resources/memory_needs.hpp"
 #include "actors/shards/exchange_choice.hpp"
@@ -29,6 +28,7 @@
 #include "deploy/library/extension/start_model.hpp"
 #include "deploy/library/model_record.hpp"
 #include "deploy/library/own_host_driver.hpp"
+#include "deploy/library/run_metrics_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/reputation_file.hpp"
@@ -114,7 +114,7 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
       key_(checked_key_of(options_, wishes_.report.has_value())),
       checkpoints_(usable_store(options_)) {
   check_bounds(options_);
-  listen();
+  metrics_ = open_metrics(options_.name, wishes_);
   recording_ = recorder_options_of(wishes_);
   if (wishes_.report) {
     if (const auto why = folder_.claim(*wishes_.report); !why.empty()) {
@@ -186,14 +186,6 @@ void whole_run::prepare_training(actors::plug_ins own) {
   identify_run();
 }
 
-void whole_run::listen() {
-  if (!wishes_.metrics) return;
-  auto listening = actors::swarm_metrics::listen(*wishes_.metrics);
-  if (!listening) throw invalid_swarm("--metrics", listening.error());
-  metrics_ = *std::move(listening);
-  tell(run_news::kind::remark, "metrics on port " + std::to_string(metrics_->page().port()));
-}
-
 /// Where each host has data of its own, they agree on them before there is a run.
 void whole_run::make_ready(const actors::plug_ins& own) {
   const auto& host = wishes_.host;
@@ -201,7 +193,7 @@ void whole_run::make_ready(const actors::plug_ins& own) {
     throw invalid_swarm("--data", "a reinforcement learner reads no training data");
   }
   if (!host || (host->data.empty() && !actors::hosts_have_own_data(options_))) {
-    ready_ = actors::prepare(options_, own);
+    ready_ = actors::prepare(options(own), own);
     return;
   }
   static const std::atomic<bool> never{false};
@@ -210,7 +202,7 @@ void whole_run::make_ready(const actors::plug_ins& own) {
   if (!agreed) refuse(agreed.error());
   auto with_data = own;
   with_data.data = std::move(agreed->examples);
-  ready_ = actors::prepare(options_, std::move(with_data));
+  ready_ = actors::prepare(options(own), std::move(with_data));
   agreed->move_into(ready_.run);
   host_ = std::move(agreed->settings);
 }
@@ -242,9 +234,18 @@ void whole_run::read_reputations() {
   }
 }
 
+void whole_run::describe_nodes(const actors::prepared& ready) {
+  input_.examples = ready.shares;
+  deployment_ = std::make_unique<deployment_view>(ready.run, ready.data.members);
+  constexpr std::size_t drawn_nodes_max = 1024;
+  input_.topology = {};
+  if ((wishes_.report || wishes_.on_model) && ready.run.graph->nodes() <= drawn_nodes_max) {
+    input_.topology = actors::to_json(*ready.run.graph, messages::round_number{1});
+  }
+}
+
 void whole_run::describe(const actors::plug_ins& own) {
-  input_.examples = ready_.shares;
-  deployment_ = std::make_unique<deployment_view>(ready_.run, ready_.data.members);
+  describe_nodes(ready_);
   deployment_->describe(input_.result);
   part_ = std::dynamic_pointer_cast<const optimizers::partial_model>(ready_.learned);
   if (!wishes_.report && !wishes_.on_model) return;
@@ -258,10 +259,6 @@ void whole_run::describe(const actors::plug_ins& own) {
     input_.beside_model[optimizers::embedder_file_name] = *std::move(bytes);
   }
   if (ready_.run.objective) input_.objective = record(*ready_.run.objective);
-  constexpr std::size_t drawn_nodes_max = 1024;
-  if (ready_.run.graph->nodes() <= drawn_nodes_max) {
-    input_.topology = actors::to_json(*ready_.run.graph, messages::round_number{1});
-  }
 }
 
 void whole_run::review_training(actors::run_settings& settings) {
@@ -306,15 +303,13 @@ const report_input& whole_run::run(actors::run_settings settings) {
       tell(run_news::kind::problem, news_.tried(c.round, why));
     };
   }
-  if (metrics_) {
-    settings.on_round = [this, told = std::move(settings.on_round),
-                         counters = ready_.run.counters](const round_report& r) {
-      if (told) told(r);
-      metrics_->show_totals(*counters);
-      metrics_->closed(options_.privacy.hides_test_set() ? actors::without_local_figures(r) : r,
-                       counters->restarts.load());
-    };
-  }
+  if (metrics_) count_rounds(*metrics_, ready_.run, settings);
+  settings.on_growth = [this](const actors::prepared& larger) {
+    describe_nodes(larger);
+    if (books_) books_ = larger.run.books;
+    if (const auto& clients = larger.run.external)
+      clients->on_warning([this](const auto& text) { tell(run_news::kind::warning, text); });
+  };
   if (ready_.run.graph->kind() == "mesh") {
     if (const auto& home = ready_.run.home) {
       ready_.run.presence = std::make_shared<actors::host_presence>(home->hosts());

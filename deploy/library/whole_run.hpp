@@ -45,6 +45,9 @@ class whole_run {
   whole_run& operator=(const whole_run&) = delete;
 
   [[nodiscard]] const actors::prepared& ready() const { return ready_; }
+  /// What `ready` was prepared from.
+  [[nodiscard]] swarm_options options(const actors::plug_ins& own) const;
+  [[nodiscard]] const actors::plug_ins& plug_ins() const { return own_; }
 
   /// What is known before it runs.
   [[nodiscard]] const report_input& described() const { return input_; }
@@ -68,7 +71,7 @@ class whole_run {
  private:
   void reject_other_settings();
   void check_combinations(const actors::plug_ins& own);
-  void listen();
+
   void prepare_training(actors::plug_ins own);
   void prepare_program(actors::plug_ins own);
   /// Rejects what the way of running rules out, and warns of what has no effect.
@@ -78,6 +81,7 @@ class whole_run {
   data_names resume(actors::plug_ins& own);
   void check_and_record_names(const data_names& recorded);
   void describe(const actors::plug_ins& own);
+  void describe_nodes(const actors::prepared& ready);
   void make_ready(const actors::plug_ins& own);
   void join_hosts();
   /// Gives the run its id, and a host what it needs to agree with the others.
@@ -98,7 +102,7 @@ class whole_run {
   std::filesystem::path json_file_;
   checkpoint_store checkpoints_;
   checkpoint_news news_;
-  std::unique_ptr<actors::swarm_metrics> metrics_;
+  std::shared_ptr<actors::swarm_metrics> metrics_;
   std::shared_ptr<actors::agent_metrics> agents_;
   actors::output_directory folder_;
   actors::prepared ready_;

@@ -15,6 +15,7 @@
 #include <array>
 #include <cstdlib>
 
+#include "optimizers/kernels/blas_threads_driver.hpp"
 #include "optimizers/kernels/device.hpp"
 #include "optimizers/kernels/row_products.hpp"
 #include "optimizers/kernels/small_batches.hpp"
@@ -155,6 +156,7 @@ void add_layer_outputs(const dense_shape& s, const float* x, const float* w, flo
     return;
   }
   if (is_small_batch(s)) return kernels::add_small_outputs(s, x, w, y);
+  const single_blas_thread limit;
   constexpr std::size_t rows = 8;
   const std::size_t columns =
       std::min(unpacked_area_max / rows, unpacked_volume_max / (rows * s.inputs));
@@ -177,6 +179,7 @@ void layer_input_deltas(const dense_shape& s, const float* d, const float* w, fl
   if (s.outputs <= kernels::small_batch_max && is_small_batch(s)) {
     return kernels::multiply_matrix({d, s.examples, s.outputs, s.outputs}, w, s.inputs, nullptr, x);
   }
+  const single_blas_thread limit;
   arma_matrix below = view(x, s.examples, s.inputs);
   below = view(w, s.outputs, s.inputs) * view(d, s.examples, s.outputs);
 }
@@ -195,6 +198,7 @@ void add_weight_gradient(const dense_shape& s, float scale, const float* d, cons
   if (is_small_and_sparse(s, d)) {
     return kernels::add_small_gradient(s, scale, d, x, keep == 0 ? nullptr : w, w);
   }
+  const single_blas_thread limit;
   constexpr std::size_t rows_min = 8;
   const std::size_t fitting = unpacked_volume_max / (s.examples * s.inputs);
   const bool cut = has_unpacked_path() && fitting >= rows_min;

@@ -9,9 +9,7 @@
 
 namespace starling::optimizers {
 
-dense::dense(std::size_t units, layer_shape inputs) : units_(units), inputs_(inputs.size()) {
-  use_one_blas_thread();
-}
+dense::dense(std::size_t units, layer_shape inputs) : units_(units), inputs_(inputs.size()) {}
 
 std::vector<parameter_block> dense::layout() const {
   return {{"weight", 0, {units_, inputs_}}, {"bias", units_ * inputs_, {units_}}};

@@ -45,7 +45,6 @@ mlp::scratch& mlp::of_this_thread() {
 
 mlp::mlp(std::vector<std::size_t> layers, starling::model::activation hidden, loss_kind loss)
     : hidden_(hidden), loss_(loss) {
-  use_one_blas_thread();
   for (std::size_t i = 0; i + 1 < layers.size(); ++i) {
     layer l{.inputs = layers[i], .outputs = layers[i + 1]};
     l.weight = dimension_;

@@ -15,9 +15,7 @@ tied_embedding::tied_embedding(const embedding::options& o, layer_shape inputs,
       words_dimension_(words_.dimension()),
       length_(inputs.width),
       width_(o.width),
-      tokens_(o.tokens) {
-  use_one_blas_thread();
-}
+      tokens_(o.tokens) {}
 
 std::vector<parameter_block> tied_embedding::layout() const {
   auto all = words_.layout();

@@ -11,13 +11,13 @@
 #include <algorithm>
 #include <armadillo>
 
-#include "optimizers/kernels/blas.hpp"
+#include "optimizers/kernels/blas_threads_driver.hpp"
 
 namespace starling::optimizers {
 
 bool symmetric_eigen(std::span<const double> matrix, std::span<double> vectors,
                      std::span<double> values) {
-  use_one_blas_thread();
+  const single_blas_thread limit;
   const auto d = static_cast<arma::uword>(values.size());
   constexpr bool copy = false;
   constexpr bool keep_size = true;

@@ -4,7 +4,9 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/checkpoint/live_changes.hpp"
 #include "actors/checkpoint/resume.hpp"
+#include "actors/plan/plug_ins.hpp"
 #include "deploy/library/state/checkpoint_file.hpp"
 #include "tests/fuzz/require.hpp"
 
@@ -19,6 +21,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   std::vector<actors::member_report> reports;
   parts(reports);
   require(reports.size() <= size);
+  actors::checkpoint noted{{1}, {{}, {}, {}}};
+  noted.notes[actors::live_changes_note] = bytes;
+  try {
+    require(actors::with_live_changes({}, noted).nodes <= 3);
+  } catch (const invalid_swarm& error) {
+    require(error.key() == "--resume");
+  }
   const deploy::swarm_names swallows{"swallows", "swallows"};
   const auto read = deploy::read_checkpoint(bytes, swallows);
   if (!read) {

@@ -138,6 +138,10 @@ if(TARGET planes)
     PROPERTIES LABELS example TIMEOUT 300)
 endif()
 
+if(TARGET application)
+  starling_script_test("example: Prometheus scrapes an application whose swarm grows"
+    embedding_test.py $<TARGET_FILE:application> GROUP example TIMEOUT 300)
+endif()
 if(TARGET own_program)
   add_test(NAME "example: a program of one's own runs swarms in one process and in three"
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/own_program_test.py

@@ -67,7 +67,8 @@ def free_port():
 def running(arguments, folder, log):
     """A process that does not outlive the block."""
     with open(folder / log, "w", encoding="utf-8") as out:
-        process = subprocess.Popen(arguments, cwd=folder, stdout=out, stderr=subprocess.STDOUT)
+        process = subprocess.Popen(arguments, cwd=folder, stdin=subprocess.PIPE, stdout=out,
+                                   stderr=subprocess.STDOUT)
         try:
             yield process
         except BaseException:

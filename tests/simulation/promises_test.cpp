@@ -153,3 +153,28 @@ TEST_CASE("defence: the choice depends on the number of updates") {
   CHECK(result_with(star + "3").rule.starts_with("sign_guard"));
   CHECK(result_with(star + "4").rule.starts_with("arc + covariance_filter"));
 }
+
+TEST_CASE("defence: nodes that retire cannot take a swarm below its bound unnoticed") {
+  const std::string swarm =
+      "swarm.nodes=5; aggregation.byzantine=2; population.retire=[{node: 0, round: 3}]; "
+      "topology.kind=";
+  const std::string problem =
+      "needs at least 5 updates, but some aggregation may get only 4 in round 3";
+  for (const char* kind : {"star", "mesh", "gossip; topology.fanout=4"}) {
+    CHECK_THROWS_WITH(result_with(swarm + kind), doctest::Contains(problem.c_str()));
+    CHECK(
+        result_with(swarm + kind + "; aggregation.rule=median").warnings.at(0).ends_with(problem));
+  }
+}
+
+TEST_CASE("defence: too few differing models for the result give a warning") {
+  const std::string swarm =
+      "topology.kind=ring; aggregation.rule=median; aggregation.byzantine=1; swarm.nodes=6";
+  const auto warns = [](const run_result& result) {
+    return std::ranges::any_of(
+        result.warnings, [](const auto& text) { return text.starts_with("too few nodes closed"); });
+  };
+  CHECK_FALSE(warns(result_with(swarm)));
+  CHECK(warns(result_with(swarm + "; population.retire=[{node: 1, round: 6}, {node: 2, round: 6}, "
+                                  "{node: 4, round: 6}, {node: 5, round: 6}]")));
+}

@@ -116,7 +116,7 @@ counted_run run_shares::result() const {
   out.over_rounds.resize(out.mean.size());
   for (std::size_t i = 0; i < out.over_rounds.size(); ++i) {
     for (const place& p : places_) {
-      const auto node = p.sums.empty() ? counted_node{} : p.sums[i];
+      const auto node = i >= p.sums.size() ? counted_node{} : p.sums[i];
       out.over_rounds[i].push_back(static_cast<float>(node.counted()));
     }
   }

@@ -4,6 +4,8 @@
 
 #include "actors/checkpoint/archive.hpp"
 #include "actors/link/batches_actor.hpp"
+#include "actors/plan/handover.hpp"
+#include "actors/plan/run_clock_actor.hpp"
 #include "actors/reports/program_run.hpp"
 
 namespace starling::actors {
@@ -25,6 +27,7 @@ monitor_actor::monitor_actor(caf::actor_config& config, std::shared_ptr<const pl
       to_hosts_(std::move(to_hosts)) {
   // What the program's callback or evaluator throws is thrown again where the run was begun.
   set_exception_handler([this](std::exception_ptr& problem) -> caf::error {
+    if (plan_->live.pause) plan_->live.pause->release();
     if (done_) done_->set_exception(problem);
     done_.reset();
     return caf::make_error(caf::sec::runtime_error);
@@ -33,10 +36,10 @@ monitor_actor::monitor_actor(caf::actor_config& config, std::shared_ptr<const pl
 
 monitor_actor::behavior_type monitor_actor::make_behavior() {
   return {
-      [this](const member_report& r) { add(r, clock().now()); },
+      [this](const member_report& r) { add(r, step_time(*plan_, clock())); },
       [this](const member_gone& m) {
         add_batch();
-        publish(progress_.gone(m.member, m.why, clock().now()));
+        publish(progress_.gone(m.member, m.why, step_time(*plan_, clock())));
       },
       [this](interrupt_run) {
         add_batch();
@@ -45,12 +48,12 @@ monitor_actor::behavior_type monitor_actor::make_behavior() {
       },
       [this](const host_event& event) {
         add_batch();
-        progress_.hear(event, clock().now());
+        progress_.hear(event, step_time(*plan_, clock()));
         publish({});
       },
       [this](wake_up) {
         add_batch();
-        publish(progress_.wake(clock().now()));
+        publish(progress_.wake(step_time(*plan_, clock())));
       },
   };
 }
@@ -63,13 +66,13 @@ void monitor_actor::add(const member_report& report, messages::time_point now) {
 void monitor_actor::add_batch() {
   if (!batches_) return;
   for (auto& block : batches_->reports.take()) {
-    for (const auto& report : std::exchange(block, {})) add(report, clock().now());
+    for (const auto& report : std::exchange(block, {})) add(report, step_time(*plan_, clock()));
   }
 }
 
 void monitor_actor::exchange(archive& a, const checkpoint* from) {
   if (from != nullptr) {
-    progress_.resume_snapshot(*from, a, clock().now());
+    progress_.resume_snapshot(*from, a, step_time(*plan_, clock()));
   } else {
     a(progress_);
   }
@@ -78,9 +81,11 @@ void monitor_actor::exchange(archive& a, const checkpoint* from) {
 
 void monitor_actor::publish(std::vector<round_report> closed) {
   if (to_hosts_) {
-    for (auto& message : progress_.settle(clock().now(), closed)) to_hosts_(std::move(message));
+    for (auto& message : progress_.settle(step_time(*plan_, clock()), closed))
+      to_hosts_(std::move(message));
   }
   for (const auto& round : closed) {
+    if (plan_->live.pause) plan_->live.pause->wait();
     if (on_round_) on_round_(round);
   }
   while (const auto due = progress_.take_checkpoint()) {
@@ -88,14 +93,23 @@ void monitor_actor::publish(std::vector<round_report> closed) {
     if (plan_->program) plan_->program->checkpoint_done(due->round);
   }
   if (progress_.over() && done_) {
-    done_->set_value(progress_.result(clock().now()));
+    auto history = progress_.unfinished();
+    const bool continues = history != nullptr;
+    if (continues) plan_->live.gate->successor()->history = std::move(history);
+    if (!continues && plan_->live.pause) plan_->live.pause->release();
+    done_->set_value(continues ? run_result() : progress_.result(step_time(*plan_, clock())));
     done_.reset();
   }
   const auto next = progress_.next_deadline();
-  if (next && armed_ != next) {
-    armed_ = next;
-    delayed_send(monitor_handle(this), *next - clock().now(), wake_up{});
-  }
+  if (!next) return;
+  const auto now = step_time(*plan_, clock());
+  const auto due = *next + time_paused(*plan_);
+  if (std::exchange(armed_, due) != due) wake_after<monitor_handle>(*this, *plan_, *next - now);
+}
+
+caf::resumable::resume_result monitor_actor::resume(caf::execution_unit* worker,
+                                                    std::size_t messages_max) {
+  return resume_on_workers(*this, *plan_, worker, messages_max);
 }
 
 }  // namespace starling::actors

@@ -27,6 +27,8 @@ class monitor_actor : public monitor_handle::base {
                 std::function<void(host_message)> to_hosts = {});
 
   behavior_type make_behavior() override;
+  caf::resumable::resume_result resume(caf::execution_unit* worker,
+                                       std::size_t messages_max) override;
 
   /// For a snapshot. `from`: the checkpoint that it is read from; null to write.
   void exchange(archive& a, const checkpoint* from);

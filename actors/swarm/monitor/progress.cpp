@@ -39,7 +39,11 @@ progress::progress(std::shared_ptr<const plan> shared, time_point now)
   }
   result_.warnings = plan_->warnings;
   if (plan_->agreement && plan_->home) agreement_ = std::make_shared<run_agreement>(plan_);
-  if (plan_->resumed) resume(*plan_->resumed);
+  if (plan_->live.earlier) {
+    continue_after(*plan_->live.earlier);
+  } else if (plan_->resumed) {
+    resume(*plan_->resumed);
+  }
 }
 
 std::vector<round_report> progress::add(const member_report& report, time_point now) {
@@ -239,14 +243,14 @@ void progress::count_verdict(const member_report& report, open_round& r) {
 
 /// A member that reports a round is done with all rounds before it, too.
 void progress::pass(node_id member, std::uint64_t until) {
-  until = std::min(until, plan_->options.rounds.max);
+  until = std::min(until, plan_->last_round());
   auto& last = passed_[member.value];
   for (auto r = std::max(last + 1, first_open_); r <= until; ++r) ++find(r)->passed;
   last = std::max(last, until);
 }
 
 progress::open_round* progress::find(std::uint64_t number) {
-  if (number < first_open_ || number > plan_->options.rounds.max) return nullptr;
+  if (number < first_open_ || number > plan_->last_round()) return nullptr;
   while (first_open_ + open_.size() <= number) open_.emplace_back();
   return &open_[number - first_open_];
 }
@@ -254,7 +258,7 @@ progress::open_round* progress::find(std::uint64_t number) {
 /// How many members close a round: a quorum, but all of them in the last one.
 std::size_t progress::enough() const {
   if (tree() && live() == 0) return 1;  // the root alone
-  if (first_open_ == plan_->options.rounds.max) return live();
+  if (first_open_ == plan_->last_round()) return live();
   const double share = plan_->options.rounds.quorum * static_cast<double>(plan_->nodes_here());
   return std::min(live(), static_cast<std::size_t>(std::max(1.0, std::ceil(share - 1e-9))));
 }
@@ -271,7 +275,7 @@ std::vector<round_report> progress::close_ready(time_point now) {
     close_front(now, closed);
   }
   if (stopped()) return closed;
-  const auto max = plan_->options.rounds.max;
+  const auto max = plan_->last_round();
   const bool last = first_open_ == max && !open_.empty();
   const auto share = plan_->options.rounds.quorum * static_cast<double>(plan_->nodes_here());
   if (last && !give_up_at_ && plan_->options.rounds.deadline.count() > 0 &&
@@ -303,7 +307,11 @@ void progress::close_front(time_point now, std::vector<round_report>& closed) {
       r.trained > 0 ? r.train_score / static_cast<double>(r.trained) : unknown_figure;
   report.refused = refused_since_;
   refused_since_ = {};
-  report.live_nodes = live() - std::min(live(), r.away);
+  const auto is_counted = [this](node_id node) {
+    return plan_->lives_here(node) && !down_[node.value];
+  };
+  const auto idle = std::ranges::count_if(plan_->roster().idle({report.round}), is_counted);
+  report.live_nodes = live() - std::min(live(), r.away + static_cast<std::size_t>(idle));
   report.seconds = seconds_between(last_closed_, now);
   last_closed_ = now;
   report.bytes = r.bytes;

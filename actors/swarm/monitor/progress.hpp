@@ -61,6 +61,12 @@ class progress {
   /// Everything but the figures that only the shell knows (times of day, memory, hashes of traces).
   [[nodiscard]] run_result result(messages::time_point now) const;
 
+  /// Once it is over: what a larger swarm continues from; null if the run ends here.
+  [[nodiscard]] std::shared_ptr<const progress> unfinished() const;
+  /// Of the last round that had one.
+  [[nodiscard]] const messages::tensor& model() const { return result_.model; }
+  [[nodiscard]] messages::duration elapsed() const { return last_closed_ - started_; }
+
  private:
   struct verdict {
     messages::node_id node;
@@ -142,6 +148,7 @@ class progress {
   /// The best of them, where particles look for the least value.
   void judge_points(round_report& report, const open_round& r);
   void resume(const checkpoint& from);
+  void continue_after(const progress& earlier);
   void assemble_checkpoint(messages::round_number number);
   void check_goal(const round_report& report);
   /// Keeps the best model, where that is asked for, and ends the run where none better comes.

@@ -2,6 +2,7 @@
 
 #include "actors/agreement/run_agreement.hpp"
 #include "actors/checkpoint/archive.hpp"
+#include "actors/checkpoint/live_changes.hpp"
 #include "actors/checkpoint/resume.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "actors/swarm/monitor/progress.hpp"
@@ -15,6 +16,7 @@ void progress::assemble_checkpoint(messages::round_number number) {
   next.host = host_name(*plan_);
   saved_progress so_far{best_, in_vain_, {}};
   next.notes = plan_->checkpoint_notes;
+  note_live_changes(*plan_, next);
   if (plan_->privacy) plan_->privacy->save_into(next.notes);
   if (agreement_) agreement_->hosts().save_into(next.notes);
   // The model lets a run go on after its sites or rows have changed. A large one is not worth it.
@@ -54,6 +56,27 @@ void progress::resume(const checkpoint& from) {
   result_.loss = so_far.best_point.loss;
   result_.accuracy = so_far.best_point.accuracy;
   result_.accuracy_min = so_far.best_point.accuracy_min;
+}
+
+std::shared_ptr<const progress> progress::unfinished() const {
+  if (stopped_by_ != stop_reason::rounds_done || plan_->live.gate->successor() == nullptr)
+    return nullptr;
+  auto copy = std::make_shared<progress>(*this);
+  copy->plan_.reset();  // it owns the handover, which owns the copy
+  if (model().empty()) copy->result_.model = plan_->model_in(plan_->initial);
+  return copy->model().empty() ? nullptr : copy;
+}
+
+void progress::continue_after(const progress& earlier) {
+  const auto lasting = [](auto& self) {
+    return std::tie(self.result_, self.best_, self.in_vain_, self.last_evaluated_, self.shares_,
+                    self.bytes_before_, self.worked_before_, self.positions_kept_,
+                    self.failed_in_a_row_, self.usual_noted_, self.models_differed_,
+                    self.wrongly_shaped_);
+  };
+  lasting(*this) = lasting(earlier);
+  result_.nodes = plan_->graph->nodes();
+  last_closed_ = started_ + earlier.elapsed();
 }
 
 void progress::resume_snapshot(const checkpoint& from, archive& a, messages::time_point now) {

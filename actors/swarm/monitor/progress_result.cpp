@@ -94,8 +94,7 @@ void progress::conclude(judged_round judged, std::vector<round_report>& closed) 
   report.counted = r.shares.mean(*plan_->graph);
   shares_.add(report.counted);
   if (!stopped()) check_failures(r);
-  if (!stopped() && report.round == plan_->options.rounds.max)
-    stopped_by_ = stop_reason::rounds_done;
+  if (!stopped() && report.round == plan_->last_round()) stopped_by_ = stop_reason::rounds_done;
   if (plan_->checkpointed({report.round})) assemble_checkpoint({report.round});
   closed.push_back(std::move(report));
 }
@@ -215,7 +214,7 @@ run_result progress::own_result() const {
   const auto none_before = [&] {
     return sees_all || (r.rounds > 0 && failed_in_a_row_ >= r.rounds) ||
            (!r.model.empty() && !plan_->initial.empty() &&
-            r.model == plan_->model_in(plan_->initial));
+            result_.model == plan_->model_in(plan_->initial));
   };
   const bool accepted_none =
       sees_nodes && std::ranges::none_of(r.per_round, &round_report::accepted) && none_before();

@@ -1,6 +1,7 @@
 #include <system_error>
 #include <utility>
 
+#include "actors/checkpoint/live_changes.hpp"
 #include "actors/checkpoint/resume.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
@@ -76,6 +77,10 @@ void whole_run::check_and_record_names(const data_names& recorded) {
   }
   if (!why.empty()) throw invalid_swarm("--resume", why);
   checkpoints_.record(std::move(now));
+}
+
+swarm_options whole_run::options(const actors::plug_ins& own) const {
+  return own.resumed ? actors::with_live_changes(options_, *own.resumed) : options_;
 }
 
 }  // namespace starling::deploy

@@ -14,6 +14,7 @@
 #include "deploy/python/options_driver.hpp"
 #include "deploy/python/results_driver.hpp"
 #include "deploy/python/run/describe_driver.hpp"
+#include "deploy/python/run/handle_driver.hpp"
 #include "deploy/python/run/python_environment_driver.hpp"
 #include "deploy/python/run/python_member_driver.hpp"
 #include "deploy/python/run/python_objective_driver.hpp"
@@ -172,6 +173,11 @@ object run(const object& arguments) {
     training t(given.file.options, plug_ins_of(given.options, told), {});
     set_up(t, given.options, told);
     if (given.seat || given.options.has("host")) t.as_host(given.host.name, given.host);
+    if (given.options.has("on_handle")) {
+      const auto handle = std::make_shared<running_swarm>(t.start());
+      notify(given.options.at("on_handle"), *told, [&] { return handle_capsule(handle); });
+      return dict_of(run_on_thread([handle, seat = given.seat] { return handle->wait(); }, *told));
+    }
     auto whole = [t = std::move(t), seat = given.seat]() mutable { return t.run(); };
     return dict_of(run_on_thread(std::move(whole), *told));
   } catch (const invalid_swarm& error) {

@@ -14,10 +14,11 @@ from starling.model import Model, load
 from starling.peers import Peer, PeerEvent, PeerHost
 from starling.policy import Policy
 from starling.result import Result, RunFailed
+from starling.running import RunningSwarm
 from starling.swarm import Swarm, join
 from starling.verification import Verification, verify
 
 __all__ = ["Agent", "Client", "Examples", "JobClient", "JobFailed", "Link", "Model", "NumPyClient",
-           "Peer", "PeerEvent", "PeerHost", "Policy", "Result", "RunFailed", "Swarm",
+           "Peer", "PeerEvent", "PeerHost", "Policy", "Result", "RunFailed", "RunningSwarm", "Swarm",
            "Verification", "aggregate", "join", "load", "load_data", "sea_decrypt", "sea_encrypt",
            "verify"]

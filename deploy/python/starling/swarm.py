@@ -14,6 +14,7 @@ from starling._members.options import HOST_KEYWORDS, RUN_KEYWORDS, read_bounds, 
 from starling._members.run import Run, Warner
 from starling.client import Array, Config, NumPyClient, Parameters
 from starling.result import Result
+from starling.running import RunningSwarm
 
 __all__ = ["Result", "Swarm", "join"]
 
@@ -125,6 +126,26 @@ class Swarm:
             config=config, run_config=run_config, signing_key=signing_key, **as_host),
             client is not None)
         return Run(self._text(rounds), self._file or "", options).execute(client)
+
+    def start(self, client: ClientMaker | Sequence[NumPyClient] | NumPyClient | None = None, *,
+              rounds: int | None = None, **options: Any) -> RunningSwarm:
+        """Makes the clients, and starts to train in the background.
+
+        Args:
+            client: As in `train`.
+            rounds: Overrides `rounds.max`.
+            **options: The keywords of `train`.
+
+        Returns:
+            The handle, which stops the swarm when it is dropped.
+
+        Raises:
+            TypeError: A keyword is unknown, or a client has the wrong form.
+            ValueError: A setting is wrong. The handle's `wait` raises what is found later.
+        """
+        reject_unknown("start", options, _TRAIN, dict.fromkeys(_SWARM, "Swarm"))
+        checked = read_options(options, client is not None)
+        return RunningSwarm(Run(self._text(rounds), self._file or "", checked), client)
 
     def learn(self, environment: str | Callable[[], Any] | None = None, *,
               rounds: int | None = None, **options: Any) -> Result:

@@ -14,7 +14,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "optimizers/kernels/blas.hpp"
+#include "optimizers/kernels/blas_threads_driver.hpp"
 #include "optimizers/onnx/operators/elements.hpp"
 #include "optimizers/swarm/covariance_eigen.hpp"
 
@@ -95,7 +95,7 @@ std::vector<onnx_tensor> solve_operation(const onnx_call& call) {
     throw std::runtime_error("Solve: the right side does not fit the matrix");
   }
   if (x.doubles.empty()) return {call.at(1)};
-  use_one_blas_thread();
+  const single_blas_thread limit;
   // Armadillo stores by columns, so row-major data arrives transposed.
   const arma::mat matrix = arma::mat(a.doubles.data(), side, side).t();
   const arma::mat right = arma::mat(x.doubles.data(), x.doubles.size() / side, side).t();

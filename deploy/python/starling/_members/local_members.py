@@ -1,8 +1,9 @@
 """The Python members of this process, from making them to the final model."""
 from __future__ import annotations
 
+import contextlib
 import dataclasses
-from typing import Any, Callable, Mapping
+from typing import Any, Callable, Iterator, Mapping
 
 import numpy as np
 
@@ -59,6 +60,7 @@ class LocalMembers:
         self._first = min(self._clients, default=-1)
         self._members: dict[int, FlatMember] = {}
         self._resumes = False
+        self._has_grown = False
         self._public_local: dict[str, Tensor] = {}  # local buffers, before any training
         self._check_that_nothing_is_shared()
 
@@ -112,6 +114,23 @@ class LocalMembers:
                             else self._factory(node),
                             dataclasses.replace(self._plan, share_all=True))
 
+    @contextlib.contextmanager
+    def adding(self, clients: Mapping[int, NumPyClient]) -> Iterator[None]:
+        """Keeps the new clients unless the block raises. All keep their objects from then on."""
+        had_grown, self._has_grown = self._has_grown, True
+        try:
+            for node, client in clients.items():
+                self._clients[node], self._hooks[node] = client, self._hooks_of(client, node)
+                self._align(self._hooks[node], node)
+            self._check_that_nothing_is_shared()
+            yield
+        except Exception:
+            self._has_grown = had_grown
+            for node in clients:
+                self._clients.pop(node, None)
+                self._hooks.pop(node, None)
+            raise
+
     def final_model(self, vector: Array) -> dict[str, Tensor]:
         """Returns the whole model. What does not travel is that of the first member.
 
@@ -152,7 +171,7 @@ class LocalMembers:
 
     def _member(self, node: int) -> FlatMember:
         """Called by the runtime, and again when it restarts a node."""
-        if node in self._members or node not in self._clients:
+        if (node in self._members and not self._has_grown) or node not in self._clients:
             client = self._factory(node)
             if client is not self._clients.get(node):
                 hooks = self._hooks_of(client, node)

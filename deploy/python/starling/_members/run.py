@@ -53,11 +53,19 @@ class Run:
     warn: Warner = dataclasses.field(default_factory=Warner)
 
     def execute(self, client: Any, make_environment: Callable[[], Any] | None = None) -> Result:
-        native = {**self.options.native, "on_warning": self.warn}
-        info = _native.describe(self.text, self.file, native)
+        return self.complete(*self.begin(client), make_environment)
+
+    def begin(self, client: Any) -> tuple[dict[str, Any], LocalMembers | None]:
+        """Checks the swarm and makes the clients, which belongs on the user's thread."""
+        info = _native.describe(self.text, self.file,
+                                {**self.options.native, "on_warning": self.warn})
         if client is not None and {"program.file", "program.hash"} & set(info["keys_set"]):
             raise ValueError("a federated program runs instead of training, so it takes no client")
-        members = None if client is None else self._make_members(client, info)
+        return info, None if client is None else self._make_members(client, info)
+
+    def complete(self, info: Mapping[str, Any], members: LocalMembers | None,
+                 make_environment: Callable[[], Any] | None = None) -> Result:
+        native = {**self.options.native, "on_warning": self.warn}
         if members:
             self._prepare(members, native)
         callbacks = list(self.options.callbacks)

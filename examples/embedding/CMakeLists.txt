@@ -1,0 +1,11 @@
+cmake_minimum_required(VERSION 3.25)
+project(embedding LANGUAGES CXX)
+if(NOT TARGET Starling::starling)
+  find_package(Starling REQUIRED)
+endif()
+find_package(Armadillo REQUIRED)
+
+add_executable(application main.cpp)
+target_link_libraries(application PRIVATE Starling::starling prometheus-cpp::pull)
+add_executable(matrices matrices.cpp)
+target_link_libraries(matrices PRIVATE Starling::starling ${ARMADILLO_LIBRARIES})
