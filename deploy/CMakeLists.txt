@@ -73,6 +73,7 @@ starling_library(deploy
     report/figures/objective_json.cpp
     report/page/audit_table.cpp
     report/page/axis.cpp
+    report/page/earlier_wording.cpp
     report/page/markup.cpp
     report/page/page_script.cpp
     report/page/page_style.cpp

@@ -31,7 +31,7 @@ messages::tensor model_in_root_state(const std::vector<std::byte>& state) {
   auto model = messages::tensor::uninitialised(d, of);
   if (d > 0 && wide) s.exchange(model.mutate_doubles());
   if (d > 0 && !wide) s.exchange(model.mutate());
-  if (s.broken()) throw std::runtime_error("the checkpoint is of another swarm");
+  if (s.broken()) throw std::runtime_error("the checkpoint belongs to another swarm");
   return model;
 }
 

@@ -68,7 +68,7 @@ void log_check::check_heads(bool finished, run_verification& out) const {
   }
   if (!extends(head)) return log_differs(out, "its " + size + " signed records have been changed");
   if ((finished || expired_) && (tree_.size() > head.size || reader_.torn())) {
-    return log_differs(out, "it goes on after its " + size + " signed records");
+    return log_differs(out, "it continues after its " + size + " signed records");
   }
   out.records = head.size;
   for (const auto& [key, note] : heads_.cosigned) {

@@ -30,13 +30,13 @@ std::vector<double> restore_on_trial(const plan& run, node_id node) {
   run.strategies(node)->exchange(s);
   std::vector<double> learned(run.lies(node) ? s.left() / sizeof(double) : 0);
   s.exchange(learned);
-  if (s.broken()) reject_checkpoint("it is of another swarm");
+  if (s.broken()) reject_checkpoint("it belongs to another swarm");
   return learned;
 }
 
 void check_rounds_left(const plan& run) {
   if (run.rounds_before() < run.options.rounds.max) return;
-  throw invalid_swarm("rounds.max", "the checkpoint is of round " +
+  throw invalid_swarm("rounds.max", "the checkpoint is from round " +
                                         std::to_string(run.rounds_before()) +
                                         ": nothing is left to do");
 }
@@ -71,11 +71,11 @@ void check_checkpoint_shape(const plan& run) {
   const auto members = run.graph->members();
   for (const auto* by_member : {&from.memories, &from.extras}) {
     if (!by_member->empty() && by_member->size() != members) {
-      reject_checkpoint("it is of another swarm");
+      reject_checkpoint("it belongs to another swarm");
     }
   }
   if (from.states.size() != members) {
-    reject_checkpoint("it is of " + std::to_string(from.states.size()) +
+    reject_checkpoint("it has " + std::to_string(from.states.size()) +
                       " members, and this swarm has " + std::to_string(members));
   }
   check_rounds_left(run);
@@ -142,10 +142,11 @@ void check_resumed_host(const plan& run) {
   if (!run.resumed) return;
   const checkpoint& from = *run.resumed;
   if (!from.host.empty() && from.host != host_name(run)) {
-    reject_checkpoint("it is of another host, '" + from.host + "', and holds only its members");
+    reject_checkpoint("it belongs to another host, '" + from.host +
+                      "', and holds only its members");
   }
   if (from.version < 3 && !run.is_whole(from.states, from.round)) {
-    reject_checkpoint("it is of another host");
+    reject_checkpoint("it belongs to another host");
   }
 }
 
@@ -175,7 +176,7 @@ extras_head read_extras(const plan& run, node_id member, const extras_rest& rest
   archive a(from.extras[member.value], run.graph->members());
   a(head);
   if (rest) rest(a);
-  if (!a.complete()) reject_checkpoint("the checkpoint is of another swarm");
+  if (!a.complete()) reject_checkpoint("the checkpoint belongs to another swarm");
   return head;
 }
 

@@ -49,7 +49,7 @@ void reject_rounds(rejection_rows& rows) {
                   "only the sender knows its targets",
                   "use no pull"});
   for (const feature& other : {peers, common_rounds}) {
-    rows.push_back({fedbuff, other, "its buffer belongs to an aggregator that waits for nobody",
+    rows.push_back({fedbuff, other, "FedBuff needs an asynchronous star",
                     "use topology.kind: star with rounds.mode: asynchronous"});
   }
   exclude(rows, fedbuff, {searching}, "it buffers the changes of a trained model");
@@ -122,7 +122,7 @@ void reject_defences(rejection_rows& rows) {
                   "a robust rule needs three updates or buckets to find an outlier; fltrust, nnm, "
                   "bucketing and arc need two; clipping and centered_clipping need one",
                   enlarge, rule_cannot_compare});
-  rows.push_back({byzantine_ratio, few_updates, "one of two updates is no minority", enlarge,
+  rows.push_back({byzantine_ratio, few_updates, "one of two updates is not a minority", enlarge,
                   fewer_updates_than<3>});
   rows.push_back({detection, few_updates, "distance needs three updates, spectral four", enlarge,
                   detector_cannot_compare});
@@ -215,7 +215,7 @@ void reject_attacks(rejection_rows& rows) {
                      return how && how->eavesdrops();
                    }},
                   as_host,
-                  "it needs to see what all nodes propose, so it works in one process only",
+                  "it needs the updates of all nodes, so it works in one process only",
                   "use starling run, or an attack such as sign_flip"});
 }
 

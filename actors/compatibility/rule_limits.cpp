@@ -77,7 +77,7 @@ std::set<std::size_t> update_counts(const plan& run) {
 void name_size_limit(const swarm_facts& facts, conflict& found) {
   const auto& o = facts.options;
   if (facts.run.buckets) {
-    found.other = "secure_aggregation.enabled, where each bucket is one proposal";
+    found.other = "secure_aggregation.enabled, where each bucket is one update";
     found.remedy = "use more nodes, or a smaller secure_aggregation.bucket_size";
   } else if (facts.asynchronous && facts.tree && o.rounds.buffer < o.nodes) {
     found.other = "rounds.buffer: " + std::to_string(o.rounds.buffer);
@@ -97,8 +97,9 @@ bool lacks_updates(const swarm_facts& facts, std::size_t minimum, conflict& foun
   const auto most = updates_max(facts);
   if (most >= minimum) return false;
   name_size_limit(facts, found);
-  found.reason = "it needs " + std::to_string(minimum) +
-                 " proposals or more, and no member hears more than " + std::to_string(most);
+  found.reason_names_setting = true;
+  found.reason = found.setting + " needs at least " + std::to_string(minimum) +
+                 " updates, but gets only " + std::to_string(most) + " with " + found.other;
   return true;
 }
 
@@ -163,12 +164,13 @@ bool rule_precondition_fails(const swarm_facts& facts, conflict& found) {
     found.reason = unfit->why;
     if (unfit->key == key) {
       name_smallest_aggregation(facts, found);
+      found.reason += ", given " + found.other;
     } else if (unfit->key == "aggregation.trusted") {
       found.other = "topology.kind: star or hierarchical";
-      found.remedy = "set aggregation.trusted to its number";
+      found.remedy = "set aggregation.trusted to that node's number, or use another topology.kind";
     } else {
       found.other = unfit->key;
-      found.remedy = "change aggregation.rule, or remove the weight";
+      found.remedy = "change aggregation.rule, or remove " + unfit->key;
     }
     return true;
   }

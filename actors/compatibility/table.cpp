@@ -36,8 +36,10 @@ std::string warning_about(const conflict& one) {
 }
 
 std::string rejection_about(const conflict& one) {
-  if (one.reason_names_setting) return one.reason + ", given " + one.other + "; " + one.remedy;
-  return one.setting + " does not work with " + one.other + ": " + one.reason + "; " + one.remedy;
+  const auto problem = one.reason_names_setting
+                           ? one.reason
+                           : one.setting + " does not work with " + one.other + ": " + one.reason;
+  return problem + "\nhint: " + one.remedy;
 }
 
 }  // namespace

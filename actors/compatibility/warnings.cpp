@@ -309,7 +309,7 @@ void warn_of_defences(warning_rows& rows) {
                    }},
                   {"a swarm without hosts that have their own tables",
                    [](facts f) { return !as_host.holds(f) || !f.context.site_data; }},
-                  "nobody sends column statistics"});
+                  "no host sends column statistics"});
   rows.push_back({{"adversaries.in_every_draw"},
                   {"rounds.sample: 1", [](facts f) { return !sampling.holds(f); }},
                   "all nodes take part in every round"});

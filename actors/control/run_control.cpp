@@ -36,7 +36,7 @@ std::string named(node_id node) {
 /// Why `node` cannot begin (or end, unless `idle`) in `round`; empty: it can.
 std::string unfit(const population_options& events, std::size_t nodes, node_id node,
                   round_number round, bool idle) {
-  if (node.value >= nodes) return "nodes are numbered 0 to " + std::to_string(nodes - 1);
+  if (node.value >= nodes) return "the node number must be from 0 to " + std::to_string(nodes - 1);
   if (planned(events, node, round)) {
     return named(node) + " has plans for round " + std::to_string(round.value) + " or later";
   }
@@ -116,7 +116,8 @@ run_control::changed run_control::retire(node_id node, std::uint64_t from) {
 run_control::changed run_control::move(node_id node, node_id to, std::uint64_t from) {
   return between_rounds(from, [&](const actors::live_plan& run, round_number round) {
     if (!run.movable)
-      return std::string("only particles that can be written down move, in rounds that all share");
+      return std::string(
+          "a move needs a swarm optimizer that saves its state, and synchronous rounds");
     auto events = run.population->now();
     auto why = unfit(events, run.nodes, node, round, false);
     if (why.empty()) why = unfit(events, run.nodes, to, round, true);

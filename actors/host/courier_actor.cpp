@@ -300,7 +300,7 @@ void courier_actor::open(frame came) {
     }
     const auto inside = std::get<messages::codec_refusal>(what.error());
     count(counters.payloads_refused[static_cast<std::size_t>(inside)]);
-    return offend("what it signs is no message");
+    return offend("its signed content is not a message");
   }
   count(counters.frames_received);
   if (take_rejection(*what) || compare_settings(*what)) return;
@@ -373,7 +373,7 @@ bool courier_actor::sound(const messages::letter& what) const {
 void courier_actor::deliver(messages::letter& what) {
   if (!sound(what)) {
     count(wires_->shared->between_hosts->misaddressed);
-    return offend("it speaks for members of others");
+    return offend("it sends messages for another host's nodes");
   }
   if (const auto round = proposed_round(what.what)) {
     if (auto* own = counted()) own->round = round->value;

@@ -49,7 +49,7 @@ notice_actor::behavior_type notice_actor::make_behavior() {
         for (const std::size_t i : what_.board.missing()) {
           names += (names.empty() ? "" : ", ") + wires_->shared->options.hosts.list[i].name;
         }
-        tell_it(messages::failure{"nothing was heard of the data of " + names +
+        tell_it(messages::failure{"no description has arrived of the data of " + names +
                                   " (not reached, or rejected as reported above); the others are "
                                   "too few for rounds.quorum or hosts.minimum"});
       },

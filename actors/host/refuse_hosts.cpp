@@ -49,7 +49,7 @@ std::string refuse_membership(const hosts_options& hosts) {
   }
   for (const auto& host : hosts.list) {
     if (!dialable(*parse_datagram_address(host.membership))) {
-      return host.name + ": without a beacon nobody finds " + host.membership;
+      return host.name + ": without a beacon no host can find " + host.membership;
     }
   }
   return {};
@@ -95,15 +95,16 @@ std::string refuse_leaves(const swarm_options& o, const residence& home, const t
       return leaf.name + ": with a gateway, its role is contributor or observer";
     }
     if (!o.population.move.empty()) {
-      return leaf.name + ": beside hosts with a gateway no particle can move";
+      return leaf.name + ": particles cannot move if any host has a gateway";
     }
     if (!leaf.membership.empty()) {
-      return leaf.name + ": hosts with a membership speak with all, not with a gateway alone";
+      return leaf.name +
+             ": hosts with a membership must connect to all hosts, not only to a gateway";
     }
     for (; node < end; ++node) {
       const auto above = home.host_of(*graph.parent(messages::node_id{node}));
       if (&hosts.list[above] == &*at) continue;
-      return leaf.name + ": the aggregator of its node " + std::to_string(node) + " lives at " +
+      return leaf.name + ": the aggregator of its node " + std::to_string(node) + " runs on " +
              hosts.list[above].name + ", not at its gateway; nodes belong to aggregators in order";
     }
   }

@@ -224,12 +224,12 @@ void jury::note_stale(std::span<const messages::contribution> believed,
 std::string jury::failure(aggregation::rule_error why, std::size_t n, std::size_t f) const {
   using aggregation::rule_error;
   const std::string name(aggregation::to_string(why));
-  if (n == 0) return name + ": there is no proposal that could be used";
+  if (n == 0) return name + ": no update is usable";
   const bool illegal = why == rule_error::too_few_contributions || why == rule_error::too_costly;
   const auto sentence = illegal ? aggregation::refuse_illegal(*rule_, n, f) : std::nullopt;
   return name + ": " +
-         sentence.value_or(in_force_->name + " refused " + std::to_string(n) +
-                           " proposals with byzantine " + std::to_string(f));
+         sentence.value_or(in_force_->name + " rejected " + std::to_string(n) +
+                           " updates with byzantine " + std::to_string(f));
 }
 
 std::vector<std::byte> jury::memory() {
@@ -249,7 +249,7 @@ void jury::recall(const std::vector<std::byte>& memory, round_number last) {
   std::vector<std::byte> carried(s.left());
   s.exchange(carried);
   if (s.broken() || (!carried.empty() && !rule_of(last).recall(carried))) {
-    throw std::runtime_error("the checkpoint is of another swarm");
+    throw std::runtime_error("the checkpoint belongs to another swarm");
   }
 }
 

@@ -139,7 +139,7 @@ void attendance::miss(std::size_t host, time_point now, notices& out) {
 void attendance::lose(std::size_t host, const char* why, notices& out) {
   peers_[host].gone = true;
   peers_[host].gone_at.reset();
-  out.push_back({options_.hosts[host], std::string(why) + "; nobody waits for its nodes"});
+  out.push_back({options_.hosts[host], std::string(why) + "; its nodes are no longer awaited"});
 }
 
 void attendance::welcome(std::size_t host, notices& out) {
@@ -160,13 +160,13 @@ void attendance::judge(time_point now, notices& out) {
     held_since_ = now;
     out.clear();  // that they are gone is said with it
     if (hopeful) {
-      out.push_back({missing(), "needed to go on; waited for, " + within +
+      out.push_back({missing(), "needed to continue; waiting " + within +
                                     " at most; then the run ends with the result so far"});
     }
   }
   if (hopeful && now < *held_since_ + options_.return_within) return;
-  given_up_ =
-      "cannot go on without " + missing() + ", gone " + (hopeful ? "for " + within : "for good");
+  given_up_ = "cannot continue without " + missing() + ", gone " +
+              (hopeful ? "for " + within : "permanently");
   if (lacks_sites(false))
     given_up_ += " (hosts.minimum is " + std::to_string(options_.sites_min) + ')';
   if (!hopeful && std::ranges::any_of(peers_, &peer::finished)) given_up_ += finished_note;

@@ -9,9 +9,9 @@ namespace {
 
 constexpr const char* plain_text_type = "text/plain; charset=utf-8";
 constexpr const char* home_page =
-    "<!DOCTYPE html>\n<html lang=\"en\"><title>Starling</title>\n"
-    "<p>A Starling process that runs. <a href=\"/metrics\">Its metrics</a> are for Prometheus;\n"
-    "<a href=\"/healthz\">/healthz</a> answers while it lives.\n</html>\n";
+    "<!DOCTYPE html>\n<html lang=\"en\"><title>Starling</title>\n<p>A Starling process that runs. "
+    "<a href=\"/metrics\">Its metrics</a> are for Prometheus;\n<a href=\"/healthz\">/healthz</a> "
+    "answers while it runs.\n</html>\n";
 
 /// "gzip, deflate" accepts it, and "gzip;q=0" does not.
 bool accepts_gzip(std::string_view encodings) {

@@ -55,7 +55,7 @@ bool participant::resume(round_number saved_in) {
   strategy_->exchange(s);
   std::vector<std::byte> learned(attack_ ? s.left() : 0);  // the plan's attack has it already
   s.exchange(learned);
-  if (s.broken()) throw std::runtime_error("the checkpoint is of another swarm");
+  if (s.broken()) throw std::runtime_error("the checkpoint belongs to another swarm");
   worked_ = reported_ = strategy_->worked().value;
   used_ = true;
   number_ = saved_in;

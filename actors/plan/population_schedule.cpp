@@ -48,7 +48,7 @@ bool has_particle(const population_options& events, node_id node, round_number r
 
 std::optional<std::string> refuse_population(const population_options& events, std::size_t nodes) {
   const auto strange = [nodes](node_id id) { return id.value >= nodes; };
-  const auto range = "nodes are numbered 0 to " + std::to_string(nodes - 1);
+  const auto range = "the node number must be from 0 to " + std::to_string(nodes - 1);
   for (const auto* list : {&events.spawn, &events.retire}) {
     for (const auto& e : *list) {
       if (strange(e.node)) return range;

@@ -15,21 +15,20 @@ std::optional<unfit_rule> refuse_rule(const rule_in_force& rule, const rule_term
   for (const std::size_t n : terms.heard) {
     auto why = aggregation::refuse_illegal(*made, n, rule.byzantine(n));
     if (!why) continue;
-    const std::string what = terms.whole ? ""
-                                         : " (here n is how many proposals a round may combine: "
-                                           "from the quorum to all that a member hears)";
+    const std::string what =
+        terms.whole
+            ? ""
+            : " (here n is the number of updates in one aggregation, from the quorum to all)";
     return unfit_rule{byzantine_key, *std::move(why) + what};
   }
   if (made->needs_trusted() && !terms.trusting) {
     return unfit_rule{"aggregation.trusted",
-                      rule.name +
-                          " measures against a trusted proposal, and an aggregator has "
-                          "none of its own: name a node"};
+                      rule.name + " needs a trusted node in a star or hierarchy"};
   }
   if (!made->uses_weights() && !terms.weighed_by.empty()) {
-    return unfit_rule{terms.weighed_by, rule.name +
-                                            " looks at no weights; mean, geometric_median and "
-                                            "centered_clipping do"};
+    return unfit_rule{
+        terms.weighed_by,
+        rule.name + " ignores weights; mean, geometric_median and centered_clipping use them"};
   }
   return std::nullopt;
 }

@@ -59,7 +59,7 @@ noise_plan plan_noise(const swarm_options& options, std::uint64_t rounds) {
   }
   if (planned.round.steps >
       optimizers::privacy_steps_max / std::max<std::uint64_t>(options.rounds.max, 1)) {
-    throw invalid_swarm("rounds.max", "a private run takes at most " +
+    throw invalid_swarm("rounds.max", "a private run may take at most " +
                                           std::to_string(optimizers::privacy_steps_max) + " steps");
   }
   if (privacy.noise_multiplier > 0) return planned;

@@ -56,7 +56,7 @@ void check_spaces(const optimizers::policy_shape& shape) {
   constexpr std::size_t cells_max = std::size_t{1} << 28U;
   if (tabular && shape.spaces.observations * shape.spaces.actions > cells_max) {
     throw invalid_swarm("strategy.kind",
-                        "a table has at most " + std::to_string(cells_max) + " states × actions");
+                        "the table exceeds " + std::to_string(cells_max) + " states × actions");
   }
 }
 

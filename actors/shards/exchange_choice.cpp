@@ -45,7 +45,7 @@ std::optional<std::string> why_shards_do_not_pay(const plan& run, const shard_la
   if (layout.elements * sizeof(float) < sharded_bytes_min) return "an update is smaller than 1 MiB";
   for (const auto& rule : scheduled_rules(run)) {
     if (is_median_without_f(*rule, options.nodes)) {
-      return "median withstands any minority of liars unless aggregation.byzantine is set";
+      return "median withstands any Byzantine minority unless aggregation.byzantine is set";
     }
   }
   // In updates for each other host: a host sends its nodes' shards, and its results.

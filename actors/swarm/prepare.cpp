@@ -98,9 +98,9 @@ void check_observers(const swarm_options& o) {
   for (auto place = o.nodes - o.adversaries.count; place < o.nodes; ++place) {
     const auto i = node_at_place(o, place).value;
     if (roster.observes({i})) {
-      throw invalid_swarm("adversaries.count", "node " + std::to_string(i) +
-                                                   " would lie, but it lives with an observer "
-                                                   "and tells nothing");
+      throw invalid_swarm("adversaries.count",
+                          "node " + std::to_string(i) +
+                              " is an adversary on an observer host, which sends no updates");
     }
   }
 }
@@ -112,16 +112,17 @@ void check_options(const swarm_options& o, const topology& graph) {
   }
   if (const auto trusted = o.aggregation.trusted; trusted && trusted->value >= o.nodes) {
     throw invalid_swarm("aggregation.trusted",
-                        "nodes are numbered 0 to " + std::to_string(o.nodes - 1));
+                        "the node number must be from 0 to " + std::to_string(o.nodes - 1));
   }
   if (o.faults.slow > o.nodes) {
-    throw invalid_swarm("faults.slow", "there are " + std::to_string(o.nodes) + " nodes");
+    throw invalid_swarm("faults.slow", std::to_string(o.faults.slow) + " exceeds swarm.nodes (" +
+                                           std::to_string(o.nodes) + ")");
   }
   check_observers(o);
   check_minimum(o.hosts);
   const auto check_node = [&](node_id id, const char* key) {
     if (id.value >= o.nodes) {
-      throw invalid_swarm(key, "nodes are numbered 0 to " + std::to_string(o.nodes - 1));
+      throw invalid_swarm(key, "the node number must be from 0 to " + std::to_string(o.nodes - 1));
     }
   };
   for (const auto& e : o.population.spawn) check_node(e.node, "population.spawn");
@@ -154,10 +155,12 @@ void check_coordination(const plan& run) {
   const auto voters = run.roster().voters();
   const auto most = (std::max<std::size_t>(voters, 1) - 1) / 3;
   if (o.coordination.byzantine.value_or(0) > most) {
-    throw invalid_swarm("coordination.byzantine",
-                        std::to_string(voters) + " nodes agree beside at most " +
-                            std::to_string(most) + " liars (n ≥ 3 f + 1), not " +
-                            std::to_string(*o.coordination.byzantine));
+    throw invalid_swarm(
+        "coordination.byzantine",
+        "a vote of " + std::to_string(voters) + " nodes tolerates " + std::to_string(most) +
+            (most == 1 ? " Byzantine node" : " Byzantine nodes") + ", not " +
+            std::to_string(*o.coordination.byzantine) + "\nhint: lower it, or use " +
+            std::to_string(3 * *o.coordination.byzantine + 1) + " nodes");
   }
 }
 
@@ -253,7 +256,7 @@ plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& c
     run.graph = own.graph;
     run.options.nodes = own.graph->nodes();
   } else {
-    if (run.options.nodes == 0) throw invalid_swarm("swarm.nodes", "a swarm has at least 1 node");
+    if (run.options.nodes == 0) throw invalid_swarm("swarm.nodes", "a swarm needs at least 1 node");
     auto made = make_runnable_topology(run.options.topology, run.options.nodes, run.options.seed);
     if (!made) throw invalid_swarm("topology", made.error().why);
     run.graph = *std::move(made);

@@ -268,7 +268,7 @@ void restore_snapshot(const virtual_swarm& swarm, const checkpoint& from) {
   a(messages);
   if (run.external && !a.complete()) a(*run.external);  // earlier versions end before it
   if (a.complete()) walk.deliver(std::move(messages));
-  if (!a.complete()) throw invalid_swarm("--resume", "its snapshot is of another swarm");
+  if (!a.complete()) throw invalid_swarm("--resume", "its snapshot belongs to another swarm");
 }
 
 }  // namespace starling::actors

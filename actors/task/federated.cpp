@@ -149,7 +149,7 @@ void add_validation(prepared& out) {
   if (o.aggregation.by_loss.drop == 0) return;
   const auto test = out.data.test;
   if (!test || test->size() == 0) {
-    throw invalid_swarm("aggregation.by_loss.drop", "whoever combines needs held-out examples");
+    throw invalid_swarm("aggregation.by_loss.drop", "the aggregator needs held-out examples");
   }
   // Where results are measured on the first ones, those have no say in who is believed.
   const std::size_t first = o.evaluation.samples < test->size() ? o.evaluation.samples : 0;

@@ -101,10 +101,9 @@ void choose_best(swarm_options& o, const plug_ins& own) {
   const bool particles = own.population || strategy::as<strategy::swarm>(o.strategy);
   auto& rule = o.aggregation.rule;
   if (particles && std::holds_alternative<rule::automatic>(rule)) {
-    throw invalid_swarm(
-        "aggregation.byzantine",
-        "withstanding liars needs no bound among particles, which check each other's "
-        "points (aggregation.verify); remove the key");
+    throw invalid_swarm("aggregation.byzantine",
+                        "particles need no Byzantine bound, because they check each other's points "
+                        "(aggregation.verify); remove the key");
   }
   if (particles && std::holds_alternative<rule::mean>(rule)) rule = rule::best{};
 }
@@ -128,13 +127,11 @@ void check_state(const plan& run) {
   optimizers::state s;
   // An external member always can; it is not started for a node that may live on another host.
   if (!run.external && !run.strategies(node_id{0})->exchange(s)) {
-    throw invalid_swarm(key, "this strategy cannot write down its state; those of Starling can");
+    throw invalid_swarm(key, "this strategy cannot save its state, unlike the built-in ones");
   }
   const auto rule = run.live.rules->at(round_number{1})->make();
   if (!rule->memory()) {
-    throw invalid_swarm(key,
-                        "the rule carries something from round to round that it cannot write "
-                        "down; those of Starling can");
+    throw invalid_swarm(key, "the rule cannot save its state, unlike the built-in ones");
   }
 }
 

@@ -81,8 +81,8 @@ std::string_view to_string(book_error e) {
       "the text is too long",
       "the first line is not \"starling reputation 1\"",
       "a line is not six words: member, peer, evidence for and against, standing, clean rounds",
-      "a number is none, or out of range",
-      "the standing is none of free, quarantined, on_parole",
+      "a number is invalid or out of range",
+      "the standing is not one of free, quarantined, on_parole",
       "the lines do not ascend by member and peer"};
   return names[static_cast<std::size_t>(e)];
 }

@@ -19,7 +19,8 @@ std::optional<std::string> terms_problem(const bucket_terms& terms) {
   const auto size = std::to_string(terms.size);
   const auto colluders = std::to_string(terms.colluders_max);
   if (terms.size < 2 || terms.size > bucket_size_max) {
-    return "a bucket has from 2 to " + std::to_string(bucket_size_max) + " members, not " + size;
+    return "a bucket must have from 2 to " + std::to_string(bucket_size_max) + " members, not " +
+           size;
   }
   const auto least = threshold_min(terms.size, terms.colluders_max);
   if (!least) {

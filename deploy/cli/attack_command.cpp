@@ -154,7 +154,7 @@ void run_missing(const attack_arguments& a, const grid& g, cell_log& log, cell_r
 int tell_how_to_go_on(const cell_results& results, const fs::path& directory) {
   const std::size_t done = results.size() - cells_to_run(results).size();
   std::cerr << "starling: interrupted; " << done << " of " << results.size() << " cells are in "
-            << cell_log_path(directory).string() << ", the same command goes on from there\n";
+            << cell_log_path(directory).string() << ", the same command continues from there\n";
   return exit_failed;
 }
 

@@ -155,7 +155,7 @@ value<T> one_of(std::vector<named<T>> words) {
     }
     const bool is_word = from.what == node::kind::scalar;
     return complain(from,
-                    describe(from) + " is none of the words known here" +
+                    describe(from) + " is not a known value" +
                         (is_word ? did_you_mean(from.text, names) : std::string()),
                     accepted);
   };

@@ -36,7 +36,7 @@ while [ $# -gt 0 ]; do
   esac
   shift || refuse "$word needs a value"
 done
-[[ $parameters =~ ^(0|[1-9][0-9]*)$ ]] || refuse "--parameters: $parameters is no whole number"
+[[ $parameters =~ ^(0|[1-9][0-9]*)$ ]] || refuse "--parameters: $parameters is not an integer"
 [[ $target =~ ^(all|embedded_min|embedded_alloc)$ ]] ||
   refuse "--profile: $target is neither embedded_min nor embedded_alloc"
 [ ${#boards[@]} -gt 0 ] || boards=("${known[@]}")

@@ -45,14 +45,14 @@ std::string why_unsound(const fleet_host& host) {
   if (host.name.find_first_of("/ ") != std::string::npos || host.name.starts_with('.')) {
     return "name: a folder is to be called like it: no slash, no blank, no dot in front";
   }
-  if (host.metrics.ends_with(":0")) return "metrics: nobody could ask at a port that is picked";
+  if (host.metrics.ends_with(":0")) return "metrics: a randomly picked port cannot be scraped";
   if (host.certificate.empty() != host.tls_key.empty() ||
       host.certificate.empty() != host.authority.empty()) {
     return "certificate, tls_key and ca go together";
   }
   if (host.here()) {
     const bool ssh = !host.identity.empty() || !host.known_hosts.empty();
-    return ssh ? "identity and known_hosts are of SSH, which nothing here needs" : "";
+    return ssh ? "identity and known_hosts are SSH settings, but no host uses SSH" : "";
   }
   if (!sound_destination(host.at)) return "at: neither `here` nor USER@ADDRESS";
   if (host.identity.empty()) return "identity is missing: SSH asks for no password";

@@ -58,7 +58,7 @@ object aggregate(const object& arguments) {
     return (*rule)->combine(rows_of(updates), context);
   }();
   if (!combined) {
-    throw std::invalid_argument("the rule cannot combine the rows that are finite: " +
+    throw std::invalid_argument("the rule cannot aggregate the finite rows: " +
                                 std::string(to_string(combined.error())));
   }
   return tuple_of(view_of(combined->parameters), combined->weights);

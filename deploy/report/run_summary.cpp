@@ -311,7 +311,7 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
   }
   if (result.guarantee_lost_in > 0) {
     line("guarantee", "gone since round " + grouped(result.guarantee_lost_in) +
-                          ": more members lie than the rule withstands");
+                          ": more nodes are suspected than the rule tolerates");
   }
   if (!result.adversaries.empty()) line("adversaries", listed_adversaries(result));
   // Particles follow the best claim: that the others count for little says nothing about them.

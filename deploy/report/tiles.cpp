@@ -167,7 +167,7 @@ std::string tiles(const report_input& input) {
               r.virtual_seconds > 0 ? describe(measure::seconds, r.virtual_seconds) + " virtual"
                                     : "wall clock");
   out += tile("Sent", bytes(r.bytes_sent), r.host.empty() ? "as if encoded" : "to other hosts");
-  out += tile("Proposals refused", number_of(refused), number_of(accepted) + " accepted");
+  out += tile("Updates rejected", number_of(refused), number_of(accepted) + " accepted");
   out += tile("Restarts", grouped(r.restarts), "of crashed nodes");
   out += tile("Memory", r.peak_rss_bytes == 0 ? "–" : bytes(r.peak_rss_bytes), "resident at peak");
   return out + "</div>" + hashes(input);

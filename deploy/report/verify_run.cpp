@@ -12,6 +12,7 @@
 #include "actors/audit/verification_driver.hpp"
 #include "deploy/report/html_report.hpp"
 #include "deploy/report/members/record_check.hpp"
+#include "deploy/report/page/earlier_wording.hpp"
 #include "deploy/report/page/search/comparison.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/report/run_json.hpp"
@@ -60,10 +61,10 @@ void accept_redrawn_page(const std::filesystem::path& directory, run_verificatio
           std::filesystem::symlink_status(directory / compared_runs_file, unknown))) {
     const auto compared = read_whole(directory / compared_runs_file);
     const auto expected = page_with_comparison(*input, compared ? *compared : "");
-    if (!expected || *expected != *page) return;
+    if (!expected || in_present_wording(*expected) != in_present_wording(*page)) return;
     found.notes.push_back(std::string("report.html also shows the runs in ") + compared_runs_file +
                           ", which no signature covers");
-  } else if (html_report(*input) != *page) {
+  } else if (in_present_wording(html_report(*input)) != in_present_wording(*page)) {
     return;
   }
   std::erase_if(found.problems, is_about_page);

@@ -52,7 +52,7 @@ struct approved_machine {
     std::string box(ticket.size() + crypto_box_SEALBYTES, '\0');
     if (!key || crypto_box_seal(box_bytes(box), box_bytes(ticket), ticket.size(),
                                 messages::sodium_bytes(key->bytes())) != 0)
-      throw std::runtime_error("its key is of no use");
+      throw std::runtime_error("its key is unusable");
     const web_json copy{{"list", list},
                         {"ticket", to_base64(box)},
                         {"expires", milliseconds_since_1970() + statement_milliseconds}};

@@ -35,9 +35,9 @@ using messages::result;
 using starling::model::activation;
 
 constexpr const char* other_shape =
-    "this is no model of kind linear, softmax or mlp: its tensors are not layers.0.weight (outputs "
-    "× inputs), layers.0.bias (outputs) and so on. A TorchScript module or a model that a program "
-    "passed to the library needs that module or program";
+    "this is not a model of kind linear, softmax or mlp: its tensors are not layers.0.weight "
+    "(outputs × inputs), layers.0.bias (outputs) and so on. A TorchScript module or a model that a "
+    "program passed to the library needs that module or program";
 
 constexpr const char* other_stack =
     "its tensors are not those of the layers that its metadata names in 'stack'";
@@ -94,7 +94,8 @@ result<safetensors_model, std::string> read_model_file(const std::filesystem::pa
   auto file = from_safetensors(*bytes);
   if (!file && is_of_python_members(*bytes)) return failure{name + ": " + of_python_members};
   if (!file) {
-    return failure{name + (has_safetensors_header(*bytes) ? ": " : ": is no safetensors file: ") +
+    return failure{name +
+                   (has_safetensors_header(*bytes) ? ": " : ": is not a safetensors file: ") +
                    file.error()};
   }
   const std::string prefix = name + ": ";
@@ -202,7 +203,8 @@ result<trained_model, std::string> to_own_model(const safetensors_model& file,
   }
   if (!std::dynamic_pointer_cast<const predictor>(out.network)) {
     if (!*classes) {
-      return failure{std::string("to predict a number, the model must be an predictor")};
+      return failure{
+          std::string("to predict a number, the model must derive from optimizers::predictor")};
     }
     out.network = predicting_by_loss(out.network, outputs);
   }
@@ -354,7 +356,7 @@ result<messages::tensor, std::string> read_parameters(const std::filesystem::pat
   if (const auto why = policy_mismatch(*file, of); !why.empty()) return failure{name + ": " + why};
   auto found = in_order(*file, of, initial_parameters(of, 1));
   if (found.empty() && of.dimension() > 0) {
-    return failure{name + ": it is of another model: this one has " +
+    return failure{name + ": it belongs to another model: this one has " +
                    std::to_string(of.dimension()) + " parameters in blocks of its own"};
   }
   return found;

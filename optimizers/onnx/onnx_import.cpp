@@ -49,7 +49,7 @@ class imported_network final : public optimizers::model, public predictor {
     features_ = numbers_in(shape_);
     const std::vector<float> none(features_);
     outputs_ = ask({none, std::span<const float>(&first_target_, 1)}).size();
-    if (outputs_ == 0) throw std::runtime_error("it says nothing");
+    if (outputs_ == 0) throw std::runtime_error("it has no output values");
     const auto last = last_operation(asks_.file());
     gives_probabilities_ = last == "Sigmoid" || last == "HardSigmoid" || last == "Softmax" ||
                            (outputs_ > 1 && always_sums_to_one());

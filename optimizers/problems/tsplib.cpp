@@ -218,7 +218,7 @@ class problem_reader : entry_reader {
   trouble read_matrix() {
     if (auto wrong = ready("EDGE_WEIGHT_SECTION")) return wrong;
     if (measure_.rule != distance_rule::listed) {
-      return text_.error("no distances beside EDGE_WEIGHT_TYPE other than EXPLICIT",
+      return text_.error("no distances with an EDGE_WEIGHT_TYPE other than EXPLICIT",
                          "EDGE_WEIGHT_SECTION");
     }
     if (!is_matrix_format(format_)) {

@@ -300,7 +300,7 @@ class reader {
       want_text(in);
       return std::make_unique<embedding>(embedding::options{width, outputs_}, in);
     }
-    if (kind != "attention") throw misfit("is no layer");
+    if (kind != "attention") throw misfit("is not a layer");
     const auto heads = line.number("the number of heads", 1, std::nullopt);
     want_equal(in.channels, "channels", heads, "heads");
     constexpr std::size_t places_max = 4096;

@@ -65,7 +65,7 @@ class Absence(unittest.TestCase):
                 self.fleet.kill("c")
                 for name in "ab":
                     self.hears(name, "host c: no connection; its nodes are waited for")
-                    self.hears(name, "host c: is gone; nobody waits for its nodes")
+                    self.hears(name, "host c: is gone; its nodes are no longer awaited")
                 self.succeed("a", "b")
                 self.assertEqual(self.fleet.result("a")["rounds"], 100)
 
@@ -109,7 +109,7 @@ class Absence(unittest.TestCase):
                 self.begin(100, topology)
                 self.fleet.signal("c", signal.SIGTERM)
                 self.assertEqual(self.fleet.wait("c"), {"c": 1})
-                self.hears("a", "host c: has left; nobody waits for its nodes")
+                self.hears("a", "host c: has left; its nodes are no longer awaited")
                 self.succeed("a", "b")
                 self.assertEqual(self.fleet.result("a")["rounds"], 100)
                 self.assertNotIn("host c: no connection", self.fleet.log("a"))
@@ -117,7 +117,7 @@ class Absence(unittest.TestCase):
     def test_a_host_that_wakes_is_soon_where_the_others_are(self):
         self.begin(400)
         self.fleet.signal("c", signal.SIGSTOP)
-        self.hears("a", "host c: is gone; nobody waits for its nodes")
+        self.hears("a", "host c: is gone; its nodes are no longer awaited")
         self.advances("a", 20)
         self.fleet.signal("c", signal.SIGCONT)
         self.hears("a", "host c: is back")
@@ -131,10 +131,10 @@ class Absence(unittest.TestCase):
         self.begin(10_000, more=("--set", "hosts.return_within=1s"))
         self.fleet.kill("a")
         self.fleet.kill("b")
-        self.hears("c", "host a, b: needed to go on; waited for, 1 s at most")
+        self.hears("c", "host a, b: needed to continue; waiting 1 s at most")
         self.assertEqual(self.fleet.wait("c"), {"c": 1})
         result = self.fleet.result("c")
-        self.assertIn("cannot go on without a, b, gone for 1 s", result["detail"])
+        self.assertIn("cannot continue without a, b, gone for 1 s", result["detail"])
         self.assertGreaterEqual(result["rounds"], 3)
         self.assertEqual(len(result["model_hash"]), 64)
 

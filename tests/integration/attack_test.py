@@ -102,7 +102,7 @@ class Attack(unittest.TestCase):
         status = self.stopped_after(4, signal.SIGINT, "quick.yaml", *SLOWER, "--out", "cut")
         self.assertEqual(status, 1)
         self.assertRegex(self.said, r"starling: interrupted; \d+ of 18 cells are in "
-                                    r"cut/cells\.jsonl, the same command goes on from there\n$")
+                                    r"cut/cells\.jsonl, the same command continues from there\n$")
         before = self.cells("cut")
         self.assertGreaterEqual(len(before), 5)
         self.assertLess(len(before), 19)

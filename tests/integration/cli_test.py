@@ -150,7 +150,7 @@ class Words(Cli):
                 (["frob"], "no subcommand frob (accepted: run, "),
                 (["rendezvous"], "--listen is required"),
                 (["rendezvous", "--listen", "here"], "--listen: "),
-                (["rendezvous", "--listen", "127.0.0.1:0", "--allow", "x"], "'x' is no peer id"),
+                (["rendezvous", "--listen", "127.0.0.1:0", "--allow", "x"], "'x' is not a peer id"),
                 (["bench"], "(accepted: train, models, actors, virtual-time, gossip, fedavg, "
                             "federated, aggregation, optimize, compress, envelope, masking, "
                             "firmware, link, membership, scaling, knowledge, reinforcement)"),
@@ -513,7 +513,7 @@ class Ends(Cli):
     def test_a_node_that_crashes_too_often_fails_the_run(self):
         done = self.call("run", "small.yaml", "--set", "faults.crashes=[{node: 3, round: 2}]",
                          "--set", "supervision.restarts_max=0", status=1)
-        self.assertIn("node 3 failed for good", done.stderr)
+        self.assertIn("node 3 failed permanently", done.stderr)
 
 
 class Bench(Cli):

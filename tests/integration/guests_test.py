@@ -108,7 +108,7 @@ class Guests(unittest.TestCase):
         for name in "abc":
             result = self.fleet.result(name)
             self.assertEqual([r["round"] for r in result["per_round"]], list(range(1, 401)))
-            self.assertNotIn("needed to go on", self.fleet.log(name))
+            self.assertNotIn("needed to continue", self.fleet.log(name))
 
     def test_guests_hear_each_other_by_way_of_members(self):
         self.begin(1_000_000)
@@ -124,7 +124,7 @@ class Guests(unittest.TestCase):
         self.fleet.signal("guest1", signal.SIGTERM)
         # Its goodbye has a member to pass, and may be late for that.
         self.assertTrue(self.fleet.wait_for_line(
-            "guest2", lambda s: s.startswith("host guest1: ") and s.endswith("for its nodes")),
+            "guest2", lambda s: s.startswith("host guest1: ") and s.endswith("longer awaited")),
             self.fleet.log("guest2")[-1500:])
         self.end()
 
@@ -167,7 +167,7 @@ class Guests(unittest.TestCase):
         for name in "abc":
             done = [r["round"] for r in self.fleet.result(name)["per_round"]]
             self.assertEqual(done, list(range(1, len(done) + 1)))
-            self.assertNotIn("needed to go on", self.fleet.log(name))
+            self.assertNotIn("needed to continue", self.fleet.log(name))
 
     def test_who_may_not_come_in_does_not(self):
         self.begin(400)

@@ -173,7 +173,7 @@ class Membership(unittest.TestCase):
         self.fleet.memberships = [self.fleet.memberships[0], "", self.fleet.memberships[2]]
         self.refused(self.fleet.write(SWARM), "others have none")
         self.fleet.memberships = ["0.0.0.0:0"] * 3
-        self.refused(self.fleet.write(SWARM), "without a beacon nobody finds 0.0.0.0:0")
+        self.refused(self.fleet.write(SWARM), "without a beacon no host can find 0.0.0.0:0")
 
     def refused(self, file, says):
         done = subprocess.run([self.starling, "node", file, "--as", "a", "--key", "a.key"],

@@ -230,7 +230,7 @@ class OwnData(unittest.TestCase):
         fleet.write(SWARM + "  start_within: 2s\n")
         fleet.start("a", "b")
         self.assertEqual(fleet.wait("a", "b"), {"a": 1, "b": 1})
-        self.assertIn("nothing was heard of the data of c", fleet.log("a"))
+        self.assertIn("no description has arrived of the data of c", fleet.log("a"))
         fleet.forget()
         fleet.write(SWARM)
         fleet.start("a", "b")

@@ -216,7 +216,7 @@ class Restarts(standing.Standing):
         self.call(*limited, "run", "small.yaml", "--resume", "2.bin", status=2)
         self.assertIn("2.bin: reading it needs 2.0 GiB of memory", self.said)
         self.call(*limited, "job", "run", "--task", "x", "--input", "2.bin", status=2)
-        self.assertIn("at most 32 MiB", self.said)
+        self.assertIn("32 MiB", self.said)
         # OpenBLAS would wait for ever for the second thread's buffer, or for the first.
         for kibibytes in 250000, 450000:
             tight = self.start("sh", "-c", f'ulimit -v {kibibytes}; exec starling "$@"', "-", "run",

@@ -69,14 +69,14 @@ PROVOKED = {
     "given twice, first on line …": "run twice.yaml",
     "unknown key; did you mean …": f"{RUN} --set rounds.quorom=1",
     "belongs to … not to …": f"{RUN} --set topology.fanout=2",
-    "is none of the words known here": f"{RUN} --set topology.kind=circle",
+    "is not a known value": f"{RUN} --set topology.kind=circle",
     "is out of range": f"{RUN} --set rounds.max=0",
     "is not a whole number": f"{RUN} --set rounds.max=ten",
     "has no unit": f"{RUN} --set rounds.deadline=5",
     "missing: … needs it": f"{RUN} --set data.kind=idx",
     "the largest legal byzantine is …":
         f"{RUN} --set aggregation.rule=krum --set aggregation.byzantine=2",
-    "does not work with …": f"{RUN} --set topology.kind=pairs --set aggregation.rule=median",
+    "does not work with …": f"{RUN} --set rounds.fedbuff=true",
     "warning: … has no effect with …": f"{RUN} --set aggregation.rule=trimmed_mean",
     "starts with a layer of … but the examples of data set … have … features":
         f"{RUN} --set model.layers=[784,10]",
@@ -98,7 +98,7 @@ PROVOKED = {
     "is far outside the training range": "predict model far.csv",
     "the loss grew from … to …":
         f"{RUN} --set adversaries.count=1 --set adversaries.scale=100 --set rounds.max=8",
-    "nodes lie and aggregation.rule mean believes them":
+    "are Byzantine and aggregation.rule mean includes":
         f"{RUN} --set adversaries.count=1 --set adversaries.scale=100 --set rounds.max=8",
     "the model learned nothing": f"{RUN} --set strategy.learning_rate=1e-9",
     "refused … non_finite": f"{RUN} --set strategy.learning_rate=1e30",
@@ -107,10 +107,10 @@ PROVOKED = {
         f"{RUN} --set model.layers=[64,1000000,1000000,10]",
     "checkpoint.path: there is no folder …":
         f"{RUN} --set checkpoint.every=1 --set checkpoint.path=none/checkpoint",
-    "it is no checkpoint": f"{RUN} --resume swarm.yaml",
-    "it is of another swarm":
+    "it is not a checkpoint": f"{RUN} --resume swarm.yaml",
+    "it belongs to another swarm":
         f"{RUN} --resume plain --set model.layers=[64,9,10]",
-    "the checkpoint is of round … nothing is left to do": f"{RUN} --resume plain",
+    "the checkpoint is from round … nothing is left to do": f"{RUN} --resume plain",
     "it is sealed, and checkpoint.key names no key": f"{RUN} --resume sealed",
     "it is sealed with another key": f"{RUN} --resume sealed --set checkpoint.key=second.key",
     "it is not sealed, and checkpoint.key names a key":
@@ -118,7 +118,7 @@ PROVOKED = {
 }
 # These need the sandbox, which a build may lack and which runs under no sanitizer.
 PROVOKED_IN_SANDBOX = {
-    "this is no WebAssembly that runs here": f"{TASK} numbers.txt",
+    "this is not a supported WebAssembly module": f"{TASK} numbers.txt",
     "it imports … and a task may import nothing": f"{TASK} imports.wat",
     "it exports no …": f"{TASK} traps.wat --entry other",
     "out_of_instructions: it needs more than …": f"{TASK} loops.wat --instructions 10",

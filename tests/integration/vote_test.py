@@ -96,7 +96,7 @@ class Votes(unittest.TestCase):
             self.assertEqual(result["stopped_by"], "hosts_gone")
             # Whoever gives up first is missing, too, when the other does.
             self.assertRegex(result["detail"],
-                             "cannot go on without (a, )?b, c(, d)?, gone for 3 s")
+                             "cannot continue without (a, )?b, c(, d)?, gone for 3 s")
             self.assertLess(result["rounds"], 60)
             self.assertEqual(result["rounds"], max(committed))
         # What was under way may have been decided when they went, at one of the two or at both.

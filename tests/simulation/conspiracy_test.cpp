@@ -236,7 +236,7 @@ TEST_CASE("what an attack throws ends its liars, and the run says so") {
       [](const auto&) -> std::optional<messages::tensor> { throw std::domain_error("no idea"); });
   const auto result = beside(o, swarm, how);
   CHECK(result.stopped_by == stop_reason::node_failed);
-  CHECK(result.detail == "node 8 failed for good: no idea");
+  CHECK(result.detail == "node 8 failed permanently: no idea");
 }
 
 TEST_CASE(

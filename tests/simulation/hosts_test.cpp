@@ -87,7 +87,7 @@ TEST_CASE("nobody waits for long for a host that was killed") {
     CHECK_FALSE(swarm.lost_a_quorum());
     REQUIRE(swarm.said(0).size() == 2);
     CHECK(swarm.said(0)[0] == "b: no connection; its nodes are waited for, 2.5 s at most");
-    CHECK(swarm.said(0)[1] == "b: is gone; nobody waits for its nodes");
+    CHECK(swarm.said(0)[1] == "b: is gone; its nodes are no longer awaited");
   }
 }
 
@@ -99,8 +99,8 @@ TEST_CASE("when a host has said goodbye the others go on at once, the last one a
   swarm.hosts.process(0).interrupt();
   CHECK(goes_on(swarm, 2));
   CHECK_FALSE(swarm.others(2).held());
-  CHECK(swarm.said(2) == std::vector<std::string>{"b: has left; nobody waits for its nodes",
-                                                  "a: has left; nobody waits for its nodes"});
+  CHECK(swarm.said(2) == std::vector<std::string>{"b: has left; its nodes are no longer awaited",
+                                                  "a: has left; its nodes are no longer awaited"});
 }
 
 TEST_CASE("a host that has slept skips to the present round, and nobody stands still for it") {
@@ -145,7 +145,7 @@ TEST_CASE("one host of three waits for the others for a while, and then gives up
   SUBCASE("none does") {
     swarm.hosts.run_for(61s);
     CHECK(swarm.round(2) == round);
-    CHECK(swarm.others(2).given_up() == "cannot go on without a, b, gone for 60 s");
+    CHECK(swarm.others(2).given_up() == "cannot continue without a, b, gone for 60 s");
   }
   CHECK_FALSE(swarm.lost_a_quorum());
 }

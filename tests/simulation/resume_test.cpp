@@ -282,7 +282,7 @@ TEST_CASE("resume: a snapshot that cannot be used is a warning, and a damaged on
   CHECK(actors::resume_warning(plan_resuming(o, &from), settings).empty());
   auto cut = from;
   cut.snapshot.pop_back();
-  CHECK_THROWS_WITH_AS(run_checkpointed(o, &cut), "its snapshot is of another swarm",
+  CHECK_THROWS_WITH_AS(run_checkpointed(o, &cut), "its snapshot belongs to another swarm",
                        invalid_swarm);
   from.snapshot[0] = static_cast<std::byte>(actors::snapshot_layout + 1);
   CHECK(actors::resume_warning(plan_resuming(o, &from), settings).ends_with("wrote the snapshot"));

@@ -124,7 +124,7 @@ TEST_CASE("rounds that the rule refuses fail by name, keep the model, and the ru
     }
     const auto failed = records(result, audit_record::kind::round_failed);
     REQUIRE(failed.size() == 2 * members);
-    CHECK(failed[0]->detail == "too_costly: moody refused 10 proposals with byzantine 0");
+    CHECK(failed[0]->detail == "too_costly: moody refused 10 updates with byzantine 0");
   }
 }
 

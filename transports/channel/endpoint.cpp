@@ -20,7 +20,7 @@ constexpr std::size_t parts_max = 16;
 
 failure<std::string> refused(std::string_view text, std::string_view why) {
   std::string sentence("\"");
-  sentence.append(text.substr(0, 80)).append("\" is no endpoint: ").append(why);
+  sentence.append(text.substr(0, 80)).append("\" is not an endpoint: ").append(why);
   return {sentence.append(
       " (accepted: tcp://HOST:PORT, udp://HOST:PORT, ws://HOST:PORT/PATH, "
       "wss://HOST:PORT/PATH, shm:///NAME, nat://HOST:PORT, or several with commas between)")};
@@ -43,7 +43,7 @@ result<endpoint, std::string> parse_memory(std::string_view text, std::string_vi
            c == '_' || c == '.';
   });
   if (!rest.starts_with('/') || name.empty() || name.size() > name_max || !plain) {
-    return refused(text, "the name has 1 to 64 letters, digits, -, _ and .");
+    return refused(text, "the name must have 1 to 64 letters, digits, -, _ and .");
   }
   endpoint e;
   e.kind = channel_kind::shm;

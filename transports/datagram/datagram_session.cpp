@@ -213,7 +213,7 @@ void datagram_session::on_deadline(time_point now, datagram_effects& out) {
   }
   if (due.due(timer::silence, now)) {
     const bool all_arrived = state_ == state::closing && sender_.idle();
-    return end(all_arrived ? "" : "nothing was heard for " + seconds(limits_.silence_max), out);
+    return end(all_arrived ? "" : "nothing was received for " + seconds(limits_.silence_max), out);
   }
   if (due.due(timer::stall, now)) {
     return end("nothing was acknowledged for " + seconds(limits_.give_up_after), out);

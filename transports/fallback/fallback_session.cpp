@@ -261,7 +261,7 @@ void fallback_session::on_deadline(time_point now, fallback_effects& out) {
     return end(unacked_.empty() ? "" : "the other side did not take what was queued", out);
   }
   if (timers().due(timer::silence, now)) {
-    return end(opened_ ? "nothing was heard on any route" : "no route opened in time", out);
+    return end(opened_ ? "nothing was received on any route" : "no route opened in time", out);
   }
   if (timers().due(timer::stall, now)) {
     auto& left = routes_[*in_use_];

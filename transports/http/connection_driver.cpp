@@ -115,9 +115,8 @@ void http_connection::reserve_body(std::size_t bytes) {
   constexpr std::size_t all_bodies_max = 256 << 20;
   // A client that has the token may send chunks up to the parser's limit on any route.
   if (bytes > 0 && bytes > route_->body_bytes_max && !(protected_ && request_.chunked)) {
-    throw http_error(
-        413, "too_large",
-        "a body has at most " + std::to_string(route_->body_bytes_max) + " bytes here");
+    throw http_error(413, "too_large",
+                     "the body exceeds " + std::to_string(route_->body_bytes_max) + " bytes here");
   }
   const auto total = server_.body_bytes - reserved_bytes_ + bytes;
   if (bytes > std::max(always_accepted, reserved_bytes_) && total > all_bodies_max)

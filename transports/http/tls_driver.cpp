@@ -25,7 +25,7 @@ std::shared_ptr<tls_context> https_server_context(const std::string& certificate
   if (SSL_CTX_use_certificate_chain_file(native, certificate.c_str()) != 1 ||
       SSL_CTX_use_PrivateKey_file(native, key.c_str(), SSL_FILETYPE_PEM) != 1 ||
       SSL_CTX_check_private_key(native) != 1)
-    throw_tls_error("'" + certificate + "' and '" + key + "' are no certificate and its key");
+    throw_tls_error("'" + certificate + "' and '" + key + "' are not a certificate and its key");
   return context;
 }
 

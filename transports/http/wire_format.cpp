@@ -30,14 +30,14 @@ struct bounded_parser : http::parser<IsRequest, http::string_body> {
       bytes.erase(0, parsed);
       if (in_head) head_bytes += parsed;
       if (error == http::error::body_limit)
-        throw http_error(413, "too_large", "a body has at most 51 MiB");
+        throw http_error(413, "too_large", "the body exceeds 51 MiB");
       if (error == http::error::header_limit || head_bytes > head_bytes_max ||
           (error && bytes.size() > unparsed_bytes_max))
-        throw http_error(head_bytes == 0 ? 414 : 431, "too_large", "a head has at most 8 KiB");
+        throw http_error(head_bytes == 0 ? 414 : 431, "too_large", "the header exceeds 8 KiB");
       if (error == http::error::need_more) return false;
       if (!error) continue;
       throw http_error(error == http::error::bad_version ? 505 : 400, "malformed",
-                       "this is no HTTP/1.1: " + error.message());
+                       "this is not HTTP/1.1: " + error.message());
     }
     return true;
   }

@@ -74,7 +74,7 @@ messages::result<boost::asio::ip::address, std::string> address_of(const endpoin
   const auto found = resolver.resolve(at.host, "", error);
   if (error || found.empty()) {
     return messages::failure<std::string>{to_string(at) + ": " + at.host +
-                                          " is no address of this host: " + error.message()};
+                                          " is not an address of this host: " + error.message()};
   }
   return found.begin()->endpoint().address();
 }

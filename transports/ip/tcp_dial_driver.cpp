@@ -40,7 +40,7 @@ class tcp_dial::attempt : public std::enable_shared_from_this<attempt> {
 
   void forget() {
     told_ = nullptr;
-    end("nobody asks any more");
+    end("the connection attempt was cancelled");
   }
 
  private:

@@ -187,16 +187,14 @@ messages::result<std::unique_ptr<channel>, std::string> open_nat(const endpoint&
   const auto path = std::string_view(to.path);
   const auto other = messages::octets_from_hex<peer_id>(path.substr(path.empty() ? 0 : 1));
   if (!other) {
-    return messages::failure<std::string>{to_string(to) +
-                                          ": the path is no peer id, which has 64 "
-                                          "hexadecimal digits"};
+    return messages::failure<std::string>{
+        to_string(to) + ": the path is not a peer id, which has 64 hexadecimal digits"};
   }
   const auto host =
       known_hosts::of_this_process().find(known_hosts::key(to, options.identity->id()));
   if (!host) {
     return messages::failure<std::string>{to_string(to) +
-                                          ": nobody here listens at this "
-                                          "rendezvous"};
+                                          ": this process has no listener at that rendezvous"};
   }
   auto made = std::make_shared<udp_session>(options, udp_client_core(options));
   made->tell(std::move(events));

@@ -148,7 +148,7 @@ messages::result<std::unique_ptr<byte_pipe>, std::string> open_serial(const std:
   }
   const auto at = parse_endpoint(port);
   if (!at || at->kind != channel_kind::tcp)
-    return messages::failure{"'" + port + "' is no serial line"};
+    return messages::failure{"'" + port + "' is not a serial line"};
   const auto address = address_of(*at);
   if (!address) return messages::failure{address.error()};
   return socket_line(asio::ip::tcp::endpoint(*address, at->port));

@@ -166,7 +166,7 @@ bool ws_session::silent() {
 /// Pings, and closes when nothing has been heard for too long although it reads.
 void ws_session::beat() {
   if (over()) return;
-  if (silent()) return end("nothing was heard in time");
+  if (silent()) return end("nothing was received in time");
   if (!pinging_ && !goodbye_said_) {
     pinging_ = true;
     stream_->async_ping({}, [me = self()](error_code) { me->pinging_ = false; });

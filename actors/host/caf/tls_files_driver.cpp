@@ -40,7 +40,7 @@ std::string cause(const std::string& nothing) {
       (ERR_GET_LIB(code) == ERR_LIB_X509 && why == X509_R_NO_CERTIFICATE_OR_CRL_FOUND);
   if (none || why == ERR_R_UNSUPPORTED) return nothing;
   const char* reason = ERR_reason_error_string(code);
-  return std::string("cannot be used: ") + (reason != nullptr ? reason : "OpenSSL refuses it");
+  return std::string("cannot be used: ") + (reason != nullptr ? reason : "OpenSSL rejects it");
 }
 
 std::string date_of(const ASN1_TIME* when) {
@@ -62,7 +62,7 @@ fault load_key(SSL_CTX* into, const tls_paths& files) {
   if (asked) {
     ERR_clear_error();
     return wrong(
-        "is locked with a passphrase, for which a host asks nobody; `openssl pkey -in LOCKED -out "
+        "is locked with a passphrase, which a host cannot ask for; `openssl pkey -in LOCKED -out "
         "KEY` writes it without");
   }
   const auto code = ERR_peek_last_error();

@@ -29,7 +29,7 @@ messages::result<proven_list, std::string> examine_list(const signed_update& sho
   auto signed_by = verify_signed(shown);
   if (!signed_by) return messages::failure{std::move(signed_by).error()};
   auto message = list_message(std::move(signed_by->what));
-  if (!message) return messages::failure{std::string("what was signed is no shard list")};
+  if (!message) return messages::failure{std::string("the signed content is not a shard list")};
   return proven_list{signed_by->by, std::move(signed_by->swarm),
                      signed_by->at, message->from,
                      message->to,   std::get<messages::shard_list>(std::move(message->what))};

@@ -25,7 +25,7 @@ bool named_by(const messages::outline& what, const messages::tensor& numbers) {
 
 messages::result<signed_dispatch, std::string> verify_signed(const signed_update& shown) {
   const auto refuse = [](const char* why) { return failure{std::string(why)}; };
-  if (shown.format != signed_update::format_now) return refuse("it is of another format");
+  if (shown.format != signed_update::format_now) return refuse("it has another format");
   const messages::verification_key key{shown.key.value};
   const auto header = std::as_bytes(std::span(shown.header));
   const auto payload = std::as_bytes(std::span(shown.payload));
@@ -35,7 +35,7 @@ messages::result<signed_dispatch, std::string> verify_signed(const signed_update
   const auto said = messages::proven(proof, key);
   if (!said) return refuse("the owner of the key has not signed this");
   auto inside = messages::decode<messages::dispatch>(payload);
-  if (!inside) return refuse("what was signed is no message");
+  if (!inside) return refuse("the signed content is not a message");
   return signed_dispatch{said->sender, std::string(said->swarm), said->time, *std::move(inside)};
 }
 
@@ -46,7 +46,7 @@ messages::result<proven_update, std::string> examine(const signed_update& shown)
   auto* outline = std::get_if<messages::outline>(&said->what);
   auto* letter = outline != nullptr ? &outline->what : std::get_if<messages::letter>(&said->what);
   auto* update = letter == nullptr ? nullptr : std::get_if<messages::model_update>(&letter->what);
-  if (update == nullptr) return refuse("what was signed is no model update");
+  if (update == nullptr) return refuse("the signed content is not a model update");
   if (!shown.numbers.empty()) {
     if (outline == nullptr || !named_by(*outline, shown.numbers)) {
       return refuse("the numbers are not those that were signed");

@@ -39,12 +39,12 @@ std::string refuse_seat(const swarm_options& o, const host_options& host) {
   for (const auto& name : inviters_of(host)) {
     const auto* inviter = find_host(o, name);
     if (inviter == nullptr || inviter->is_seat()) {
-      return host.name + ": '" + name + "' is no host that could invite (accepted: invited by " +
+      return host.name + ": '" + name + "' is not a host that can invite (accepted: invited by " +
              "NAME, NAME)";
     }
   }
   if (!host.gateway.empty() || host.role != host_role::contributor || host.nodes == 0) {
-    return host.name + ": a guest is a contributor with a node, and speaks with all";
+    return host.name + ": a guest is a contributor with a node, and connects to all hosts";
   }
   if (&host != &o.hosts.list.back() && !(&host + 1)->is_seat()) {
     return host.name + ": seats stand behind all other hosts, for guests connect to these";

@@ -70,7 +70,7 @@ messages::result<address, std::string> parse_address(std::string_view text) {
 messages::result<transports::endpoint, std::string> parse_datagram_address(std::string_view text) {
   auto at = transports::parse_endpoint("udp://" + std::string(text));
   if (at && at->kind == transports::channel_kind::udp) return *std::move(at);
-  return messages::failure{"'" + std::string(text) + "' is no HOST:PORT of UDP"};
+  return messages::failure{"'" + std::string(text) + "' is not a UDP address (HOST:PORT)"};
 }
 
 bool dialable(const transports::endpoint& at) {

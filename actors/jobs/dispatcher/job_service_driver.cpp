@@ -30,7 +30,7 @@ struct job_system_config : caf::actor_system_config {
 
 worker_session session_of(polling_session worker) {
   if (worker.session.size() > messages::job_telemetry_bytes_max)
-    throw job_error(job_fault::invalid, "the session of a worker has at most 4 KiB");
+    throw job_error(job_fault::invalid, "the worker's session exceeds 4 KiB");
   return {peer_id_from(worker.peer_id), std::move(worker.session)};
 }
 

@@ -80,7 +80,7 @@ messages::result<integer_list, integer_list_error> read_integer_list(std::string
     if (!item) {
       const auto line = 1 + static_cast<std::size_t>(std::ranges::count(text.substr(0, at), '\n'));
       return messages::failure{integer_list_error{
-          line, "'" + messages::printable(word.substr(0, 40)) + "' is no whole number of 32 bits"}};
+          line, "'" + messages::printable(word.substr(0, 40)) + "' is not a 32-bit integer"}};
     }
     list.items.push_back(*item);
     at += word.size();

@@ -39,8 +39,7 @@ std::vector<std::int32_t> items_in(json_value& dataset) {
   for (const auto& one : dataset.get_ref<const json_value::array_t&>()) {
     const double x = one.is_number() ? one.get<double>() : 0.5;
     if (x < INT32_MIN || x > INT32_MAX || x != static_cast<std::int32_t>(x))
-      job_needs(false,
-                "dataset[" + std::to_string(items.size()) + "] is no whole number of 32 bits");
+      job_needs(false, "dataset[" + std::to_string(items.size()) + "] is not a 32-bit integer");
     items.push_back(static_cast<std::int32_t>(x));
   }
   dataset.clear();  // many times as quick as its destructor
@@ -111,9 +110,10 @@ void complete(job& what) {
   job_needs(what.memory_mb >= 1 && what.memory_mb <= 2048, "memory_mb: 1 … 2048");
   job_needs(what.redundancy >= 1 && what.redundancy <= 9, "redundancy: 1 … 9");
   job_needs(as_text(described(what)).size() <= job_description_bytes_max,
-            "its names and words have at most 64 KiB");
+            "its names and strings exceed 64 KiB");
   for (const auto& file : what.files)
-    job_needs(is_inner_path(file.first), "files: '" + file.first + "' is no path inside a folder");
+    job_needs(is_inner_path(file.first),
+              "files: '" + file.first + "' is not a path inside a folder");
   if (!what.command.empty()) {
     const auto& verb = what.command[0];
     job_needs(verb == "run" || verb == "sweep" || verb == "evaluate",
@@ -131,7 +131,7 @@ void complete(job& what) {
 std::uint64_t item_bytes(const job& what, std::uint64_t size) {
   const auto each = what.sums ? 4 : what.record_bytes;
   if (size > messages::job_input_bytes_max)
-    throw job_error(job_fault::too_large, "an input has at most 32 MiB");
+    throw job_error(job_fault::too_large, "the input exceeds 32 MiB");
   job_needs(each == 0 || size % each == 0, "an input of " + std::to_string(size) +
                                                " bytes cannot be split into records of " +
                                                std::to_string(each));

@@ -65,10 +65,10 @@ class json_outline {
 
   std::size_t scan_other(std::string_view text) {
     const char c = text[0];
-    if (c == '\0') throw job_error(job_fault::malformed, "this is no JSON: it has a null byte");
+    if (c == '\0') throw job_error(job_fault::malformed, "this is not JSON: it has a null byte");
     if (c == '[' || c == '{' || c == ',') expect_room_for(++values_);
     if ((c == '[' || c == '{') && ++levels_ > levels_max)
-      throw job_error(job_fault::malformed, "JSON has at most 16 levels");
+      throw job_error(job_fault::malformed, "the JSON is nested deeper than 16 levels");
     const std::size_t array_bytes = c == '[' ? scan_numbers(text) : 0;
     if (c == ']' || c == '}' || array_bytes > 0) --levels_;
     if (array_bytes == 0) outline_ += c;
@@ -99,7 +99,7 @@ class json_outline {
   static void expect_room_for(std::size_t values) {
     if (values <= values_max) return;
     throw job_error(job_fault::too_large,
-                    "JSON has at most four million values; send more as the part `input`");
+                    "the JSON exceeds four million values; send more as the part `input`");
   }
 
   void replace(json_value value) {
@@ -132,7 +132,7 @@ json_value parse_object(std::string_view text) try {
 } catch (const json_value::exception& error) {
   const std::string message = std::strchr(error.what(), ' ') + 1;
   const auto length = std::min<std::size_t>(message.find("; last read"), 200);
-  throw job_error(job_fault::malformed, "this is no JSON: " + message.substr(0, length));
+  throw job_error(job_fault::malformed, "this is not JSON: " + message.substr(0, length));
 }
 
 }  // namespace starling::actors

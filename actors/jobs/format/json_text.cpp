@@ -89,7 +89,7 @@ std::string from_base64(std::string_view text) {
                        static_cast<int>(text.size())) < 0 ||
       EVP_DecodeFinal(state.get(), to + size, &more) < 0) {
     throw job_error(job_fault::malformed,
-                    "this is no base64 (accepted: A-Z, a-z, 0-9, + and /, padded with =)");
+                    "this is not base64 (accepted: A-Z, a-z, 0-9, + and /, padded with =)");
   }
   bytes.resize(size + more);
   return bytes;

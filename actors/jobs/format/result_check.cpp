@@ -26,11 +26,11 @@ std::string check_result(json_value result) {
     for (const auto& document : shard.at("receipts")) {
       const auto receipt = verified_json("receipt", document);
       holds(receipt.at("job") == result.at("id") && receipt.at("task_hash") == task_hash,
-            which + "a receipt is of another job");
+            which + "a receipt belongs to another job");
       for (const char* name : {"shard", "first", "items", "status"})
         holds(receipt.at(name) == shard.at(name), which + "a receipt differs in " + name);
       holds(!fine || receipt.at("output_hash") == sha256(output),
-            which + "a receipt is of another output");
+            which + "a receipt belongs to another output");
       signers.insert(receipt["signer"].get<std::string>());
     }
     holds(!fine || signers.size() > task.redundancy / 2, which + "too few members have signed");

@@ -25,7 +25,7 @@ json_value verified_json(const char* type, const json_value& document) {
     statement["signer"] = messages::to_hex(peer_id_of(*key).bytes());
     if (statement["type"] == std::string("starling ") + type) return statement;
   }
-  throw job_error(job_fault::bad_signature, std::string("this is no signed ") + type);
+  throw job_error(job_fault::bad_signature, std::string("this is not a signed ") + type);
 }
 
 }  // namespace starling::actors

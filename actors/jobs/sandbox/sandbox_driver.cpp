@@ -51,8 +51,7 @@ task_outcome sandbox::run(std::string_view input, const limits& within) {
     outcome.output.resize(std::min<std::size_t>(outcome.output.size(), 2000));
   } else if (form_.sums ? outcome.output.size() != 4
                         : outcome.output.size() > task_output_bytes_max) {
-    return {task_status::invalid,
-            "the output of a shard has at most 4 MiB, and that of a sum four bytes"};
+    return {task_status::invalid, "the shard's output exceeds 4 MiB, or four bytes for a sum"};
   }
   return outcome;
 }

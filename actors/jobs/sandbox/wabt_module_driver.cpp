@@ -13,7 +13,7 @@ namespace {
 
 using namespace wabt;
 
-constexpr const char* unusable_module = "this is no WebAssembly that runs here: ";
+constexpr const char* unusable_module = "this is not a supported WebAssembly module: ";
 
 struct unsupported_feature {
   void (Features::*enable)();

@@ -21,7 +21,7 @@ std::string check_options(const job_simulation_options& options) {
   if (!(options.loss >= 0 && options.loss <= simulated_loss_max)) {
     return "loss must be from 0 to 0.5";
   }
-  if (options.input_bytes > messages::job_input_bytes_max) return "an input has at most 32 MiB";
+  if (options.input_bytes > messages::job_input_bytes_max) return "the input exceeds 32 MiB";
   if (options.bits_per_second != 0 && options.bits_per_second < simulated_bits_per_second_min) {
     return "the bandwidth must be at least " + std::to_string(simulated_bits_per_second_min) +
            " bits per second, or 0 for no limit";

@@ -104,7 +104,7 @@ void add_failure_reasons(database& sql) {
 std::int64_t supported_version(database& sql) {
   const auto version = sql.number("PRAGMA user_version");
   if (version < 0 || version > job_store_version) {
-    throw job_error(job_fault::failed, "it is of a later version of Starling (format version " +
+    throw job_error(job_fault::failed, "it is from a later version of Starling (format version " +
                                            std::to_string(version) + "; accepted: 1 and 2)");
   }
   return version;

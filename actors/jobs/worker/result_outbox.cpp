@@ -35,7 +35,7 @@ std::string receipt_statement_of(const computed_shard& shard, const std::string&
 
 void result_outbox::add(computed_shard shard, messages::wall_time time, worker_effects& out) {
   if (shard.outcome.result.output.size() > messages::job_output_bytes_max) {
-    shard.outcome.result = {task_status::invalid, "the output of a shard has at most 4 MiB"};
+    shard.outcome.result = {task_status::invalid, "the shard's output exceeds 4 MiB"};
     shard.outcome.files.clear();
   }
   const auto& output = shard.outcome.result.output;

@@ -23,11 +23,11 @@ std::string other_server_error(const messages::peer_id& pinned) {
 std::string check_options(const worker_options& options) {
   if (!options.identity) return "a worker needs an identity";
   if (options.instance.empty() || options.instance.size() > messages::job_id_bytes_max)
-    return "a worker's instance has 1 to 64 bytes";
+    return "a worker's instance must have 1 to 64 bytes";
   if (options.credit == 0 || options.credit > messages::job_credit_max)
-    return "a worker's credit is 1 to 16";
+    return "a worker's credit must be 1 to 16";
   if (!is_valid(initial_telemetry(options)))
-    return "a worker's name and capabilities have at most 4096 bytes together";
+    return "the worker's name and capabilities exceed 4096 bytes together";
   return {};
 }
 

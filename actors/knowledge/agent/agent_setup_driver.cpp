@@ -26,13 +26,13 @@ void check_agent_options(const agent_options& options, bool is_coordinator) {
                  "sync_interval is 0, or from 10 ms to 1 h");
   require_option(
       options.name.size() <= agent_name_max && messages::printable(options.name) == options.name,
-      "a name is at most " + std::to_string(agent_name_max) + " bytes of printable text");
+      "the name must be at most " + std::to_string(agent_name_max) + " bytes of printable text");
   require_option(options.byzantine.value_or(0) <= byzantine_authors_max,
-                 "byzantine is from 0 to " + std::to_string(byzantine_authors_max));
+                 "byzantine must be from 0 to " + std::to_string(byzantine_authors_max));
   require_option(options.dimension <= dimension_max,
-                 "dimension is at most " + std::to_string(dimension_max));
+                 "dimension must be at most " + std::to_string(dimension_max));
   require_option(options.agents_max >= 1 && options.agents_max <= 10'000,
-                 "agents_max is from 1 to 10000");
+                 "agents_max must be from 1 to 10000");
   require_option(!options.tiers || !options.folder.empty(),
                  "tiers need a folder, where the original vectors are kept");
   require_option(options.ticket.empty() || !is_coordinator,

@@ -173,7 +173,7 @@ mcp_json mcp_result(agent& local, const mcp_json& request, std::string_view vers
 
 mcp_json parse_mcp_message(std::string_view message) {
   if (message.size() > mcp_message_bytes_max)
-    throw rpc_error(rpc_code::invalid_request, "a message has at most 1 MiB");
+    throw rpc_error(rpc_code::invalid_request, "the message exceeds 1 MiB");
   try {
     return actors::parse_object(message);
   } catch (const actors::job_error& problem) {

@@ -62,13 +62,13 @@ peer_options peer_options_of(const peer_host_options& host,
 
 void require_topic(const std::string& topic) {
   if (is_peer_name(topic)) return;
-  throw std::invalid_argument("a topic has 1 to " + std::to_string(peer_name_max) +
+  throw std::invalid_argument("a topic must have 1 to " + std::to_string(peer_name_max) +
                               " bytes and no control characters");
 }
 
 void require_size(const char* what, std::size_t size, std::size_t size_max) {
   if (size <= size_max) return;
-  throw std::invalid_argument(std::string(what) + " has at most " + std::to_string(size_max) +
+  throw std::invalid_argument(std::string(what) + " may have at most " + std::to_string(size_max) +
                               " bytes, not " + std::to_string(size));
 }
 

@@ -36,7 +36,7 @@ std::optional<std::string> exchange_snapshot_header(optimizers::state& saved,
            "; this release reads version " + std::to_string(part_snapshot_version);
   }
   if (stored == identity) return std::nullopt;
-  return "the snapshot is of another program, peer, roster, seed, smallest cell or settings";
+  return "the snapshot belongs to another program, peer, roster, seed, smallest cell or settings";
 }
 
 void exchange_outgoing(optimizers::state& saved, part_state& state) {

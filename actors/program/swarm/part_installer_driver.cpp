@@ -45,7 +45,7 @@ process_installer::process_installer(const actors::plan& run, const actors::plug
   if (run.home && run.nodes_here() > 0) {
     folder_ = approval_folder::of(options_.program, context_.key_file);
   } else if (!context_.table.empty()) {
-    throw invalid_swarm("--data", "this host has no node, so it is no site and reads no table");
+    throw invalid_swarm("--data", "this host has no node, so it is not a site and reads no table");
   }
   read_file(run.lives_here(centre_member));
   site_policy policy;

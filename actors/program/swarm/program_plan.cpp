@@ -31,7 +31,7 @@ std::vector<planned_site> sites_of_hosts(const swarm_options& options, const dat
       throw invalid_swarm("hosts.list",
                           host.name +
                               ": in a federated program a host is a contributor or the "
-                              "coordinator, has 0 or 1 nodes, and is no seat and has no gateway");
+                              "coordinator, has 0 or 1 nodes, is not a seat and has no gateway");
     }
     require_only_factors(host.columns, "hosts.list");
     if (host.nodes == 0) continue;

@@ -171,7 +171,8 @@ class program_process final : public actors::program_run,
       auto saved =
           states.size() == totals_.size() ? decode_saved_part(states[member.value]) : std::nullopt;
       if (!saved || saved->program != terms_->program) {
-        throw invalid_swarm("--resume", "it is of another program, host or version of Starling");
+        throw invalid_swarm("--resume",
+                            "it belongs to another program, host or version of Starling");
       }
       state.saved = *std::move(saved);
     }

@@ -124,7 +124,7 @@ std::vector<round_report> progress::gone(node_id member, const std::string& why,
 
 void progress::fail(node_id member, const std::string& why) {
   stopped_by_ = stop_reason::node_failed;
-  result_.detail = "node " + std::to_string(member.value) + " failed for good: " + why;
+  result_.detail = "node " + std::to_string(member.value) + " failed permanently: " + why;
 }
 
 bool progress::is_root(node_id member) const {

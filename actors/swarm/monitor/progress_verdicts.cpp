@@ -194,8 +194,8 @@ void progress::judge_guarantee(round_report& report, const open_round& r) {
   record.round = report.round;
   record.by = r.overrun_last.first;
   record.rule = rule_->name;
-  record.detail = std::to_string(r.overrun_last.second) +
-                  " members are held for liars, more than the rule is asked to withstand";
+  record.detail =
+      std::to_string(r.overrun_last.second) + " nodes are suspected, more than the rule tolerates";
   note(std::move(record));
 }
 

@@ -61,7 +61,7 @@ CLI::Validator whole_number(std::uint64_t min, std::uint64_t max) {
 CLI::Validator one_word_of(const std::vector<std::string>& words) {
   const auto check = [words](const std::string& text) -> std::string {
     if (std::ranges::find(words, text) != words.end()) return "";
-    return '\'' + text + "' is none of the words known here" + did_you_mean(text, words) +
+    return '\'' + text + "' is not a known value" + did_you_mean(text, words) +
            " (accepted: " + listed(words) + ')';
   };
   return CLI::Validator(check, "", offered(words).get_name());

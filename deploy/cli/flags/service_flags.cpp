@@ -20,7 +20,7 @@ CLI::Option* add_token_file(CLI::App& command, const char* flag, std::string& in
         !std::ranges::all_of(*line, [](char c) { return c > ' ' && c <= '~'; })) {
       throw CLI::ValidationError(
           flag,
-          "a token is 16 or more letters, digits and signs; `openssl rand -hex 24` makes one");
+          "a token needs at least 16 printable ASCII characters; `openssl rand -hex 24` makes one");
     }
     into = *line;
   };
@@ -130,7 +130,7 @@ CLI::Validator a_peer_id() {
   return {[](const std::string& word) {
             return messages::is_lowercase_hex(word, 64)
                        ? ""
-                       : "'" + word + "' is no peer id, as `starling keygen` prints one";
+                       : "'" + word + "' is not a peer id, as `starling keygen` prints one";
           },
           ""};
 }

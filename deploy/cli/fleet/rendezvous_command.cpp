@@ -56,7 +56,7 @@ int serve_rendezvous(const rendezvous_arguments& a) {
   settings.relay_ports = a.relay_ports;
   for (const auto& text : allow) {
     const auto id = messages::octets_from_hex<messages::peer_id>(text);
-    if (!id) return refuse("'" + text + "' is no peer id, which has 64 hexadecimal digits");
+    if (!id) return refuse("'" + text + "' is not a peer id, which has 64 hexadecimal digits");
     settings.allowed.insert(*id);
   }
   outlive_readers();
@@ -76,7 +76,7 @@ int serve_rendezvous(const rendezvous_arguments& a) {
   }
   std::cerr << "rendezvous at UDP port " << (*server)->port() << ", "
             << (settings.allowed.empty()
-                    ? "for whoever comes"
+                    ? "open to any host"
                     : "for " + std::to_string(settings.allowed.size()) + " hosts")
             << std::endl;
   int signal = 0;

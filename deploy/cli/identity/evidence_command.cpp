@@ -82,7 +82,7 @@ messages::result<actors::signed_update, std::string> read_evidence(const std::st
     return messages::failure{messages::decrypt_advice(file, *bytes)};
   }
   auto shown = messages::decode<actors::signed_update>(std::as_bytes(std::span(*bytes)));
-  if (!shown) return messages::failure{file + ": this is no evidence of Starling's"};
+  if (!shown) return messages::failure{file + ": this is not a Starling evidence file"};
   return *std::move(shown);
 }
 

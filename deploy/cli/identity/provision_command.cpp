@@ -203,7 +203,8 @@ void tell(const fleet& f, const provision_wishes& wishes,
 }
 
 int provision_hosts(const provision_arguments& a) {
-  if (a.file == standard_input) return refuse("provision needs a file, for it is read again later");
+  if (a.file == standard_input)
+    return refuse("provision cannot read the swarm file from standard input");
   const auto document = parse_document_file(a.file, "a swarm file or a fleet file");
   if (!document) return refuse(document.error());
   provision_wishes wishes{a.output, a.tls, a.renew, a.force, a.archive};

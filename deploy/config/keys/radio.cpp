@@ -108,7 +108,7 @@ std::vector<record_part<agent_options>> connection_parts() {
 /// Returns why the fields of an agent do not fit together, or an empty string.
 std::string agent_conflict(const agent_options& one) {
   const link::radio defaults;
-  if (one.interval > std::chrono::seconds(4)) return "interval is at most 4s";
+  if (one.interval > std::chrono::seconds(4)) return "interval must be at most 4s";
   if (one.baud != defaults.baud && one.kind != link::radio_class::wire &&
       !one.port.starts_with('/'))
     return "baud needs a serial device as port, or link: wire";

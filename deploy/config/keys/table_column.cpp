@@ -32,7 +32,7 @@ value<dataset::column> column() {
   const auto read = [=](const node& from, const std::filesystem::path& folder,
                         dataset::column& into) -> outcome {
     if (!is_pair(from) && from.what != node::kind::scalar) {
-      return complain(from, describe(from) + " says nothing of a column", accepted);
+      return complain(from, describe(from) + " does not describe a column", accepted);
     }
     node name = from;
     into.what = use::only;

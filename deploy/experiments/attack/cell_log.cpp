@@ -30,7 +30,7 @@ std::string difference(const std::string& found, const std::string& wanted) {
     const auto at = of.is_object() ? of.find(key) : of.end();
     return at != of.end() && at->is_string() ? printable(at->get<std::string>()) : std::string();
   };
-  if (text(parsed, "grid").empty()) return "is no log of an attack grid";
+  if (text(parsed, "grid").empty()) return "is not an attack grid's log";
   if (text(parsed, "grid") != text(ours, "grid")) {
     return "holds results of another grid, '" + text(parsed, "name") + "' " +
            text(parsed, "grid").substr(0, 8) + "; this one is '" + text(ours, "name") + "' " +

@@ -105,7 +105,7 @@ messages::result<cell_result, std::string> from_line(const grid& g, std::string_
   if (!cell) return messages::failure{std::string("names no cell of this grid")};
   const auto how = std::ranges::find(outcome_names, cell_text_of(object, "outcome"));
   if (how == outcome_names.end()) {
-    return messages::failure{std::string("the outcome is none of done, refused, stopped")};
+    return messages::failure{std::string("the outcome is not one of done, refused, stopped")};
   }
   cell_result out;
   out.cell = *cell;

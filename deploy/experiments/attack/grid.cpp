@@ -151,7 +151,7 @@ std::string rule_in_words(const grid& g, std::size_t rule) {
 
 std::string attack_in_words(const grid& g, std::size_t attack) {
   const swarm_options& options = g.cells[g.index(0, attack, 0, 0)].options;
-  if (options.adversaries.count == 0) return "nobody lies";
+  if (options.adversaries.count == 0) return "no adversaries";
   std::string text = shown_value("adversaries.attack", options);
   for (const key& one : keys()) {
     if (one.section != "adversaries" || one.chooses() || !one.belongs(options)) continue;

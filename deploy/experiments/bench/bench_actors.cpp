@@ -92,10 +92,10 @@ std::vector<measurement> bench_actors(const actors_case& c) {
       one("s to spawn all nodes", spawned, "as many bare CAF actors", bare.spawn_seconds),
       one("heap bytes per node with its links, at rest", at_rest / nodes, "a bare CAF actor",
           bare.heap_bytes),
-      one("resident bytes per node at the peak, letters under way included", peak / nodes,
+      one("resident bytes per node at the peak, messages in flight included", peak / nodes,
           "the heap bytes of a bare CAF actor", bare.heap_bytes),
       {"actors", parameters, "s per round", seconds,
-       "as many bare CAF actors, each told once and telling as many others",
+       "as many bare CAF actors, each receiving one message and sending as many",
        median(bare.round_seconds)},
       // The nodes' rounds overlap, so single rounds are uneven. The mean does not depend on that.
       one("s per round, mean", mean_seconds(seconds), "the same bare CAF actors",
@@ -105,8 +105,12 @@ std::vector<measurement> bench_actors(const actors_case& c) {
 }
 
 std::vector<measurement> bench_virtual_time(const virtual_time_case& c) {
-  measurement speed{
-      "virtual-time", {}, "times real time", {}, "the same timers and letters, bare CAF actors", 0};
+  measurement speed{"virtual-time",
+                    {},
+                    "times real time",
+                    {},
+                    "the same timers and messages, bare CAF actors",
+                    0};
   measurement rounds{"virtual-time", {}, "rounds", {}, "computed: one each simulated second",
                      c.hours * 3600};
   std::vector<double> bare;

@@ -124,7 +124,7 @@ std::string sign(X509* made, EVP_PKEY* key) {
 
 messages::failure<std::string> unnamed(const std::string& common_name) {
   ERR_clear_error();
-  return {"'" + common_name + "' is no name for a certificate: 1 … 64 characters of UTF-8"};
+  return {"'" + common_name + "' is not a valid certificate name: 1 … 64 characters of UTF-8"};
 }
 
 made_text issue_certificate(const key_pair& own, const certificate_terms& terms,

@@ -46,7 +46,7 @@ messages::result<std::vector<std::string>, std::string> names_of(const host_opti
     name.resize(std::min(name.size(), name.find('%')));  // the interface is this machine's affair
     if (!is_plain_host_name(name)) {
       return messages::failure{host.name + ": '" + name +
-                               "' is no name for a certificate; write it in ASCII (xn--…)"};
+                               "' is not a valid certificate name; write it in ASCII (xn--…)"};
     }
     if (std::ranges::find(once, name) == once.end()) once.push_back(name);
   }

@@ -51,7 +51,7 @@ messages::result<std::string, std::string> scraped_body(
   return std::move(response->body);
 } catch (const transports::http_error& error) {
   return failure{std::string(error.status == 413 ? "the answer is longer than metrics are"
-                                                 : "what answers is no HTTP server")};
+                                                 : "the peer is not an HTTP server")};
 }
 
 messages::result<std::string, std::string> http_body(std::string answer) {

@@ -91,7 +91,7 @@ void take_over(key& one, const std::shared_ptr<const extension>& kind,
 void add_key(std::vector<key>& all, const std::shared_ptr<const extension>& kind,
              const extension::own_key& own) {
   const auto& [name, type, accepted, sentence] = own.described;
-  if (!is_word(name)) refuse(*kind, "'" + name + "' is no name of a key: a-z, 0-9 and _");
+  if (!is_word(name)) refuse(*kind, "'" + name + "' is not a valid key name: a-z, 0-9 and _");
   const std::string path = kind->section + '.' + name;
   const bool is_list = type.starts_with("list of");
   if (const auto known = std::ranges::find(all, path, &key::path); known != all.end()) {

@@ -42,7 +42,7 @@ data_names whole_run::resume(actors::plug_ins& own) {
   }
   const bool changed = read ? read->notes.contains(actors::changed_sites_note) &&
                                   read->round.value >= options_.rounds.max
-                            : read.error().find("it is of another swarm") != std::string::npos;
+                            : read.error().find("it belongs to another swarm") != std::string::npos;
   if (changed && wishes_.restart_if_changed) {
     const auto why = read ? read->note(actors::changed_sites_note) : read.error();
     tell(run_news::kind::warning, "a new run begins: " + why.substr(0, why.find("; resume")));

@@ -131,17 +131,17 @@ std::string changed_settings(const json& head, const swarm_names& swarm) {
       lines.is_string() ? actors::settings_in(lines.get<std::string>()) : swarm.settings;
   const auto changed = actors::differing_keys(swarm.settings, then);
   if (changed.empty()) {
-    return "it is of another swarm, or its file has been changed since; resume with the model, "
-           "data and settings of the run that wrote it, and with its --start-from if that named a "
-           "pretrained model. In a private run, privacy.epsilon and rounds.max decide the noise, "
-           "unless privacy.noise_multiplier is set";
+    return "it belongs to another swarm, or its file has been changed since; resume with the "
+           "model, data and settings of the run that wrote it, and with its --start-from if that "
+           "named a pretrained model. In a private run, privacy.epsilon and rounds.max decide the "
+           "noise, unless privacy.noise_multiplier is set";
   }
   const auto is_sites = [](const std::string& key) {
     return key == "hosts.list" || key == "swarm.nodes";
   };
   const bool on_hosts = then.contains("hosts.list") && swarm.settings.contains("hosts.list");
   if (swarm.sites_may_differ && on_hosts && std::ranges::all_of(changed, is_sites)) return {};
-  return "it is of another swarm, which differs in " +
+  return "it belongs to another swarm, which differs in " +
          actors::describe_differences(changed, swarm.settings, then, "in the checkpoint") +
          "; resume with those settings, or begin a new run with --start-from";
 }
@@ -151,11 +151,11 @@ read_outcome read_parts(std::string_view bytes, unsigned version, const swarm_na
                         data_names* recorded) {
   const bool first = version == 1;
   const auto end = bytes.find('\n');
-  if (end == std::string_view::npos) return refused("it is no checkpoint");
+  if (end == std::string_view::npos) return refused("it is not a checkpoint");
   const json head = json::parse(bytes.substr(0, end), nullptr, false);
   const auto body = bytes.substr(end + 1);
   if (!head.is_object() || (first && json_member(head, "format") != first_format)) {
-    return refused("it is no checkpoint");
+    return refused("it is not a checkpoint");
   }
   if (json_member(head, "swarm") != (first ? swarm.first : swarm.now)) {
     if (auto why = changed_settings(head, swarm); !why.empty()) return failure{std::move(why)};
@@ -187,7 +187,7 @@ std::string difference_in_experience(const data_names& recorded, const data_name
   const auto before = checkpoint_json_text(recorded.inputs.front());
   const auto current = checkpoint_json_text(now.inputs.front());
   const std::string advice = "; resume with the same, or begin a new run with --start-from";
-  if (before != current) return "the checkpoint is of " + before + ", not of " + current + advice;
+  if (before != current) return "the checkpoint is for " + before + ", not for " + current + advice;
   if (recorded.inputs.back() == now.inputs.back()) return {};
   return "strategy.episodes holds other episodes than when the checkpoint was written" + advice;
 }

@@ -10,7 +10,7 @@ std::string checkpoint_news::tried(messages::round_number round, const std::stri
   failing_ = fails;
   if (++lines_ > lines_max) return {};
   const auto which = "checkpoint of round " + std::to_string(round.value);
-  return fails ? which + ": " + problem + "; the run goes on without"
+  return fails ? which + ": " + problem + "; the run continues without"
                : which + ": written, as before";
 }
 

@@ -75,7 +75,7 @@ std::optional<std::string> finished_before(const swarm_options& options,
   if (!store) return std::nullopt;
   const auto last = store->read(*checkpoint);
   if (!last || last->round.value < options.rounds.max) return std::nullopt;
-  return "the run is over: " + *checkpoint + " is of round " + std::to_string(last->round.value);
+  return "the run is over: " + *checkpoint + " is from round " + std::to_string(last->round.value);
 }
 
 }  // namespace starling::deploy

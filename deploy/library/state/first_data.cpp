@@ -38,12 +38,12 @@ bool has_revised_reading(const swarm_options& options) {
 
 std::vector<earlier_reading> earlier_readings(const swarm_options& options) {
   const bool sites = has_host_data(options) || has_site_tables(options);
-  return {
-      {with_unrevised_reading(options),
-       sites ? "resumes with the checkpoint's split, which depends on the names of the sites' "
-               "files: they must be the names that the run began with"
-             : ""},
-      {with_data_as_at_first(options), "goes on as it began: data as they are stored, not scaled"}};
+  return {{with_unrevised_reading(options),
+           sites ? "resumes with the checkpoint's split, which depends on the names of the sites' "
+                   "files: they must be the names that the run began with"
+                 : ""},
+          {with_data_as_at_first(options),
+           "continues as it began: data as they are stored, not scaled"}};
 }
 
 swarm_options with_data_as_at_first(swarm_options options) {

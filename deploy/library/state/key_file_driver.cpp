@@ -40,7 +40,7 @@ messages::result<std::string, std::string> read_secret(const fs::path& key_file)
   if (!file.open() || ::fstat(file.number(), &found) != 0) {
     return messages::failure{actors::why(key_file, "cannot be read")};
   }
-  if (!S_ISREG(found.st_mode)) return messages::failure{key_file.string() + " is no file"};
+  if (!S_ISREG(found.st_mode)) return messages::failure{key_file.string() + " is not a file"};
   if ((found.st_mode & 077U) != 0) {
     return messages::failure{key_file.string() +
                              ": others than its owner may read it; chmod 600 it"};
@@ -156,7 +156,7 @@ messages::result<std::string, std::string> read_passphrase(const fs::path& file)
     if (text->starts_with(byte_order_mark)) text->erase(0, byte_order_mark.size());
     return text;
   }
-  return messages::failure{file.string() + ": its first line is no passphrase: at least " +
+  return messages::failure{file.string() + ": its first line is not a passphrase: at least " +
                            std::to_string(messages::passphrase_min) + " characters"};
 }
 

@@ -75,7 +75,7 @@ std::string to_word(const ticket& t) {
 
 messages::result<ticket, std::string> ticket_from_word(std::string_view word) {
   if (!word.starts_with(mark)) {
-    return failure{std::string("it is no ticket: one begins with \"starling1\"")};
+    return failure{std::string("it is not a ticket: one begins with \"starling1\"")};
   }
   const auto broken = failure{std::string("the ticket is not whole: was all of it copied?")};
   word.remove_prefix(mark.size());

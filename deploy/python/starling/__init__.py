@@ -19,6 +19,6 @@ from starling.swarm import Swarm, join
 from starling.verification import Verification, verify
 
 __all__ = ["Agent", "Client", "Examples", "JobClient", "JobFailed", "Link", "Model", "NumPyClient",
-           "Peer", "PeerEvent", "PeerHost", "Policy", "Result", "RunFailed", "RunningSwarm", "Swarm",
-           "Verification", "aggregate", "join", "load", "load_data", "sea_decrypt", "sea_encrypt",
-           "verify"]
+           "Peer", "PeerEvent", "PeerHost", "Policy", "Result", "RunFailed", "RunningSwarm",
+           "Swarm", "Verification", "aggregate", "join", "load", "load_data", "sea_decrypt",
+           "sea_encrypt", "verify"]

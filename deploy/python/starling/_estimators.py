@@ -119,7 +119,7 @@ def load_state(estimator: Any, data: bytes) -> None:
     """Raises ValueError, and changes nothing, unless `save_state` of such an estimator gave it."""
     expected = len(save_state(estimator))
     if len(data) != expected:
-        raise ValueError(f"the checkpoint is of another estimator: {type(estimator).__name__} "
+        raise ValueError(f"the checkpoint is for another estimator: {type(estimator).__name__} "
                          f"has {expected} bytes of state, the checkpoint {len(data)}")
     scalars = _scalars(estimator)
     values = np.frombuffer(data, "<f8")

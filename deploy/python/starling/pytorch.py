@@ -218,7 +218,7 @@ def _check_model(module: Any, optimizer: Any, scheduler: Any) -> None:
         raise ValueError("the optimizer has none of the module's parameters, so the module would "
                          "not learn: make it from this module's parameters()")
     if scheduler is not None and getattr(scheduler, "optimizer", optimizer) is not optimizer:
-        raise ValueError("the scheduler is of another optimizer")
+        raise ValueError("the scheduler belongs to another optimizer")
 
 
 def _check_functions(loss: Any, step: Any, metrics: Any) -> None:

@@ -61,7 +61,8 @@ std::vector<std::string> scaled(const swarm_options& options) {
 std::string against_adversaries(const swarm_options& options) {
   const auto& rule = options.aggregation.rule;
   const auto count = std::max(options.adversaries.count, options.adversaries.nodes.size());
-  const std::string attackers = grouped(count) + " of " + grouped(options.nodes) + " nodes lie";
+  const std::string attackers =
+      grouped(count) + " of " + grouped(options.nodes) + " nodes are Byzantine";
   const bool averages = std::holds_alternative<starling::rule::mean>(rule);
   const bool too_low = aggregation::uses_byzantine(rule) &&
                        aggregation::byzantine_max(options.aggregation, options.nodes) < count;
@@ -69,8 +70,9 @@ std::string against_adversaries(const swarm_options& options) {
   const std::size_t needed = 2 * count + 1;
   if (options.nodes < needed) return attackers + ", and no rule withstands half of them or more";
   std::string advice =
-      attackers + (averages ? " and aggregation.rule mean believes them: take trimmed_mean with"
-                            : ", more than the rule is set to withstand: set");
+      attackers + (averages
+                       ? " and aggregation.rule mean includes their updates: use trimmed_mean with"
+                       : ", more than the rule is set to withstand: set");
   advice += " aggregation.byzantine " + std::to_string(count);
   const bool star = std::holds_alternative<topology::star>(options.topology);
   if (options.rounds.mode == round_mode::asynchronous) {
@@ -140,7 +142,7 @@ std::vector<std::string> likeliest(const run_result& result, const swarm_options
     refused += total(r.refused);
   }
   if (refused > accepted / 2 && !believes_all) {
-    advice.push_back(std::string("most proposals were refused or outvoted: ") +
+    advice.push_back(std::string("most updates were rejected or excluded: ") +
                      (defence.empty() ? "lower aggregation.byzantine, or " : "") +
                      "take another aggregation.rule");
   }

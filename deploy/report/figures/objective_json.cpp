@@ -134,7 +134,7 @@ std::string to_json(const recorded_objective& what) {
 messages::result<recorded_objective, std::string> objective_from_json(std::string_view text) {
   if (text.size() > objective_bytes_max) return failure{std::string("the text exceeds 8 MiB")};
   const json root = json::parse(text, nullptr, false);
-  if (!root.is_object()) return failure{std::string("the text is no JSON object")};
+  if (!root.is_object()) return failure{std::string("the text is not a JSON object")};
   recorded_objective out;
   const json& name = json_member(root, "name");
   if (!name.is_string()) return must_be("name", "a string");

@@ -89,7 +89,7 @@ std::string draw_row(const row& r, const counted_run& counted, const axis& scale
                      double bars_left, double top) {
   const double base = top + bar_height;
   const std::string figure = std::isnan(r.counted)
-                                 ? (r.seat ? "seat, no guest heard" : "not heard")
+                                 ? (r.seat ? "seat without a guest" : "no update")
                                  : fixed(100 * r.counted, r.counted < 0.0995 ? 1 : 0) + " %";
   std::string out =
       "<g class=\"" + std::string(r.liar ? "adversary" : "peer") + "\"><title>" + escaped(r.label) +
@@ -142,15 +142,15 @@ std::string counted_figure(const run_result& result, const std::set<std::string>
   if (result.counted.mean.empty()) return "";
   const std::vector<row> rows = rows_of(result, seats);
   std::string sentence =
-      "How much of what the honest nodes combined came from each node's proposals: 100 % is an "
-      "equal share, 0 % is kept out.";
+      "Each node's influence on the honest nodes' aggregates: 100 % is an equal share, 0 % is kept "
+      "out.";
   const auto light = [](const counted_node& n) {
     return n.weighted > 0 && n.weighted < n.equal / 2;
   };
   if (std::ranges::any_of(result.counted.mean, light)) {
     sentence += " Nodes with few examples have a small weight; that does not keep them out.";
   }
-  if (!result.host.empty()) sentence += " As combined on host " + printable(result.host) + '.';
+  if (!result.host.empty()) sentence += " As aggregated on host " + printable(result.host) + '.';
   if (rows.size() < result.counted.mean.size()) {
     sentence += " The adversaries and those that counted least, " + std::to_string(rows.size()) +
                 " of " + grouped(result.counted.mean.size()) + " nodes.";

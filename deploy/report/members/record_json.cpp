@@ -72,7 +72,7 @@ std::optional<std::string> read_record(const nlohmann::json& run, run_result& ou
     const auto& record = json_member(run, "result_record");
     if (record.is_null()) return std::nullopt;
     if (record.at("format") != result_record_format)
-      return "result_record is of a later version of Starling";
+      return "result_record is from a later version of Starling";
     out.agreed = record_in(record);
     return std::nullopt;
   } catch (const nlohmann::json::exception& problem) {

@@ -54,7 +54,7 @@ std::string sentence(const audit_record& r) {
   const std::string detail = escaped(printable(r.detail));
   switch (r.what) {
     case audit_kind::rule_in_force:
-      return "<b>" + escaped(printable(r.rule)) + "</b> combines, " + detail;
+      return "<b>" + escaped(printable(r.rule)) + "</b> aggregates, " + detail;
     case audit_kind::guarantee_lost:
       return "<b>the guarantee is gone</b>: " + detail;
     case audit_kind::two_commits:
@@ -90,7 +90,7 @@ std::string not_needed(const run_result& result) {
     twice += repeated(r.refused);
   }
   if (too_late + twice == 0) return "";
-  return " Not needed, and no refusals: " + grouped(too_late) +
+  return " Unused, but not rejected: " + grouped(too_late) +
          " that came after their round had closed, " + grouped(twice) + " that came twice.";
 }
 
@@ -100,12 +100,11 @@ std::string audit_figure(const run_result& result) {
   if (result.audit.empty()) return "";
   const std::vector<audit_row> rows = most_frequent(result);
   std::string out =
-      "<figure class=\"wide\"><figcaption><h2>Rules and refusals</h2><p>Which rule combined, and "
-      "each refusal by peer, reason and rule, with what was measured the last time.</p>"
-      "</figcaption>" +
+      "<figure class=\"wide\"><figcaption><h2>Rules and rejections</h2><p>The rules in use, and "
+      "the rejections by peer, reason and rule, each with its last measurement.</p></figcaption>" +
       sentences(result);
   if (rows.empty()) {
-    return out + "<p class=\"remark\">No proposal was refused." + not_needed(result) +
+    return out + "<p class=\"remark\">No update was rejected." + not_needed(result) +
            "</p></figure>";
   }
   out +=

@@ -270,7 +270,7 @@ std::string draw(const bar_plot& plot) {
 }
 
 std::string draw(const row_plot& plot) {
-  if (plot.rows.empty()) return nothing("No proposal was refused.");
+  if (plot.rows.empty()) return nothing("No update was rejected.");
   constexpr double pitch = 21;
   double highest = 0;
   std::size_t longest = 0;

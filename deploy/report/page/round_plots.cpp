@@ -120,7 +120,7 @@ std::string learning_figures(const run_result& result) {
 std::string refusals_figure(const run_result& r) {
   const auto parts = buckets(r, bars_max);
   bar_plot plot;
-  plot.name = "Refused proposals by reason over rounds";
+  plot.name = "Rejected updates by reason over rounds";
   plot.x = along_rounds(r, parts);
   plot.y = {.unit = measure::count, .from_zero = true, .whole_steps = true};
   std::vector<legend_entry> legend;
@@ -137,7 +137,7 @@ std::string refusals_figure(const run_result& r) {
     legend.push_back({tone, name + " " + describe(measure::count, static_cast<double>(total))});
   }
   if (plot.stacks.empty()) return "";
-  return figure_block("Refused proposals",
+  return figure_block("Rejected updates",
                       "Refused or counted for less, by reason." + shared("bar", parts),
                       draw_legend(legend), draw(plot));
 }
@@ -173,7 +173,7 @@ std::string peer_figure(const run_result& result) {
   std::stable_sort(peers.begin(), peers.end(),
                    [](const auto& a, const auto& b) { return total(a.second) > total(b.second); });
   row_plot plot;
-  plot.name = "Refused proposals by peer";
+  plot.name = "Rejected updates by peer";
   for (const std::string_view reason : messages::refusal_names) plot.tones.emplace_back(reason);
   for (std::size_t i = 0; i < std::min(peers.size(), peers_max); ++i) {
     const bool liar = adversaries.contains(peers[i].first);
@@ -185,13 +185,13 @@ std::string peer_figure(const run_result& result) {
     }
     plot.rows.push_back(std::move(row));
   }
-  std::string sentence = "Whose proposals were refused, by the same reasons.";
+  std::string sentence = "Whose updates were rejected, by the same reasons.";
   if (refused_peers == 0) plot.rows.clear();
   if (refused_peers > peers_max) {
-    sentence +=
-        " The " + std::to_string(peers_max) + " refused most, of " + grouped(refused_peers) + ".";
+    sentence += " The " + std::to_string(peers_max) + " most often rejected, of " +
+                grouped(refused_peers) + ".";
   }
-  return figure_block("Refusals by peer", sentence, "", draw(plot));
+  return figure_block("Rejections by peer", sentence, "", draw(plot));
 }
 
 }  // namespace starling::deploy

@@ -55,8 +55,8 @@ std::string state_legend(const std::string& states) {
   const auto has = [&](char letter) { return states.find(letter) != std::string::npos; };
   std::vector<legend_entry> entries = {{"peer", "heard"},
                                        {"adversary", has('b') ? "kept out or banned" : "kept out"},
-                                       {"gone", "not heard lately"}};
-  if (has('c')) entries.push_back({"connected", "connected, not heard here"});
+                                       {"gone", "no recent update"}};
+  if (has('c')) entries.push_back({"connected", "connected, no update here"});
   if (has('f')) entries.push_back({"free", "free seat"});
   return draw_legend(entries);
 }
@@ -90,7 +90,7 @@ std::string training_tiles(const swarm_view& view, const std::string& states) {
   const auto& all = view.known.result;
   const auto with = [&](char letter) { return grouped(std::ranges::count(states, letter)); };
   const auto seats = static_cast<std::uint64_t>(std::ranges::count(states, 'f'));
-  auto absent = states.empty() ? "" : with('k') + " kept out, " + with('g') + " not heard";
+  auto absent = states.empty() ? "" : with('k') + " kept out, " + with('g') + " without an update";
   if (states.find('b') != std::string::npos) absent += ", " + with('b') + " banned";
   if (seats > 0) absent += "; " + with('f') + (seats == 1 ? " free seat" : " free seats");
   const std::string here = all.host.empty() ? "" : "on " + printable(all.host);
@@ -106,7 +106,7 @@ std::string training_tiles(const swarm_view& view, const std::string& states) {
          tile("Accuracy", describe(measure::fraction, all.accuracy), here) + privacy +
          tile("Members", grouped(all.nodes - seats), absent) +
          tile("Sent", describe(measure::bytes, static_cast<double>(all.bytes_sent)),
-              grouped(total(view.refused)) + " proposals refused");
+              grouped(total(view.refused)) + " updates rejected");
 }
 
 void add_agent_parts(const web_json& known, std::map<std::string, std::string>& parts) {

@@ -126,7 +126,7 @@ result<std::monostate, data_error> number_classes(std::initializer_list<dataset*
     if (numbers != sets.end() && (*numbers)->size() > 0) {
       return failure{data_error{.expected = "labels to learn and to test on that are all words, or "
                                             "all numbers",
-                                .found = "words beside numbers"}};
+                                .found = "text mixed with numbers"}};
     }
     unite_words(sets);
     return std::monostate{};

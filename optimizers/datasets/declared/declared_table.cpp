@@ -102,7 +102,7 @@ class declared_reader {
     for (const auto& column : schema_.columns) {
       if (auto wrong = add_column(column)) return wrong;
     }
-    if (inputs_.empty()) return table_fault{0, "a column beside the label", "none declared"};
+    if (inputs_.empty()) return table_fault{0, "a column besides the label", "none declared"};
     rows_.name = options_.path.stem().string();
     rows_.features = rows_.feature_names.size();
     rows_.target_name = how_.names[label_];

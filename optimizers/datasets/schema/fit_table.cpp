@@ -85,7 +85,7 @@ result<std::vector<source>, table_fault> find_sources(const std::vector<std::str
   if (out.size() == schema.unnamed) return out;
   return failure{table_fault{
       0, std::to_string(schema.unnamed) + " columns of inputs",
-      std::to_string(out.size()) + (label ? " beside the label" : ", none of them called label")}};
+      std::to_string(out.size()) + (label ? " besides the label" : ", none of them called label")}};
 }
 
 result<plan_of_reading, table_fault> plan_for(const std::vector<std::string>& names,

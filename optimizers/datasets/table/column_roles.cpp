@@ -164,7 +164,7 @@ result<column_roles, table_fault> assign_roles(const table_values& table,
     const auto& column = table.columns[i];
     if (column.mixed && (i == out.label || useless(table, i).empty())) {
       out.remarks.push_back("taken for words: '" + column.name + "', as '" + column.first_word +
-                            "' is no number");
+                            "' is not a number");
     }
     if (i == out.label) continue;
     auto why = column.chosen ? std::string_view() : useless(table, i);
@@ -172,7 +172,7 @@ result<column_roles, table_fault> assign_roles(const table_values& table,
     if (why.empty()) {
       out.inputs.push_back(i);
     } else if (column.named || column.filled > 0) {
-      const auto slip = column.mixed ? ", where '" + column.first_word + "' is no number" : "";
+      const auto slip = column.mixed ? ", where '" + column.first_word + "' is not a number" : "";
       others.add("'" + column.name + "'" + slip, why);
       if (!column.words && column.filled > 0) counters.push_back(i);
       if (column.book.words().size() == 1 && column.filled >= told_rows_min) {
@@ -187,7 +187,7 @@ result<column_roles, table_fault> assign_roles(const table_values& table,
   }
   if (!out.inputs.empty()) return out;
   const auto line = others.line();
-  return failure{table_fault{0, "a column to learn from beside '" + label.name + "'",
+  return failure{table_fault{0, "a column to learn from besides '" + label.name + "'",
                              line.empty() ? "none" : "none; " + line}};
 }
 

@@ -91,7 +91,7 @@ outcome convert(std::string bytes, const std::string& encoding) {
   iconv_close(how);
   if (problem == 0) return out;
   return failure{fault_at(bytes, bytes.size() - left,
-                          "letters in " + encoding + "; data.encoding names another encoding")};
+                          "text in " + encoding + "; data.encoding names another encoding")};
 }
 
 /// Whether most of what is no ASCII is UTF-8 all the same: then a few letters were pasted in.
@@ -203,8 +203,8 @@ outcome decode_text(std::string bytes, const std::string& encoding) {
   if (foreign == npos) return decoded_text{std::move(bytes), "utf-8"};
   if (found.empty() && !mostly_utf_8(bytes) && may_be_western(bytes))
     return convert(std::move(bytes), "windows-1252");
-  return failure{fault_at(
-      bytes, foreign, "letters in UTF-8 or Windows-1252; data.encoding names another encoding")};
+  return failure{fault_at(bytes, foreign,
+                          "text in UTF-8 or Windows-1252; data.encoding names another encoding")};
 }
 
 }  // namespace starling::optimizers

@@ -366,7 +366,7 @@ auto translating_errors(Read read) {
   } catch (const protozero::end_of_buffer_exception&) {
     throw std::runtime_error("it is cut");
   } catch (const protozero::exception&) {
-    throw std::runtime_error("it is no message of Protocol Buffers");
+    throw std::runtime_error("it is not a Protocol Buffers message");
   }
 }
 

@@ -31,7 +31,7 @@ std::vector<onnx_tensor> onnx_runner::run(std::map<std::string, onnx_tensor> inp
     if (computed != inputs.end()) return &computed->second;
     const auto constant = file_.constants.find(name);
     if (constant != file_.constants.end()) return &constant->second;
-    throw std::runtime_error("nobody computes '" + name + "'");
+    throw std::runtime_error("no graph node produces '" + name + "'");
   };
   // A value is freed after its last use, so that the next ones reuse memory that is in the cache.
   std::unordered_map<std::string_view, std::size_t> uses_left;

@@ -64,7 +64,7 @@ std::string ledger_header_problem(std::string_view text) {
            ", and this release reads version " + std::string(ledger_version);
   }
   if (text.size() <= ledger_bytes_max) return {};
-  return "a privacy ledger has at most " + messages::grouped(ledger_bytes_max) + " bytes";
+  return "the privacy ledger exceeds " + messages::grouped(ledger_bytes_max) + " bytes";
 }
 
 }  // namespace

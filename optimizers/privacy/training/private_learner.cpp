@@ -41,7 +41,7 @@ class private_learner final : public wrapping_strategy<> {
     out.withheld = out.withheld || noisy_->exhausted();
     if (!unit_ || out.withheld) return out;
     STARLING_ASSERT(noisy_->steps_taken() == steps_before + 1,
-                    "shared noise needs exactly one step for each proposal");
+                    "shared noise needs exactly one step for each update");
     out.exact = std::make_shared<const integer_update>(
         integer_update{noisy_->take_integers(), unit_(round)});
     return out;

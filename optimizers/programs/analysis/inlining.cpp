@@ -73,7 +73,8 @@ class inliner {
     // A part adds a function for each stage around what its modules nest.
     if (++nodes_ > nodes_max || bytes_ > 2 * file_bytes_max || depth > nesting_max + 1)
       throw program_error(fault::malformed,
-                          describe(next) + ": with its functions inlined, a program has at most " +
+                          describe(next) +
+                              ": with its functions inlined, a program may have at most " +
                               std::to_string(nodes_max) + " nodes and 128 MiB, nested " +
                               std::to_string(nesting_max) + " deep");
   }

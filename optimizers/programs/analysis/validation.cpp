@@ -39,7 +39,7 @@ void validate_operator(const node& which) {
   if (known_operators().find(which) == nullptr) result_types({which, {}, {}});  // names the domain
   for (const auto& entry : which.attributes)
     if (!entry.second.graph.empty()) reject_malformed(which, "only Loop and If have subgraphs");
-  const char* rule = " has 1 to 200 letters, digits, _, - and .";
+  const char* rule = " must have 1 to 200 letters, digits, _, - and .";
   if (slot_role(which) && !is_identifier(text_of(which, "slot")))
     reject_malformed(which, std::string("the name of a slot") + rule);
   for (const char* name : {"place", "to", "from"})
@@ -48,7 +48,7 @@ void validate_operator(const node& which) {
       reject_malformed(which, std::string("the name of a place") + rule);
   for (const auto& column : texts_of(which, "columns"))
     if (column.empty() || column.size() > name_bytes_max)
-      reject_malformed(which, "the name of a column has 1 to 200 bytes");
+      reject_malformed(which, "the name of a column must have 1 to 200 bytes");
 }
 
 class graph_validator {
@@ -56,7 +56,7 @@ class graph_validator {
   void check(const std::vector<node>& nodes, bool is_nested) {
     for (const auto& each : nodes) {
       if (++nodes_ > nodes_max || each.inputs.size() > node_inputs_max)
-        reject_malformed(each, "a program has at most " + std::to_string(nodes_max) +
+        reject_malformed(each, "a program may have at most " + std::to_string(nodes_max) +
                                    " nodes, each with at most " + std::to_string(node_inputs_max) +
                                    " inputs");
       require_visible(each.inputs, each);

@@ -146,7 +146,7 @@ program_file build_fedavg(const bundled_options& options) {
       throw std::invalid_argument("--byzantine: the mean withstands none; choose another --rule");
     }
     if (option_text(options, "rule") == "sum") {
-      throw std::invalid_argument("--rule: a sum of parameters is no model; use mean");
+      throw std::invalid_argument("--rule: a sum of parameters is not a model; use mean");
     }
     if (byzantine > 0) configure(g, "rule", "byzantine", std::to_string(byzantine));
     if (!fedavg_uses_mlp(options)) return;

@@ -12,7 +12,7 @@ namespace {
 void require_identifier(const std::string& name, const char* what) {
   if (!is_identifier(name))
     throw std::invalid_argument(what + (" cannot be named \"" + messages::printable(name)) +
-                                "\"; a name has 1 to 200 letters, digits, _, - and .");
+                                "\"; a name must have 1 to 200 letters, digits, _, - and .");
 }
 
 std::vector<std::string> names_of_passes(const std::vector<pass>& passes) {

@@ -19,7 +19,7 @@ void require_real_matrices(const typed_call& call, std::size_t rank_limit = 2) {
     if (!is_real_type(input) || input.elements != call.input(0).elements)
       call.reject("it takes float32 or float64, the same for all inputs; use cast");
     if (input.shape.empty() || input.shape.size() > rank_limit)
-      call.reject("its inputs have 1 to " + std::to_string(rank_limit) + " axes");
+      call.reject("its inputs must have 1 to " + std::to_string(rank_limit) + " axes");
   }
 }
 

@@ -43,7 +43,7 @@ void require_equal_inputs(const typed_call& call) {
 /// The numbers in all these values, which have fixed sizes and one element type.
 std::int64_t bundled_numbers(const typed_call& call, const control_types& types) {
   if (types.empty() || types.size() > bundle_values_max)
-    call.reject("a bundle has 1 to 256 values");
+    call.reject("a bundle must have 1 to 256 values");
   double count = 0;
   for (const auto& type : types) {
     const bool fixed = std::ranges::all_of(type.shape, [](auto size) { return size >= 0; });
@@ -52,7 +52,7 @@ std::int64_t bundled_numbers(const typed_call& call, const control_types& types)
     }
     count += number_count(type);
   }
-  if (!(count <= value_numbers_max)) call.reject("a bundle has at most 2^28 numbers");
+  if (!(count <= value_numbers_max)) call.reject("the bundle exceeds 2^28 numbers");
   return static_cast<std::int64_t>(count);
 }
 

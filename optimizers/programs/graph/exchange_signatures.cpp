@@ -69,7 +69,7 @@ void check_bundle(const typed_call& call, const char* other_end, std::size_t val
     call.reject("it carries 1 to " + std::to_string(bundle_values_max) + " values, each named");
   for (const auto& name : names)
     if (name.empty() || name.size() > name_bytes_max)
-      call.reject("a name has 1 to " + std::to_string(name_bytes_max) + " bytes");
+      call.reject("a name must have 1 to " + std::to_string(name_bytes_max) + " bytes");
 }
 
 std::vector<tensor_type> transmit_types(const typed_call& call) {

@@ -107,7 +107,7 @@ std::vector<tensor_type> declared_results(const node& from) {
   for (const auto& text : texts_of(from, "results")) {
     auto type = parse_tensor_type(text);
     if (!type)
-      throw program_error(fault::type, describe(from) + " declares a result that is no type; " +
+      throw program_error(fault::type, describe(from) + " declares a result that is not a type; " +
                                            "a type reads like float64[rows,3]");
     types.push_back(std::move(*type));
   }

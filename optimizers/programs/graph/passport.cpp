@@ -70,7 +70,7 @@ void write_passport(program_file& file, const passport& contents) {
 passport read_passport(const program_file& file) {
   if (!file.notes.contains(passport_version_key))
     throw program_error(fault::not_compiled,
-                        "the file is no compiled program: it has no passport. Compile it, or "
+                        "the file is not a compiled program: it has no passport. Compile it, or "
                         "make one with `starling program build`");
   const auto version = passport_entry(file, passport_version_key);
   if (version != std::to_string(passport_version))
@@ -103,7 +103,7 @@ std::string graph_hash(const program_file& file) {
 
 program_file read_program(std::string_view bytes) {
   if (bytes.size() > file_bytes_max)
-    throw program_error(fault::malformed, "a program file has at most 64 MiB");
+    throw program_error(fault::malformed, "the program file exceeds 64 MiB");
   try {
     return optimizers::read_onnx_exact(bytes);
   } catch (const std::runtime_error& error) {

@@ -11,7 +11,7 @@ namespace {
 
 void check_result_type(const typed_call& call, const tensor_type& type) {
   if (type.shape.size() > rank_max)
-    call.reject("a value has at most " + std::to_string(rank_max) + " axes");
+    call.reject("a value exceeds " + std::to_string(rank_max) + " axes");
   double count = 1;  // without empty axes, whose neighbours could be of any size otherwise
   for (std::size_t axis = 0; axis < type.shape.size(); ++axis) {
     if (type.shape[axis] < sites_axis) call.reject("a size is negative");
@@ -19,7 +19,7 @@ void check_result_type(const typed_call& call, const tensor_type& type) {
       call.reject_axis(true, "the row axis must stay axis 0");
     count *= static_cast<double>(std::max<std::int64_t>(type.shape[axis], 1));
   }
-  if (count > value_numbers_max) call.reject("a value has at most 2^28 numbers");
+  if (count > value_numbers_max) call.reject("a value exceeds 2^28 numbers");
   if (type.elements == element::uint8 && (type.shape.size() != 1 || type.shape[0] < 0))
     call.reject("bytes have one axis, of a stated maximum size");
 }

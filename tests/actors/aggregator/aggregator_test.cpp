@@ -192,7 +192,7 @@ TEST_CASE("a root does not wait for who tells nonsense, and fails by name where 
   CHECK(root.wake().called(2) == calls{{0, 2}, {1, 2}, {2, 2}});
   root.propose(0, 2, nan).propose(1, 2, nan).propose(2, 2, nan);
   REQUIRE(root.out.reports.size() == 1);
-  CHECK(root.out.reports[0].failure.find("no proposal that could be used") != std::string::npos);
+  CHECK(root.out.reports[0].failure.find("no update is usable") != std::string::npos);
   CHECK(root.wake().called(3) == calls{{0, 2}, {1, 2}, {2, 2}});
 }
 

@@ -54,7 +54,7 @@ TEST_CASE("a log must have exactly its signed records, unless its run is unfinis
   signed_history history("true");
   CHECK(history.problem() == "");
   history.text += "more";
-  CHECK(history.problem() == "audit-log.jsonl: it goes on after its 2 signed records");
+  CHECK(history.problem() == "audit-log.jsonl: it continues after its 2 signed records");
   history.finished = false;
   CHECK(history.problem() == "");
   history.text[0] = 'T';

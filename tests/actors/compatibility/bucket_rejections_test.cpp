@@ -80,7 +80,7 @@ TEST_CASE("a rule must withstand its liars among buckets, not among nodes") {
         o.nodes = 3;
         o.aggregation.rule = rule::median{};
       },
-      "each bucket is one proposal");
+      "each bucket is one update");
 }
 
 TEST_CASE("what would reveal an update, or keep masks from cancelling, is rejected") {

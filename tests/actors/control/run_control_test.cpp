@@ -77,7 +77,7 @@ TEST_CASE("changes of particles that cannot be are refused in a sentence and cha
   auto run = running();
   run_control control;
   control.attach(run);
-  CHECK(control.spawn(node_id{10}).error() == "nodes are numbered 0 to 9");
+  CHECK(control.spawn(node_id{10}).error() == "the node number must be from 0 to 9");
   CHECK(control.spawn(node_id{3}).error() == "node 3 has a particle");
   CHECK(control.move(node_id{3}, node_id{4}).error() == "node 4 has a particle");
   CHECK(run.population->now().spawn.empty());
@@ -88,7 +88,7 @@ TEST_CASE("changes of particles that cannot be are refused in a sentence and cha
   run.movable = false;
   control.attach(run);
   CHECK(control.move(node_id{4}, node_id{3}, 70).error() ==
-        "only particles that can be written down move, in rounds that all share");
+        "a move needs a swarm optimizer that saves its state, and synchronous rounds");
 }
 
 }  // namespace

@@ -61,7 +61,8 @@ TEST_CASE("what cannot work is refused in one sentence that says who and why") {
   CHECK(says([](auto& h) { h.hosts.list[1].address = "x"; }, "b: 'x' has no port"));
   CHECK(says([](auto& h) { h.hosts.list[1].peer = "12"; }, "b: peer is not 64 hexadecimal"));
   CHECK(says([](auto& h) { h.hosts.list[2].membership.clear(); }, "c: it has a membership"));
-  CHECK(says([](auto& h) { h.hosts.list[2].membership = "shm:///x"; }, "is no HOST:PORT of UDP"));
+  CHECK(says([](auto& h) { h.hosts.list[2].membership = "shm:///x"; },
+             "is not a UDP address (HOST:PORT)"));
   CHECK(says([](auto& h) { h.hosts.list[2].membership = "0.0.0.0:7"; }, "without a beacon"));
   CHECK(says([](auto& h) { h.hosts.list[2].name = "a"; }, "a: its name comes twice"));
   CHECK(says([](auto& h) { h.hosts.beacon = "239.1.2.3:0"; }, "a port that all share"));
@@ -111,10 +112,10 @@ TEST_CASE("a leaf needs a gateway with that role, and the aggregators of its nod
   CHECK(refusal([](auto& all) { all[4].gateway = "nobody"; }) ==
         "leaf: there is no host 'nobody' with the role gateway");
   CHECK(refusal([](auto& all) { std::swap(all[3].gateway, all[4].gateway); }) ==
-        "near: the aggregator of its node 0 lives at middle, not at its gateway; nodes belong to "
+        "near: the aggregator of its node 0 runs on middle, not at its gateway; nodes belong to "
         "aggregators in order");
   CHECK(refusal([](auto& all) { all[4].membership = "127.0.0.1:1"; }) ==
-        "leaf: hosts with a membership speak with all, not with a gateway alone");
+        "leaf: hosts with a membership must connect to all hosts, not only to a gateway");
   CHECK(refusal([](auto& all) { all[1].gateway = "way"; }) ==
         "middle: with a gateway, its role is contributor or observer");
 }

@@ -141,8 +141,7 @@ TEST_CASE("of the f liars each who told nonsense is known: fewer are left among 
     jury j(node_id{0}, believing(o));
     CHECK(number(j.decide(heard({0, 1, 3, 90}), {1}, {}, 1).combined->parameters) == 2);
     CHECK(number(j.decide(heard({0, 3}), {1}, {}, 3).combined->parameters) == 1.5F);
-    CHECK(j.decide({}, {1}, {}, 5).failure ==
-          "too_few_contributions: there is no proposal that could be used");
+    CHECK(j.decide({}, {1}, {}, 5).failure == "too_few_contributions: no update is usable");
   }
 }
 

@@ -134,13 +134,13 @@ TEST_CASE("too few wait so long, and say for whom, before they give up") {
   REQUIRE(told.size() == 1);
   CHECK(told[0].hosts == "b, c, d");
   CHECK(told[0].what ==
-        "needed to go on; waited for, 60 s at most; then the run ends with the result so far");
+        "needed to continue; waiting 60 s at most; then the run ends with the result so far");
   CHECK(a.held());
   CHECK(a.next_deadline() == start + 72500ms);
   (void)a.wake(start + 72s);
   CHECK(a.given_up().empty());
   (void)a.wake(start + 72500ms);
-  CHECK(a.given_up() == "cannot go on without b, c, d, gone for 60 s");
+  CHECK(a.given_up() == "cannot continue without b, c, d, gone for 60 s");
 }
 
 TEST_CASE("those who have said goodbye are no longer counted") {
@@ -161,7 +161,7 @@ TEST_CASE("where nodes vote, so many must be there as decide") {
   (void)a.heard(3, {host_phase::leaving, false, {10}}, start);
   CHECK_FALSE(a.held());
   (void)a.heard(2, {host_phase::leaving, false, {10}}, start);
-  CHECK(a.given_up() == "cannot go on without c, d, gone for good");
+  CHECK(a.given_up() == "cannot continue without c, d, gone permanently");
 }
 
 TEST_CASE("a member of a tree goes on as long as the host above it is there") {
@@ -201,7 +201,7 @@ TEST_CASE("a leaf of an asynchronous star gives up when the root stays away") {
   lose(leaf, {0}, start);
   CHECK(leaf.given_up().empty());
   (void)leaf.wake(start + 2500ms + 60s);
-  CHECK(leaf.given_up() == "cannot go on without a, gone for 60 s");
+  CHECK(leaf.given_up() == "cannot continue without a, gone for 60 s");
 }
 
 TEST_CASE("a host that is done goes without a word, and nobody is told after the end") {

@@ -35,9 +35,9 @@ TEST_CASE("the last event decides, and before the first a node is what the first
 TEST_CASE("nodes that are not there and moves that cannot be are named") {
   CHECK_FALSE(refuse_population({.move = {{node_id{2}, node_id{3}, round_number{4}}}}, 4));
   CHECK(*refuse_population({.spawn = {{node_id{4}, round_number{4}}}}, 4) ==
-        "nodes are numbered 0 to 3");
+        "the node number must be from 0 to 3");
   CHECK(*refuse_population({.move = {{node_id{2}, node_id{9}, round_number{4}}}}, 4) ==
-        "nodes are numbered 0 to 3");
+        "the node number must be from 0 to 3");
   const population_options twice{.move = {{node_id{2}, node_id{3}, round_number{4}},
                                           {node_id{1}, node_id{3}, round_number{6}}}};
   CHECK(refuse_population(twice, 4)->find("in round 6 a particle moves") == 0);

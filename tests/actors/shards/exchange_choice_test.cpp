@@ -30,7 +30,8 @@ TEST_CASE("auto shards between hosts where that saves a quarter of the traffic")
 }
 
 TEST_CASE("the median without a stated f loses none of its robustness") {
-  CHECK(chosen(on_hosts(16, rule::median{})).starts_with("full (median withstands any minority"));
+  CHECK(chosen(on_hosts(16, rule::median{}))
+            .starts_with("full (median withstands any Byzantine minority"));
   CHECK(actors::choose_exchange(*on_hosts(16, rule::median{}, shard_mode::on), large).owners == 15);
   CHECK(actors::choose_exchange(*on_hosts(16, rule::median{1}), large).owners == 3);
 }

@@ -114,10 +114,10 @@ TEST_CASE("prepare: the reason says what n is where it is not the number of node
   auto o = legal();
   o.topology = topology::gossip{.fanout = 2};
   o.aggregation.rule = rule::median{2};
-  check_refused(refusal_of(o), "aggregation.byzantine", "how many proposals a round may combine");
+  check_refused(refusal_of(o), "aggregation.byzantine", "number of updates in one aggregation");
   o.topology = topology::mesh{};
   o.aggregation.rule = rule::median{5};
-  CHECK(refusal_of(o).why.find("may combine") == std::string::npos);
+  CHECK(refusal_of(o).why.find("in one aggregation") == std::string::npos);
 }
 
 TEST_CASE("prepare: a ratio of liars is legal for each number of proposals that may come") {
@@ -175,12 +175,12 @@ TEST_CASE("prepare: numbers that do not fit each other are refused under their k
        [](auto& o) {
          o.faults.absences = {{node_id{10}, round_number{1}, round_number{2}}};
        },
-       "nodes are numbered 0 to 9"},
+       "the node number must be from 0 to 9"},
       {"faults.crashes",
        [](auto& o) {
          o.faults.crashes = {{node_id{99}, round_number{1}}};
        },
-       "nodes are numbered 0 to 9"},
+       "the node number must be from 0 to 9"},
       {"links.emulate.partitions",
        [](auto& o) {
          o.emulate.partitions = {{{}, std::chrono::seconds(1), {{node_id{0}, node_id{10}}}}};
@@ -290,8 +290,7 @@ TEST_CASE("prepare: a detector needs a member that hears enough") {
   o.aggregation.detect = detector::distance;
   CHECK(refusal_of(o).key.empty());
   o.aggregation.detect = detector::spectral;
-  check_refused(refusal_of(o), "aggregation.detect",
-                "4 proposals or more, and no member hears more than 3");
+  check_refused(refusal_of(o), "aggregation.detect", "at least 4 updates, but gets only 3");
 }
 
 TEST_CASE("prepare: weights need a rule that looks at them, and trust a graph that lasts") {

@@ -31,5 +31,5 @@ TEST_CASE("insecure bucket terms are explained with the numbers that would work"
   CHECK(terms_problem({3, 3, 2}) ==
         "a bucket of 3 cannot hide an update if 2 of its members may collude; allow at most 1, or "
         "use buckets of at least 4");
-  CHECK(terms_problem({1, 1, 0}) == "a bucket has from 2 to 256 members, not 1");
+  CHECK(terms_problem({1, 1, 0}) == "a bucket must have from 2 to 256 members, not 1");
 }

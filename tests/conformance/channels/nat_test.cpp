@@ -74,7 +74,7 @@ TEST_CASE("who has no keys, listens nowhere, or looks for nobody is told") {
   const place p;
   const auto mine = options_of(3);
   CHECK(transports::listen(p.at, {}, {}).error().find("needs its keys") != std::string::npos);
-  CHECK(transports::open_channel(p.to(mine), {}, mine).error().find("nobody here listens") !=
+  CHECK(transports::open_channel(p.to(mine), {}, mine).error().find("has no listener") !=
         std::string::npos);
   const auto listening = transports::listen(p.at, {}, mine);
   REQUIRE(listening);

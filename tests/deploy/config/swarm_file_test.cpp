@@ -271,8 +271,8 @@ TEST_CASE("a value of the wrong type, unit or range is refused at its place") {
         "f.yaml:1:30: links.emulate.bandwidth: \"54MB/s\" has a unit that is not known here "
         "(accepted: number and unit bit/s, kbit/s, Mbit/s, Gbit/s; 0bit/s … 1000000Gbit/s)");
   CHECK(refusal("topology: {kind: circle}")
-            .find("f.yaml:1:18: topology.kind: \"circle\" is none of the words known here "
-                  "(accepted: gossip, ring, mesh,") == 0);
+            .find("f.yaml:1:18: topology.kind: \"circle\" is not a known value (accepted: gossip, "
+                  "ring, mesh,") == 0);
   CHECK(refusal("topology: {pull: maybe}").find("(accepted: false, true)") != std::string::npos);
   CHECK(refusal("links: {kind: carrier_pigeon}").find("(accepted: in_process)") !=
         std::string::npos);

@@ -64,8 +64,8 @@ TEST_CASE("a switch is on or off in every spelling that YAML has had") {
     CHECK_FALSE(either.read(scalar(text), "/", into));
     CHECK_FALSE(into);
   }
-  CHECK(refusal(either, "ture") == "\"ture\" is none of the words known here; did you mean true?");
-  CHECK(refusal(either, "1") == "\"1\" is none of the words known here");
+  CHECK(refusal(either, "ture") == "\"ture\" is not a known value; did you mean true?");
+  CHECK(refusal(either, "1") == "\"1\" is not a known value");
 }
 
 TEST_CASE("a real number is finite and within its range, ends left out where it says so") {

@@ -84,7 +84,7 @@ TEST_CASE("what is wrong with a fleet file is said with its place and what would
            {"  - {name: ant, at: here, directory: work, key: ant.key}\n", "",
             "hosts: 'ant' of hosts.list is missing"},
            {"directory: work, ", "", "directory is missing"},
-           {"at: here", "at: here, identity: x", "which nothing here needs"},
+           {"at: here", "at: here, identity: x", "no host uses SSH"},
            {"identity: \"id of bee\", ", "", "identity is missing"},
            {"known_hosts: known,", "", "known_hosts is missing"},
            {"known_hosts: known", "known_hosts: \"k%d\"", "as marks"},
@@ -92,7 +92,7 @@ TEST_CASE("what is wrong with a fleet file is said with its place and what would
            {"learn@10.0.0.2", "\"a;b\"", "neither `here` nor USER@ADDRESS"},
            {"port: 2222", "port: 65536", "65536 is out of range"},
            {"tls_key: b.key.pem, ", "", "go together"},
-           {"127.0.0.1:9464", "127.0.0.1:0", "nobody could ask"},
+           {"127.0.0.1:9464", "127.0.0.1:0", "cannot be scraped"},
            {"bee dir", "\"bee\\nstart\"", "control character"},
        }) {
     INFO(w.by);

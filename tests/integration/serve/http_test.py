@@ -45,7 +45,7 @@ class Http(standing.Standing):
         self.call("openssl", "genpkey", "-algorithm", "ed25519", "-out", "other.pem")
         self.call("starling", "serve", "--page=127.0.0.1:0", "--page-certificate", certificate,
                   "--page-key=other.pem", status=2)
-        self.assertIn("no certificate and its key", self.said)
+        self.assertIn("not a certificate and its key", self.said)
 
     def test_chunked_uploads_count_with_the_bytes_that_have_arrived(self):
         self.serve()

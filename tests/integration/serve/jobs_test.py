@@ -141,7 +141,7 @@ class Jobs(standing.Standing):
         said["seal"] = standing.signed(
             "result", liar.key, hash=hashlib.sha256(standing.canonical(said).encode()).hexdigest())
         self.call(*check, given=json.dumps(said), status=1)
-        self.assertIn("a receipt is of another output", self.said)
+        self.assertIn("a receipt belongs to another output", self.said)
         self.call("starling", "worker", "--server", api.url, "--signer", "0" * 64, status=1)
         self.assertIn("not signed by the gateway", self.said)
 

@@ -111,12 +111,13 @@ class Site(standing.Standing):
         api.headers["Authorization"] = "Bearer a-token-for-this-test"
         api("POST", "jobs", **{"Content-Length": str(52 << 20)})
         self.assertEqual(api.status, 413)
-        for body, says in ((b"{", "no JSON"), (b"[" * 99 + b"]" * 99, "16 levels"),
+        for body, says in ((b"{", "not JSON"), (b"[" * 99 + b"]" * 99, "16 levels"),
                            ({}, "one of wasm"),
                            ({"task": "a", "datset": []}, "did you mean dataset"),
                            ({"task": "a", "dataset": [1, 2**31]}, "dataset[1]"),
                            ({"task": "a", "seconds": -1}, "seconds"), ({"task": 1}, "task: type"),
-                           ({"wasm_base64": "?"}, "no base64"), ({"command": ["up"]}, "run, sweep"),
+                           ({"wasm_base64": "?"},
+                            "not base64"), ({"command": ["up"]}, "run, sweep"),
                            ({"command": ["run"], "files": {"../a": ""}}, "inside a folder")):
             self.assertIn(says, api("POST", "jobs", body)["message"])
             self.assertEqual(api.status, 400)

@@ -115,10 +115,10 @@ TEST_CASE("what a model of an earlier release does not say is assumed, and told"
 TEST_CASE("a model of another shape is refused, and so is one that diverged") {
   auto file = sample_file();
   file.layout = {{"parameters", 0, {6}}};
-  CHECK(refusal(file).starts_with("this is no model of kind linear, softmax or mlp"));
+  CHECK(refusal(file).starts_with("this is not a model of kind linear, softmax or mlp"));
   file = sample_file();
   file.layout[1].shape = {1, 2};
-  CHECK(refusal(file).starts_with("this is no model of kind linear, softmax or mlp"));
+  CHECK(refusal(file).starts_with("this is not a model of kind linear, softmax or mlp"));
   file = sample_file();
   file.metadata["classes"] = R"(["a","b","c"])";
   CHECK(refusal(file) == "the model has 2 outputs, which do not fit 3 classes");

@@ -36,7 +36,7 @@ TEST_CASE("each layer is made for what the one before it says") {
 
 TEST_CASE("what cannot be built is refused with its place and what is accepted") {
   CHECK(has(why({}), "there is no layer (accepted: conv"));
-  CHECK(has(why({"relu", "con 3"}), "layer 2, 'con 3': is no layer (accepted: conv FILTERS"));
+  CHECK(has(why({"relu", "con 3"}), "layer 2, 'con 3': is not a layer (accepted: conv FILTERS"));
   CHECK(has(why({"conv"}), "layer 1, 'conv': the number of filters must be"));
   CHECK(has(why({"conv 0"}), "from 1 to 1000000"));
   CHECK(has(why({"conv 3 4"}), "must be odd"));

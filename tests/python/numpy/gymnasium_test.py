@@ -182,7 +182,7 @@ def test_equal_sizes_do_not_hide_another_environment(tmp_path):
     state, run = tmp_path / "state", tmp_path / "run"
     saving = swarm(strategy={"local_steps": 8}, checkpoint={"every": 1, "path": state})
     saving.learn(make(), rounds=1, report=run)
-    with pytest.raises(ValueError, match="checkpoint is of .Echo.* not of .Mirror"):
+    with pytest.raises(ValueError, match="checkpoint is for .Echo.* not for .Mirror"):
         saving.learn(make(Mirror), rounds=2, resume=state)
     with pytest.raises(ValueError, match=r"to \[1\]; this run needs .* to \[2\]"):
         swarm().learn(make(high=2), rounds=1, start_from=run)

@@ -100,7 +100,7 @@ def test_wrong_arguments_are_named(pair, tmp_path):
         (ValueError, "at most 1048576 bytes", lambda: guest.send(hub.id, bytes(2**20 + 1))),
         (TypeError, "must be bytes", lambda: guest.send(hub.id, "text")),
         (RuntimeError, "session 99 is not open", lambda: guest.send(99, b"")),
-        (ValueError, "a topic has 1 to 64 bytes", lambda: guest.publish("a\nb", b"")),
+        (ValueError, "a topic must have 1 to 64 bytes", lambda: guest.publish("a\nb", b"")),
         (ValueError, "timeout", lambda: guest.next_event(float("nan"))),
         (ValueError, "valid for", lambda: hub.invite(valid_for=0)),
         (ValueError, "both", lambda: hub.listen("127.0.0.1:0", certificate="only.pem")),

@@ -213,8 +213,8 @@ TEST_CASE("a peer that falls silent closes the session after the stated time") {
   net.cut = true;
   const auto since = net.now;
   net.run(start + 100s, [&] { return net.sides[0].closed && net.sides[1].closed; });
-  CHECK(net.sides[0].closed == "nothing was heard for 5000 ms");
-  CHECK(net.sides[1].closed == "nothing was heard for 5000 ms");
+  CHECK(net.sides[0].closed == "nothing was received for 5000 ms");
+  CHECK(net.sides[1].closed == "nothing was received for 5000 ms");
   CHECK(net.now - since <= 5100ms);
 }
 

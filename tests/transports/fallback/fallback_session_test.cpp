@@ -193,7 +193,7 @@ TEST_CASE("without any route it closes after the stated time") {
   w.close(0);
   w.close(1);
   w.run(start + 60s, [&] { return w.sides[0].closed.has_value(); });
-  CHECK(w.sides[0].closed == "nothing was heard on any route");
+  CHECK(w.sides[0].closed == "nothing was received on any route");
   CHECK(w.now - start <= 5100ms);
 }
 

@@ -38,7 +38,7 @@ http_response polling_server_session::receive(const http_request& request) {
   last_request_ = now();
   if (request.body.size() > batch_bytes_max) {
     throw http_error(413, "too_large",
-                     "a body has at most " + std::to_string(batch_bytes_max) + " bytes here");
+                     "the body exceeds " + std::to_string(batch_bytes_max) + " bytes here");
   }
   return take_batch(request, true);
 }
@@ -105,7 +105,7 @@ void polling_server_session::on_end() {
 }
 
 void polling_server_session::tick() {
-  if (now() - last_request_ >= options_.silence_max) end("nothing was heard in time");
+  if (now() - last_request_ >= options_.silence_max) end("nothing was received in time");
 }
 
 }  // namespace starling::transports

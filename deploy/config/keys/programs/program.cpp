@@ -18,7 +18,7 @@ value<std::string> program_hash_value() {
     const bool valid =
         !read(from, folder, into) && (into.empty() || messages::is_lowercase_hex(into, digits));
     if (valid) return std::nullopt;
-    return complain(from, describe(from) + " is no hash of a program", accepted);
+    return complain(from, describe(from) + " is not a program hash", accepted);
   };
   return how;
 }

@@ -154,7 +154,7 @@ actors::remote_courier_handle find(caf::actor_system& system, bool tls, std::uin
     if (there) return *there;
     std::this_thread::sleep_for(std::chrono::milliseconds(20));
   }
-  throw std::runtime_error("nobody listens");
+  throw std::runtime_error("no host is listening");
 }
 
 }  // namespace

@@ -91,7 +91,7 @@ class FlatMember:
             tensors, metadata = tensor_format.decode(bytes(data))
             notes = tensor_format.parse_json(metadata["member"], "its description")
             if notes["layout"] != self._shared.layout.digest:
-                raise ValueError("it is of a model with other names, shapes or infinite entries")
+                raise ValueError("it is for a model with other names, shapes or infinite entries")
             self.memory = Memory(_group(tensors, "kept/"), set(notes["changed"]),
                                  set(notes["floats"]))
             own = tensors["client"].array.tobytes()

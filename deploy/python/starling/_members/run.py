@@ -127,7 +127,7 @@ class Run:
         try:
             return self._run(native, members)
         except ValueError as error:
-            has_other_size = "resume" in native and "of another swarm" in str(error)
+            has_other_size = "resume" in native and "to another swarm" in str(error)
             members = members.sharing_all() if members and has_other_size else None
             if members is None:
                 raise

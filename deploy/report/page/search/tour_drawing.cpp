@@ -89,7 +89,7 @@ std::string tour_figure(const report_input& input) {
   }
   if (tour.empty() || 2 * tour.size() != what.cities.size()) {
     return figure_block("Best tour", "Through the cities of " + printable(what.name) + ".", "",
-                        "<p class=\"empty\">The best point is no tour of these cities.</p>");
+                        "<p class=\"empty\">The best point is not a tour of these cities.</p>");
   }
   std::string sentence = printable(what.name) + ": " + grouped(tour.size()) + " cities, " +
                          length(input.result.loss) + " long; ";

@@ -64,11 +64,11 @@ TEST_CASE("JSON has at most 16 levels and four million values") {
     return "{\"a\":" + std::string(arrays, '[') + '1' + std::string(arrays, ']') + '}';
   };
   CHECK(parsed(nested(15)) == nested(15));
-  CHECK_THROWS_WITH(parse_object(nested(16)), "JSON has at most 16 levels");
+  CHECK_THROWS_WITH(parse_object(nested(16)), "the JSON is nested deeper than 16 levels");
   CHECK(parsed("{\"a\":[" + std::string(4 << 20, ',')) == "too_large");
 }
 
 TEST_CASE("a syntax error is reported at its position in the original text") {
   CHECK_THROWS_WITH(parse_object("{\"a\":" + long_string + "?}"),
-                    doctest::Contains("this is no JSON: parse error at line 1, column 72"));
+                    doctest::Contains("this is not JSON: parse error at line 1, column 72"));
 }

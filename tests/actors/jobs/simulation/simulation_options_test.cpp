@@ -17,6 +17,6 @@ TEST_CASE("simulation options out of range are rejected with what is accepted") 
   CHECK(problem({.loss = std::numeric_limits<double>::quiet_NaN()}) ==
         "loss must be from 0 to 0.5");
   CHECK(problem({.lie_rate = 2}) == "the lie rate must be from 0 to 1");
-  CHECK(problem({.input_bytes = (32 << 20) + 1}) == "an input has at most 32 MiB");
+  CHECK(problem({.input_bytes = (32 << 20) + 1}) == "the input exceeds 32 MiB");
   CHECK(problem({.bits_per_second = 1}).starts_with("the bandwidth must be at least 100000"));
 }

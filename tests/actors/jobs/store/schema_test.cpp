@@ -115,8 +115,8 @@ TEST_CASE("a store of a later version is rejected by name, and left as it is") {
   const auto before = names_in(sample.file);
   const auto error = error_of([&] { const job_store store({.file = sample.file}); });
   REQUIRE(error);
-  CHECK(error->what() == sample.file.string() +
-                             ": it is of a later version of Starling "
-                             "(format version 3; accepted: 1 and 2)");
+  CHECK(error->what() ==
+        sample.file.string() +
+            ": it is from a later version of Starling (format version 3; accepted: 1 and 2)");
   CHECK(names_in(sample.file) == before);
 }

@@ -84,5 +84,5 @@ TEST_CASE_FIXTURE(outbox_fixture, "an output above the limit makes the shard inv
   add(0, {{task_status::ok, std::string(messages::job_output_bytes_max + 1, 'x')}});
   const auto result = outbox.take_unsent().results.at(0);
   CHECK(parse_object(result.statement).value("status", "") == "invalid");
-  CHECK(text_of(result.output.bytes) == "the output of a shard has at most 4 MiB");
+  CHECK(text_of(result.output.bytes) == "the shard's output exceeds 4 MiB");
 }

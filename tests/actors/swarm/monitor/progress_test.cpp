@@ -461,7 +461,7 @@ TEST_CASE("the guarantee is gone when most members hold too many for liars, and 
     ++said;
     CHECK(r.round == 2);
     CHECK(r.by == node_id{1});
-    CHECK(r.detail == "3 members are held for liars, more than the rule is asked to withstand");
+    CHECK(r.detail == "3 nodes are suspected, more than the rule tolerates");
   }
   CHECK(said == 1);
 }

@@ -81,7 +81,7 @@ TEST_CASE("a file that is no log, or has a damaged line inside, is left as it is
   const auto g = sample_grid();
   const fs::path path = deploy::cell_log_path(folder.path());
   std::ofstream(path) << "elephant\n";
-  CHECK(refusal(folder.path(), g, "Haswell").ends_with("cells.jsonl is no log of an attack grid"));
+  CHECK(refusal(folder.path(), g, "Haswell").ends_with("cells.jsonl is not an attack grid's log"));
   CHECK(content(path) == "elephant\n");
   fs::remove(path);
   REQUIRE(deploy::cell_log::open(folder.path(), g, "Haswell"));

@@ -103,7 +103,7 @@ TEST_CASE("a wrong key or value is refused at its place in the grid file") {
   CHECK(refusal("rule: trimmed_mean", "rule: trimmed_mean, trim: 2")
             .starts_with("g.yaml:12:44: rules[1].trim: unknown key (accepted: a map with name "));
   CHECK(refusal("rule: trimmed_mean", "rule: trimmed_mena")
-            .starts_with("g.yaml:12:30: aggregation.rule: \"trimmed_mena\" is none of the words"));
+            .starts_with("g.yaml:12:30: aggregation.rule: \"trimmed_mena\" is not a known value"));
   CHECK(refusal("scale: 3", "scale: many")
             .starts_with("g.yaml:15:46: adversaries.scale: \"many\" is not a number"));
   CHECK(refusal("rule: mean", "rule: mean, byzantine: 1")

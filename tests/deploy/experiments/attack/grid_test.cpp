@@ -81,7 +81,7 @@ TEST_CASE("a rule and an attack are told in words, with f and strength") {
   const auto g = sample_grid();
   CHECK(rule_in_words(g, 0) == "mean");
   CHECK(rule_in_words(g, 1) == "trimmed_mean, byzantine 1");
-  CHECK(attack_in_words(g, 0) == "nobody lies");
+  CHECK(attack_in_words(g, 0) == "no adversaries");
   CHECK(attack_in_words(g, 1) == "sign_flip, count 1, scale 3");
   CHECK(attack_in_words(g, 2) == "label_flip, count 2, scale 1");
   const auto mixed = grid_of(

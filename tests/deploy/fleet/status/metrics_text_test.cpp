@@ -71,8 +71,8 @@ TEST_CASE("the body of an answer is what comes after the head, if it is whole") 
   CHECK(http_body("HTTP/1.0 200 OK\r\n").error() == "the answer was cut short");
   CHECK(http_body("HTTP/1.1 404 Not Found\r\n\r\n").error() ==
         "the answer is HTTP/1.1 404 Not Found");
-  CHECK(http_body("SSH-2.0-OpenSSH\r\n").error() == "what answers is no HTTP server");
-  CHECK(http_body("HTTP/1.\r\n\r\n").error() == "what answers is no HTTP server");
+  CHECK(http_body("SSH-2.0-OpenSSH\r\n").error() == "the peer is not an HTTP server");
+  CHECK(http_body("HTTP/1.\r\n\r\n").error() == "the peer is not an HTTP server");
 }
 
 TEST_CASE("a request names whom it asks and wants the connection closed") {

@@ -50,7 +50,7 @@ TEST_CASE("the parts of version 3 read back as they were") {
 
 TEST_CASE("a checkpoint of another swarm, cut anywhere or changed in any bit, is refused") {
   const auto whole = checkpoint_bytes(three(), "me");
-  CHECK(read_checkpoint(whole, {"you", "me"}).error().starts_with("it is of another swarm"));
+  CHECK(read_checkpoint(whole, {"you", "me"}).error().starts_with("it belongs to another swarm"));
   for (std::size_t length = 0; length < whole.size(); ++length) {
     CHECK_FALSE(read_checkpoint(std::string_view(whole).substr(0, length), me));
   }

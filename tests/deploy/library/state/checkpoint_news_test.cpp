@@ -9,10 +9,10 @@ TEST_CASE("a disk that is full is told once, and once that it no longer is") {
   checkpoint_news news;
   CHECK(news.tried(round_number{10}, "") == "");
   CHECK(news.tried(round_number{20}, "x: no room") ==
-        "checkpoint of round 20: x: no room; the run goes on without");
+        "checkpoint of round 20: x: no room; the run continues without");
   for (std::uint64_t r = 30; r < 1000; r += 10)
     CHECK(news.tried(round_number{r}, "x: no room") == "");
-  CHECK(news.at_the_end() == "98 checkpoints could not be written; the last one is of round 10");
+  CHECK(news.at_the_end() == "98 checkpoints could not be written; the last one is from round 10");
   CHECK(news.tried(round_number{1000}, "") == "checkpoint of round 1000: written, as before");
   CHECK(news.tried(round_number{1010}, "") == "");
 }

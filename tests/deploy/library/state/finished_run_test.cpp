@@ -25,7 +25,7 @@ TEST_CASE("a run is over if its own report says so, and not if it was cut short 
   CHECK(over_after(stop_reason::rounds_done));
   CHECK(over_after(stop_reason::no_improvement));
   CHECK(over_after(stop_reason::hosts_gone, "a" + std::string(actors::attendance::finished_note)));
-  CHECK_FALSE(over_after(stop_reason::hosts_gone, "cannot go on without a, gone for good"));
+  CHECK_FALSE(over_after(stop_reason::hosts_gone, "cannot continue without a, gone permanently"));
   CHECK_FALSE(over_after(stop_reason::interrupted));
   CHECK_FALSE(over_after(stop_reason::quorum_lost));
   ++options.rounds.max;

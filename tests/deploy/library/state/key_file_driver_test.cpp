@@ -105,6 +105,6 @@ TEST_CASE("a key file that others may read, or that holds no keys, is refused by
   CHECK(problem_with(file).find("holds no keys: malformed") != std::string::npos);
   std::ofstream(file) << std::string(5000, '#');
   CHECK(problem_with(file).find("too_long") != std::string::npos);
-  CHECK(problem_with(here.path()).find("is no file") != std::string::npos);
+  CHECK(problem_with(here.path()).find("is not a file") != std::string::npos);
   CHECK_FALSE(write_key_files(here.path() / "no" / "where", fresh_seeds(), false).empty());
 }

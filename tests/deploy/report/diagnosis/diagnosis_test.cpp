@@ -111,11 +111,12 @@ TEST_CASE("guessing on a text is measured on all of its tokens") {
 TEST_CASE("a rule that believes liars or refuses everyone is named first") {
   swarm_options o;
   o.adversaries.count = 3;
-  CHECK(says(said(run_of(2.3, 2.3, 0.1), o), "3 of 10 nodes lie and aggregation.rule mean"));
+  CHECK(says(said(run_of(2.3, 2.3, 0.1), o),
+             "3 of 10 nodes are Byzantine and aggregation.rule mean"));
   run_result r = run_of(2.3, 2.3, 0.1);
   for (auto& round : r.per_round) round.refused[6] = 100;
   o.aggregation.rule = rule::krum{};
-  CHECK(says(said(r, o), "most proposals were refused or outvoted"));
+  CHECK(says(said(r, o), "most updates were rejected or excluded"));
 }
 
 TEST_CASE("where the target is a number, or particles look for a point, nobody guesses") {

@@ -47,8 +47,8 @@ TEST_CASE("a host's report names the hosts and whose figures it shows, also when
 TEST_CASE("the report does not show a free seat as a member that was not heard") {
   auto run = testing::sample_host_run();
   run.result.counted.mean[0] = {};
-  CHECK(occurrences(html_report(run), ">not heard</text>") == 1);
+  CHECK(occurrences(html_report(run), ">no update</text>") == 1);
   run.configuration = "hosts: {list: [{name: north, peer: invited by south}, {name: south}]}";
-  CHECK(occurrences(html_report(run), ">not heard</text>") == 0);
-  CHECK(occurrences(html_report(run), ">seat, no guest heard</text>") == 1);
+  CHECK(occurrences(html_report(run), ">no update</text>") == 0);
+  CHECK(occurrences(html_report(run), ">seat without a guest</text>") == 1);
 }

@@ -100,8 +100,8 @@ TEST_CASE("of three coordinates there is no grid, and of tours there are the cit
 }
 
 TEST_CASE("an objective that is malformed is refused with the key and what was expected") {
-  CHECK(error_of("") == "the text is no JSON object");
-  CHECK(error_of("[1]") == "the text is no JSON object");
+  CHECK(error_of("") == "the text is not a JSON object");
+  CHECK(error_of("[1]") == "the text is not a JSON object");
   CHECK(error_of("{}") == "\"name\" must be a string");
   CHECK(error_of(R"({"name":"f","dimension":-1})") ==
         "\"dimension\" must be a number without sign or fraction");

@@ -56,7 +56,7 @@ TEST_CASE("a node that was heard now and then has a line with gaps, one never he
   const std::string text = counted_figure(r);
   CHECK(flaw(text) == "");
   CHECK(occurrences(text, "<polyline") == 2);
-  CHECK(text.find("node 1: not heard") != std::string::npos);
+  CHECK(text.find("node 1: no update") != std::string::npos);
   CHECK(text.find("nan") == std::string::npos);
 }
 

@@ -73,7 +73,7 @@ TEST_CASE("proposals that came late or twice are not in the table") {
       {audit_record::kind::unused, 1, {10}, {7}, messages::refusal::late, "mean", 1, 0, ""});
   r.per_round.emplace_back().refused = {12, 3};
   const auto page = audit_figure(r);
-  CHECK(page.find("No proposal was refused. Not needed, and no refusals: 12 that came after their "
+  CHECK(page.find("No update was rejected. Unused, but not rejected: 12 that came after their "
                   "round had closed, 3 that came twice.") != std::string::npos);
   CHECK(page.find("<td>") == std::string::npos);
 }
@@ -88,5 +88,5 @@ TEST_CASE("the table says how many records were not kept") {
 
 TEST_CASE("a run without an audit has no table, one without refusals says so") {
   CHECK(audit_figure({}).empty());
-  CHECK(audit_figure(refusing(0)).find("No proposal was refused.") != std::string::npos);
+  CHECK(audit_figure(refusing(0)).find("No update was rejected.") != std::string::npos);
 }

@@ -70,6 +70,6 @@ TEST_CASE("of a million refused peers the worst twenty are drawn") {
   const std::string text = peer_figure(r);
   CHECK(flaw(text) == "");
   CHECK(occurrences(text, "class=\"bar\"") == 20);
-  CHECK(text.find("The 20 refused most, of 1,000,000.") != std::string::npos);
+  CHECK(text.find("The 20 most often rejected, of 1,000,000.") != std::string::npos);
   CHECK(text.size() < 10'000);
 }

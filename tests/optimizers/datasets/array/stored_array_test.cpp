@@ -110,7 +110,7 @@ TEST_CASE("classes: words in one set and numbers in another are refused") {
   for (const auto& sets : {std::pair(&train, &test), std::pair(&test, &train)}) {
     const auto done = number_classes({sets.first, sets.second});
     REQUIRE_FALSE(done);
-    CHECK(done.error().found == "words beside numbers");
+    CHECK(done.error().found == "text mixed with numbers");
   }
 }
 

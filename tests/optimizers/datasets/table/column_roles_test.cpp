@@ -86,7 +86,8 @@ TEST_CASE("column roles: where the last column can be no label, the only one of 
 TEST_CASE("column roles: one class, no input and words to regress on are refused") {
   CHECK(roles("x,y\n1,a\n2,a\n").error().found == "one");
   CHECK(roles("x,y\n1,a\n2,b\n", {.regression = true}).error().found == "'a'");
-  CHECK(roles("x,y\na,1\nb,2\nc,1\nd,2\n").error().expected == "a column to learn from beside 'y'");
+  CHECK(roles("x,y\na,1\nb,2\nc,1\nd,2\n").error().expected ==
+        "a column to learn from besides 'y'");
 }
 
 TEST_CASE("column roles: a column that repeats the label under its name gives no answers away") {
@@ -140,5 +141,5 @@ TEST_CASE("column roles: numbers that are left out for the words among them say 
   const auto found = roles(text);
   REQUIRE(found->remarks.size() == 1);
   CHECK(found->remarks[0].starts_with(
-      "left out: 'y', where 'low 0' is no number (words that hardly repeat)"));
+      "left out: 'y', where 'low 0' is not a number (words that hardly repeat)"));
 }

@@ -66,7 +66,7 @@ TEST_CASE("malformed Protocol Buffers are rejected with a sentence") {
   CHECK_THROWS_WITH_AS(read_onnx_tensor("\x10\x01" + field(1, "\x80")), "it is cut",
                        std::runtime_error);
   for (const auto& bytes : {std::string(2, '\0'), std::string("\x0b"), std::string(11, '\x88')}) {
-    CHECK_THROWS_WITH_AS(read_onnx(bytes), "it is no message of Protocol Buffers",
+    CHECK_THROWS_WITH_AS(read_onnx(bytes), "it is not a Protocol Buffers message",
                          std::runtime_error);
   }
 }

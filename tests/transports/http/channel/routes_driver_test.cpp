@@ -228,7 +228,7 @@ TEST_CASE("polling sessions are limited, and expire when no request comes") {
   options.channel.silence_max = 3ms;
   site.serve(site.routes(options));
   raw_session session(site.url);
-  CHECK(site.accepted.take()->closed.take() == "nothing was heard in time");
+  CHECK(site.accepted.take()->closed.take() == "nothing was received in time");
   CHECK(session.ask("GET", "offset=0").status == 404);
 
   channel_site small;

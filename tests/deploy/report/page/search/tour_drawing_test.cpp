@@ -45,7 +45,7 @@ TEST_CASE("what is no tour of the cities is said instead of drawn") {
        {std::vector<double>{}, {0, 1, 2}, {0, 1, 2, 2}, {0, 1, 2, 3.5}, {0, 1, 2, 3, 4}}) {
     const std::string text = tour_figure(square(best));
     CHECK(flaw(text) == "");
-    CHECK(text.find("no tour of these cities") != std::string::npos);
+    CHECK(text.find("not a tour of these cities") != std::string::npos);
   }
   CHECK(tour_figure(testing::sample_search(3)) == "");
   CHECK(tour_figure({}) == "");
