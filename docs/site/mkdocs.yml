@@ -77,6 +77,7 @@ nav:
           - docs/guides/python-integrations.md
           - docs/guides/flower.md
           - docs/guides/own-process.md
+          - docs/guides/embedding.md
           - docs/guides/own-program.md
       - Deployment:
           - docs/guides/deploy.md
@@ -257,5 +258,6 @@ nav:
           - docs/decisions/0035-images-and-one-library.md
           - docs/decisions/0036-tests-run-on-the-quick-build.md
           - docs/decisions/0037-hosts-agree-on-one-result.md
+          - docs/decisions/0038-a-swarm-grows-between-rounds.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

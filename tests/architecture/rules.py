@@ -309,11 +309,11 @@ def program_layers(tree):
 
 
 def snippets(tree):
-    """The C++ in the reference of programs is part of a test or an example."""
+    """The C++ in these pages is part of a test or an example."""
     compiled = "".join("".join(text.split()) for path, text in tree.items()
                        if is_code(path) and top(path) in ("tests", "examples"))
     for path, text in tree.items():
-        if path.startswith("docs/reference/programs/"):
+        if path.startswith(("docs/reference/programs/", "docs/guides/embedding", "README")):
             for block in re.findall(r"```cpp\n(.*?)```", text, re.S):
                 if "".join(block.split()) not in compiled:
                     yield f"{path}: no test or example has `{block.splitlines()[0]}`"
