@@ -180,8 +180,7 @@ bool rule_precondition_fails(const swarm_facts& facts, conflict& found) {
 bool rule_cannot_compare(const swarm_facts& facts, conflict& found) {
   for (const auto& one : scheduled_rules(facts.run)) {
     found.key = one.section + ".rule";
-    found.setting = found.key;
-    found.setting.append(": ").append(one.rule->name);
+    found.setting = one.rule->name;
     if (!lacks_updates(facts, one.rule->make()->traits().updates_to_compare, found)) continue;
     if (facts.uses_step(before::bucketing)) found.remedy.insert(0, "lower aggregation.bucket, ");
     return true;

@@ -125,9 +125,9 @@ swarm_actor spawn_training(const training& what, caf::actor_system& system,
     caf::anon_send(caf::actor_cast<caf::actor>(address), std::move(message));
   };
   session->observe([send](const round_report& report) { send(swarm_event::round_closed{report}); });
-  system.spawn([session, send](caf::blocking_actor*) {
+  const auto run = [send](caf::blocking_actor*, const std::shared_ptr<deploy::swarm_session>& own) {
     try {
-      send(swarm_event::finished{session->run()});
+      send(swarm_event::finished{own->run()});
     } catch (const invalid_swarm& error) {
       send(error_with(error.key() + ": " + error.what()));
     } catch (const std::exception& error) {
@@ -135,7 +135,8 @@ swarm_actor spawn_training(const training& what, caf::actor_system& system,
     } catch (...) {
       send(error_with("an exception of unknown type"));
     }
-  });
+  };
+  system.spawn(run, session);  // without an argument, CAF 0.17 dereferences a null pointer
   return handle;
 }
 

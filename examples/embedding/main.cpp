@@ -16,8 +16,8 @@ using namespace starling;
 
 namespace {
 
-swarm_subscriber::behavior_type print_sizes() {
-  return {[nodes = std::uint64_t{0}](const swarm_event::round_closed& event) mutable {
+swarm_subscriber::behavior_type print_sizes(std::uint64_t nodes) {
+  return {[nodes](const swarm_event::round_closed& event) mutable {
             if (std::exchange(nodes, event.report.live_nodes) == event.report.live_nodes) return;
             std::cout << "round " << event.report.round << ": " << nodes << " nodes" << std::endl;
           },
@@ -45,7 +45,7 @@ int main(int count, char** words) {
           .train(model::softmax{}, strategy::sgd{}, dataset::digits{.samples = 6000})
           .max_rounds(1'000'000)
           .collect_metrics(metrics)
-          .spawn(system, system.spawn(print_sizes));
+          .spawn(system, system.spawn(print_sizes, 0U));
 
   const caf::scoped_actor self(system);
   int status = 0;

@@ -161,7 +161,8 @@ TEST_CASE("a swarm that grows keeps its model and its server optimizer") {
   }
 }
 
-TEST_CASE("growth works with every feature in every topology, or is rejected and changes nothing") {
+TEST_CASE("growth works with every feature in every topology, or is rejected and changes nothing" *
+          doctest::test_suite("slow")) {
   std::size_t grown = 0;
   for (const auto& topology : actors::swarm_topologies) {
     for (const auto& feature : actors::swarm_features) {

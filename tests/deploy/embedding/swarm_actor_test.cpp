@@ -40,9 +40,9 @@ struct application {
   }
 };
 
-trainer_actor::behavior_type adding_its_number() {
-  return {[](const trainer_request::fit& request) -> caf::result<fit_result> {
-            if (request.node.value == 5) return caf::sec::invalid_argument;
+trainer_actor::behavior_type adding_its_number(std::uint32_t failing_node) {
+  return {[failing_node](const trainer_request::fit& request) -> caf::result<fit_result> {
+            if (request.node.value == failing_node) return caf::sec::invalid_argument;
             auto parameters = request.model.parameters;
             parameters.mutate()[0] += static_cast<float>(request.node.value);
             return fit_result{parameters, {{10}, {}}};
@@ -98,8 +98,9 @@ TEST_CASE_FIXTURE(application,
 
 TEST_CASE_FIXTURE(application, "the application's actors train for the nodes, on its only thread") {
   const auto result_with = [&](std::size_t nodes) {
-    const auto trainers = actor_trainers(
-        [&](messages::node_id) { return system.spawn(adding_its_number); }, messages::tensor(1));
+    const auto trainers =
+        actor_trainers([&](messages::node_id) { return system.spawn(adding_its_number, 5U); },
+                       messages::tensor(1));
     const auto swarm = swarm_builder()
                            .nodes(nodes)
                            .topology(topology::star{})
