@@ -38,7 +38,8 @@ std::string unfit(const population_options& events, std::size_t nodes, node_id n
                   round_number round, bool idle) {
   if (node.value >= nodes) return "the node number must be from 0 to " + std::to_string(nodes - 1);
   if (planned(events, node, round)) {
-    return named(node) + " has plans for round " + std::to_string(round.value) + " or later";
+    return named(node) + " already starts, stops or moves in round " + std::to_string(round.value) +
+           " or later";
   }
   if (actors::has_particle(events, node, round) == idle) {
     return named(node) + (idle ? " has a particle" : " is idle");
@@ -62,7 +63,8 @@ run_control::changed run_control::between_rounds(std::uint64_t from, Change chan
     auto answer = running->gate->between_rounds([&](round_number first) -> std::optional<changed> {
       if (running_.load() != running) return std::nullopt;  // the swarm has grown meanwhile
       const round_number round{std::max(from, first.value)};
-      if (round.value > running->rounds_max) return refused("the run is over before that");
+      if (round.value > running->rounds_max)
+        return refused("rounds.max leaves no round for the change");
       auto why = change(*running, round);
       if (!why.empty()) return refused(std::move(why));
       return changed(round.value);
@@ -130,7 +132,7 @@ run_control::changed run_control::move(node_id node, node_id to, std::uint64_t f
 run_control::changed run_control::hand_over(const std::shared_ptr<actors::handover>& to) {
   auto last =
       between_rounds(0, [&](const actors::live_plan& run, round_number round) -> std::string {
-        if (round.value == run.rounds_max) return "the run is over before that";
+        if (round.value == run.rounds_max) return "rounds.max leaves no round for the change";
         auto& next = to->next.run.live;
         if (rule_changed_) next.rules = run.rules;
         for (const auto start : next.rules->starts()) {

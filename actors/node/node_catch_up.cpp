@@ -112,6 +112,11 @@ std::optional<round_number> node::present_round() const {
 /// arrives. None does once the neighbours have finished, so the wait has a limit. An observer has
 /// nothing else to do, and waits for as long as the host of any neighbour is there.
 bool node::has_waited_in_vain(time_point now) {
+  if (const auto roster = plan_->roster(); !roster.active(id_, number_) && !roster.observes(id_)) {
+    // An idle node only keeps up with the others, whose rounds would wait for its reports.
+    const auto latest = plan_->live.gate->between_rounds([](auto next) { return next.value - 1; });
+    if (number_.value < latest || latest == plan_->last_round()) return true;
+  }
   if (timers_.due(timer::give_up, now)) {
     timers_.stop(timer::give_up);
     const auto may_send = [this](node_id peer) { return !plan_->gone(peer); };

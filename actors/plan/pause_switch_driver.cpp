@@ -2,25 +2,21 @@
 
 namespace starling::actors {
 
-void pause_switch::pause() {
+void pause_switch::set(bool& reason, bool value) {
   const std::scoped_lock lock(mutex_);
-  if (paused_ || released_) return;
-  since_ = std::chrono::steady_clock::now();
-  paused_ = true;
-}
-
-void pause_switch::resume() {
-  const std::scoped_lock lock(mutex_);
-  if (!paused_) return;
-  total_ = total() + std::chrono::duration_cast<messages::duration>(
-                         std::chrono::steady_clock::now() - since_);
-  paused_ = false;
+  reason = value;
+  const bool wanted = (requested_ || throttled_) && !released_;
+  if (wanted == paused_) return;
+  const auto now = std::chrono::steady_clock::now();
+  if (!wanted) total_ = total() + std::chrono::duration_cast<messages::duration>(now - since_);
+  since_ = now;
+  paused_ = wanted;
   resumed_.notify_all();
 }
 
-void pause_switch::release() {
-  released_ = true;
-  resume();
+void pause_switch::abandon() {
+  abandoned_ = true;
+  release();
 }
 
 void pause_switch::wait() {

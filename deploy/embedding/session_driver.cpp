@@ -76,7 +76,7 @@ bool swarm_session::is_running() {
 
 void swarm_session::stop() {
   stopping_ = true;
-  pause_->release();
+  pause_->abandon();
 }
 
 void swarm_session::pause() {

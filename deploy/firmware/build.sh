@@ -30,7 +30,7 @@ while [ $# -gt 0 ]; do
     --symmetric) symmetric=yes && continue ;;
     -h | --help) sed -n '2,/^set/{/^#/s/^# \{0,1\}//p}' "$0" && exit 0 ;;
     *)
-      [[ " ${known[*]} " == *" $word "* ]] || refuse "$word is no option or board (${known[*]})"
+      [[ " ${known[*]} " == *" $word "* ]] || refuse "$word is not an option or board (${known[*]})"
       boards+=("$word") && continue
       ;;
   esac

@@ -25,7 +25,7 @@ BINARIES = ("_native.abi3.so", "bin/starling")
 def check_build(build: Path) -> None:
     cache = build / "CMakeCache.txt"
     if not cache.is_file():
-        raise SystemExit(f"{build}: is no build folder of this project")
+        raise SystemExit(f"{build}: is not a build folder of this project")
     if "STARLING_OPTIMISED:INTERNAL=1" not in cache.read_text(encoding="utf-8").splitlines():
         raise SystemExit(f"{build}: is a quick build, and wheels are always optimised; "
                          "run deploy/package.sh --python")

@@ -193,7 +193,7 @@ class OneProcess(Verify):
         self.refused("run", "small.yaml", "--key", "own.key", "--report", "run", says="own.key")
         self.assertFalse((self.folder / "run").exists())
         self.refused("verify", "small.yaml", "--json", says="need a run directory")
-        self.refused("verify", ".", "--witness", "b", says="no peer id")
+        self.refused("verify", ".", "--witness", "b", says="not a peer id")
 
 
 class ThreeHosts(Verify):

@@ -124,7 +124,7 @@ TEST_CASE("rounds that the rule refuses fail by name, keep the model, and the ru
     }
     const auto failed = records(result, audit_record::kind::round_failed);
     REQUIRE(failed.size() == 2 * members);
-    CHECK(failed[0]->detail == "too_costly: moody refused 10 updates with byzantine 0");
+    CHECK(failed[0]->detail == "too_costly: moody rejected 10 updates with byzantine 0");
   }
 }
 
@@ -134,6 +134,6 @@ TEST_CASE("a swarm whose every round fails has lost, and says why") {
     const auto result = beside(who, 5, 100);
     CHECK(result.stopped_by == stop_reason::quorum_lost);
     CHECK(result.detail.find("round 7 failed") != std::string::npos);
-    CHECK(result.detail.find("too_costly: moody refused 10 proposals") != std::string::npos);
+    CHECK(result.detail.find("too_costly: moody rejected 10 updates") != std::string::npos);
   }
 }

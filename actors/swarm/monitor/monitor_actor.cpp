@@ -10,6 +10,24 @@
 
 namespace starling::actors {
 
+namespace {
+
+/// Calls the application's `listener` about a round. Where a handle could pause the run, the
+/// members wait meanwhile if they are far ahead, or the handle would describe and change a distant
+/// past.
+void call_listener(const plan& run, std::uint64_t round, const std::function<void()>& listener) {
+  constexpr std::uint64_t lead_max = 8;
+  const auto& pause = run.live.pause;
+  if (!pause || run.home || !run.agents.empty()) return listener();
+  pause->wait();
+  pause->throttle(
+      run.live.gate->between_rounds([&](auto next) { return next.value > round + lead_max; }));
+  listener();
+  pause->throttle(false);
+}
+
+}  // namespace
+
 monitor_actor::monitor_actor(caf::actor_config& config, std::shared_ptr<const plan> shared,
                              round_callback on_round, refusal_callback on_refusal,
                              checkpoint_callback on_checkpoint,
@@ -60,6 +78,7 @@ monitor_actor::behavior_type monitor_actor::make_behavior() {
 
 void monitor_actor::add(const member_report& report, messages::time_point now) {
   if (on_refusal_ && !(report.refused.empty() && report.disputed.empty())) on_refusal_(report);
+  if (plan_->live.pause && plan_->live.pause->abandoned() && !plan_->home) progress_.interrupt();
   publish(progress_.add(report, now));
 }
 
@@ -85,11 +104,10 @@ void monitor_actor::publish(std::vector<round_report> closed) {
       to_hosts_(std::move(message));
   }
   for (const auto& round : closed) {
-    if (plan_->live.pause) plan_->live.pause->wait();
-    if (on_round_) on_round_(round);
+    if (on_round_) call_listener(*plan_, round.round, [&] { on_round_(round); });
   }
   while (const auto due = progress_.take_checkpoint()) {
-    if (on_checkpoint_) on_checkpoint_(*due);
+    if (on_checkpoint_) call_listener(*plan_, due->round.value, [&] { on_checkpoint_(*due); });
     if (plan_->program) plan_->program->checkpoint_done(due->round);
   }
   if (progress_.over() && done_) {

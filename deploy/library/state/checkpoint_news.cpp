@@ -19,7 +19,7 @@ std::string checkpoint_news::at_the_end() const {
   const auto count = std::to_string(failed_) + (failed_ == 1 ? " checkpoint" : " checkpoints");
   return count + " could not be written; the last one is " +
          (last_.value == 0 ? "from before the run, if there is any"
-                           : "of round " + std::to_string(last_.value));
+                           : "from round " + std::to_string(last_.value));
 }
 
 }  // namespace starling::deploy

@@ -27,13 +27,14 @@ class RunningSwarm:
     """The handle that `Swarm.start` returns. `await handle` gives what `wait` does.
 
     Leaving its `with` block, or dropping it, stops the swarm. Any thread may use it; so may an
-    observer, except for `wait`.
+    observer, except for `wait`. The block raises an error of the run that nobody has waited for.
     """
 
     def __init__(self, run: Run, client: Any) -> None:
         self._client, self._run_config = client, run.options.run_config
         self._run = Background(run, client)
         self._growing = threading.Lock()
+        self._collected = False  # the outcome has been given to somebody
         weakref.finalize(self, self._run.close)
 
     def __enter__(self) -> RunningSwarm:
@@ -42,11 +43,14 @@ class RunningSwarm:
     def __exit__(self, kind: type[BaseException] | None, *exception: object) -> None:
         self.stop()
         error = self._run.result.exception()
-        if error is not None and kind is None:
+        if error is not None and kind is None and not self._collected:
             raise error
 
     def __await__(self) -> Generator[Any, None, Result]:
-        return (yield from asyncio.wrap_future(self._run.result).__await__())
+        try:
+            return (yield from asyncio.wrap_future(self._run.result).__await__())
+        finally:
+            self._collected = self.done()
 
     def wait(self, timeout: float | None = None) -> Result:
         """Waits for the end of the run, and raises what `Swarm.train` would.
@@ -62,6 +66,7 @@ class RunningSwarm:
         """
         if not concurrent.futures.wait([self._run.result], timeout).done:
             raise TimeoutError(f"the swarm is still running after {timeout} s")
+        self._collected = True
         return self._run.result.result()
 
     def done(self) -> bool:
@@ -86,6 +91,8 @@ class RunningSwarm:
 
     def model(self) -> tuple[int, list[Array]]:
         """Returns the last evaluated round and its parameters; `(0, [])` before the first."""
+        if not self._run.has_handle():
+            return 0, []
         number, vector = _native.handle_model(self._run.handle())
         if not vector.size:
             return 0, []
@@ -124,6 +131,8 @@ class RunningSwarm:
             ValueError: The swarm cannot grow so, and goes on as it was.
         """
         given = list(nodes) if isinstance(nodes, (list, tuple)) else None
+        if hasattr(nodes, "fit"):
+            raise TypeError("nodes: expected a number or a list of clients, found one client")
         count = whole_number("nodes", nodes if given is None else len(given), 1, _NODES_MAX)
         handle, members = self._run.handle(), self._run.members
         if given and members is None:

@@ -90,7 +90,7 @@ TEST_CASE("compatibility: clipping protects a single update") {
 TEST_CASE("compatibility: the median of two updates or buckets is rejected with its cause") {
   auto o = ten_in(topology::pairs{});
   o.aggregation.rule = rule::median{};
-  check_mentions(rejection_of(o), {"aggregation.rule: median", "topology.kind: pairs"});
+  check_mentions(rejection_of(o), {"aggregation.rule | median", "topology.kind: pairs"});
   o.topology = topology::ring{};
   CHECK(rejection_of(o) == "");
   o.aggregation.before = {before::bucketing};
@@ -98,7 +98,7 @@ TEST_CASE("compatibility: the median of two updates or buckets is rejected with 
   o.aggregation.before = {};
   o.topology = topology::star{};
   o.rounds.sample = 0.2;
-  check_mentions(rejection_of(o), {"aggregation.rule: median", "raise rounds.sample"});
+  check_mentions(rejection_of(o), {"aggregation.rule | median", "raise rounds.sample"});
 }
 
 TEST_CASE("compatibility: data poisoning is rejected where the adversary has its own data") {

@@ -49,7 +49,8 @@ TEST_CASE("a change is checked like the first rule and says from when it counts"
   CHECK(*changed == 5);
   CHECK(run.rules->at(round_number{4})->name == "mean");
   CHECK(run.rules->at(round_number{5})->name == "krum");
-  CHECK(control.change(believing(rule::mean{}), 101).error() == "the run is over before that");
+  CHECK(control.change(believing(rule::mean{}), 101).error() ==
+        "rounds.max leaves no round for the change");
 }
 
 TEST_CASE("particles retire, move and are spawned from the round that is asked for or can be") {
@@ -82,7 +83,8 @@ TEST_CASE("changes of particles that cannot be are refused in a sentence and cha
   CHECK(control.move(node_id{3}, node_id{4}).error() == "node 4 has a particle");
   CHECK(run.population->now().spawn.empty());
   REQUIRE(control.retire(node_id{3}, 50));
-  CHECK(control.retire(node_id{3}, 30).error() == "node 3 has plans for round 30 or later");
+  CHECK(control.retire(node_id{3}, 30).error() ==
+        "node 3 already starts, stops or moves in round 30 or later");
   CHECK(control.retire(node_id{3}, 60).error() == "node 3 is idle");
   CHECK(run.population->now().retire.size() == 1);
   run.movable = false;

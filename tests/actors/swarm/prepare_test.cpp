@@ -170,7 +170,7 @@ TEST_CASE("prepare: numbers that do not fit each other are refused under their k
       {"swarm.nodes", [](auto& o) { o.nodes = 0; }, "at least 1 node"},
       {"adversaries.count", [](auto& o) { o.adversaries.count = 10; },
        "of 10 nodes at least one must be honest"},
-      {"faults.slow", [](auto& o) { o.faults.slow = 11; }, "there are 10 nodes"},
+      {"faults.slow", [](auto& o) { o.faults.slow = 11; }, "exceeds swarm.nodes (10)"},
       {"faults.absences",
        [](auto& o) {
          o.faults.absences = {{node_id{10}, round_number{1}, round_number{2}}};
@@ -299,7 +299,7 @@ TEST_CASE("prepare: weights need a rule that looks at them, and trust a graph th
   o.aggregation.rule = rule::mean{};
   CHECK(refusal_of(o).key.empty());
   o.aggregation.rule = rule::median{};
-  check_refused(refusal_of(o), "aggregation.weights.reputation", "no weights");
+  check_refused(refusal_of(o), "aggregation.weights.reputation", "ignores weights");
   o = legal();
   o.aggregation.weights.topology = true;
   o.aggregation.rule = rule::mean{};
@@ -319,7 +319,7 @@ TEST_CASE("a vote needs a mesh, rounds, n ≥ 3 f + 1, and nodes that stay") {
   CHECK(refusal_of(o).key.empty());
   o.coordination.byzantine = 4;
   CHECK(refusal_of(o).key == "coordination.byzantine");
-  CHECK(refusal_of(o).why.find("at most 3 liars") != std::string::npos);
+  CHECK(refusal_of(o).why.find("tolerates 3 Byzantine nodes") != std::string::npos);
   o.coordination.byzantine.reset();
   auto ring = o;
   ring.topology = topology::ring{};

@@ -78,7 +78,8 @@ TEST_CASE("who has no keys, listens nowhere, or looks for nobody is told") {
         std::string::npos);
   const auto listening = transports::listen(p.at, {}, mine);
   REQUIRE(listening);
-  CHECK(transports::open_channel(p.at, {}, mine).error().find("no peer id") != std::string::npos);
+  CHECK(transports::open_channel(p.at, {}, mine).error().find("not a peer id") !=
+        std::string::npos);
   probe seen;
   const auto opened = transports::open_channel(p.to(options_of(4)), seen.events(), mine);
   REQUIRE(opened);

@@ -73,6 +73,23 @@ TEST_CASE("a handle takes changes at once, none after the end, and passes errors
   CHECK_THROWS_AS(swarm.wait(), invalid_swarm);
 }
 
+TEST_CASE("a stopped swarm reports no further round") {
+  const auto result = changed_after(2, small_training("topology.kind=star"),
+                                    [](running_swarm& swarm) { swarm.stop(); });
+  CHECK(result.stopped_by == stop_reason::interrupted);
+  CHECK(result.rounds == 2);
+}
+
+TEST_CASE("asynchronous peers do not wait for a removed node") {
+  const auto result = changed_after(
+      1,
+      small_training("topology.kind=gossip; topology.fanout=1; rounds.mode=asynchronous; "
+                     "rounds.max=60; links.emulate.loss=0.5"),
+      [](running_swarm& swarm) { CHECK(swarm.remove_node({1})); });
+  CHECK(result.rounds == 60);
+  CHECK(result.virtual_seconds < 35);  // it may wait three deadlines once, but not in each round
+}
+
 TEST_CASE("a copy of a training has its own control") {
   auto first = small_training("topology.kind=mesh").virtual_time();
   auto second = first;

@@ -47,6 +47,20 @@ def test_a_swarm_grows_and_shrinks_and_keeps_its_clients(tmp_path):
     assert starling.verify(tmp_path / "run")
 
 
+@pytest.mark.filterwarnings("ignore:a checkpoint holds only")
+def test_a_grown_swarm_resumes_with_a_list_of_all_its_clients(tmp_path):
+    swarm = mesh(2, checkpoint={"every": 1, "path": tmp_path / "state"})
+    clients = [Counter(node) for node in range(3)]
+    with swarm.start(clients[:2], rounds=ENDLESS) as handle:
+        rounds = rounds_of(handle)
+        _, first = handle.add_nodes(clients[2:])
+        next(one for one in rounds if one["round"] > first)
+    again = {"rounds": len(handle.wait().history) + 2, "resume": tmp_path / "state"}
+    with pytest.raises(ValueError, match="the checkpoint has node 2"):
+        swarm.train(clients[:2], **again)
+    assert swarm.train(clients, **again).history[-1]["accepted"] == 9
+
+
 def test_a_rejected_change_leaves_the_swarm_running():
     clients = [Counter(node) for node in range(3)]
     with mesh(aggregation={"byzantine": 1}).start(clients, rounds=ENDLESS) as handle:
@@ -68,7 +82,7 @@ def test_a_rejected_change_leaves_the_swarm_running():
 
 def test_a_clients_exception_reaches_whoever_waits():
     handle = mesh().start(client_with(fit=lambda *arguments: 1 / 0))
-    with pytest.raises(ZeroDivisionError):
+    with handle, pytest.raises(ZeroDivisionError):
         handle.wait()
 
 

@@ -50,7 +50,7 @@ def test_a_setting_that_clients_ignore_is_warned_of_or_rejected():
         mesh(strategy={"kind": "fedprox"}).train(Client)
     with pytest.raises(ValueError, match="scaffold"):
         mesh(strategy={"kind": "scaffold"}).train(Client)
-    with pytest.raises(ValueError, match="label_flip.*sign_flip"):
+    with pytest.raises(ValueError, match="(?s)label_flip.*sign_flip"):
         mesh(adversaries={"count": 1, "attack": "label_flip"}).train(Client)
 
 

@@ -30,6 +30,9 @@ class Background:
         atexit.register(self.close)
         self._thread.start()
 
+    def has_handle(self) -> bool:
+        return self._handle is not None
+
     def handle(self) -> object:
         """Returns the runtime's handle, or raises what has kept the run from starting."""
         self._started.wait()

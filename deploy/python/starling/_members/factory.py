@@ -34,6 +34,8 @@ class Factory:
 
     def __init__(self, client: Any, info: Mapping[str, Any], run_config: Mapping[str, Any]) -> None:
         self._nodes = int(info["nodes"])
+        if info.get("resumes") and isinstance(client, (list, tuple)):  # it may have grown
+            self._nodes = max(self._nodes, len(client))
         self._run_config = run_config
         self._make = _as_callable(client, self._nodes, len(info["local_nodes"]))
         self._wants_int = _wants_int(self._make)
@@ -64,12 +66,19 @@ def defines(client: NumPyClient, name: str) -> bool:
     return method is not None and getattr(method, "__func__", None) is not vars(NumPyClient)[name]
 
 
+def _listed(clients: Sequence[Any], node: int) -> Any:
+    if node >= len(clients):
+        raise ValueError(f"the list has {len(clients)} clients, but the checkpoint has node {node}"
+                         "\nhint: also list the clients of the nodes that were added")
+    return clients[node]
+
+
 def _as_callable(client: Any, nodes: int, local_nodes: int) -> Callable[[int], Any]:
     _reject_flower_app(client)
     if isinstance(client, Sequence) and not isinstance(client, (str, bytes)):
         if len(client) != nodes:
             raise ValueError(f"the list has {len(client)} clients, but the swarm has {nodes} nodes")
-        return lambda node: client[node]
+        return functools.partial(_listed, client)
     is_client = not isinstance(client, type) and hasattr(client, "fit")
     if is_client and not callable(client) and local_nodes <= 1:
         return lambda node: client

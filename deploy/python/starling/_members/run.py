@@ -95,7 +95,8 @@ class Run:
         options = self.options
         threads = 1 if options.native["virtual_time"] else options.native["threads"]
         plan = Plan(info, threads, self._shares_model(info), options.config, self.warn)
-        return LocalMembers(Factory(client, info, options.run_config), plan)
+        known = {**info, "resumes": "resume" in options.native}
+        return LocalMembers(Factory(client, known, options.run_config), plan)
 
     def _prepare(self, members: LocalMembers, native: dict[str, Any]) -> None:
         options, shares = self.options, members.shares_model

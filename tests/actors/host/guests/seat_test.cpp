@@ -69,9 +69,10 @@ TEST_CASE("seats that cannot be are refused") {
   const auto has = [](const std::string& text, const char* part) {
     return text.find(part) != std::string::npos;
   };
-  CHECK(
-      has(why([](auto& o) { o.hosts.list[2].peer = "invited by nobody"; }), "'nobody' is no host"));
-  CHECK(has(why([](auto& o) { o.hosts.list[2].peer = "invited by guest"; }), "'guest' is no host"));
+  CHECK(has(why([](auto& o) { o.hosts.list[2].peer = "invited by nobody"; }),
+            "'nobody' is not a host"));
+  CHECK(has(why([](auto& o) { o.hosts.list[2].peer = "invited by guest"; }),
+            "'guest' is not a host"));
   CHECK(has(why([](auto& o) { std::swap(o.hosts.list[1], o.hosts.list[2]); }), "behind all other"));
   CHECK(has(why([](auto& o) { o.hosts.list[2].role = host_role::observer; }), "contributor"));
 }

@@ -194,7 +194,7 @@ TEST_CASE("the rejection of a module names the features that it uses") {
       {"(memory 1) (memory 1)", "it uses multiple memories"},
       {"(global i32 (i32.add (i32.const 1) (i32.const 1)))", "it uses extended constant"},
       {"(func $f (local v128) (return_call $f))", "SIMD (-msimd128) and tail calls"},
-      {"\n\n(func i32.nothing)", "runs here: line 3: "}};
+      {"\n\n(func i32.nothing)", "WebAssembly module: line 3: "}};
   for (const auto& [fields, text] : cases)
     check_fails(run_task(task(fields, "(i32.const 0)")), task_status::invalid, text);
 }

@@ -33,7 +33,7 @@ run_result refusing(std::uint32_t peers) {
 
 TEST_CASE("the table names peer, reason, rule, how often, and the last measurement") {
   const auto page = audit_figure(refusing(3));
-  CHECK(page.find("<b>nnm + &lt;krum&gt;</b> combines") != std::string::npos);
+  CHECK(page.find("<b>nnm + &lt;krum&gt;</b> aggregates") != std::string::npos);
   CHECK(page.find("<td>adversary 2</td><td>outvoted</td><td>krum</td><td>3</td><td>3</td>") !=
         std::string::npos);
   CHECK(page.find("<td>2.500</td><td>1.500</td>") != std::string::npos);
