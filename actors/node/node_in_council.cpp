@@ -125,6 +125,8 @@ void node::catch_up_with_decisions(time_point now, effects& out) {
   const bool listening = state_ == state::listening;
   const bool behind = listening ? reached.value > adopted_.value + 1 : reached > number_;
   if (behind) {
+    // All who knew the decision may have lost their state.
+    if (listening && !timers_.runs(timer::give_up)) await_quorum(now);
     council_effects said;
     voting_->body.seek(round_number{reached.value - 1}, now, said);
     carry(said, out);

@@ -351,7 +351,8 @@ void progress::check_failures(const open_round& r) {
 void progress::lose_quorum(const member_report& report) {
   // Without an aggregator below it the root counts what is left, wherever it lives.
   if (report.member.value >= plan_->graph->nodes() && !is_root(report.member)) return;
-  auto* r = find(report.round.value);
+  // A restarted voter may be stuck in a round that has closed.
+  auto* r = find(plan_->votes() ? std::max(report.round.value, first_open_) : report.round.value);
   if (r != nullptr) ++r->lost;
   const auto here = plan_->nodes_here();
   const double spare = plan_->votes()
