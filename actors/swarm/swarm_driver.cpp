@@ -212,6 +212,15 @@ class system_of_run {
   std::shared_ptr<worker_pool> pool_;
 };
 
+/// Whether a larger swarm goes on. The members then leave their memory to it when they exit.
+bool collect_legacies(const plan& ended) {
+  auto* next = ended.live.gate->successor();
+  if (next == nullptr || !next->history) return false;
+  next->legacies.resize(ended.graph->members());
+  next->collecting = true;
+  return true;
+}
+
 /// The result; or the plan that has ended, where its successor goes on.
 using stage_end = std::variant<run_result, std::shared_ptr<const plan>>;
 
@@ -222,7 +231,6 @@ stage_end run_actors(plan description, const run_settings& settings,
   const system_of_run runtime(description, settings);
   auto& system = *runtime;
   const auto shared = started_plan(std::move(description), settings, system.clock().now());
-
   auto promise = std::make_shared<std::promise<run_result>>();
   auto done = promise->get_future();
   const auto wires = make_wiring(system, shared, settings);
@@ -277,9 +285,7 @@ stage_end run_actors(plan description, const run_settings& settings,
     throw;
   }
   disconnect_topics(settings);
-  if (auto* next = shared->live.gate->successor(); next != nullptr && next->history) {
-    next->legacies.resize(shared->graph->members());
-    next->collecting = true;
+  if (collect_legacies(*shared)) {
     take_down(system, *wires, supervisor, settings.virtual_time);
     return shared;
   }
