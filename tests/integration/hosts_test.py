@@ -163,7 +163,7 @@ class Hosts(unittest.TestCase):
         self.fleet.gateways = {"d": "c"}
         self.fleet.write(SWARM.replace("nodes: 6", "nodes: 8")
                          .replace("{kind: mesh}", "{kind: hierarchical, layers: 2, branching: 4}"))
-        self.refused(*self.fleet.words("a")[2:], says="lives at b, not at its gateway")
+        self.refused(*self.fleet.words("a")[2:], says="runs on b, not at its gateway")
 
     def test_who_claims_another_role_than_the_file_is_a_stranger(self):
         self.fleet.roles = {"c": "observer"}

@@ -167,7 +167,9 @@ inline outcome run_settings(const settings& all, bool with_checkpoints) {
     out.rejection = e.what();
   } catch (const invalid_swarm& e) {
     // The automatic defence is chosen before the table applies, and explains its own rejections.
-    const bool by_defence = std::string_view(e.what()).starts_with("withstanding");
+    const std::string_view why = e.what();
+    const bool by_defence =
+        why.starts_with("withstanding") || why.starts_with("particles need no Byzantine bound");
     out.what = by_defence ? outcome::kind::rejected : outcome::kind::invalid;
     out.rejection = e.what();
   }
