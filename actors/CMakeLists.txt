@@ -1,42 +1,42 @@
 starling_library(actors
   CORES
-    adversary/conspiracy.cpp
-    agent/agent.cpp
-    agreement/agreement_message.cpp
-    agreement/agreement_outcome.cpp
-    agreement/evaluation_pool.cpp
-    agreement/host_table.cpp
-    agreement/model_transfer.cpp
-    agreement/record_choice.cpp
-    agreement/run_agreement.cpp
-    aggregator/aggregator.cpp
-    aggregator/aggregator_async.cpp
-    aggregator/aggregator_buckets.cpp
-    aggregator/aggregator_downlink.cpp
-    aggregator/aggregator_ranges.cpp
-    aggregator/aggregator_rewind.cpp
-    aggregator/aggregator_shape.cpp
-    aggregator/downlink.cpp
-    aggregator/downlink_choice.cpp
-    aggregator/update_buffer.cpp
+    core/adversary/conspiracy.cpp
+    edge/agent/agent.cpp
+    core/identity/agreement_message.cpp
+    network/agreement/agreement_outcome.cpp
+    network/agreement/evaluation_pool.cpp
+    network/agreement/host_table.cpp
+    network/agreement/model_transfer.cpp
+    network/agreement/record_choice.cpp
+    network/agreement/run_agreement.cpp
+    core/aggregator/aggregator.cpp
+    core/aggregator/aggregator_async.cpp
+    core/aggregator/aggregator_buckets.cpp
+    core/aggregator/aggregator_downlink.cpp
+    core/aggregator/aggregator_ranges.cpp
+    core/aggregator/aggregator_rewind.cpp
+    core/aggregator/aggregator_shape.cpp
+    core/aggregator/downlink.cpp
+    core/aggregator/downlink_choice.cpp
+    core/aggregator/update_buffer.cpp
     jobs/format/integer_list.cpp
     jobs/format/job_json.cpp
     jobs/format/json_parser.cpp
     jobs/format/json_text.cpp
     jobs/format/result_check.cpp
     jobs/format/signed_document.cpp
-    aggregator/aggregator_checkpoint.cpp
-    buckets/bucket_collector.cpp
-    buckets/bucket_keys.cpp
-    buckets/bucket_layout.cpp
-    buckets/bucket_member.cpp
-    buckets/bucket_peer.cpp
-    buckets/bucket_rows.cpp
-    buckets/bucket_session.cpp
-    buckets/bucket_sum.cpp
-    buckets/bucket_summary.cpp
-    buckets/bucket_words.cpp
-    buckets/survivor_log.cpp
+    core/aggregator/aggregator_checkpoint.cpp
+    exchange/buckets/bucket_collector.cpp
+    exchange/buckets/bucket_keys.cpp
+    core/plan/bucket_layout.cpp
+    exchange/buckets/bucket_member.cpp
+    exchange/buckets/bucket_peer.cpp
+    exchange/buckets/bucket_rows.cpp
+    exchange/buckets/bucket_session.cpp
+    exchange/buckets/bucket_sum.cpp
+    exchange/buckets/bucket_summary.cpp
+    exchange/buckets/bucket_words.cpp
+    exchange/buckets/survivor_log.cpp
     audit/cosigning/cosign_message.cpp
     audit/cosigning/cosigning.cpp
     audit/log/access_trail.cpp
@@ -47,149 +47,149 @@ starling_library(actors
     audit/manifest/manifest.cpp
     audit/retention/expiry_record.cpp
     audit/retention/retention_record.cpp
-    calls/call_coordinator.cpp
-    calls/call_endpoint.cpp
-    calls/call_server.cpp
-    calls/call_stream.cpp
-    calls/message_assembly.cpp
-    calls/start_exchange.cpp
-    calls/start_table.cpp
-    checkpoint/archive.cpp
-    checkpoint/live_changes.cpp
-    checkpoint/resume.cpp
-    checkpoint/save_schedule.cpp
-    checkpoint/saved_states.cpp
-    external/work_tracker.cpp
-    external/metric_names.cpp
-    external/metric_records.cpp
-    gateway/agent_dialogue.cpp
-    compatibility/bucket_rejections.cpp
-    compatibility/idle_nodes.cpp
-    compatibility/privacy_rejections.cpp
-    compatibility/reinforcement.cpp
-    compatibility/rejections.cpp
-    compatibility/rule_limits.cpp
-    compatibility/swarm_facts.cpp
-    compatibility/table.cpp
-    compatibility/shard_rejections.cpp
-    compatibility/unusual_values.cpp
-    compatibility/warnings.cpp
-    compatibility/external.cpp
-    gateway/stand_in.cpp
-    plan/population_schedule.cpp
-    plan/swarm_options.cpp
-    identity/run_identity.cpp
-    identity/setting_lines.cpp
-    control/run_control.cpp
-    node/early_proposals.cpp
-    host/bans/ban_text.cpp
-    host/bans/rejection.cpp
-    host/bulk/bulk_receiver.cpp
-    host/bulk/bulk_sender.cpp
-    host/bulk/bulk_tensor.cpp
-    host/bulk/chunk_store.cpp
-    host/bulk/dispatch_queue.cpp
-    host/bulk/incoming_tensor.cpp
-    host/bulk/packer.cpp
-    host/bulk/tensor_cache.cpp
-    host/evidence/list_witness.cpp
-    host/settings/memory_budget.cpp
-    host/bulk/unpacker.cpp
-    host/postings/posting_board.cpp
-    host/wire/address.cpp
-    host/wire/admission.cpp
-    host/wire/file_marks.cpp
-    host/wire/frame_queue.cpp
-    host/evidence/signed_update.cpp
-    host/evidence/witness.cpp
-    host/guests/invitation.cpp
-    host/guests/seat.cpp
-    host/settings/host_counters.cpp
-    host/settings/queue_sizes.cpp
-    host/wire/notice_board.cpp
-    host/muster.cpp
-    host/refuse_hosts.cpp
-    plan/residence.cpp
-    host/wire/sealed_line.cpp
-    jury/claims.cpp
-    jury/defence.cpp
-    jury/jury.cpp
-    jury/loss_trial.cpp
-    jury/running_statistics.cpp
-    plan/rule_schedule.cpp
-    jury/suspicion.cpp
-    membership/attendance.cpp
-    membership/member_list.cpp
-    membership/membership.cpp
-    membership/membership_rumours.cpp
-    membership/probing/probe_order.cpp
-    membership/probing/prober.cpp
-    membership/probing/relay_duty.cpp
-    membership/rumours/list_comparison.cpp
-    membership/rumours/member_table.cpp
-    membership/rumours/message_limits.cpp
-    membership/rumours/rumour_queue.cpp
-    membership/rumours/rumour_seal.cpp
-    membership/rumours/suspicion_timeout.cpp
-    membership/wire/member_line.cpp
-    node/leaf.cpp
-    node/node.cpp
-    node/node_buckets.cpp
-    node/node_catch_up.cpp
-    node/node_checkpoint.cpp
-    node/node_in_council.cpp
-    node/node_hears.cpp
-    node/participant.cpp
-    node/participant_luggage.cpp
-    peer/content/content_assembly.cpp
-    peer/content/content_cache.cpp
-    peer/content/content_exchange.cpp
-    peer/content/content_fetcher.cpp
-    peer/content/content_server.cpp
-    peer/content/content_source.cpp
-    peer/content/request_window.cpp
-    peer/interface/peer_commands.cpp
-    peer/interface/peer_events.cpp
-    peer/interface/peer_options.cpp
-    peer/interface/peer_ticket.cpp
-    peer/peer_core.cpp
-    peer/session/link_cipher.cpp
-    peer/session/link_hello.cpp
-    peer/session/peer_admission.cpp
-    peer/session/peer_session.cpp
-    peer/topics/topic_table.cpp
-    plan/round_roster.cpp
+    network/calls/call_coordinator.cpp
+    network/calls/call_endpoint.cpp
+    network/calls/call_server.cpp
+    network/calls/call_stream.cpp
+    network/calls/message_assembly.cpp
+    network/calls/start_exchange.cpp
+    network/calls/start_table.cpp
+    core/checkpoint/archive.cpp
+    core/checkpoint/live_changes.cpp
+    core/checkpoint/resume.cpp
+    core/checkpoint/save_schedule.cpp
+    core/checkpoint/saved_states.cpp
+    core/external/work_tracker.cpp
+    core/external/metric_names.cpp
+    core/external/metric_records.cpp
+    edge/gateway/agent_dialogue.cpp
+    exchange/buckets/bucket_rejections.cpp
+    core/compatibility/idle_nodes.cpp
+    core/compatibility/privacy_rejections.cpp
+    workloads/reinforcement/reinforcement.cpp
+    core/compatibility/rejections.cpp
+    core/compatibility/rule_limits.cpp
+    core/compatibility/swarm_facts.cpp
+    core/compatibility/table.cpp
+    core/compatibility/shard_rejections.cpp
+    core/compatibility/unusual_values.cpp
+    core/compatibility/warnings.cpp
+    core/compatibility/external.cpp
+    edge/gateway/stand_in.cpp
+    core/plan/population_schedule.cpp
+    core/plan/swarm_options.cpp
+    core/identity/run_identity.cpp
+    core/identity/setting_lines.cpp
+    core/control/run_control.cpp
+    core/node/early_proposals.cpp
+    network/host/bans/ban_text.cpp
+    network/host/bans/rejection.cpp
+    network/host/bulk/bulk_receiver.cpp
+    network/host/bulk/bulk_sender.cpp
+    network/host/bulk/bulk_tensor.cpp
+    network/host/bulk/chunk_store.cpp
+    network/host/bulk/dispatch_queue.cpp
+    network/host/bulk/incoming_tensor.cpp
+    network/host/bulk/packer.cpp
+    network/host/bulk/tensor_cache.cpp
+    network/host/evidence/list_witness.cpp
+    network/host/settings/memory_budget.cpp
+    network/host/bulk/unpacker.cpp
+    network/host/postings/posting_board.cpp
+    network/host/wire/address.cpp
+    network/host/wire/admission.cpp
+    network/host/wire/file_marks.cpp
+    network/host/wire/frame_queue.cpp
+    network/host/evidence/signed_update.cpp
+    network/host/evidence/witness.cpp
+    network/host/guests/invitation.cpp
+    network/host/guests/seat.cpp
+    network/host/settings/host_counters.cpp
+    network/host/settings/queue_sizes.cpp
+    network/host/wire/notice_board.cpp
+    network/host/muster.cpp
+    network/host/refuse_hosts.cpp
+    core/plan/residence.cpp
+    network/host/wire/sealed_line.cpp
+    core/jury/claims.cpp
+    core/jury/defence.cpp
+    core/jury/jury.cpp
+    core/jury/loss_trial.cpp
+    core/jury/running_statistics.cpp
+    core/plan/rule_schedule.cpp
+    core/jury/suspicion.cpp
+    network/membership/attendance.cpp
+    network/membership/member_list.cpp
+    network/membership/membership.cpp
+    network/membership/membership_rumours.cpp
+    network/membership/probing/probe_order.cpp
+    network/membership/probing/prober.cpp
+    network/membership/probing/relay_duty.cpp
+    network/membership/rumours/list_comparison.cpp
+    network/membership/rumours/member_table.cpp
+    network/membership/rumours/message_limits.cpp
+    network/membership/rumours/rumour_queue.cpp
+    network/membership/rumours/rumour_seal.cpp
+    network/membership/rumours/suspicion_timeout.cpp
+    network/membership/wire/member_line.cpp
+    core/node/leaf.cpp
+    core/node/node.cpp
+    core/node/node_buckets.cpp
+    core/node/node_catch_up.cpp
+    core/node/node_checkpoint.cpp
+    core/node/node_in_council.cpp
+    core/node/node_hears.cpp
+    core/node/participant.cpp
+    core/node/participant_luggage.cpp
+    network/peer/content/content_assembly.cpp
+    network/peer/content/content_cache.cpp
+    network/peer/content/content_exchange.cpp
+    network/peer/content/content_fetcher.cpp
+    network/peer/content/content_server.cpp
+    network/peer/content/content_source.cpp
+    network/peer/content/request_window.cpp
+    network/peer/interface/peer_commands.cpp
+    network/peer/interface/peer_events.cpp
+    network/peer/interface/peer_options.cpp
+    network/peer/interface/peer_ticket.cpp
+    network/peer/peer_core.cpp
+    network/peer/session/link_cipher.cpp
+    network/peer/session/link_hello.cpp
+    network/peer/session/peer_admission.cpp
+    network/peer/session/peer_session.cpp
+    network/peer/topics/topic_table.cpp
+    core/plan/round_roster.cpp
     privacy/member_noise.cpp
     privacy/noise_plan.cpp
     privacy/private_data.cpp
     privacy/private_training.cpp
-    ranges/range_pull.cpp
-    ranges/range_result.cpp
-    ranges/range_source.cpp
-    reinforcement/policy_task.cpp reinforcement/reinforcement_plan.cpp
-    resources/activation_memory.cpp
-    resources/memory_check.cpp
-    resources/memory_estimate.cpp
-    resources/memory_needs.cpp
-    resources/model_copies.cpp
-    resources/process_load.cpp
-    resources/search_memory.cpp
-    resources/training_memory.cpp
-    resources/workload.cpp
-    shards/exchange_choice.cpp
-    shards/shard_layout.cpp
-    node/node_shards.cpp
-    shards/early_shards.cpp
-    shards/shard_aggregator.cpp
-    shards/shard_gather.cpp
-    shards/shard_inputs.cpp
-    shards/shard_moments.cpp
-    shards/shard_reduce.cpp
-    shards/shard_vote.cpp
-    shards/sharded_exchange.cpp
-    shards/sharded_exchange_sends.cpp
-    round/arrival_statistics.cpp
-    round/round.cpp
+    exchange/ranges/range_pull.cpp
+    exchange/ranges/range_result.cpp
+    exchange/ranges/range_source.cpp
+    workloads/reinforcement/policy_task.cpp workloads/reinforcement/reinforcement_plan.cpp
+    core/resources/activation_memory.cpp
+    core/resources/memory_check.cpp
+    core/resources/memory_estimate.cpp
+    core/resources/memory_needs.cpp
+    core/resources/model_copies.cpp
+    core/resources/process_load.cpp
+    core/resources/search_memory.cpp
+    core/resources/training_memory.cpp
+    core/resources/workload.cpp
+    exchange/shards/exchange_choice.cpp
+    exchange/shards/shard_layout.cpp
+    core/node/node_shards.cpp
+    exchange/shards/early_shards.cpp
+    exchange/shards/shard_aggregator.cpp
+    exchange/shards/shard_gather.cpp
+    exchange/shards/shard_inputs.cpp
+    exchange/shards/shard_moments.cpp
+    exchange/shards/shard_reduce.cpp
+    exchange/shards/shard_vote.cpp
+    exchange/shards/sharded_exchange.cpp
+    exchange/shards/sharded_exchange_sends.cpp
+    core/round/arrival_statistics.cpp
+    core/round/round.cpp
     simulator/drawn_swarms.cpp
     simulator/fault_schedule.cpp
     simulator/feature_settings.cpp
@@ -207,42 +207,42 @@ starling_library(actors
     simulator/scenario_draw.cpp
     simulator/scenario_promises.cpp
     simulator/seed_report.cpp
-    supervisor/restart_policy.cpp
-    swarm/growth.cpp
-    swarm/memory_forecast.cpp
-    swarm/prepare.cpp
-    swarm/monitor/counted_shares.cpp
-    swarm/monitor/progress.cpp
-    swarm/monitor/progress_checkpoint.cpp
-    swarm/monitor/progress_privacy.cpp
-    swarm/monitor/progress_result.cpp
-    swarm/monitor/progress_verdicts.cpp
-    swarm/monitor/progress_external.cpp
-    task/agents.cpp
-    task/crowd.cpp
-    task/federated.cpp
-    task/learning.cpp
-    task/member_figures.cpp
-    task/optimizing.cpp
-    task/personal_models.cpp
-    task/pretrained_task.cpp
-    task/rare_classes.cpp
-    task/server_plan.cpp
-    topology/draw.cpp
-    topology/edge_limit.cpp
-    topology/edge_list.cpp
-    topology/edge_text.cpp
-    topology/gossip.cpp
-    topology/graph.cpp
-    topology/lattice.cpp
-    topology/permutation.cpp
-    topology/regular.cpp
-    topology/spectral.cpp
-    topology/topology.cpp
-    topology/tree.cpp
-    vote/ballot.cpp
-    vote/council.cpp
-    vote/motion.cpp
+    core/supervisor/restart_policy.cpp
+    core/swarm/growth.cpp
+    core/swarm/memory_forecast.cpp
+    core/swarm/prepare.cpp
+    core/swarm/monitor/counted_shares.cpp
+    core/swarm/monitor/progress.cpp
+    core/swarm/monitor/progress_checkpoint.cpp
+    core/swarm/monitor/progress_privacy.cpp
+    core/swarm/monitor/progress_result.cpp
+    core/swarm/monitor/progress_verdicts.cpp
+    core/swarm/monitor/progress_external.cpp
+    edge/agents.cpp
+    core/task/crowd.cpp
+    core/task/federated.cpp
+    core/task/learning.cpp
+    core/task/member_figures.cpp
+    core/task/optimizing.cpp
+    core/task/personal_models.cpp
+    core/task/pretrained_task.cpp
+    core/task/rare_classes.cpp
+    core/task/server_plan.cpp
+    core/topology/draw.cpp
+    core/topology/edge_limit.cpp
+    core/topology/edge_list.cpp
+    core/topology/edge_text.cpp
+    core/topology/gossip.cpp
+    core/topology/graph.cpp
+    core/topology/lattice.cpp
+    core/topology/permutation.cpp
+    core/topology/regular.cpp
+    core/topology/spectral.cpp
+    core/topology/topology.cpp
+    core/topology/tree.cpp
+    exchange/vote/ballot.cpp
+    exchange/vote/council.cpp
+    exchange/vote/motion.cpp
   SHELLS
     audit/audit_log_driver.cpp
     audit/decryption_driver.cpp
@@ -252,37 +252,37 @@ starling_library(actors
     audit/log/log_file_driver.cpp
     audit/manifest/directory_driver.cpp
     audit/verification_driver.cpp
-    calls/runtime/endpoint_actor.cpp
-    calls/runtime/endpoint_driver.cpp
-    calls/runtime/handler_actor.cpp
-    external/work_signal_driver.cpp
-    external/external_members_driver.cpp
-    external/process/process_member_driver.cpp
-    host/postings/topics_driver.cpp
-    host/bans/ban_list_driver.cpp
-    host/bans/guest_log_driver.cpp
-    adversary/conspiracy_actor.cpp
-    buckets/bucket_setup_driver.cpp
-    host/settings/page_advice_driver.cpp
-    host/channel_actor.cpp
-    host/connector_driver.cpp
-    host/courier_actor.cpp
-    host/courier_bans_actor.cpp
-    host/courier_ways_actor.cpp
-    host/guests/relay_actor.cpp
-    host/host_driver.cpp
-    host/muster_actor.cpp
-    host/exchange_driver.cpp
-    host/notice_actor.cpp
-    host/reception_actor.cpp
-    host/caf/batched_tls_driver.cpp
-    host/caf/caf_port_driver.cpp
-    host/caf/scribe_driver.cpp
-    host/caf/tls_files_driver.cpp
-    host/caf/tls_guard_driver.cpp
-    jury/thread_workers_driver.cpp
-    link/link_actor.cpp
-    membership/membership_actor.cpp
+    network/calls/runtime/endpoint_actor.cpp
+    network/calls/runtime/endpoint_driver.cpp
+    network/calls/runtime/handler_actor.cpp
+    core/external/work_signal_driver.cpp
+    core/external/external_members_driver.cpp
+    workloads/process/process_member_driver.cpp
+    core/external/topics_driver.cpp
+    network/host/bans/ban_list_driver.cpp
+    network/host/bans/guest_log_driver.cpp
+    core/adversary/conspiracy_actor.cpp
+    exchange/buckets/bucket_setup_driver.cpp
+    network/host/settings/page_advice_driver.cpp
+    network/host/channel_actor.cpp
+    network/host/connector_driver.cpp
+    network/host/courier_actor.cpp
+    network/host/courier_bans_actor.cpp
+    network/host/courier_ways_actor.cpp
+    network/host/guests/relay_actor.cpp
+    network/host/host_driver.cpp
+    network/host/muster_actor.cpp
+    network/host/exchange_driver.cpp
+    network/host/notice_actor.cpp
+    network/host/reception_actor.cpp
+    network/host/caf/batched_tls_driver.cpp
+    network/host/caf/caf_port_driver.cpp
+    network/host/caf/scribe_driver.cpp
+    network/host/caf/tls_files_driver.cpp
+    network/host/caf/tls_guard_driver.cpp
+    core/jury/thread_workers_driver.cpp
+    core/link/link_actor.cpp
+    network/membership/membership_actor.cpp
     metrics/agent_metrics_driver.cpp
     metrics/checkpoint_metrics_driver.cpp
     metrics/collector_driver.cpp
@@ -291,18 +291,18 @@ starling_library(actors
     metrics/metrics_site.cpp
     metrics/metrics_page_driver.cpp
     metrics/swarm_metrics_driver.cpp
-    node/member_actor.cpp
-    peer/memory_link_actor.cpp
-    peer/peer_actor.cpp
-    plan/handles_actor.cpp
-    plan/pause_switch_driver.cpp
-    plan/worker_pool_actor.cpp
+    core/node/member_actor.cpp
+    network/peer/memory_link_actor.cpp
+    network/peer/peer_actor.cpp
+    core/plan/handles_actor.cpp
+    core/plan/pause_switch_driver.cpp
+    core/plan/worker_pool_actor.cpp
     privacy/ledger_store_driver.cpp
     privacy/privacy_account_driver.cpp
     simulator/scenario_driver.cpp
     simulator/seed_process_driver.cpp
-    supervisor/supervisor_actor.cpp
-    ledger/ledger_file_driver.cpp
+    core/supervisor/supervisor_actor.cpp
+    privacy/ledger/ledger_file_driver.cpp
     jobs/worker/runtime/machine_load_driver.cpp  # agents in Python need it, and cannot link wabt
     system/descriptor_driver.cpp
     system/durable_write_driver.cpp
@@ -313,13 +313,13 @@ starling_library(actors
     system/pending_file_driver.cpp
     system/bounded_child_driver.cpp
     system/child_driver.cpp
-    task/host_data_driver.cpp
-    task/root_evaluation_driver.cpp
-    swarm/monitor/monitor_actor.cpp
-    swarm/snapshot_driver.cpp
-    swarm/swarm_driver.cpp
-    swarm/virtual_run_driver.cpp
-    swarm/wiring_driver.cpp
+    network/host_data_driver.cpp
+    core/task/root_evaluation_driver.cpp
+    core/swarm/monitor/monitor_actor.cpp
+    core/swarm/snapshot_driver.cpp
+    core/swarm/swarm_driver.cpp
+    core/swarm/virtual_run_driver.cpp
+    core/swarm/wiring_driver.cpp
   DEPENDS starling::messages starling::transports starling::aggregation starling::optimizers
   SHELL_DEPENDS CAF::core CAF::io CAF::openssl prometheus-cpp::core crypto)
 target_link_libraries(starling_actors PRIVATE
@@ -329,26 +329,26 @@ target_compile_definitions(starling_actors PRIVATE STARLING_VERSION="${PROJECT_V
 # These use the HTTP server and client.
 starling_optional_part(starling_actors STARLING_DEPLOY
   CORES
-    peer/host/event_queue.cpp
-    peer/runtime/redial_schedule.cpp
+    network/peer/host/event_queue.cpp
+    network/peer/runtime/redial_schedule.cpp
   SHELLS
-    peer/host/host_events_actor.cpp
-    peer/host/host_inbox_driver.cpp
-    peer/host/peer_host_driver.cpp
-    peer/host/peer_listener_driver.cpp
-    peer/runtime/channel_links_driver.cpp
-    peer/runtime/mailbox_probe_actor.cpp
-    peer/runtime/peer_connection_driver.cpp
-    peer/runtime/peer_runtime_driver.cpp)
+    network/peer/host/host_events_actor.cpp
+    network/peer/host/host_inbox_driver.cpp
+    network/peer/host/peer_host_driver.cpp
+    network/peer/host/peer_listener_driver.cpp
+    network/peer/runtime/channel_links_driver.cpp
+    network/peer/runtime/mailbox_probe_actor.cpp
+    network/peer/runtime/peer_connection_driver.cpp
+    network/peer/runtime/peer_runtime_driver.cpp)
 
 starling_optional_part(starling_actors STARLING_NAT SHELLS metrics/rendezvous_metrics_driver.cpp)
 
 include(jobs/sources.cmake)
-include(ros/sources.cmake)
+include(edge/ros/sources.cmake)
 include(knowledge/sources.cmake)
 include(program/sources.cmake)
 
 starling_first_run_part(starling_actors audit/audit_log_driver audit/log audit/manifest
-  adversary agent aggregator checkpoint compatibility control
-  external gateway identity jury link metrics node plan ranges resources round shards supervisor
-  swarm system task topology vote)
+  core/adversary edge/agent core/aggregator core/checkpoint core/compatibility core/control
+  core/external edge/gateway core/identity core/jury core/link metrics core/node core/plan exchange/ranges core/resources core/round exchange/shards core/supervisor
+  core/swarm system core/task core/topology exchange/vote core)

@@ -37,11 +37,11 @@ starling_forward(armadillo.hpp deploy/embedding/armadillo.hpp)
 starling_forward(channels.hpp transports/catalogue/channels.hpp)
 starling_forward(drift.hpp optimizers/embedded/drift_detector.hpp)
 starling_forward(jobs.hpp deploy/jobs/job_client_driver.hpp)
-starling_forward(layers.hpp optimizers/models/all_layers.hpp)
+starling_forward(layers.hpp optimizers/networks/all_layers.hpp)
 starling_forward(metrics.hpp actors/metrics/collector_driver.hpp)
 starling_forward(peer.hpp deploy/library/peers/peer.hpp)
 starling_forward(programs.hpp deploy/library/programs/programs.hpp)
-starling_forward(topics.hpp actors/host/postings/topics_driver.hpp)
+starling_forward(topics.hpp actors/core/external/topics_driver.hpp)
 
 # A line of this file holds the arguments of starling_forward.
 set(moved_headers_file ${CMAKE_CURRENT_LIST_DIR}/moved_headers.txt)

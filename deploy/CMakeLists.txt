@@ -19,14 +19,14 @@ starling_library(deploy
     config/keys/aggregation.cpp
     config/keys/data.cpp
     config/keys/federated.cpp
-    config/keys/hosts.cpp
+    modules/network/hosts_keys.cpp
     config/keys/learning.cpp
     config/keys/operation.cpp
-    config/keys/optimizing.cpp
-    config/keys/privacy/privacy.cpp
+    modules/workloads/optimizing_keys.cpp
+    modules/privacy/privacy_keys.cpp
     config/keys/programs/program.cpp
-    config/keys/radio.cpp
-    config/keys/reinforcement/reinforcement.cpp
+    modules/edge/radio_keys.cpp
+    modules/workloads/reinforcement_keys.cpp
     config/keys/swarm.cpp
     config/keys/table_column.cpp
     config/lasting_keys.cpp
@@ -64,7 +64,7 @@ starling_library(deploy
     report/html_report.cpp
     report/members/counted_figure.cpp
     report/members/counted_json.cpp
-    report/members/deployment_view.cpp
+    modules/network/deployment_view.cpp
     report/members/kept_out.cpp
     report/members/record_check.cpp
     report/members/record_json.cpp
@@ -94,7 +94,7 @@ starling_library(deploy
     report/reinforcement/reinforcement_json.cpp
     report/rounds_csv.cpp
     report/run_directory.cpp
-    report/privacy/privacy_forecast.cpp
+    modules/privacy/privacy_forecast.cpp
     report/privacy/privacy_report.cpp
     report/run_json.cpp
     report/run_summary.cpp
@@ -343,8 +343,8 @@ set_target_properties(starling_program PROPERTIES EXPORT_NAME program)
 starling_units(starling_program)
 
 starling_first_run_part(starling_deploy
-  config gateway/agent_lines_driver gateway/no_radio_driver library report)
-starling_first_run_part(starling_program cli/flags cli/process cli/run_command)
+  config gateway/agent_lines_driver gateway/no_radio_driver library report modules)
+starling_first_run_part(starling_program cli/flags cli/process cli/run_command modules)
 if(NOT STARLING_PROGRAM)
   return()
 endif()

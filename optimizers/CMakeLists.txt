@@ -23,29 +23,29 @@ starling_library(optimizers
     datasets/array/npy.cpp
     datasets/array/npy_header.cpp
     datasets/array/npz.cpp
-    datasets/array/number_type.cpp
-    datasets/array/safetensors_header.cpp
+    core/data/number_type.cpp
+    core/model_files/safetensors_header.cpp
     datasets/array/stored_array.cpp
     datasets/columns/column_table.cpp
-    datasets/dataset.cpp
-    datasets/digits.cpp
+    core/data/dataset.cpp
+    core/data/digits.cpp
     datasets/formats/converted_table.cpp
     datasets/formats/json_lines.cpp
     datasets/formats/workbook.cpp
     datasets/formats/xlsx.cpp
     datasets/formats/xml_part.cpp
-    datasets/glyphs.cpp
-    datasets/input_file.cpp
-    datasets/catalogue/load.cpp
-    datasets/partition.cpp
+    core/data/glyphs.cpp
+    core/data/input_file.cpp
+    core/data/load.cpp
+    core/data/partition.cpp
     datasets/picture/orientation.cpp
     datasets/picture/picture.cpp
     datasets/picture/picture_folder.cpp
-    datasets/whole_file.cpp
+    core/data/whole_file.cpp
     embedded/small_mlp.cpp
     ${unpacks_pictures}
-    datasets/scaling.cpp
-    datasets/split.cpp
+    core/data/scaling.cpp
+    core/data/split.cpp
     datasets/schema/agree.cpp
     datasets/schema/fit_table.cpp
     datasets/schema/known_word.cpp
@@ -64,10 +64,10 @@ starling_library(optimizers
     datasets/table/separator.cpp
     datasets/table/spellings.cpp
     datasets/table/table_examples.cpp
-    datasets/table/table_records.cpp
+    core/data/table_records.cpp
     datasets/table/table_values.cpp
-    datasets/table/text_encoding.cpp
-    datasets/table/typed_number.cpp
+    core/data/text_encoding.cpp
+    core/data/typed_number.cpp
     datasets/table/word_book.cpp
     datasets/text/bpe_tokenizer.cpp
     datasets/text/byte_pairs.cpp
@@ -78,39 +78,39 @@ starling_library(optimizers
     datasets/text/tokenizer_files.cpp
     datasets/text/word_split.cpp
     datasets/zip/zip_archive.cpp
-    federated/adaptive_interval.cpp
-    federated/corrected_learner.cpp
-    federated/personal_learner.cpp
-    federated/streamed_learner.cpp
-    federated/model_changes.cpp
-    federated/update_codec.cpp
-    gradient/adam.cpp
-    gradient/backdoor.cpp
-    gradient/gradient_learner.cpp
-    gradient/gradient_walker.cpp
-    gradient/sgd.cpp
-    gradient/learning_rate.cpp
-    gradient/shuffled_batches.cpp
-    gradient/stepping_model.cpp
-    gradient/update_rule.cpp
-    imbalance/class_weights.cpp
-    imbalance/decision_threshold.cpp
-    imbalance/ranking.cpp
+    core/federated/adaptive_interval.cpp
+    core/federated/corrected_learner.cpp
+    core/federated/personal_learner.cpp
+    core/federated/streamed_learner.cpp
+    core/federated/model_changes.cpp
+    core/federated/update_codec.cpp
+    core/gradient/adam.cpp
+    core/gradient/backdoor.cpp
+    core/gradient/gradient_learner.cpp
+    core/gradient/gradient_walker.cpp
+    core/gradient/sgd.cpp
+    core/gradient/learning_rate.cpp
+    core/gradient/shuffled_batches.cpp
+    core/gradient/stepping_model.cpp
+    core/gradient/update_rule.cpp
+    core/imbalance/class_weights.cpp
+    core/imbalance/decision_threshold.cpp
+    core/imbalance/ranking.cpp
     inference/decoding/attention_cache.cpp
     inference/decoding/cached_decoder.cpp
     inference/decoding/decoder_steps.cpp
     inference/decoding/row_product.cpp
     inference/generation.cpp
     inference/inputs/held_out_rows.cpp
-    inference/inputs/input_range.cpp
+    core/model_files/input_range.cpp
     inference/inputs/site_table.cpp
     inference/inputs/unit_factors.cpp
-    inference/metrics/held_out.cpp
+    core/metrics/held_out.cpp
     inference/metrics/judgement.cpp
-    inference/model/model_hashes.cpp
+    core/model_files/model_hashes.cpp
     inference/model/model_notes.cpp
-    inference/model/own_model.cpp
-    inference/model/safetensors.cpp
+    core/model_files/own_model.cpp
+    core/model_files/safetensors.cpp
     inference/model_examples.cpp
     inference/model_loader.cpp
     inference/model_tables.cpp
@@ -118,58 +118,58 @@ starling_library(optimizers
     inference/predictions.cpp
     inference/request/input_columns.cpp
     inference/request/predict_request.cpp
-    kernels/blas.cpp
-    kernels/blas_threads_driver.cpp
-    kernels/curves.cpp
-    kernels/halves.cpp
-    kernels/max_pool.cpp
-    kernels/products/bf16_tile.cpp
-    kernels/products/blocked_product.cpp
-    kernels/products/float_tile.cpp
-    kernels/products/triangular_products.cpp
-    kernels/products/weight_products.cpp
-    kernels/row_products.cpp
-    kernels/softmax.cpp
-    kernels/sparse_rows.cpp
-    kernels/small_batches.cpp
-    layers/picture/batch_norm.cpp
-    layers/picture/convolution.cpp
-    layers/picture/sparse_backward.cpp
-    layers/dense.cpp
-    layers/dropout.cpp
-    layers/example_gradients.cpp
-    layers/gradient_error.cpp
-    layers/graph/graph_attention.cpp
-    layers/picture/group_norm.cpp
-    layers/layer.cpp
-    layers/picture/pooling.cpp
-    layers/relu.cpp
-    layers/text/attention.cpp
-    layers/text/embedding.cpp
-    layers/text/hashing_embedder.cpp
-    layers/text/layer_norm.cpp
-    layers/text/linear.cpp
-    layers/text/low_rank.cpp
-    machine/blas_buffers.cpp
-    machine/control_group.cpp
-    machine/memory.cpp
-    models/catalogue.cpp
-    models/clipped_sum.cpp
-    models/loss.cpp
-    models/mlp.cpp
-    models/model.cpp
-    models/network.cpp
-    models/partial_model.cpp
-    models/picture_inputs.cpp
-    models/zoo.cpp
+    core/kernels/blas.cpp
+    core/kernels/blas_threads_driver.cpp
+    core/kernels/curves.cpp
+    core/kernels/halves.cpp
+    core/kernels/max_pool.cpp
+    core/kernels/products/bf16_tile.cpp
+    core/kernels/products/blocked_product.cpp
+    core/kernels/products/float_tile.cpp
+    core/kernels/products/triangular_products.cpp
+    core/kernels/products/weight_products.cpp
+    core/kernels/row_products.cpp
+    core/kernels/softmax.cpp
+    core/kernels/sparse_rows.cpp
+    core/kernels/small_batches.cpp
+    networks/layers/picture/batch_norm.cpp
+    networks/layers/picture/convolution.cpp
+    networks/layers/picture/sparse_backward.cpp
+    networks/layers/dense.cpp
+    networks/layers/dropout.cpp
+    core/layers/example_gradients.cpp
+    networks/layers/gradient_error.cpp
+    networks/layers/graph/graph_attention.cpp
+    networks/layers/picture/group_norm.cpp
+    core/layers/layer.cpp
+    networks/layers/picture/pooling.cpp
+    networks/layers/relu.cpp
+    networks/layers/text/attention.cpp
+    networks/layers/text/embedding.cpp
+    networks/layers/text/hashing_embedder.cpp
+    networks/layers/text/layer_norm.cpp
+    networks/layers/text/linear.cpp
+    networks/layers/text/low_rank.cpp
+    core/machine/blas_buffers.cpp
+    core/machine/control_group.cpp
+    core/machine/memory.cpp
+    core/models/catalogue.cpp
+    core/models/clipped_sum.cpp
+    core/models/loss.cpp
+    core/models/mlp.cpp
+    core/models/model.cpp
+    networks/network.cpp
+    core/models/partial_model.cpp
+    core/models/picture_inputs.cpp
+    core/models/zoo.cpp
     objective.cpp
     particle.cpp
-    pretrained/gpt2_config.cpp
-    pretrained/gpt2_layout.cpp
-    pretrained/gpt2_weights.cpp
-    pretrained/pretrained_model.cpp
-    pretrained/transformers_export.cpp
-    pretrained/transformers_folder.cpp
+    networks/pretrained/gpt2_config.cpp
+    networks/pretrained/gpt2_layout.cpp
+    networks/pretrained/gpt2_weights.cpp
+    networks/pretrained/pretrained_model.cpp
+    networks/pretrained/transformers_export.cpp
+    networks/pretrained/transformers_folder.cpp
     privacy/audit/audit_bound.cpp
     privacy/audit/canary_audit.cpp
     privacy/audit/canary_model.cpp
@@ -192,14 +192,14 @@ starling_library(optimizers
     privacy/noise/discrete_gaussian.cpp
     privacy/noise/gaussian_mechanism.cpp
     privacy/noise/gaussian_table.cpp
-    problems/catalogue.cpp
-    problems/model_objective.cpp
-    problems/standard_functions.cpp
-    problems/tour_distance.cpp
-    problems/tour_problem.cpp
-    problems/tsplib.cpp
-    problems/tsplib_matrix.cpp
-    problems/tsplib_text.cpp
+    search/problems/catalogue.cpp
+    search/problems/model_objective.cpp
+    search/problems/standard_functions.cpp
+    search/problems/tour_distance.cpp
+    search/problems/tour_problem.cpp
+    search/problems/tsplib.cpp
+    search/problems/tsplib_matrix.cpp
+    search/problems/tsplib_text.cpp
     reinforcement/environment.cpp
     reinforcement/environments/cart_pole.cpp
     reinforcement/environments/grid_world.cpp
@@ -223,35 +223,35 @@ starling_library(optimizers
     reinforcement/policies/policy_networks.cpp
     reinforcement/policies/trajectory.cpp
     search_space.cpp
-    server/server_step.cpp
-    swarm/ant_colony.cpp
-    swarm/ants/ant_system.cpp
-    swarm/ants/city_map.cpp
-    swarm/ants/colony_system.cpp
-    swarm/ants/local_search.cpp
-    swarm/ants/max_min.cpp
-    swarm/ants/pheromone.cpp
-    swarm/ants/three_opt.cpp
-    swarm/ants/tour_builder.cpp
-    swarm/ants/trail_rule.cpp
-    swarm/ants/two_opt.cpp
-    swarm/artificial_bee_colony.cpp
-    swarm/catalogue.cpp
-    swarm/cma_es.cpp
-    swarm/covariance_eigen.cpp
-    swarm/differential_evolution.cpp
-    swarm/firefly.cpp
-    swarm/grey_wolf.cpp
-    swarm/particle_swarm/canonical_pso.cpp
-    swarm/particle_swarm/fully_informed_pso.cpp
-    swarm/particle_swarm/informants.cpp
-    swarm/particle_swarm/particle_swarm.cpp
-    swarm/particle_swarm/standard_pso_2011.cpp
-    stack/chain.cpp
-    stack/chain_in_halves.cpp
-    stack/layer_text.cpp
-    stack/residual.cpp
-    stack/tied_embedding.cpp
+    core/server/server_step.cpp
+    search/swarm/ant_colony.cpp
+    search/swarm/ants/ant_system.cpp
+    search/swarm/ants/city_map.cpp
+    search/swarm/ants/colony_system.cpp
+    search/swarm/ants/local_search.cpp
+    search/swarm/ants/max_min.cpp
+    search/swarm/ants/pheromone.cpp
+    search/swarm/ants/three_opt.cpp
+    search/swarm/ants/tour_builder.cpp
+    search/swarm/ants/trail_rule.cpp
+    search/swarm/ants/two_opt.cpp
+    search/swarm/artificial_bee_colony.cpp
+    search/swarm/catalogue.cpp
+    search/swarm/cma_es.cpp
+    search/swarm/covariance_eigen.cpp
+    search/swarm/differential_evolution.cpp
+    search/swarm/firefly.cpp
+    search/swarm/grey_wolf.cpp
+    search/swarm/particle_swarm/canonical_pso.cpp
+    search/swarm/particle_swarm/fully_informed_pso.cpp
+    search/swarm/particle_swarm/informants.cpp
+    search/swarm/particle_swarm/particle_swarm.cpp
+    search/swarm/particle_swarm/standard_pso_2011.cpp
+    networks/stack/chain.cpp
+    networks/stack/chain_in_halves.cpp
+    networks/stack/layer_text.cpp
+    networks/stack/residual.cpp
+    networks/stack/tied_embedding.cpp
     vectors/code_products.cpp
     vectors/hnsw_graph.cpp
     vectors/text/text_embedder.cpp
@@ -259,7 +259,7 @@ starling_library(optimizers
     vectors/vector_code.cpp
     vectors/vector_store.cpp
   SHELLS
-    torch/torch_door_driver.cpp
+    backends/torch/torch_door_driver.cpp
   DEPENDS starling::messages ZLIB::ZLIB PkgConfig::OPENBLAS PkgConfig::UTF8PROC
     PkgConfig::EXPAT PkgConfig::ZIP ${picture_libraries})
 target_link_libraries(starling_optimizers PRIVATE hwy::hwy $<BUILD_INTERFACE:starling_msgpack>
@@ -268,7 +268,7 @@ target_link_libraries(starling_optimizers PRIVATE hwy::hwy $<BUILD_INTERFACE:sta
 target_include_directories(starling_optimizers SYSTEM PRIVATE ${ARMADILLO_INCLUDE_DIRS})
 
 # Square roots over whole vectors: errno, which nobody reads, would keep them scalar.
-set_source_files_properties(gradient/adam.cpp PROPERTIES COMPILE_OPTIONS -fno-math-errno)
+set_source_files_properties(core/gradient/adam.cpp PROPERTIES COMPILE_OPTIONS -fno-math-errno)
 
 starling_optional_part(starling_optimizers STARLING_ONNX
   CORES
@@ -352,13 +352,13 @@ if(STARLING_ONNX)  # headers only, and in none of ours
   target_include_directories(starling_optimizers SYSTEM PRIVATE ${PROTOZERO_INCLUDE_DIR})
 endif()
 starling_optional_part(starling_optimizers STARLING_DEVICES
-  SHELLS devices/cuda_driver.cpp devices/opencl_driver.cpp
-  OTHERWISE devices/no_devices_driver.cpp)
+  SHELLS backends/devices/cuda_driver.cpp backends/devices/opencl_driver.cpp
+  OTHERWISE backends/devices/no_devices_driver.cpp)
 
-starling_first_run_part(starling_optimizers embedded federated gradient imbalance kernels
-  layers machine models server stack objective particle search_space
-  datasets/array datasets/catalogue datasets/dataset datasets/digits datasets/glyphs
-  datasets/input_file datasets/partition datasets/scaling datasets/split datasets/whole_file
-  datasets/schema/member_tables datasets/table/text_encoding
-  inference/model inference/metrics/held_out pretrained/pretrained_model
-  inference/inputs/held_out_rows inference/inputs/input_range inference/inputs/unit_factors)
+starling_first_run_part(starling_optimizers embedded core/federated core/gradient core/imbalance core/kernels
+  networks/layers core/machine core/models core/server networks/stack objective particle search_space
+  datasets/array datasets/catalogue core/data/dataset core/data/digits core/data/glyphs
+  core/data/input_file core/data/partition core/data/scaling core/data/split core/data/whole_file
+  datasets/schema/member_tables core/data/text_encoding
+  inference/model core/metrics/held_out networks/pretrained/pretrained_model
+  inference/inputs/held_out_rows core/model_files/input_range inference/inputs/unit_factors core)

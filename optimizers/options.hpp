@@ -30,7 +30,8 @@ struct mlp {
 /// How a network holds what passes between its layers while it learns. Parameters and sums are
 /// float32 in any case (Micikevicius et al. 2018, "Mixed precision training").
 enum class precision : unsigned char { fp32, fp16, bf16 };
-/// Any layers, one after the other; optimizers/stack/layer_text.hpp says how they are written.
+/// Any layers, one after the other; optimizers/networks/stack/layer_text.hpp says how they are
+/// written.
 ///
 /// Here and below, `recompute`: the way back computes again what layers would have to keep (Chen et
 /// al. 2016, "gradient checkpointing"): less memory, the same gradient, a third more work.
@@ -91,7 +92,7 @@ using options = std::variant<linear, softmax, mlp, network, cnn_small, resnet_8,
 
 namespace starling::strategy {
 
-/// The learning rate over the rounds; optimizers/gradient/learning_rate.hpp has the formulas.
+/// The learning rate over the rounds; optimizers/core/gradient/learning_rate.hpp has the formulas.
 struct rate_schedule {
   enum class shape : unsigned char { constant, step, cosine };
   enum shape shape = shape::constant;

@@ -38,29 +38,29 @@ group_order() {
 }
 
 group slow 8 . ''  # CI always runs it
-python_paths='^(deploy/(python|library|config)|examples/(python|flower)|actors/(task|calls))/'
+python_paths='^(deploy/(python|library|config)|examples/(python|flower)|actors/.*/(task|calls))/'
 python_paths+='|^tests/python/|^README|^docs/guides/(python|flower)'
 group python 3 "$python_paths" \
   "$(echo python3-{pytest,pandas,sklearn,torch,nbconvert,ipykernel,matplotlib})"
-group pytorch 8 "$python_paths|^optimizers/(pretrained|datasets/text)/|^examples/gpt2/" ''
+group pytorch 8 "$python_paths|^optimizers/(networks|datasets/text)/|^examples/gpt2/" ''
 group programs 4 \
   '^(tests/)?(optimizers/(programs|onnx)|actors/program)/|/programs/' \
   "chromium r-cran-survival $(echo python3-{statsmodels,sklearn,xgboost,onnx})"
 group knowledge 4 \
-  '^(tests/)?(actors/(knowledge|peer)|optimizers/(vectors|onnx)|deploy/javascript)/|/knowledge/' \
+  '^(tests/)?(actors/(knowledge|.*/peer)|optimizers/(vectors|onnx)|deploy/javascript)/|/knowledge/' \
   'chromium iproute2 python3-venv'
 group wheel 17 \
   '^(pyproject|cmake/|CMake|deploy/(python/|(environment|packages)\.sh)|tests/python/wheel/)' \
   git
 group torch 2 \
-  '^optimizers/(torch|models|gradient)/|/torch_test' \
+  '^optimizers/.*/(torch|models|gradient)/|/torch_test' \
   'libtorch-dev python3-torch' \
   -DSTARLING_TORCH=ON
 group devices 1 \
-  '^(tests/)?optimizers/(devices|kernels)/' \
+  '^(tests/)?optimizers/.*/(devices|kernels)/' \
   'libclblast1 pocl-opencl-icd'
 group formal 2 \
-  '^(tests/formal|aggregation/secure|actors/round|messages/security)/' \
+  '^(tests/formal|aggregation/secure|actors/core/round|messages/security)/' \
   ''
 group serve 5 \
   '^actors/jobs/|^deploy/(server|jobs|systemd|monitoring|containers)/|/(serve|schedulers|http)/' \
@@ -73,10 +73,10 @@ group ssh 2 \
   '^deploy/(fleet|cli/fleet)/|/fleet_test' \
   'openssh-client openssh-server iproute2'
 group network 7 \
-  '^(transports|actors/host)/|/(nat|network|listening)_test|/emulated_network' \
+  '^(transports|actors/network/host)/|/(nat|network|listening)_test|/emulated_network' \
   'iproute2 iptables nftables miniupnpd'
 group firmware 9 \
-  'firmware|^(messages|transports/radio|optimizers/embedded|actors/(agent|gateway))/|/gateway/' \
+  'firmware|^(messages|transports/radio|optimizers/embedded|actors/edge)/|/gateway/' \
   "${packages_firmware[*]} mosquitto libmosquitto1 python3-paho-mqtt python3-msgpack \
 ${packages_firmware_riscv[*]} arduino-builder xxd"
 group robots 3 \
@@ -86,7 +86,7 @@ group docs 3 \
   '^(docs/|[A-Z]+\.md|deploy/(site|reference|environment)\.sh|tests/integration/docs/)' \
   'chromium doxygen python3-venv'
 group options 10 \
-  'CMakeLists\.txt$|^cmake/(Starling(Library|Units)|units)|/no_[a-z_]+\.cpp$|/left_out' \
+  'CMakeLists\.txt$|^cmake/(Starling(Library|Modules|Units)|units|modules)|registry|/left_out' \
   ''
 group soak 15 \
   '^(actors|aggregation|optimizers|transports|messages|deploy/library|tests)/' \

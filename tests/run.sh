@@ -3,7 +3,7 @@
 # Usage: tests/run.sh [--full | [--group NAME]… | [--module NAME]…] [BUILD]…
 #   --full     the default suite and every group, on the optimised build
 #   --group    that group instead of the default suite; CONTRIBUTING.md lists them
-#   --module   builds and runs only the unit tests of a folder, such as actors/node or node
+#   --module   builds and runs only the unit tests of a folder, such as actors/core/node or node
 # The build is the quick one, which deploy/quickstart.sh has begun, unless a group needs the
 # optimised one or BUILD is given:
 #   --release  optimised

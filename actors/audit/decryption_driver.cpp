@@ -11,7 +11,7 @@
 #include "actors/audit/manifest/directory_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
 #include "messages/security/files/encrypted_input.hpp"
-#include "optimizers/datasets/whole_file.hpp"
+#include "optimizers/core/data/whole_file.hpp"
 
 namespace starling::actors {
 

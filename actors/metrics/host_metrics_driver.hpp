@@ -5,7 +5,7 @@
 #include <prometheus/collectable.h>
 #include <prometheus/metric_family.h>
 
-#include "actors/host/settings/host_counters.hpp"
+#include "actors/network/host/settings/host_counters.hpp"
 
 namespace starling::actors {
 

@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
+#include "actors/core/plan/plan.hpp"
 #include "actors/metrics/collector_driver.hpp"
-#include "actors/plan/plan.hpp"
 
 namespace starling::actors {
 namespace {

@@ -4,8 +4,8 @@
 #include <memory>
 #include <string>
 
+#include "actors/core/reports/run_result.hpp"
 #include "actors/metrics/metrics_page_driver.hpp"
-#include "actors/reports/run_result.hpp"
 #include "messages/types/result.hpp"
 
 namespace starling::actors {

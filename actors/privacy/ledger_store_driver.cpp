@@ -2,8 +2,8 @@
 
 #include <variant>
 
-#include "actors/ledger/ledger_file_driver.hpp"
-#include "optimizers/datasets/catalogue/load.hpp"
+#include "actors/privacy/ledger/ledger_file_driver.hpp"
+#include "optimizers/core/data/load.hpp"
 
 namespace starling::actors {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 #include "messages/types/result.hpp"
 #include "optimizers/privacy/ledger/privacy_ledger.hpp"
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <variant>
 
-#include "actors/plan/plug_ins.hpp"
-#include "optimizers/gradient/update_rule.hpp"
+#include "actors/core/plan/plug_ins.hpp"
+#include "optimizers/core/gradient/update_rule.hpp"
 #include "optimizers/privacy/accounting/calibration.hpp"
 #include "optimizers/privacy/training/private_learner.hpp"
 

@@ -2,8 +2,8 @@
 
 #include <cstdint>
 
-#include "actors/plan/round_roster.hpp"
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/round_roster.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 #include "optimizers/privacy/accounting/gaussian_steps.hpp"
 
 namespace starling::actors {

@@ -6,10 +6,10 @@
 #include <span>
 #include <utility>
 
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plug_ins.hpp"
 #include "messages/security/stream/fresh_key_driver.hpp"
 #include "messages/types/blake3.hpp"
-#include "optimizers/datasets/table/typed_number.hpp"
+#include "optimizers/core/data/typed_number.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
 #include "optimizers/privacy/accounting/calibration.hpp"
 #include "optimizers/privacy/ledger/ledger_text.hpp"

@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
+#include "actors/core/reports/run_result.hpp"
 #include "actors/privacy/ledger_store_driver.hpp"
 #include "actors/privacy/noise_plan.hpp"
-#include "actors/reports/run_result.hpp"
 #include "messages/security/stream/key_stream.hpp"
 #include "optimizers/privacy/accounting/epsilon_curve.hpp"
 

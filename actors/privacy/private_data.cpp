@@ -6,9 +6,9 @@
 #include <utility>
 #include <variant>
 
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plug_ins.hpp"
 #include "messages/types/content_hash.hpp"
-#include "optimizers/datasets/catalogue/load.hpp"
+#include "optimizers/core/data/load.hpp"
 #include "optimizers/datasets/declared/declared_data.hpp"
 #include "optimizers/datasets/declared/row_draws.hpp"
 

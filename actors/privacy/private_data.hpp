@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/partition.hpp"
+#include "optimizers/core/data/partition.hpp"
 #include "optimizers/datasets/schema/member_tables.hpp"
 
 // The data of a private run: no statistic of the rows shapes the model, the examples or the shares.

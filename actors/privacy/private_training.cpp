@@ -6,10 +6,10 @@
 #include <string>
 #include <utility>
 
-#include "actors/buckets/bucket_layout.hpp"
+#include "actors/core/plan/bucket_layout.hpp"
 #include "actors/privacy/member_noise.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
-#include "optimizers/federated/wrapping_strategy.hpp"
+#include "optimizers/core/federated/wrapping_strategy.hpp"
 #include "optimizers/privacy/ledger/ledger_text.hpp"
 #include "optimizers/privacy/training/private_learner.hpp"
 

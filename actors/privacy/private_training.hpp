@@ -1,7 +1,7 @@
 #pragma once
 
-#include "actors/plan/prepared.hpp"
-#include "actors/reports/run_result.hpp"
+#include "actors/core/plan/prepared.hpp"
+#include "actors/core/reports/run_result.hpp"
 
 // Each function is for plans whose options ask for privacy, and throws invalid_swarm.
 

@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 #include "messages/types/random.hpp"
 
 namespace starling::actors {

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 #include "actors/simulator/invariants/history_recorder.hpp"
 
 namespace starling::actors {

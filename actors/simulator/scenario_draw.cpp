@@ -5,11 +5,11 @@
 #include <stdexcept>
 #include <utility>
 
-#include "actors/compatibility/table.hpp"
+#include "actors/core/compatibility/table.hpp"
+#include "actors/core/swarm/prepare.hpp"
 #include "actors/simulator/fault_schedule.hpp"
 #include "actors/simulator/hosts/simulated_envelopes.hpp"
 #include "actors/simulator/swarm_features.hpp"
-#include "actors/swarm/prepare.hpp"
 
 namespace starling::actors {
 

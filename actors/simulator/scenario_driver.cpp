@@ -6,16 +6,16 @@
 #include <map>
 #include <utility>
 
-#include "actors/agreement/agreement_message.hpp"
-#include "actors/buckets/bucket_keys.hpp"
-#include "actors/identity/run_identity.hpp"
+#include "actors/core/identity/agreement_message.hpp"
+#include "actors/core/identity/run_identity.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/swarm/swarm_driver.hpp"
+#include "actors/exchange/buckets/bucket_keys.hpp"
 #include "actors/privacy/ledger_store_driver.hpp"
 #include "actors/simulator/hosts/simulated_hosts.hpp"
 #include "actors/simulator/invariants/promise_invariants.hpp"
 #include "actors/simulator/invariants/run_invariants.hpp"
 #include "actors/simulator/scenario_promises.hpp"
-#include "actors/swarm/prepare.hpp"
-#include "actors/swarm/swarm_driver.hpp"
 
 namespace starling::actors {
 

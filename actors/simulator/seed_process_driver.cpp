@@ -16,7 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "actors/checkpoint/archive.hpp"
+#include "actors/core/checkpoint/archive.hpp"
 #include "actors/system/descriptor_driver.hpp"
 
 namespace starling::actors {

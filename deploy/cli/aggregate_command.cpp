@@ -15,7 +15,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "actors/jury/thread_workers_driver.hpp"
+#include "actors/core/jury/thread_workers_driver.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"

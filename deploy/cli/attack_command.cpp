@@ -13,7 +13,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "actors/swarm/prepare.hpp"
+#include "actors/core/swarm/prepare.hpp"
 #include "actors/system/output_directory_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
@@ -26,8 +26,8 @@
 #include "deploy/experiments/attack/tables.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
-#include "optimizers/kernels/blas.hpp"
-#include "optimizers/machine/cores_driver.hpp"
+#include "optimizers/core/kernels/blas.hpp"
+#include "optimizers/core/machine/cores_driver.hpp"
 
 namespace starling::deploy {
 

@@ -8,10 +8,10 @@
 #include <variant>
 #include <vector>
 
+#include "actors/core/swarm/memory_forecast.hpp"
+#include "actors/core/swarm/prepare.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "actors/privacy/private_training.hpp"
-#include "actors/swarm/memory_forecast.hpp"
-#include "actors/swarm/prepare.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
@@ -19,14 +19,14 @@
 #include "deploy/experiments/bench/bench.hpp"
 #include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/own_host_driver.hpp"
+#include "deploy/modules/privacy/privacy_forecast.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/memory_report.hpp"
 #include "deploy/report/model_summary.hpp"
-#include "deploy/report/privacy/privacy_forecast.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
+#include "optimizers/core/machine/cores_driver.hpp"
+#include "optimizers/core/machine/memory.hpp"
 #include "optimizers/inference/model_loader.hpp"
-#include "optimizers/machine/cores_driver.hpp"
-#include "optimizers/machine/memory.hpp"
 
 namespace starling::deploy {
 

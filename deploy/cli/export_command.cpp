@@ -10,8 +10,8 @@
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/report/run_directory.hpp"
+#include "optimizers/networks/pretrained/transformers_export.hpp"
 #include "optimizers/onnx/onnx_export.hpp"
-#include "optimizers/pretrained/transformers_export.hpp"
 
 namespace starling::deploy {
 

@@ -3,7 +3,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "actors/host/bans/ban_text.hpp"
+#include "actors/network/host/bans/ban_text.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/cli/run_command.hpp"
 #include "deploy/config/document.hpp"

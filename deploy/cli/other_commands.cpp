@@ -19,7 +19,7 @@
 #include "deploy/report/page/search/comparison.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/report/verify_run.hpp"
-#include "optimizers/kernels/blas.hpp"
+#include "optimizers/core/kernels/blas.hpp"
 
 namespace starling::deploy {
 

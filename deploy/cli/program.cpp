@@ -16,8 +16,8 @@
 #include "deploy/cli/process/own_process.hpp"
 #include "deploy/cli/process/terminal_text.hpp"
 #include "deploy/library/extension/extensions.hpp"
-#include "optimizers/kernels/blas.hpp"
-#include "optimizers/machine/memory.hpp"
+#include "optimizers/core/kernels/blas.hpp"
+#include "optimizers/core/machine/memory.hpp"
 
 namespace starling {
 

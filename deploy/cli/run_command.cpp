@@ -26,7 +26,7 @@
 #include "deploy/report/run_json.hpp"
 #include "deploy/report/run_summary.hpp"
 #include "deploy/server/live/live_site_driver.hpp"
-#include "optimizers/pretrained/pretrained_model.hpp"
+#include "optimizers/networks/pretrained/pretrained_model.hpp"
 
 namespace starling::deploy {
 

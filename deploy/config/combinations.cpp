@@ -2,7 +2,7 @@
 
 #include <initializer_list>
 
-#include "actors/compatibility/table.hpp"
+#include "actors/core/compatibility/table.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/lasting_keys.hpp"
 

@@ -4,9 +4,9 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 
-// Where the compatibility table (actors/compatibility) meets the table of keys.
+// Where the compatibility table (actors/core/compatibility) meets the table of keys.
 
 namespace starling::deploy {
 

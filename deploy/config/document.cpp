@@ -13,7 +13,7 @@
 #include <system_error>
 #include <utility>
 
-#include "optimizers/datasets/table/text_encoding.hpp"
+#include "optimizers/core/data/text_encoding.hpp"
 
 namespace starling::deploy {
 namespace {

@@ -11,7 +11,7 @@
 #include <variant>
 #include <vector>
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 #include "deploy/config/value.hpp"
 
 namespace starling::deploy {

@@ -4,12 +4,12 @@
 #include <system_error>
 #include <utility>
 
-#include "actors/host/wire/file_marks.hpp"
+#include "actors/network/host/wire/file_marks.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/lasting_keys.hpp"
 #include "deploy/config/presets.hpp"
 #include "deploy/config/suggestions/nearest.hpp"
-#include "optimizers/pretrained/pretrained_model.hpp"
+#include "optimizers/networks/pretrained/pretrained_model.hpp"
 
 namespace starling::deploy {
 namespace {

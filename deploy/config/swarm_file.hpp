@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 #include "deploy/config/config_error.hpp"
 #include "deploy/config/document.hpp"
 #include "deploy/config/overrides.hpp"
@@ -56,8 +56,8 @@ std::string to_yaml(const swarm_options& options, std::span<const key* const> of
 /// one can: whoever describes a swarm in a program is held to the same bounds.
 std::optional<config_error> find_fault(const swarm_options& options);
 
-/// What a host says of its file to the others, see actors/host/wire/file_marks.hpp: of the sections
-/// that all should have alike, without paths and threads, which are each machine's own.
+/// What a host says of its file to the others, see actors/network/host/wire/file_marks.hpp: of the
+/// sections that all should have alike, without paths and threads, which are each machine's own.
 /// `environment` is `plan::environment_description`, and `start` is
 /// `host_flags::start_fingerprint`.
 std::vector<std::string> file_marks(const swarm_options& options, std::string_view environment = {},

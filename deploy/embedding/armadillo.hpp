@@ -7,9 +7,9 @@
 #include <stdexcept>
 #include <string>
 
-#include "actors/reports/run_result.hpp"
-#include "optimizers/datasets/dataset.hpp"
-#include "optimizers/layers/parameter_block.hpp"
+#include "actors/core/reports/run_result.hpp"
+#include "optimizers/core/data/dataset.hpp"
+#include "optimizers/core/layers/parameter_block.hpp"
 
 namespace starling {
 

@@ -4,11 +4,11 @@
 #include <limits>
 #include <utility>
 
-#include "actors/checkpoint/live_changes.hpp"
-#include "actors/jury/defence.hpp"
-#include "actors/swarm/growth.hpp"
+#include "actors/core/checkpoint/live_changes.hpp"
+#include "actors/core/jury/defence.hpp"
+#include "actors/core/swarm/growth.hpp"
 #include "deploy/library/whole_run.hpp"
-#include "optimizers/models/partial_model.hpp"
+#include "optimizers/core/models/partial_model.hpp"
 
 namespace starling::deploy {
 

@@ -7,7 +7,7 @@
 #include <mutex>
 #include <thread>
 
-#include "actors/plan/pause_switch_driver.hpp"
+#include "actors/core/plan/pause_switch_driver.hpp"
 #include "deploy/library/training.hpp"
 
 namespace starling::deploy {

@@ -22,7 +22,7 @@ set(loops ${root}/messages/agent/packed_change.cpp ${root}/optimizers/embedded/s
 set_source_files_properties(${loops} PROPERTIES
   COMPILE_OPTIONS "-O2;-fno-schedule-insns;-fno-if-conversion2;-fno-split-ivs-in-unroller")
 add_library(core STATIC ${loops} ${board_sources}
-  ${root}/actors/agent/agent.cpp
+  ${root}/actors/edge/agent/agent.cpp
   ${root}/messages/agent/agent_session.cpp
   ${root}/transports/framing/fragments.cpp)
 target_link_libraries(core PUBLIC crypto)

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 #include "deploy/config/config_error.hpp"
 #include "messages/types/result.hpp"
 

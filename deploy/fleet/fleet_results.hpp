@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/reports/run_result.hpp"
+#include "actors/core/reports/run_result.hpp"
 #include "deploy/fleet/fleet_course.hpp"
 #include "deploy/fleet/fleet_file.hpp"
 

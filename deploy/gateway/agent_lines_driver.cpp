@@ -5,9 +5,9 @@
 
 #include <sodium/randombytes.h>
 
-#include "actors/gateway/native_agent.hpp"
-#include "actors/gateway/stand_in.hpp"
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plug_ins.hpp"
+#include "actors/edge/gateway/native_agent.hpp"
+#include "actors/edge/gateway/stand_in.hpp"
 #include "deploy/gateway/emulator_driver.hpp"
 #include "deploy/gateway/enrolment_driver.hpp"
 #include "deploy/gateway/mqtt_login_driver.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
+#include "actors/core/plan/plan.hpp"
 #include "actors/metrics/agent_metrics_driver.hpp"
-#include "actors/plan/plan.hpp"
 
 namespace starling::deploy {
 

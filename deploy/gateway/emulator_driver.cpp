@@ -4,7 +4,7 @@
 
 #include <poll.h>
 
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plug_ins.hpp"
 #include "actors/system/child_driver.hpp"
 #include "actors/system/passing_folder_driver.hpp"
 #include "transports/framing/cobs.hpp"

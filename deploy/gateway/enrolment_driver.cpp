@@ -2,7 +2,7 @@
 
 #include <sodium/crypto_generichash.h>
 
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plug_ins.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 
 namespace starling::deploy {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/plan/radio_options.hpp"
+#include "actors/core/plan/radio_options.hpp"
 #include "messages/agent/agent_identity.hpp"
 #include "messages/security/files/key_text.hpp"
 

@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <fstream>
 
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plug_ins.hpp"
 #include "transports/radio/mqtt_format.hpp"
 
 namespace starling::deploy {

@@ -3,7 +3,7 @@
 #include <functional>
 #include <span>
 
-#include "actors/plan/radio_options.hpp"
+#include "actors/core/plan/radio_options.hpp"
 
 namespace starling::deploy {
 

@@ -2,7 +2,7 @@
 
 #include <stdexcept>
 
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plug_ins.hpp"
 #include "deploy/gateway/agent_lines_driver.hpp"
 #include "deploy/gateway/emulator_driver.hpp"
 

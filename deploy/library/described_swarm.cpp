@@ -3,7 +3,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "actors/swarm/prepare.hpp"
+#include "actors/core/swarm/prepare.hpp"
 #include "deploy/config/overrides.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/report/run_directory.hpp"

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 
 namespace starling {
 

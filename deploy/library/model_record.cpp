@@ -2,17 +2,17 @@
 
 #include <variant>
 
+#include "actors/core/task/learning.hpp"
+#include "actors/core/task/pretrained_task.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
-#include "actors/task/learning.hpp"
-#include "actors/task/pretrained_task.hpp"
 #include "deploy/library/extension/installed_model.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
+#include "optimizers/core/model_files/model_hashes.hpp"
+#include "optimizers/core/model_files/own_model.hpp"
+#include "optimizers/core/model_files/safetensors.hpp"
 #include "optimizers/datasets/schema/member_tables.hpp"
 #include "optimizers/inference/inputs/held_out_rows.hpp"
-#include "optimizers/inference/model/model_hashes.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
-#include "optimizers/inference/model/own_model.hpp"
-#include "optimizers/inference/model/safetensors.hpp"
 #include "optimizers/reinforcement/policies/policy_metadata.hpp"
 
 namespace starling::deploy {

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "actors/swarm/prepare.hpp"
+#include "actors/core/swarm/prepare.hpp"
 #include "deploy/report/figures/report_input.hpp"
 #include "optimizers/inference/inputs/unit_factors.hpp"
 

@@ -11,14 +11,14 @@
 #include <utility>
 
 #include "actors/audit/encryption/sealed_records.hpp"
-#include "actors/host/bulk/protocol_version.hpp"
-#include "actors/host/caf/tls_files_driver.hpp"
-#include "actors/host/evidence/list_witness.hpp"
-#include "actors/host/guests/seat.hpp"
-#include "actors/host/settings/host_counters.hpp"
+#include "actors/core/task/learning.hpp"
+#include "actors/network/host/bulk/protocol_version.hpp"
+#include "actors/network/host/caf/tls_files_driver.hpp"
+#include "actors/network/host/evidence/list_witness.hpp"
+#include "actors/network/host/guests/seat.hpp"
+#include "actors/network/host/settings/host_counters.hpp"
 #include "actors/privacy/ledger_store_driver.hpp"
 #include "actors/system/output_directory_driver.hpp"
-#include "actors/task/learning.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
@@ -27,8 +27,8 @@
 #include "deploy/report/run_directory.hpp"
 #include "messages/codec/encode.hpp"
 #include "messages/types/blake3.hpp"
-#include "optimizers/datasets/catalogue/load.hpp"
-#include "optimizers/pretrained/pretrained_model.hpp"
+#include "optimizers/core/data/load.hpp"
+#include "optimizers/networks/pretrained/pretrained_model.hpp"
 
 namespace starling::deploy {
 

@@ -5,10 +5,10 @@
 #include <memory>
 #include <string>
 
-#include "actors/host/host_driver.hpp"
-#include "actors/plan/plan.hpp"
-#include "actors/plan/plug_ins.hpp"
-#include "actors/task/host_data_driver.hpp"
+#include "actors/core/plan/plan.hpp"
+#include "actors/core/plan/plug_ins.hpp"
+#include "actors/network/host/host_driver.hpp"
+#include "actors/network/host_data_driver.hpp"
 #include "deploy/library/run_wishes.hpp"
 #include "messages/types/result.hpp"
 

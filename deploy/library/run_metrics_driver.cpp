@@ -1,8 +1,8 @@
 #include "deploy/library/run_metrics_driver.hpp"
 
+#include "actors/core/plan/plug_ins.hpp"
+#include "actors/core/reports/public_figures.hpp"
 #include "actors/metrics/collector_driver.hpp"
-#include "actors/plan/plug_ins.hpp"
-#include "actors/privacy/public_figures.hpp"
 
 namespace starling::deploy {
 

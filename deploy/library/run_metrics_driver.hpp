@@ -2,9 +2,9 @@
 
 #include <memory>
 
+#include "actors/core/plan/plan.hpp"
+#include "actors/core/plan/run_settings.hpp"
 #include "actors/metrics/swarm_metrics_driver.hpp"
-#include "actors/plan/plan.hpp"
-#include "actors/plan/run_settings.hpp"
 #include "deploy/library/run_wishes.hpp"
 
 namespace starling::deploy {

@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <memory>
 
-#include "actors/control/run_control.hpp"
-#include "actors/plan/run_settings.hpp"
+#include "actors/core/control/run_control.hpp"
+#include "actors/core/plan/run_settings.hpp"
 
 namespace starling {
 

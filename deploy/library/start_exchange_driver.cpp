@@ -5,10 +5,10 @@
 #include <stdexcept>
 #include <utility>
 
-#include "actors/calls/runtime/endpoint_driver.hpp"
-#include "actors/calls/start_exchange.hpp"
-#include "actors/plan/plug_ins.hpp"
-#include "actors/task/optimizing.hpp"
+#include "actors/core/plan/plug_ins.hpp"
+#include "actors/core/task/optimizing.hpp"
+#include "actors/network/calls/runtime/endpoint_driver.hpp"
+#include "actors/network/calls/start_exchange.hpp"
 
 namespace starling::deploy {
 

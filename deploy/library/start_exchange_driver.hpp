@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/calls/call_message.hpp"
+#include "actors/network/calls/call_message.hpp"
 #include "deploy/library/own_host_driver.hpp"
 
 namespace starling::deploy {

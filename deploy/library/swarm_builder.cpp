@@ -1,6 +1,6 @@
 #include "deploy/library/swarm_builder.hpp"
 
-#include "actors/compatibility/swarm_facts.hpp"
+#include "actors/core/compatibility/swarm_facts.hpp"
 #include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/whole_run.hpp"
 

@@ -6,8 +6,8 @@
 #include <utility>
 #include <variant>
 
-#include "actors/plan/plug_ins.hpp"
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/plug_ins.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 #include "deploy/library/training.hpp"
 
 namespace starling {

@@ -9,11 +9,11 @@
 #include <string>
 #include <utility>
 
-#include "actors/control/run_control.hpp"
-#include "actors/plan/plug_ins.hpp"
-#include "actors/plan/run_settings.hpp"
-#include "actors/plan/swarm_options.hpp"
-#include "actors/reports/run_result.hpp"
+#include "actors/core/control/run_control.hpp"
+#include "actors/core/plan/plug_ins.hpp"
+#include "actors/core/plan/run_settings.hpp"
+#include "actors/core/plan/swarm_options.hpp"
+#include "actors/core/reports/run_result.hpp"
 #include "deploy/library/run_wishes.hpp"
 #include "deploy/library/running_swarm.hpp"
 

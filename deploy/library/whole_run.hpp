@@ -5,9 +5,9 @@
 #include <string>
 #include <utility>
 
-#include "actors/resources/memory_check.hpp"
-#include "actors/swarm/prepare.hpp"
-#include "actors/swarm/swarm_driver.hpp"
+#include "actors/core/resources/memory_check.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/swarm/swarm_driver.hpp"
 #include "actors/system/output_directory_driver.hpp"
 #include "deploy/library/run_wishes.hpp"
 #include "deploy/library/state/checkpoint_news.hpp"

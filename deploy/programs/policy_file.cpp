@@ -8,7 +8,7 @@
 
 #include "deploy/config/suggestions/nearest.hpp"
 #include "deploy/config/value.hpp"
-#include "optimizers/datasets/whole_file.hpp"
+#include "optimizers/core/data/whole_file.hpp"
 
 namespace starling::deploy {
 

@@ -8,10 +8,10 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/core/reports/program_outcome.hpp"
 #include "actors/program/site/approval_review_driver.hpp"
 #include "actors/program/swarm/program_inputs.hpp"
 #include "actors/program/swarm/program_plan.hpp"
-#include "actors/reports/program_outcome.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/lasting_keys.hpp"
 #include "deploy/programs/policy_file.hpp"

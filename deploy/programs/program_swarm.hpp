@@ -2,8 +2,8 @@
 
 #include <memory>
 
-#include "actors/plan/plan.hpp"
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plan.hpp"
+#include "actors/core/plan/plug_ins.hpp"
 #include "actors/program/swarm/program_process_driver.hpp"
 #include "deploy/report/figures/report_input.hpp"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/jury/thread_workers_driver.hpp"
+#include "actors/core/jury/thread_workers_driver.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "deploy/python/arrays_driver.hpp"
 #include "deploy/python/module_driver.hpp"

@@ -13,8 +13,8 @@
 #include <utility>
 #include <vector>
 
-#include "actors/host/bans/ban_text.hpp"
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plug_ins.hpp"
+#include "actors/network/host/bans/ban_text.hpp"
 #include "deploy/library/calls/network_driver.hpp"
 #include "deploy/library/guest_seat_driver.hpp"
 #include "deploy/library/start_exchange_driver.hpp"

@@ -7,7 +7,7 @@
 #include "deploy/python/arrays_driver.hpp"
 #include "deploy/python/module_driver.hpp"
 #include "deploy/python/options_driver.hpp"
-#include "optimizers/datasets/catalogue/load.hpp"
+#include "optimizers/core/data/load.hpp"
 
 namespace starling::python {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/reports/run_result.hpp"
+#include "actors/core/reports/run_result.hpp"
 #include "deploy/python/object_driver.hpp"
 
 namespace starling::python {

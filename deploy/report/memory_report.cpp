@@ -6,7 +6,7 @@
 
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/figures/text_table.hpp"
-#include "optimizers/machine/memory.hpp"
+#include "optimizers/core/machine/memory.hpp"
 
 namespace starling::deploy {
 

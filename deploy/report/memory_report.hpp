@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "actors/swarm/memory_forecast.hpp"
+#include "actors/core/swarm/memory_forecast.hpp"
 
 namespace starling::deploy {
 

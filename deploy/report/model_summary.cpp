@@ -4,8 +4,8 @@
 
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/figures/text_table.hpp"
-#include "optimizers/kernels/products/weight_products.hpp"
-#include "optimizers/models/network.hpp"
+#include "optimizers/core/kernels/products/weight_products.hpp"
+#include "optimizers/networks/network.hpp"
 
 namespace starling::deploy {
 

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "optimizers/models/model.hpp"
+#include "optimizers/core/models/model.hpp"
 
 namespace starling::deploy {
 

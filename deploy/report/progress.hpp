@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/reports/run_result.hpp"
+#include "actors/core/reports/run_result.hpp"
 
 namespace starling::deploy {
 

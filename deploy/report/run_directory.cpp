@@ -12,7 +12,7 @@
 #include "deploy/report/run_json.hpp"
 #include "deploy/report/verify_run.hpp"
 #include "messages/security/files/encrypted_input.hpp"
-#include "optimizers/inference/model/safetensors.hpp"
+#include "optimizers/core/model_files/safetensors.hpp"
 
 namespace starling::deploy {
 

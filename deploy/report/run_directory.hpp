@@ -8,7 +8,7 @@
 
 #include "deploy/report/figures/report_input.hpp"
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/whole_file.hpp"
+#include "optimizers/core/data/whole_file.hpp"
 
 namespace starling::deploy {
 

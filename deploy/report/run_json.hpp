@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/reports/run_result.hpp"
+#include "actors/core/reports/run_result.hpp"
 #include "messages/types/result.hpp"
 
 namespace starling::deploy {

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/reports/program_outcome.hpp"
+#include "actors/core/reports/program_outcome.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/figures/node_names.hpp"
 #include "deploy/report/held_out/precision_recall.hpp"

@@ -4,7 +4,7 @@
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/whole_run.hpp"
-#include "optimizers/machine/memory.hpp"
+#include "optimizers/core/machine/memory.hpp"
 
 namespace starling::deploy {
 

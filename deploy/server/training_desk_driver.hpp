@@ -3,7 +3,7 @@
 #include <atomic>
 #include <thread>
 
-#include "actors/control/run_control.hpp"
+#include "actors/core/control/run_control.hpp"
 #include "deploy/config/overrides.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/run_wishes.hpp"

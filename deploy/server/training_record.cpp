@@ -6,8 +6,8 @@
 
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/report/run_directory.hpp"
-#include "optimizers/datasets/catalogue/load.hpp"
-#include "optimizers/inference/model/safetensors.hpp"
+#include "optimizers/core/data/load.hpp"
+#include "optimizers/core/model_files/safetensors.hpp"
 
 namespace starling::deploy {
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 #include "deploy/report/figures/report_input.hpp"
 #include "deploy/server/api/web_json.hpp"
 

@@ -3,7 +3,7 @@
 #include <starling/drift.hpp>
 
 #include "examples/continual/camera.hpp"
-#include "optimizers/models/mlp.hpp"
+#include "optimizers/core/models/mlp.hpp"
 
 namespace continual {
 

@@ -7,7 +7,7 @@
 
 #include "messages/types/random.hpp"
 #include "optimizers/inference/decoding/cached_decoder.hpp"
-#include "optimizers/models/network.hpp"
+#include "optimizers/networks/network.hpp"
 
 namespace starling::optimizers {
 

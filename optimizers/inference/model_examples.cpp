@@ -12,17 +12,17 @@
 #include <system_error>
 #include <utility>
 
+#include "optimizers/core/data/input_file.hpp"
+#include "optimizers/core/data/scaling.hpp"
+#include "optimizers/core/data/whole_file.hpp"
+#include "optimizers/core/kernels/row_products.hpp"
 #include "optimizers/datasets/array/idx.hpp"
 #include "optimizers/datasets/array/npy.hpp"
 #include "optimizers/datasets/array/npz.hpp"
-#include "optimizers/datasets/input_file.hpp"
 #include "optimizers/datasets/picture/picture.hpp"
 #include "optimizers/datasets/picture/picture_folder.hpp"
-#include "optimizers/datasets/scaling.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
-#include "optimizers/datasets/whole_file.hpp"
 #include "optimizers/inference/model_tables.hpp"
-#include "optimizers/kernels/row_products.hpp"
 
 namespace starling::optimizers {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/dataset.hpp"
+#include "optimizers/core/data/dataset.hpp"
 #include "optimizers/inference/inputs/held_out_rows.hpp"
 #include "optimizers/inference/model/trained_model.hpp"
 #include "optimizers/options.hpp"

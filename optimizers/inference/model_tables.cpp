@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "messages/text/number_format.hpp"
+#include "optimizers/core/data/input_file.hpp"
 #include "optimizers/datasets/formats/xlsx.hpp"
-#include "optimizers/datasets/input_file.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 #include "optimizers/datasets/text/sentences.hpp"
 #include "optimizers/inference/inputs/site_table.hpp"

@@ -8,7 +8,7 @@
 
 #include "messages/text/csv_field.hpp"
 #include "messages/text/printable.hpp"
-#include "optimizers/imbalance/decision_threshold.hpp"
+#include "optimizers/core/imbalance/decision_threshold.hpp"
 
 namespace starling::optimizers {
 

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "optimizers/datasets/dataset.hpp"
+#include "optimizers/core/data/dataset.hpp"
 #include "optimizers/inference/model/trained_model.hpp"
 
 namespace starling::optimizers {

@@ -4,7 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
-#include "optimizers/layers/layer.hpp"
+#include "optimizers/core/layers/layer.hpp"
 #include "optimizers/onnx/format/onnx_graph.hpp"
 
 namespace starling::optimizers {

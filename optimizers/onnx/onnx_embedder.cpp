@@ -5,7 +5,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "optimizers/datasets/whole_file.hpp"
+#include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/onnx/operators/onnx_runner.hpp"
 
 namespace starling::optimizers {

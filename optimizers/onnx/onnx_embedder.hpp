@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "optimizers/stack/layer_text.hpp"
+#include "optimizers/networks/stack/layer_text.hpp"
 
 namespace starling::optimizers {
 

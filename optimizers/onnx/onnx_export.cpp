@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "messages/text/printable.hpp"
+#include "optimizers/core/model_files/own_model.hpp"
+#include "optimizers/core/models/mlp.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
-#include "optimizers/inference/model/own_model.hpp"
-#include "optimizers/models/mlp.hpp"
-#include "optimizers/models/network.hpp"
+#include "optimizers/networks/network.hpp"
 #include "optimizers/onnx/format/onnx_graph.hpp"
 #include "optimizers/onnx/format/onnx_hash.hpp"
 #include "optimizers/onnx/layer_nodes.hpp"

@@ -8,7 +8,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "optimizers/datasets/whole_file.hpp"
+#include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
 #include "optimizers/onnx/format/external_data.hpp"
 #include "optimizers/onnx/format/onnx_hash.hpp"

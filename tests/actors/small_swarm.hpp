@@ -11,9 +11,9 @@
 #include <variant>
 #include <vector>
 
-#include "actors/aggregator/aggregator.hpp"
-#include "actors/node/leaf.hpp"
-#include "actors/node/node.hpp"
+#include "actors/core/aggregator/aggregator.hpp"
+#include "actors/core/node/leaf.hpp"
+#include "actors/core/node/node.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "messages/types/random.hpp"
 

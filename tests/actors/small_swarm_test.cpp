@@ -3,7 +3,7 @@
 #include <chrono>
 #include <string>
 
-#include "actors/swarm/monitor/progress.hpp"
+#include "actors/core/swarm/monitor/progress.hpp"
 
 using namespace std::chrono_literals;
 using namespace small_swarm;

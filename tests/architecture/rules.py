@@ -48,39 +48,40 @@ CLOCK_OR_ENTROPY = re.compile(
 QUIET_FOLDERS = {"messages", "transports", "aggregation", "optimizers", "actors"}
 FILES_OR_OUTPUT = re.compile(r"#include <(iostream|fstream|cstdio|print)>|\bgetenv\(")
 FILE_READERS = {
+    "optimizers/core/data/": "data sets are files",
     "optimizers/datasets/": "data sets are files",
-    "optimizers/machine/": "Linux tells a process its limits in files",
+    "optimizers/core/machine/": "Linux tells a process its limits in files",
     "optimizers/inference/model_tables": "a table to predict is a file, or standard input",
     "optimizers/onnx/format/external_data": "ONNX keeps large tensors in other files",
-    "actors/topology/": "an edge list is a file",
+    "actors/core/topology/": "an edge list is a file",
 }
 # What one file may do that its kind may not: (path, what) -> why.
 EXCEPTIONS = {
     ("messages/types/tensor.cpp", "#include <mutex>"): "all threads share the hashes of a storage",
     ("messages/types/storage/block_pool.hpp", "#include <mutex>"): "all threads share the pool",
-    ("optimizers/machine/workspace.hpp", "#include <mutex>"): "all threads share large buffers",
-    ("actors/plan/round_gate.hpp", "#include <mutex>"): "what all threads hold while it changes",
+    ("optimizers/core/machine/workspace.hpp", "#include <mutex>"): "all threads share large buffers",
+    ("actors/core/plan/round_gate.hpp", "#include <mutex>"): "what all threads hold while it changes",
     ("aggregation/catalogue/rules.cpp", "#include <mutex>"): "all threads share the rules by name",
     ("messages/compression/own_codec.cpp", "#include <mutex>"): "all threads share them by name",
-    ("actors/buckets/survivor_log.hpp", "#include <mutex>"): "the nodes of a host share the log",
-    ("actors/task/server_plan.cpp", "#include <mutex>"): "members of a process share a step",
+    ("actors/exchange/buckets/survivor_log.hpp", "#include <mutex>"): "the nodes of a host share the log",
+    ("actors/core/task/server_plan.cpp", "#include <mutex>"): "members of a process share a step",
     ("transports/radio/airtime_scheduler.hpp", "#include <mutex>"): "leaves share a frequency",
-    ("optimizers/kernels/blas.cpp", "getenv("): "OpenBLAS takes its kernel from the environment",
+    ("optimizers/core/kernels/blas.cpp", "getenv("): "OpenBLAS takes its kernel from the environment",
 }
 
 # Units that are tables or parts, tested where their whole is: unit -> test.
 TESTED_AT = {
     **{f"actors/{unit}.cpp": "tests/deploy/embedding/running_swarm_driver_test.cpp"
-       for unit in ("checkpoint/live_changes", "compatibility/idle_nodes", "swarm/growth")},
+       for unit in ("core/checkpoint/live_changes", "core/compatibility/idle_nodes", "core/swarm/growth")},
     **{f"actors/{unit}.cpp": "tests/simulation/one_result_test.cpp" for unit in (
-        "agreement/agreement_outcome", "agreement/host_table", "agreement/model_transfer",
-        "agreement/run_agreement", "identity/run_identity", "swarm/monitor/progress_result")},
+        "network/agreement/agreement_outcome", "network/agreement/host_table", "network/agreement/model_transfer",
+        "network/agreement/run_agreement", "core/identity/run_identity", "core/swarm/monitor/progress_result")},
     **{f"actors/{unit}.cpp": "tests/simulation/promises_test.cpp" for unit in (
-        "aggregator/aggregator_shape", "jury/defence", "plan/swarm_options",
+        "core/aggregator/aggregator_shape", "core/jury/defence", "core/plan/swarm_options",
         "simulator/invariants/promise_invariants")},
     **{f"deploy/report/members/record_{unit}.cpp": "tests/integration/one_result_test.py"
        for unit in ("check", "json")},
-    "actors/identity/setting_lines.cpp": "tests/actors/host/wire/admission_test.cpp",
+    "actors/core/identity/setting_lines.cpp": "tests/actors/network/host/wire/admission_test.cpp",
     **{f"optimizers/reinforcement/{unit}.cpp": f"tests/optimizers/reinforcement/{test}_test.cpp"
        for test, units in {
            "environments": "environment episode_runner environments/cart_pole "
@@ -93,9 +94,9 @@ TESTED_AT = {
                                  "learners/reinforcement_learner learners/tabular "
                                  "policies/trajectory"}.items() for unit in units.split()},
     **{f"{unit}.cpp": "tests/simulation/reinforcement_test.cpp"
-       for unit in ("actors/compatibility/reinforcement", "actors/reinforcement/policy_task",
-                    "actors/reinforcement/reinforcement_plan",
-                    "deploy/config/keys/reinforcement/reinforcement",
+       for unit in ("actors/workloads/reinforcement/reinforcement", "actors/workloads/reinforcement/policy_task",
+                    "actors/workloads/reinforcement/reinforcement_plan",
+                    "deploy/modules/workloads/reinforcement_keys",
                     "deploy/report/reinforcement/reinforcement_figures",
                     "deploy/report/reinforcement/reinforcement_json",
                     "optimizers/reinforcement/evaluation/fleet_evaluation",
@@ -105,8 +106,8 @@ TESTED_AT = {
     **{f"optimizers/vectors/text/{unit}.cpp": "tests/optimizers/vectors/text/text_embedder_test.cpp"
        for unit in ("sentence_model", "word_piece")},
     "deploy/report/diagnosis/agent_warnings.cpp": "tests/simulation/agent_warnings_test.cpp",
-    "actors/aggregator/aggregator_async.cpp": "tests/actors/aggregator/aggregator_test.cpp",
-    **{f"actors/compatibility/{unit}.cpp": "tests/actors/compatibility/table_test.cpp"
+    "actors/core/aggregator/aggregator_async.cpp": "tests/actors/core/aggregator/aggregator_test.cpp",
+    **{f"actors/core/compatibility/{unit}.cpp": "tests/actors/core/compatibility/table_test.cpp"
        for unit in ("external", "rejections", "rule_limits", "swarm_facts", "warnings")},
     **{f"actors/simulator/{unit}.cpp": "tests/simulation/fault_simulator_test.cpp"
        for unit in ("scenario", "scenario_draw", "scenario_promises", "fault_schedule")},
@@ -115,16 +116,16 @@ TESTED_AT = {
     "actors/simulator/drawn_swarms.cpp": "tests/simulation/chaos_test.cpp",
     "deploy/experiments/simulate/small_swarm_reader.cpp":
         "tests/simulation/fault_simulator_test.cpp",
-    "actors/swarm/monitor/progress_external.cpp":
-        "tests/actors/external/external_members_driver_test.cpp",
-    "actors/aggregator/aggregator_rewind.cpp": "tests/actors/aggregator/root_restart_test.cpp",
+    "actors/core/swarm/monitor/progress_external.cpp":
+        "tests/actors/core/external/external_members_driver_test.cpp",
+    "actors/core/aggregator/aggregator_rewind.cpp": "tests/actors/core/aggregator/root_restart_test.cpp",
     **{f"actors/{unit}_checkpoint.cpp": "tests/simulation/resume_test.cpp"
-       for unit in ("aggregator/aggregator", "node/node", "swarm/monitor/progress")},
-    **{f"actors/buckets/bucket_{unit}.cpp": "tests/actors/aggregator/aggregator_buckets_test.cpp"
+       for unit in ("core/aggregator/aggregator", "core/node/node", "core/swarm/monitor/progress")},
+    **{f"actors/exchange/buckets/bucket_{unit}.cpp": "tests/actors/core/aggregator/aggregator_buckets_test.cpp"
        for unit in ("collector", "sum", "summary")},
-    **{f"actors/buckets/bucket_{unit}.cpp": "tests/actors/buckets/bucket_member_test.cpp"
+    **{f"actors/exchange/buckets/bucket_{unit}.cpp": "tests/actors/exchange/buckets/bucket_member_test.cpp"
        for unit in ("keys", "session")},
-    "actors/buckets/bucket_peer.cpp": "tests/actors/node/node_buckets_test.cpp",
+    "actors/exchange/buckets/bucket_peer.cpp": "tests/actors/core/node/node_buckets_test.cpp",
     "actors/knowledge/gun/gun_messages.cpp": "tests/actors/knowledge/gun/gun_router_test.cpp",
     **{f"actors/knowledge/log/{unit}.cpp": "tests/actors/knowledge/log/batch_test.cpp"
        for unit in ("author_log", "ban_record", "entries")},
@@ -133,34 +134,34 @@ TESTED_AT = {
     "actors/knowledge/sync/sync_messages.cpp": "tests/actors/knowledge/sync/synchronizer_test.cpp",
     **{f"actors/knowledge/agent/agent_{unit}.cpp":
        "tests/actors/knowledge/agent/agent_core_test.cpp" for unit in ("messages", "report")},
-    "actors/node/node_catch_up.cpp": "tests/actors/node/node_test.cpp",
-    "actors/node/node_shards.cpp": "tests/actors/shards/sharded_exchange_test.cpp",
-    "actors/shards/sharded_exchange_sends.cpp": "tests/actors/shards/sharded_exchange_test.cpp",
-    "actors/node/node_hears.cpp": "tests/actors/node/node_test.cpp",
-    "actors/node/participant.cpp": "tests/actors/node/node_test.cpp",
-    "actors/node/participant_luggage.cpp": "tests/simulation/population_test.cpp",
-    "actors/gateway/stand_in.cpp": "tests/integration/firmware_test.py",
-    "actors/task/agents.cpp": "tests/integration/firmware_test.py",
-    "actors/task/federated.cpp": "tests/simulation/federated_test.cpp",
-    "actors/task/personal_models.cpp": "tests/simulation/federated_test.cpp",
-    "actors/task/rare_classes.cpp": "tests/simulation/rare_classes_test.cpp",
-    "actors/task/server_plan.cpp": "tests/simulation/federated_test.cpp",
-    "actors/task/learning.cpp": "tests/actors/swarm/prepare_test.cpp",
-    "actors/task/optimizing.cpp": "tests/simulation/particles_test.cpp",
-    "actors/topology/graph.cpp": "tests/actors/topology/edge_list_test.cpp",
+    "actors/core/node/node_catch_up.cpp": "tests/actors/core/node/node_test.cpp",
+    "actors/core/node/node_shards.cpp": "tests/actors/exchange/shards/sharded_exchange_test.cpp",
+    "actors/exchange/shards/sharded_exchange_sends.cpp": "tests/actors/exchange/shards/sharded_exchange_test.cpp",
+    "actors/core/node/node_hears.cpp": "tests/actors/core/node/node_test.cpp",
+    "actors/core/node/participant.cpp": "tests/actors/core/node/node_test.cpp",
+    "actors/core/node/participant_luggage.cpp": "tests/simulation/population_test.cpp",
+    "actors/edge/gateway/stand_in.cpp": "tests/integration/firmware_test.py",
+    "actors/edge/agents.cpp": "tests/integration/firmware_test.py",
+    "actors/core/task/federated.cpp": "tests/simulation/federated_test.cpp",
+    "actors/core/task/personal_models.cpp": "tests/simulation/federated_test.cpp",
+    "actors/core/task/rare_classes.cpp": "tests/simulation/rare_classes_test.cpp",
+    "actors/core/task/server_plan.cpp": "tests/simulation/federated_test.cpp",
+    "actors/core/task/learning.cpp": "tests/actors/core/swarm/prepare_test.cpp",
+    "actors/core/task/optimizing.cpp": "tests/simulation/particles_test.cpp",
+    "actors/core/topology/graph.cpp": "tests/actors/core/topology/edge_list_test.cpp",
     "deploy/config/keys/adversaries.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/config/keys/aggregation.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/config/keys/data.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/config/keys/federated.cpp": "tests/deploy/config/key_test.cpp",
-    "deploy/config/keys/hosts.cpp": "tests/deploy/config/key_test.cpp",
+    "deploy/modules/network/hosts_keys.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/config/keys/learning.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/config/keys/operation.cpp": "tests/deploy/config/key_test.cpp",
-    "deploy/config/keys/optimizing.cpp": "tests/deploy/config/key_test.cpp",
-    "deploy/config/keys/privacy/privacy.cpp": "tests/deploy/config/key_test.cpp",
-    **dict.fromkeys(("actors/swarm/monitor/progress_privacy.cpp",
-                     "actors/compatibility/privacy_rejections.cpp"),
+    "deploy/modules/workloads/optimizing_keys.cpp": "tests/deploy/config/key_test.cpp",
+    "deploy/modules/privacy/privacy_keys.cpp": "tests/deploy/config/key_test.cpp",
+    **dict.fromkeys(("actors/core/swarm/monitor/progress_privacy.cpp",
+                     "actors/core/compatibility/privacy_rejections.cpp"),
                     "tests/actors/privacy/private_training_test.cpp"),
-    "deploy/config/keys/radio.cpp": "tests/deploy/config/key_test.cpp",
+    "deploy/modules/edge/radio_keys.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/config/keys/swarm.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/library/extension/extension.cpp": "tests/deploy/library/extension/extensions_test.cpp",
     **{f"deploy/{unit}.cpp": "tests/integration/serve/site_test.py"
@@ -223,8 +224,8 @@ TESTED_AT = {
        for unit in ("graph/control_signatures", "recorder/control")},
     "optimizers/programs/recorder/slots.cpp": "tests/actors/program/components/contract_test.cpp",
     "optimizers/onnx/no_onnx.cpp": "tests/optimizers/onnx/onnx_import_test.cpp",
-    "optimizers/gradient/adam.cpp": "tests/optimizers/gradient/update_rule_test.cpp",
-    "optimizers/gradient/sgd.cpp": "tests/optimizers/gradient/update_rule_test.cpp",
+    "optimizers/core/gradient/adam.cpp": "tests/optimizers/core/gradient/update_rule_test.cpp",
+    "optimizers/core/gradient/sgd.cpp": "tests/optimizers/core/gradient/update_rule_test.cpp",
 }
 
 LINES_MAX = 400

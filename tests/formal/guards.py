@@ -14,7 +14,7 @@ import sys
 from typing import NamedTuple
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-ROUND = "actors/round/round.cpp"
+ROUND = "actors/core/round/round.cpp"
 WINDOW = "messages/security/replay_window.hpp"
 STREAM, OPENING, ENDPOINT = (f"messages/security/envelope/{name}.cpp"
                              for name in ("inbound_stream", "opening", "envelope_endpoint"))

@@ -4,8 +4,8 @@
 #include <cstdlib>
 #include <set>
 
-#include "actors/checkpoint/archive.hpp"
-#include "actors/round/round.hpp"
+#include "actors/core/checkpoint/archive.hpp"
+#include "actors/core/round/round.hpp"
 #include "tests/formal/exploration.hpp"
 
 namespace formal {

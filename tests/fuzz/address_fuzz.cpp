@@ -2,7 +2,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "actors/host/wire/address.hpp"
+#include "actors/network/host/wire/address.hpp"
 
 using namespace starling::actors;
 

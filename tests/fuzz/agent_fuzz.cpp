@@ -2,7 +2,7 @@
 
 #include <memory>
 
-#include "actors/gateway/native_agent.hpp"
+#include "actors/edge/gateway/native_agent.hpp"
 #include "tests/fuzz/require.hpp"
 #include "transports/framing/poller.hpp"
 

@@ -3,9 +3,9 @@
 #include <span>
 #include <string>
 
-#include "actors/agreement/agreement_message.hpp"
-#include "actors/buckets/survivor_log.hpp"
-#include "actors/host/wire/admission.hpp"
+#include "actors/core/identity/agreement_message.hpp"
+#include "actors/exchange/buckets/survivor_log.hpp"
+#include "actors/network/host/wire/admission.hpp"
 #include "tests/fuzz/require.hpp"
 
 using namespace starling;

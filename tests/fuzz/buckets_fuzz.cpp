@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "actors/buckets/bucket_keys.hpp"
-#include "actors/buckets/bucket_layout.hpp"
-#include "actors/buckets/bucket_peer.hpp"
+#include "actors/core/plan/bucket_layout.hpp"
+#include "actors/exchange/buckets/bucket_keys.hpp"
+#include "actors/exchange/buckets/bucket_peer.hpp"
 #include "tests/fuzz/require.hpp"
 
 using namespace starling;

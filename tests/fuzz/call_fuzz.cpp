@@ -2,9 +2,9 @@
 #include <span>
 #include <vector>
 
-#include "actors/calls/call_coordinator.hpp"
-#include "actors/calls/call_server.hpp"
-#include "actors/calls/start_exchange.hpp"
+#include "actors/network/calls/call_coordinator.hpp"
+#include "actors/network/calls/call_server.hpp"
+#include "actors/network/calls/start_exchange.hpp"
 #include "messages/codec/decode.hpp"
 #include "tests/fuzz/require.hpp"
 

@@ -4,9 +4,9 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/checkpoint/live_changes.hpp"
-#include "actors/checkpoint/resume.hpp"
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/checkpoint/live_changes.hpp"
+#include "actors/core/checkpoint/resume.hpp"
+#include "actors/core/plan/plug_ins.hpp"
 #include "deploy/library/state/checkpoint_file.hpp"
 #include "tests/fuzz/require.hpp"
 

@@ -1,7 +1,7 @@
 #include <cstdint>
 #include <span>
 
-#include "actors/vote/council.hpp"
+#include "actors/exchange/vote/council.hpp"
 #include "tests/fuzz/require.hpp"
 
 using namespace starling;

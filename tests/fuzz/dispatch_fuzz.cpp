@@ -5,13 +5,13 @@
 #include <variant>
 #include <vector>
 
-#include "actors/host/bans/rejection.hpp"
-#include "actors/host/bulk/bulk_receiver.hpp"
-#include "actors/host/bulk/bulk_sender.hpp"
-#include "actors/host/bulk/bulk_tensor.hpp"
-#include "actors/host/evidence/list_witness.hpp"
-#include "actors/host/postings/posting_board.hpp"
-#include "actors/host/wire/notice_board.hpp"
+#include "actors/network/host/bans/rejection.hpp"
+#include "actors/network/host/bulk/bulk_receiver.hpp"
+#include "actors/network/host/bulk/bulk_sender.hpp"
+#include "actors/network/host/bulk/bulk_tensor.hpp"
+#include "actors/network/host/evidence/list_witness.hpp"
+#include "actors/network/host/postings/posting_board.hpp"
+#include "actors/network/host/wire/notice_board.hpp"
 #include "messages/codec/decode.hpp"
 #include "tests/fuzz/require.hpp"
 #include "tests/messages/codec/decode_law.hpp"

@@ -3,7 +3,7 @@
 #include <sstream>
 #include <string>
 
-#include "actors/topology/edge_list.hpp"
+#include "actors/core/topology/edge_list.hpp"
 #include "tests/fuzz/require.hpp"
 
 using namespace starling;

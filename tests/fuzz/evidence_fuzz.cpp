@@ -2,7 +2,7 @@
 #include <cstdlib>
 #include <span>
 
-#include "actors/host/evidence/signed_update.hpp"
+#include "actors/network/host/evidence/signed_update.hpp"
 #include "messages/codec/decode.hpp"
 
 /// Any bytes prove something or nothing, with a reason.

@@ -2,7 +2,7 @@
 #include <span>
 #include <variant>
 
-#include "actors/host/wire/frame_queue.hpp"
+#include "actors/network/host/wire/frame_queue.hpp"
 #include "messages/codec/decode.hpp"
 #include "tests/fuzz/require.hpp"
 #include "tests/messages/codec/decode_law.hpp"

@@ -2,8 +2,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "optimizers/core/data/table_records.hpp"
 #include "optimizers/datasets/formats/json_lines.hpp"
-#include "optimizers/datasets/table/table_records.hpp"
 #include "tests/fuzz/require.hpp"
 
 using namespace starling::optimizers;

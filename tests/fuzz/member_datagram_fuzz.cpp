@@ -5,8 +5,8 @@
 #include <span>
 #include <vector>
 
-#include "actors/membership/wire/member_line.hpp"
-#include "tests/actors/host/identities.hpp"
+#include "actors/network/membership/wire/member_line.hpp"
+#include "tests/actors/network/host/identities.hpp"
 #include "tests/fuzz/require.hpp"
 #include "tests/messages/codec/decode_law.hpp"
 

@@ -3,8 +3,8 @@
 #include <cstdint>
 #include <span>
 
-#include "optimizers/federated/model_changes.hpp"
-#include "optimizers/federated/update_codec.hpp"
+#include "optimizers/core/federated/model_changes.hpp"
+#include "optimizers/core/federated/update_codec.hpp"
 #include "tests/fuzz/require.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -1,9 +1,9 @@
 #include <cstdint>
 #include <string_view>
 
+#include "optimizers/core/model_files/safetensors.hpp"
 #include "optimizers/inference/inputs/held_out_rows.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
-#include "optimizers/inference/model/safetensors.hpp"
 
 /// Any bytes are a model file with metadata, or a record of held-out rows, or are rejected.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -2,7 +2,7 @@
 #include <cstdlib>
 #include <cstring>
 
-#include "optimizers/federated/update_codec.hpp"
+#include "optimizers/core/federated/update_codec.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using starling::messages::tensor;

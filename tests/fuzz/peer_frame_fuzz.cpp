@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <span>
 
-#include "tests/actors/peer/scripted_peer.hpp"
+#include "tests/actors/network/peer/scripted_peer.hpp"
 #include "tests/fuzz/require.hpp"
 
 using namespace starling;

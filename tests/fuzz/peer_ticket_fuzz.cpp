@@ -1,7 +1,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "actors/peer/interface/peer_ticket.hpp"
+#include "actors/network/peer/interface/peer_ticket.hpp"
 #include "tests/fuzz/require.hpp"
 
 using namespace starling;

@@ -4,8 +4,8 @@
 #include <string_view>
 
 #include "optimizers/datasets/text/tokenizer_export.hpp"
-#include "optimizers/pretrained/gpt2_config.hpp"
-#include "optimizers/pretrained/gpt2_weights.hpp"
+#include "optimizers/networks/pretrained/gpt2_config.hpp"
+#include "optimizers/networks/pretrained/gpt2_weights.hpp"
 #include "tests/fuzz/require.hpp"
 
 using namespace starling::optimizers;

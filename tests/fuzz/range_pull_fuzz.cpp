@@ -1,7 +1,7 @@
 // Whatever ranges come in whatever order, a pull yields only what was announced, in order.
 // Four bytes are one event: the sender, the range's index, which range is really sent, and a wait.
 
-#include "actors/ranges/range_pull.hpp"
+#include "actors/exchange/ranges/range_pull.hpp"
 
 #include <chrono>
 #include <cstdint>

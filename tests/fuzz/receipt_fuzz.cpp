@@ -2,7 +2,7 @@
 
 #include "actors/jobs/dispatcher/receipts.hpp"
 #include "actors/jobs/store/pointer_table.hpp"
-#include "actors/peer/interface/peer_ticket.hpp"
+#include "actors/network/peer/interface/peer_ticket.hpp"
 #include "tests/fuzz/require.hpp"
 
 namespace {

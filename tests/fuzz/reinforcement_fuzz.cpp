@@ -1,7 +1,7 @@
 #include <cstdint>
 #include <string>
 
-#include "optimizers/gradient/gradient_learner.hpp"
+#include "optimizers/core/gradient/gradient_learner.hpp"
 #include "optimizers/reinforcement/environments/grid_world.hpp"
 #include "optimizers/reinforcement/learners/catalogue.hpp"
 #include "optimizers/reinforcement/learners/episode_table.hpp"

@@ -4,8 +4,8 @@
 #include <cstring>
 #include <span>
 
-#include "actors/ros/controller.hpp"
-#include "actors/ros/topic_routes.hpp"
+#include "actors/edge/ros/controller.hpp"
+#include "actors/edge/ros/topic_routes.hpp"
 #include "tests/fuzz/require.hpp"
 
 using namespace starling::actors::ros;

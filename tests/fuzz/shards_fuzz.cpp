@@ -7,7 +7,7 @@
 #include <span>
 #include <vector>
 
-#include "actors/node/node.hpp"
+#include "actors/core/node/node.hpp"
 #include "tests/fuzz/require.hpp"
 
 using namespace starling;

@@ -2,7 +2,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "optimizers/problems/tour_problem.hpp"
+#include "optimizers/search/problems/tour_problem.hpp"
 #include "tests/fuzz/require.hpp"
 
 using namespace starling::optimizers;

@@ -12,7 +12,7 @@ static_assert(std::is_class_v<starling::deploy::trained_model>);
 static_assert(std::is_class_v<starling::deploy::predictions>);
 static_assert(std::is_function_v<decltype(starling::deploy::to_trained_model)>);
 
-#include <actors/task/optimizing.hpp>
+#include <actors/core/task/optimizing.hpp>
 #include <deploy/extension/extensions.hpp>
 #include <deploy/fleet/child_driver.hpp>
 #include <deploy/model/trained_model.hpp>

@@ -2,8 +2,8 @@
 
 #include <doctest/doctest.h>
 
-#include "optimizers/problems/standard_functions.hpp"
-#include "optimizers/swarm/catalogue.hpp"
+#include "optimizers/search/problems/standard_functions.hpp"
+#include "optimizers/search/swarm/catalogue.hpp"
 
 using namespace starling::optimizers;
 using starling::messages::combination;

@@ -1,7 +1,7 @@
 #include <cmath>
 
-#include "actors/swarm/prepare.hpp"
-#include "actors/swarm/swarm_driver.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/swarm/swarm_driver.hpp"
 #include "aggregation/catalogue/attacks.hpp"
 #include "tests/simulation/swarms.hpp"
 

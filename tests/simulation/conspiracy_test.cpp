@@ -6,7 +6,7 @@
 
 #include "actors/simulator/drawn_swarms.hpp"
 #include "aggregation/catalogue/rules.hpp"
-#include "tests/actors/adversary/eavesdropper.hpp"
+#include "tests/actors/core/adversary/eavesdropper.hpp"
 #include "tests/simulation/one_number.hpp"
 #include "tests/simulation/swarms.hpp"
 

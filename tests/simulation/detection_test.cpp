@@ -1,4 +1,4 @@
-#include "actors/swarm/prepare.hpp"
+#include "actors/core/swarm/prepare.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "aggregation/detection/detector.hpp"
 #include "tests/aggregation/detection/rounds.hpp"

@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "actors/topology/spectral.hpp"
+#include "actors/core/topology/spectral.hpp"
 #include "tests/simulation/one_number.hpp"
 #include "tests/simulation/swarms.hpp"
 

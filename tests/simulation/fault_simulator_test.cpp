@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "actors/compatibility/table.hpp"
+#include "actors/core/compatibility/table.hpp"
+#include "actors/core/swarm/prepare.hpp"
 #include "actors/simulator/invariants/run_invariants.hpp"
 #include "actors/simulator/scenario_driver.hpp"
-#include "actors/swarm/prepare.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/experiments/simulate/small_swarm_reader.hpp"
 

@@ -5,8 +5,8 @@
 #include <set>
 #include <sstream>
 
-#include "actors/plan/round_roster.hpp"
-#include "actors/swarm/prepare.hpp"
+#include "actors/core/plan/round_roster.hpp"
+#include "actors/core/swarm/prepare.hpp"
 #include "deploy/library/described_swarm.hpp"
 #include "tests/simulation/swarms.hpp"
 #include "tests/support/scratch_folder.hpp"

@@ -16,15 +16,15 @@
 #include <utility>
 #include <vector>
 
-#include "actors/compatibility/table.hpp"
+#include "actors/core/compatibility/table.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/swarm/swarm_driver.hpp"
 #include "actors/simulator/feature_settings.hpp"
-#include "actors/swarm/prepare.hpp"
-#include "actors/swarm/swarm_driver.hpp"
 #include "deploy/config/combinations.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/experiments/simulate/small_swarm_reader.hpp"
 #include "deploy/gateway/agent_lines_driver.hpp"
-#include "optimizers/datasets/catalogue/load.hpp"
+#include "optimizers/core/data/load.hpp"
 #include "tests/simulation/pair_client.hpp"
 #include "tests/simulation/pair_features.hpp"
 #include "tests/support/places.hpp"

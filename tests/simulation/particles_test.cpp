@@ -1,9 +1,9 @@
 #include <cmath>
 #include <set>
 
-#include "actors/plan/plan.hpp"
-#include "actors/swarm/prepare.hpp"
-#include "actors/swarm/swarm_driver.hpp"
+#include "actors/core/plan/plan.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/swarm/swarm_driver.hpp"
 #include "tests/simulation/swarms.hpp"
 
 using namespace simulation;

@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <memory>
 
+#include "actors/core/reports/program_outcome.hpp"
 #include "actors/program/swarm/program_inputs.hpp"
-#include "actors/reports/program_outcome.hpp"
 #include "actors/simulator/feature_settings.hpp"
 #include "deploy/config/overrides.hpp"
 #include "deploy/config/swarm_file.hpp"

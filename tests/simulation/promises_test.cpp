@@ -2,8 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "actors/core/swarm/prepare.hpp"
 #include "actors/simulator/invariants/run_invariants.hpp"
-#include "actors/swarm/prepare.hpp"
 #include "tests/simulation/written_scenario.hpp"
 
 using namespace starling;

@@ -1,4 +1,4 @@
-#include "actors/task/rare_classes.hpp"
+#include "actors/core/task/rare_classes.hpp"
 
 #include <doctest/doctest.h>
 

@@ -4,8 +4,8 @@
 #include <fstream>
 #include <stdexcept>
 
-#include "actors/host/wire/file_marks.hpp"
-#include "actors/reinforcement/policy_task.hpp"
+#include "actors/network/host/wire/file_marks.hpp"
+#include "actors/workloads/reinforcement/policy_task.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/extension/extensions.hpp"

@@ -3,10 +3,10 @@
 #include <cmath>
 #include <set>
 
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/swarm/snapshot_driver.hpp"
+#include "actors/core/swarm/swarm_driver.hpp"
 #include "actors/simulator/drawn_swarms.hpp"
-#include "actors/swarm/prepare.hpp"
-#include "actors/swarm/snapshot_driver.hpp"
-#include "actors/swarm/swarm_driver.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/state/checkpoint_file.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "deploy/library/swarm_builder.hpp"
-#include "optimizers/datasets/catalogue/load.hpp"
+#include "optimizers/core/data/load.hpp"
 
 /// What the whole-swarm tests share: a small task, the same for all, and two ways to run it.
 namespace simulation {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/reports/run_result.hpp"
+#include "actors/core/reports/run_result.hpp"
 #include "messages/types/time.hpp"
 
 // The records of audit-log.jsonl; see docs/reference/audit-log.md.

@@ -5,7 +5,7 @@
 #include <caf/typed_actor.hpp>
 
 #include "actors/jobs/dispatcher/dispatcher_state.hpp"
-#include "actors/peer/peer_handles_actor.hpp"
+#include "actors/network/peer/peer_handles_actor.hpp"
 
 namespace starling::actors {
 

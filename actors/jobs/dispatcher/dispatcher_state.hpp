@@ -12,8 +12,8 @@
 #include "actors/jobs/dispatcher/open_jobs.hpp"
 #include "actors/jobs/store/cache/report_cache_driver.hpp"
 #include "actors/jobs/store/commit_queue.hpp"
-#include "actors/peer/interface/peer_commands.hpp"
-#include "actors/peer/interface/peer_ticket.hpp"
+#include "actors/network/peer/interface/peer_commands.hpp"
+#include "actors/network/peer/interface/peer_ticket.hpp"
 
 namespace starling::actors {
 

@@ -6,11 +6,11 @@
 #include <string>
 #include <variant>
 
-#include "actors/host/bans/ban_text.hpp"
 #include "actors/jobs/format/job.hpp"
 #include "actors/jobs/scheduler/scheduler.hpp"
 #include "actors/jobs/store/job_rows.hpp"
 #include "actors/jobs/store/pointer_table.hpp"
+#include "actors/network/host/bans/ban_text.hpp"
 #include "messages/types/result.hpp"
 
 // What a dispatcher is asked from inside its process.

@@ -12,7 +12,7 @@
 #include "actors/jobs/dispatcher/receipts.hpp"
 #include "actors/jobs/format/job_json.hpp"
 #include "actors/jobs/store/worker_rows.hpp"
-#include "actors/peer/runtime/peer_runtime_driver.hpp"
+#include "actors/network/peer/runtime/peer_runtime_driver.hpp"
 
 namespace starling::actors {
 

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "actors/jobs/dispatcher/job_requests.hpp"
-#include "actors/peer/peer_handles_actor.hpp"
+#include "actors/network/peer/peer_handles_actor.hpp"
 #include "messages/security/files/key_text.hpp"
 #include "transports/channel/channel.hpp"
 

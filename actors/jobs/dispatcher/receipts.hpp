@@ -7,7 +7,7 @@
 #include "actors/jobs/format/job_error.hpp"
 #include "actors/jobs/format/json_text.hpp"
 #include "actors/jobs/scheduler/interface/events.hpp"
-#include "actors/peer/interface/peer_events.hpp"
+#include "actors/network/peer/interface/peer_events.hpp"
 #include "messages/types/result.hpp"
 
 namespace starling::actors {

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "messages/text/printable.hpp"
-#include "optimizers/datasets/table/text_encoding.hpp"
+#include "optimizers/core/data/text_encoding.hpp"
 
 namespace starling::actors {
 

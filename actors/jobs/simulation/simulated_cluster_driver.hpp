@@ -8,7 +8,7 @@
 #include "actors/jobs/simulation/simulation_options.hpp"
 #include "actors/jobs/simulation/virtual_agenda_driver.hpp"
 #include "actors/jobs/worker/worker_actor.hpp"
-#include "actors/peer/memory_link_actor.hpp"
+#include "actors/network/peer/memory_link_actor.hpp"
 #include "messages/types/content_hash.hpp"
 
 namespace starling::actors {

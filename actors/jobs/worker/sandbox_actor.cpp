@@ -5,7 +5,7 @@
 #include <exception>
 #include <utility>
 
-#include "optimizers/machine/memory.hpp"
+#include "optimizers/core/machine/memory.hpp"
 
 namespace starling::actors {
 

@@ -8,7 +8,7 @@
 #include <caf/typed_actor.hpp>
 
 #include "actors/jobs/worker/worker.hpp"
-#include "actors/peer/peer_handles_actor.hpp"
+#include "actors/network/peer/peer_handles_actor.hpp"
 
 namespace starling::actors {
 

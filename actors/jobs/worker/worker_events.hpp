@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "actors/jobs/worker/shard_executor.hpp"
-#include "actors/peer/interface/peer_commands.hpp"
-#include "actors/peer/interface/peer_events.hpp"
+#include "actors/network/peer/interface/peer_commands.hpp"
+#include "actors/network/peer/interface/peer_events.hpp"
 #include "messages/types/strong.hpp"
 
 // What a worker's core takes and returns.

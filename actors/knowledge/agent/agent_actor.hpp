@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/knowledge/agent/agent_core.hpp"
-#include "actors/peer/peer_handles_actor.hpp"
+#include "actors/network/peer/peer_handles_actor.hpp"
 
 namespace starling::knowledge {
 

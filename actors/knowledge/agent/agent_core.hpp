@@ -4,8 +4,8 @@
 
 #include "actors/knowledge/agent/agent_messages.hpp"
 #include "actors/knowledge/sync/synchronizer.hpp"
-#include "actors/peer/interface/peer_commands.hpp"
-#include "actors/peer/interface/peer_effects.hpp"
+#include "actors/network/peer/interface/peer_commands.hpp"
+#include "actors/network/peer/interface/peer_effects.hpp"
 #include "optimizers/vectors/vector_store.hpp"
 
 namespace starling::knowledge {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/knowledge/agent/agent_host_driver.hpp"
-#include "actors/peer/runtime/peer_runtime_driver.hpp"
+#include "actors/network/peer/runtime/peer_runtime_driver.hpp"
 #include "messages/text/printable.hpp"
 
 namespace starling::knowledge {

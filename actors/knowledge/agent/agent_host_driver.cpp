@@ -10,8 +10,8 @@
 #include <caf/send.hpp>
 
 #include "actors/knowledge/agent/agent_actor.hpp"
-#include "actors/peer/host/peer_listener_driver.hpp"
-#include "actors/peer/runtime/peer_runtime_driver.hpp"
+#include "actors/network/peer/host/peer_listener_driver.hpp"
+#include "actors/network/peer/runtime/peer_runtime_driver.hpp"
 #include "transports/memory/shm_driver.hpp"
 
 namespace starling::knowledge {

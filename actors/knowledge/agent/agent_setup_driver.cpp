@@ -7,7 +7,7 @@
 #include "actors/jobs/worker/runtime/machine_load_driver.hpp"
 #include "actors/knowledge/log/shared_verifier_driver.hpp"
 #include "actors/knowledge/store/sqlite_store_driver.hpp"
-#include "actors/peer/runtime/peer_runtime_driver.hpp"
+#include "actors/network/peer/runtime/peer_runtime_driver.hpp"
 #include "messages/text/printable.hpp"
 #include "messages/types/text_bytes.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/knowledge/agent/agent_core.hpp"
-#include "actors/peer/interface/peer_options.hpp"
+#include "actors/network/peer/interface/peer_options.hpp"
 #include "optimizers/vectors/text/text_embedder.hpp"
 
 namespace starling::knowledge {

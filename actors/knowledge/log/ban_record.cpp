@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/knowledge/log/encoding.hpp"
-#include "actors/peer/interface/peer_limits.hpp"
+#include "actors/network/peer/interface/peer_limits.hpp"
 #include "messages/types/text_bytes.hpp"
 
 namespace starling::knowledge {

@@ -6,8 +6,8 @@
 #include <sodium/crypto_hash_sha256.h>
 
 #include "actors/knowledge/log/encoding.hpp"
-#include "actors/peer/interface/peer_limits.hpp"
-#include "actors/peer/interface/peer_ticket.hpp"
+#include "actors/network/peer/interface/peer_limits.hpp"
+#include "actors/network/peer/interface/peer_ticket.hpp"
 #include "messages/codec/decode.hpp"
 #include "messages/types/text_bytes.hpp"
 

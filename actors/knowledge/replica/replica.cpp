@@ -5,7 +5,7 @@
 
 #include "actors/knowledge/replica/record_list.hpp"
 #include "actors/knowledge/replica/replica_state.hpp"
-#include "actors/peer/interface/peer_ticket.hpp"
+#include "actors/network/peer/interface/peer_ticket.hpp"
 #include "messages/text/printable.hpp"
 #include "messages/types/text_bytes.hpp"
 

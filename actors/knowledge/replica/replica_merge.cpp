@@ -4,7 +4,7 @@
 
 #include "actors/knowledge/log/ban_record.hpp"
 #include "actors/knowledge/replica/replica_state.hpp"
-#include "actors/peer/interface/peer_limits.hpp"
+#include "actors/network/peer/interface/peer_limits.hpp"
 #include "messages/text/printable.hpp"
 #include "messages/types/text_bytes.hpp"
 

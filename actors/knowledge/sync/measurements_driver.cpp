@@ -8,7 +8,7 @@
 
 #include "actors/knowledge/log/shared_verifier_driver.hpp"
 #include "actors/knowledge/sync/synchronizer.hpp"
-#include "actors/peer/interface/peer_ticket.hpp"
+#include "actors/network/peer/interface/peer_ticket.hpp"
 
 namespace starling::knowledge {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "actors/program/roles/component.hpp"
-#include "optimizers/models/model.hpp"
+#include "optimizers/core/models/model.hpp"
 
 namespace starling::programs {
 

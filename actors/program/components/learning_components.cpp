@@ -10,7 +10,7 @@
 #include "aggregation/catalogue/rules.hpp"
 #include "aggregation/robust/claim_bounds.hpp"
 #include "messages/compression/compress.hpp"
-#include "optimizers/models/mlp.hpp"
+#include "optimizers/core/models/mlp.hpp"
 
 namespace starling::programs {
 

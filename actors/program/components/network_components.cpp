@@ -4,10 +4,10 @@
 #include <stdexcept>
 #include <utility>
 
+#include "actors/core/topology/topology.hpp"
 #include "actors/program/components/bundled_components.hpp"
 #include "actors/program/roles/roles.hpp"
 #include "actors/program/roles/saved_values.hpp"
-#include "actors/topology/topology.hpp"
 
 namespace starling::programs {
 

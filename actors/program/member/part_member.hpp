@@ -10,10 +10,10 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/reports/program_run.hpp"
 #include "actors/program/member/protected_sums.hpp"
 #include "actors/program/part/part.hpp"
 #include "actors/program/wire/packet_stream.hpp"
-#include "actors/reports/program_run.hpp"
 
 namespace starling::programs {
 

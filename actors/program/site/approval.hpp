@@ -8,7 +8,7 @@
 #include <tuple>
 #include <vector>
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 #include "actors/program/wire/stream_items.hpp"
 #include "messages/security/keys.hpp"
 #include "messages/types/result.hpp"

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <system_error>
 
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plug_ins.hpp"
 #include "actors/program/part/install_checks.hpp"
 #include "actors/program/site/site_folder_driver.hpp"
 #include "messages/text/printable.hpp"
-#include "optimizers/datasets/whole_file.hpp"
+#include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/programs/analysis/derived_part.hpp"
 #include "optimizers/programs/graph/passport.hpp"
 #include "optimizers/programs/graph/program_error.hpp"

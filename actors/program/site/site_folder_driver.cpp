@@ -12,7 +12,7 @@
 #include "actors/system/pending_file_driver.hpp"
 #include "messages/text/utc_time.hpp"
 #include "messages/types/text_bytes.hpp"
-#include "optimizers/datasets/whole_file.hpp"
+#include "optimizers/core/data/whole_file.hpp"
 
 namespace starling::programs {
 

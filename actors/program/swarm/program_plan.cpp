@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/topology/edge_limit.hpp"
 #include "actors/program/swarm/program_inputs.hpp"
-#include "actors/topology/edge_limit.hpp"
 #include "optimizers/datasets/schema/member_tables.hpp"
 #include "transports/emulation/emulated_link.hpp"
 

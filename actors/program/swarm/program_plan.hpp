@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/plan/plan.hpp"
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plan.hpp"
+#include "actors/core/plan/plug_ins.hpp"
 #include "actors/program/member/part_member.hpp"
 
 namespace starling::programs {

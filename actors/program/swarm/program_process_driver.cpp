@@ -8,8 +8,8 @@
 #include <mutex>
 #include <utility>
 
+#include "actors/core/reports/program_outcome.hpp"
 #include "actors/program/swarm/part_installer_driver.hpp"
-#include "actors/reports/program_outcome.hpp"
 #include "messages/security/stream/fresh_key_driver.hpp"
 #include "optimizers/programs/graph/passport.hpp"
 

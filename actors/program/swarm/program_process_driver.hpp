@@ -5,8 +5,8 @@
 #include <memory>
 #include <string>
 
-#include "actors/plan/plan.hpp"
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plan.hpp"
+#include "actors/core/plan/plug_ins.hpp"
 #include "actors/program/part/site_policy.hpp"
 #include "messages/security/keys.hpp"
 #include "messages/types/result.hpp"

@@ -4,7 +4,7 @@
 #include <stdexcept>
 #include <string>
 
-#include "actors/host/settings/host_settings.hpp"
+#include "actors/network/host/settings/host_settings.hpp"
 
 namespace starling::actors {
 

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "actors/host/wire/sealed_line.hpp"
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
+#include "actors/network/host/wire/sealed_line.hpp"
 #include "messages/types/random.hpp"
 #include "messages/types/time.hpp"
 

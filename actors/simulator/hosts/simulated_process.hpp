@@ -9,13 +9,13 @@
 #include <variant>
 #include <vector>
 
-#include "actors/aggregator/aggregator.hpp"
-#include "actors/host/muster.hpp"
-#include "actors/node/leaf.hpp"
-#include "actors/node/node.hpp"
+#include "actors/core/aggregator/aggregator.hpp"
+#include "actors/core/node/leaf.hpp"
+#include "actors/core/node/node.hpp"
+#include "actors/core/supervisor/restart_policy.hpp"
+#include "actors/core/swarm/monitor/progress.hpp"
+#include "actors/network/host/muster.hpp"
 #include "actors/simulator/invariants/history_recorder.hpp"
-#include "actors/supervisor/restart_policy.hpp"
-#include "actors/swarm/monitor/progress.hpp"
 #include "transports/emulation/emulated_link.hpp"
 
 namespace starling::actors {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/identity/run_identity.hpp"
+#include "actors/core/identity/run_identity.hpp"
 #include "messages/types/content_hash.hpp"
 
 namespace starling::actors {

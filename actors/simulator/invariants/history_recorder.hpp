@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/plan/plan.hpp"
-#include "actors/reports/member_observer.hpp"
+#include "actors/core/plan/plan.hpp"
+#include "actors/core/reports/member_observer.hpp"
 #include "actors/simulator/invariants/run_history.hpp"
 
 namespace starling::actors {

@@ -5,7 +5,7 @@
 #include <set>
 #include <span>
 
-#include "actors/host/muster.hpp"
+#include "actors/network/host/muster.hpp"
 
 namespace starling::actors {
 

@@ -6,8 +6,8 @@
 #include <set>
 #include <utility>
 
-#include "actors/buckets/bucket_layout.hpp"
-#include "actors/buckets/bucket_session.hpp"
+#include "actors/core/plan/bucket_layout.hpp"
+#include "actors/exchange/buckets/bucket_session.hpp"
 #include "aggregation/secure/secure_messages.hpp"
 
 namespace starling::actors {

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <map>
 
-#include "optimizers/gradient/update_rule.hpp"
+#include "optimizers/core/gradient/update_rule.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
 
 namespace starling::actors {

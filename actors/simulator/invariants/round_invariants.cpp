@@ -4,8 +4,8 @@
 #include <map>
 #include <set>
 
-#include "actors/host/muster.hpp"
-#include "actors/plan/round_roster.hpp"
+#include "actors/core/plan/round_roster.hpp"
+#include "actors/network/host/muster.hpp"
 
 namespace starling::actors {
 

@@ -7,9 +7,9 @@
 #include <variant>
 #include <vector>
 
-#include "actors/plan/swarm_options.hpp"
-#include "actors/reports/member_report.hpp"
-#include "actors/reports/run_result.hpp"
+#include "actors/core/plan/swarm_options.hpp"
+#include "actors/core/reports/member_report.hpp"
+#include "actors/core/reports/run_result.hpp"
 #include "messages/types/time.hpp"
 #include "messages/vocabulary/round_messages.hpp"
 

@@ -8,7 +8,7 @@
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/process/own_process.hpp"
 #include "deploy/cli/process/terminal_text.hpp"
-#include "optimizers/kernels/blas.hpp"
+#include "optimizers/core/kernels/blas.hpp"
 
 int main(int count, char** words) {
   using namespace starling::deploy;

@@ -4,7 +4,7 @@
 #include <iostream>
 #include <memory>
 
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plug_ins.hpp"
 #include "deploy/cli/flags/build_kind.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/experiments/bench/bench.hpp"

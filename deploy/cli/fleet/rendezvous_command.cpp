@@ -9,9 +9,9 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "actors/host/wire/address.hpp"
 #include "actors/metrics/metrics_page_driver.hpp"
 #include "actors/metrics/rendezvous_metrics_driver.hpp"
+#include "actors/network/host/wire/address.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/process/end_signals.hpp"

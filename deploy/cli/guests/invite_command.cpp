@@ -10,9 +10,9 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "actors/host/bans/ban_text.hpp"
-#include "actors/host/bans/guest_log_driver.hpp"
-#include "actors/host/guests/seat.hpp"
+#include "actors/network/host/bans/ban_text.hpp"
+#include "actors/network/host/bans/guest_log_driver.hpp"
+#include "actors/network/host/guests/seat.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/config/swarm_file.hpp"

@@ -7,8 +7,8 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "actors/host/bans/ban_list_driver.hpp"
-#include "actors/host/bans/guest_log_driver.hpp"
+#include "actors/network/host/bans/ban_list_driver.hpp"
+#include "actors/network/host/bans/guest_log_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/config/document.hpp"

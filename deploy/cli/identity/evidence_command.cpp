@@ -9,8 +9,8 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "actors/host/evidence/list_witness.hpp"
-#include "actors/host/evidence/signed_update.hpp"
+#include "actors/network/host/evidence/list_witness.hpp"
+#include "actors/network/host/evidence/signed_update.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/config/swarm_file.hpp"

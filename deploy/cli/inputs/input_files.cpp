@@ -5,11 +5,11 @@
 #include <stdexcept>
 #include <system_error>
 
+#include "optimizers/core/model_files/model_hashes.hpp"
 #include "optimizers/datasets/array/idx_folder.hpp"
 #include "optimizers/inference/inputs/held_out_rows.hpp"
-#include "optimizers/inference/model/model_hashes.hpp"
+#include "optimizers/networks/pretrained/transformers_folder.hpp"
 #include "optimizers/onnx/format/external_data.hpp"
-#include "optimizers/pretrained/transformers_folder.hpp"
 
 namespace starling::deploy {
 

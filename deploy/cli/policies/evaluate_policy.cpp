@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "actors/reinforcement/reinforcement_plan.hpp"
+#include "actors/workloads/reinforcement/reinforcement_plan.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/config/swarm_file.hpp"

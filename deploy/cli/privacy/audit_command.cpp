@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/task/learning.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
-#include "actors/swarm/prepare.hpp"
-#include "actors/task/learning.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/extension/extensions.hpp"

@@ -11,7 +11,7 @@
 #include <CLI/Formatter.hpp>
 #include <nlohmann/json.hpp>
 
-#include "actors/ledger/ledger_file_driver.hpp"
+#include "actors/privacy/ledger/ledger_file_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/privacy/audit_command.hpp"

@@ -15,8 +15,8 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "optimizers/machine/cores_driver.hpp"
-#include "optimizers/machine/memory.hpp"
+#include "optimizers/core/machine/cores_driver.hpp"
+#include "optimizers/core/machine/memory.hpp"
 
 namespace starling::deploy {
 

@@ -6,7 +6,7 @@
 #include <system_error>
 
 #include "deploy/cli/flags/model_loading.hpp"
-#include "optimizers/datasets/whole_file.hpp"
+#include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/programs/statistics/predict.hpp"
 
 namespace starling::deploy {

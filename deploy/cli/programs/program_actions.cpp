@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 #include "actors/program/site/approval_review_driver.hpp"
 #include "actors/system/output_directory_driver.hpp"
 #include "deploy/cli/flags/flags.hpp"
@@ -9,7 +9,7 @@
 #include "deploy/cli/programs/program_arguments.hpp"
 #include "deploy/programs/results/program_review.hpp"
 #include "deploy/programs/results/results_report.hpp"
-#include "optimizers/datasets/whole_file.hpp"
+#include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/programs/bundled/catalogue.hpp"
 
 namespace starling::deploy {

@@ -5,7 +5,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/inputs/table_format.hpp"
 #include "deploy/programs/policy_file.hpp"

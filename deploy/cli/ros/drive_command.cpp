@@ -6,7 +6,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "actors/ros/controller.hpp"
+#include "actors/edge/ros/controller.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/cli/process/end_signals.hpp"

@@ -3,7 +3,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/ros/topic_routes.hpp"
+#include "actors/edge/ros/topic_routes.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/ros/dds/participant_driver.hpp"
 

@@ -4,7 +4,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "actors/ros/simulated_robot.hpp"
+#include "actors/edge/ros/simulated_robot.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/cli/process/end_signals.hpp"

@@ -11,7 +11,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "actors/ledger/ledger_file_driver.hpp"
+#include "actors/privacy/ledger/ledger_file_driver.hpp"
 #include "actors/system/output_directory_driver.hpp"
 #include "actors/system/passing_folder_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
@@ -25,7 +25,7 @@
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/report/run_directory.hpp"
-#include "optimizers/machine/cores_driver.hpp"
+#include "optimizers/core/machine/cores_driver.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
 #include "optimizers/privacy/ledger/ledger_text.hpp"
 

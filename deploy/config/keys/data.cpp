@@ -1,7 +1,7 @@
 #include "deploy/config/key.hpp"
 #include "deploy/config/keys/bounds.hpp"
 #include "deploy/config/keys/table_column.hpp"
-#include "optimizers/datasets/digits.hpp"
+#include "optimizers/core/data/digits.hpp"
 
 // The data set, and its partition among the nodes.
 

@@ -3,7 +3,7 @@
 #include "deploy/config/key.hpp"
 #include "deploy/config/keys/bounds.hpp"
 #include "deploy/config/keys/table_column.hpp"
-#include "optimizers/stack/layer_text.hpp"
+#include "optimizers/networks/stack/layer_text.hpp"
 
 // The model, and the local optimizer that trains it.
 

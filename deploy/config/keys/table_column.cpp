@@ -1,7 +1,7 @@
 #include "deploy/config/keys/table_column.hpp"
 
 #include "deploy/config/keys/bounds.hpp"
-#include "optimizers/imbalance/class_weights.hpp"
+#include "optimizers/core/imbalance/class_weights.hpp"
 
 namespace starling::deploy {
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/reports/run_result.hpp"
+#include "actors/core/reports/run_result.hpp"
 #include "deploy/experiments/attack/grid.hpp"
 #include "messages/types/result.hpp"
 

@@ -10,11 +10,11 @@
 #include <variant>
 #include <vector>
 
-#include "actors/swarm/prepare.hpp"
-#include "actors/swarm/swarm_driver.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/swarm/swarm_driver.hpp"
 #include "deploy/library/extension/extensions.hpp"
-#include "optimizers/datasets/catalogue/load.hpp"
-#include "optimizers/machine/memory.hpp"
+#include "optimizers/core/data/load.hpp"
+#include "optimizers/core/machine/memory.hpp"
 
 namespace starling::deploy {
 namespace {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 #include "deploy/config/overrides.hpp"
 
 namespace starling::deploy {

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/reports/run_result.hpp"
+#include "actors/core/reports/run_result.hpp"
 
 namespace starling::deploy {
 

@@ -7,8 +7,8 @@
 #include <numeric>
 #include <vector>
 
-#include "actors/swarm/prepare.hpp"
-#include "actors/swarm/swarm_driver.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/swarm/swarm_driver.hpp"
 #include "deploy/experiments/bench/bare_actors.hpp"
 #include "deploy/experiments/bench/bench.hpp"
 

@@ -10,8 +10,8 @@
 #include <numeric>
 #include <span>
 
-#include "actors/jury/thread_workers_driver.hpp"
-#include "actors/swarm/prepare.hpp"
+#include "actors/core/jury/thread_workers_driver.hpp"
+#include "actors/core/swarm/prepare.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "aggregation/robust/before/composed.hpp"
 #include "deploy/experiments/bench/bench.hpp"

@@ -2,7 +2,7 @@
 #include <chrono>
 #include <functional>
 
-#include "actors/swarm/prepare.hpp"
+#include "actors/core/swarm/prepare.hpp"
 #include "deploy/experiments/bench/bench.hpp"
 #include "messages/compression/compress.hpp"
 #include "messages/types/random.hpp"

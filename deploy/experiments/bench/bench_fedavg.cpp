@@ -2,12 +2,12 @@
 #include <limits>
 #include <variant>
 
-#include "actors/swarm/prepare.hpp"
-#include "actors/swarm/swarm_driver.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/swarm/swarm_driver.hpp"
 #include "deploy/experiments/bench/bench.hpp"
-#include "optimizers/datasets/catalogue/load.hpp"
-#include "optimizers/datasets/partition.hpp"
-#include "optimizers/models/catalogue.hpp"
+#include "optimizers/core/data/load.hpp"
+#include "optimizers/core/data/partition.hpp"
+#include "optimizers/core/models/catalogue.hpp"
 
 namespace starling::deploy {
 

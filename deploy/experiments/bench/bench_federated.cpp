@@ -5,12 +5,12 @@
 #include <map>
 #include <sstream>
 
-#include "actors/swarm/prepare.hpp"
-#include "actors/swarm/swarm_driver.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/swarm/swarm_driver.hpp"
 #include "deploy/config/presets.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/experiments/bench/bench.hpp"
-#include "optimizers/datasets/catalogue/load.hpp"
+#include "optimizers/core/data/load.hpp"
 
 namespace starling::deploy {
 

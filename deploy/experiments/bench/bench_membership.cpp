@@ -3,7 +3,7 @@
 #include <numeric>
 #include <string>
 
-#include "actors/membership/rumours/suspicion_timeout.hpp"
+#include "actors/network/membership/rumours/suspicion_timeout.hpp"
 #include "deploy/experiments/bench/bench.hpp"
 #include "deploy/experiments/bench/membership/simulated_swarm.hpp"
 

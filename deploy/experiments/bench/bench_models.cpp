@@ -13,16 +13,16 @@
 #include <poll.h>
 #include <unistd.h>
 
-#include "actors/jury/thread_workers_driver.hpp"
-#include "actors/swarm/prepare.hpp"
-#include "actors/swarm/swarm_driver.hpp"
+#include "actors/core/jury/thread_workers_driver.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/swarm/swarm_driver.hpp"
 #include "actors/system/child_driver.hpp"
 #include "deploy/experiments/bench/bench.hpp"
-#include "optimizers/gradient/stepping_model.hpp"
-#include "optimizers/kernels/blas.hpp"
-#include "optimizers/kernels/products/weight_products.hpp"
-#include "optimizers/machine/cores_driver.hpp"
-#include "optimizers/models/catalogue.hpp"
+#include "optimizers/core/gradient/stepping_model.hpp"
+#include "optimizers/core/kernels/blas.hpp"
+#include "optimizers/core/kernels/products/weight_products.hpp"
+#include "optimizers/core/machine/cores_driver.hpp"
+#include "optimizers/core/models/catalogue.hpp"
 
 namespace starling::deploy {
 

@@ -6,13 +6,13 @@
 #include <chrono>
 #include <stdexcept>
 
-#include "actors/swarm/prepare.hpp"
-#include "actors/swarm/swarm_driver.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/swarm/swarm_driver.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/experiments/bench/bench.hpp"
-#include "optimizers/machine/cores_driver.hpp"
-#include "optimizers/problems/catalogue.hpp"
-#include "optimizers/swarm/catalogue.hpp"
+#include "optimizers/core/machine/cores_driver.hpp"
+#include "optimizers/search/problems/catalogue.hpp"
+#include "optimizers/search/swarm/catalogue.hpp"
 
 namespace starling::deploy {
 

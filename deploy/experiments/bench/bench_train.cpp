@@ -4,11 +4,11 @@
 #include <memory>
 #include <thread>
 
-#include "actors/swarm/prepare.hpp"
-#include "actors/swarm/swarm_driver.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/swarm/swarm_driver.hpp"
 #include "deploy/experiments/bench/bench.hpp"
-#include "optimizers/machine/cores_driver.hpp"
-#include "optimizers/models/catalogue.hpp"
+#include "optimizers/core/machine/cores_driver.hpp"
+#include "optimizers/core/models/catalogue.hpp"
 
 namespace starling::deploy {
 

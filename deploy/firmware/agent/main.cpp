@@ -1,4 +1,4 @@
-#include "actors/agent/agent_device.hpp"
+#include "actors/edge/agent/agent_device.hpp"
 #include "deploy/firmware/agent/log.hpp"
 
 namespace starling {

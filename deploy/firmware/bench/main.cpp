@@ -1,7 +1,7 @@
 // Counts instructions under `qemu-system-arm -icount shift=0`, where each takes a nanosecond. Then
 // it stops feeding the watchdog, whose reset ends the emulator.
 
-#include "actors/agent/agent.hpp"
+#include "actors/edge/agent/agent.hpp"
 #include "deploy/firmware/agent/log.hpp"
 #include "deploy/firmware/bench/parts_driver.hpp"
 #include "messages/types/random.hpp"

@@ -4,7 +4,7 @@
 
 #include <cstring>
 
-#include "actors/agent/agent_device.hpp"
+#include "actors/edge/agent/agent_device.hpp"
 #include "deploy/firmware/library/package/src/starling_agent.h"
 #include "deploy/firmware/library/package/src/starling_agent_config.h"
 

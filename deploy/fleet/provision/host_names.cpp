@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <string_view>
 
-#include "actors/host/guests/seat.hpp"
-#include "actors/host/wire/address.hpp"
+#include "actors/network/host/guests/seat.hpp"
+#include "actors/network/host/wire/address.hpp"
 
 namespace starling::deploy {
 

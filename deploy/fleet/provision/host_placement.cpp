@@ -2,8 +2,8 @@
 
 #include <stdexcept>
 
-#include "actors/plan/residence.hpp"
-#include "actors/topology/edge_limit.hpp"
+#include "actors/core/plan/residence.hpp"
+#include "actors/core/topology/edge_limit.hpp"
 
 namespace starling::deploy {
 

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 
 namespace starling::deploy {
 

@@ -6,9 +6,9 @@
 #include <system_error>
 #include <utility>
 
-#include "actors/host/caf/tls_files_driver.hpp"
-#include "actors/host/guests/seat.hpp"
-#include "actors/host/settings/host_settings.hpp"
+#include "actors/network/host/caf/tls_files_driver.hpp"
+#include "actors/network/host/guests/seat.hpp"
+#include "actors/network/host/settings/host_settings.hpp"
 #include "actors/system/pending_file_driver.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/fleet/provision/certificate_driver.hpp"

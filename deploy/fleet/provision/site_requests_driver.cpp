@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "actors/audit/manifest/directory_driver.hpp"
-#include "actors/host/guests/seat.hpp"
+#include "actors/network/host/guests/seat.hpp"
 #include "deploy/config/suggestions/nearest.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 

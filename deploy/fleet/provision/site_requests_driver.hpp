@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 #include "deploy/fleet/provision/provision_driver.hpp"
 #include "messages/security/certificates/request_driver.hpp"
 #include "messages/types/result.hpp"

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "actors/swarm/memory_forecast.hpp"
+#include "actors/core/swarm/memory_forecast.hpp"
 #include "deploy/library/extension/extensions.hpp"
-#include "optimizers/gradient/update_rule.hpp"
+#include "optimizers/core/gradient/update_rule.hpp"
 
 namespace starling::deploy {
 

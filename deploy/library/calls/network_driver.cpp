@@ -7,13 +7,13 @@
 #include <stdexcept>
 #include <utility>
 
-#include "actors/calls/call_coordinator.hpp"
-#include "actors/calls/call_server.hpp"
-#include "actors/calls/runtime/endpoint_driver.hpp"
+#include "actors/network/calls/call_coordinator.hpp"
+#include "actors/network/calls/call_server.hpp"
+#include "actors/network/calls/runtime/endpoint_driver.hpp"
 #include "deploy/library/calls/network_settings.hpp"
 #include "deploy/library/start_exchange_driver.hpp"
 #include "deploy/library/whole_run.hpp"
-#include "optimizers/machine/cores_driver.hpp"
+#include "optimizers/core/machine/cores_driver.hpp"
 
 namespace starling {
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/calls/runtime/handler_actor.hpp"
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
+#include "actors/network/calls/runtime/handler_actor.hpp"
 #include "deploy/library/run_wishes.hpp"
 
 namespace starling {

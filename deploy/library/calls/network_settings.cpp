@@ -4,7 +4,7 @@
 #include <array>
 #include <string_view>
 
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plug_ins.hpp"
 #include "deploy/config/combinations.hpp"
 
 namespace starling::deploy {

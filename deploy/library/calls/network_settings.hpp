@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 
 namespace starling::deploy {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plug_ins.hpp"
 #include "deploy/config/key.hpp"
 
 namespace starling::deploy {

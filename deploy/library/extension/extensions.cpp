@@ -5,11 +5,11 @@
 #include <utility>
 #include <variant>
 
-#include "actors/external/process/process_member_driver.hpp"
+#include "actors/workloads/process/process_member_driver.hpp"
 #include "aggregation/catalogue/rules.hpp"
-#include "optimizers/devices/device_driver.hpp"
+#include "optimizers/backends/devices/device_driver.hpp"
+#include "optimizers/backends/torch/torch_door_driver.hpp"
 #include "optimizers/onnx/onnx_embedder.hpp"
-#include "optimizers/torch/torch_door_driver.hpp"
 
 namespace starling {
 

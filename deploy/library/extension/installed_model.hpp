@@ -3,8 +3,8 @@
 #include <memory>
 #include <string>
 
-#include "actors/plan/swarm_options.hpp"
-#include "optimizers/models/model.hpp"
+#include "actors/core/plan/swarm_options.hpp"
+#include "optimizers/core/models/model.hpp"
 
 namespace starling::deploy {
 

@@ -12,11 +12,11 @@
 #include "deploy/report/run_directory.hpp"
 #include "messages/security/files/encrypted_input.hpp"
 #include "messages/types/content_hash.hpp"
-#include "optimizers/federated/wrapping_strategy.hpp"
-#include "optimizers/inference/model/safetensors.hpp"
+#include "optimizers/core/federated/wrapping_strategy.hpp"
+#include "optimizers/core/model_files/safetensors.hpp"
 #include "optimizers/inference/model_loader.hpp"
-#include "optimizers/pretrained/pretrained_model.hpp"
-#include "optimizers/pretrained/transformers_folder.hpp"
+#include "optimizers/networks/pretrained/pretrained_model.hpp"
+#include "optimizers/networks/pretrained/transformers_folder.hpp"
 
 namespace starling::deploy {
 

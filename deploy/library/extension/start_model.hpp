@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "actors/plan/plug_ins.hpp"
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/plug_ins.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 
 namespace starling::deploy {
 

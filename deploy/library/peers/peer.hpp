@@ -2,7 +2,7 @@
 
 // <starling/peer.hpp>: hosts without rounds. See docs/guides/peers.md.
 
-#include "actors/peer/host/peer_host_driver.hpp"
+#include "actors/network/peer/host/peer_host_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "messages/types/text_bytes.hpp"
 

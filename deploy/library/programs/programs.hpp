@@ -2,6 +2,7 @@
 
 // <starling/programs.hpp>: federated programs, from recording to running, and their components.
 
+#include "actors/core/reports/program_outcome.hpp"
 #include "actors/program/components/bundled_components.hpp"
 #include "actors/program/components/contract.hpp"
 #include "actors/program/components/registry.hpp"
@@ -10,7 +11,6 @@
 #include "actors/program/roles/roles.hpp"
 #include "actors/program/roles/saved_values.hpp"
 #include "actors/program/swarm/program_inputs.hpp"
-#include "actors/reports/program_outcome.hpp"
 #include "optimizers/programs/bundled/catalogue.hpp"
 #include "optimizers/programs/compiler/compiler.hpp"
 #include "optimizers/programs/recorder/control.hpp"

@@ -1,12 +1,12 @@
 #include <utility>
 
-#include "actors/checkpoint/resume.hpp"
-#include "actors/host/settings/host_settings.hpp"
+#include "actors/core/checkpoint/resume.hpp"
 #include "actors/metrics/swarm_metrics_driver.hpp"
+#include "actors/network/host/settings/host_settings.hpp"
 #include "deploy/library/own_host_driver.hpp"
 #include "deploy/library/whole_run.hpp"
+#include "deploy/modules/network/deployment_view.hpp"
 #include "deploy/programs/program_swarm.hpp"
-#include "deploy/report/members/deployment_view.hpp"
 
 namespace starling::deploy {
 

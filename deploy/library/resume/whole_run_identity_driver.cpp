@@ -6,18 +6,18 @@
 #include <map>
 #include <mutex>
 
-#include "actors/agreement/agreement_message.hpp"
 #include "actors/audit/manifest/directory_driver.hpp"
-#include "actors/buckets/bucket_keys.hpp"
-#include "actors/host/settings/host_settings.hpp"
-#include "actors/identity/run_identity.hpp"
+#include "actors/core/identity/agreement_message.hpp"
+#include "actors/core/identity/run_identity.hpp"
+#include "actors/exchange/buckets/bucket_keys.hpp"
+#include "actors/network/host/settings/host_settings.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "actors/system/descriptor_driver.hpp"
 #include "actors/system/durable_write_driver.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/library/whole_run.hpp"
 #include "messages/text/hexadecimal.hpp"
-#include "optimizers/models/partial_model.hpp"
+#include "optimizers/core/models/partial_model.hpp"
 
 namespace starling::deploy {
 

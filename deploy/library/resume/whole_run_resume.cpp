@@ -1,8 +1,8 @@
 #include <system_error>
 #include <utility>
 
-#include "actors/checkpoint/live_changes.hpp"
-#include "actors/checkpoint/resume.hpp"
+#include "actors/core/checkpoint/live_changes.hpp"
+#include "actors/core/checkpoint/resume.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/library/whole_run.hpp"

@@ -4,8 +4,8 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/identity/setting_lines.hpp"
-#include "actors/plan/plan.hpp"
+#include "actors/core/identity/setting_lines.hpp"
+#include "actors/core/plan/plan.hpp"
 #include "messages/types/result.hpp"
 
 namespace starling::deploy {

@@ -8,7 +8,7 @@
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/report/run_directory.hpp"
-#include "optimizers/machine/memory.hpp"
+#include "optimizers/core/machine/memory.hpp"
 
 namespace starling::deploy {
 

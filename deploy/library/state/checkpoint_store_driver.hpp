@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/plan/plan.hpp"
+#include "actors/core/plan/plan.hpp"
 #include "deploy/library/state/checkpoint_file.hpp"
 #include "messages/security/files/passphrase.hpp"
 #include "messages/types/result.hpp"

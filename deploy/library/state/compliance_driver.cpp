@@ -12,7 +12,7 @@
 
 #include "actors/audit/encryption/file_cipher_driver.hpp"
 #include "actors/audit/manifest/manifest.hpp"
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plug_ins.hpp"
 #include "actors/system/output_place_driver.hpp"
 #include "deploy/config/combinations.hpp"
 #include "deploy/library/state/key_file_driver.hpp"

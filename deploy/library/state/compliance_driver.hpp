@@ -7,7 +7,7 @@
 
 #include "actors/audit/retention/retention_record.hpp"
 #include "actors/audit/run_verification.hpp"
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 
 namespace starling {
 

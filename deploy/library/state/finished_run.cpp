@@ -6,8 +6,8 @@
 
 #include "actors/audit/encryption/file_cipher_driver.hpp"
 #include "actors/audit/manifest/manifest.hpp"
-#include "actors/membership/attendance.hpp"
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plug_ins.hpp"
+#include "actors/network/membership/attendance.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"

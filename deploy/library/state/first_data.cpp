@@ -4,7 +4,7 @@
 #include <utility>
 #include <variant>
 
-#include "optimizers/datasets/catalogue/load.hpp"
+#include "optimizers/core/data/load.hpp"
 #include "optimizers/datasets/schema/member_tables.hpp"
 
 namespace starling::deploy {

@@ -9,8 +9,8 @@
 
 #include "actors/audit/audit_log_driver.hpp"
 #include "actors/audit/encryption/sealed_records.hpp"
-#include "actors/host/settings/host_settings.hpp"
-#include "actors/task/learning.hpp"
+#include "actors/core/task/learning.hpp"
+#include "actors/network/host/settings/host_settings.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/earlier/earlier_run_driver.hpp"
@@ -20,7 +20,7 @@
 #include "messages/text/base64.hpp"
 #include "messages/types/blake3.hpp"
 #include "messages/types/content_hash.hpp"
-#include "optimizers/datasets/catalogue/load.hpp"
+#include "optimizers/core/data/load.hpp"
 
 namespace starling::deploy {
 

@@ -13,9 +13,9 @@
 #include "actors/audit/manifest/directory_driver.hpp"
 #include "actors/audit/retention/retention_record.hpp"
 #include "actors/audit/run_verification.hpp"
-#include "actors/plan/plug_ins.hpp"
-#include "actors/plan/prepared.hpp"
-#include "actors/plan/run_settings.hpp"
+#include "actors/core/plan/plug_ins.hpp"
+#include "actors/core/plan/prepared.hpp"
+#include "actors/core/plan/run_settings.hpp"
 #include "deploy/report/figures/report_input.hpp"
 
 namespace starling::actors {

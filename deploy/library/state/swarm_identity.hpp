@@ -2,8 +2,8 @@
 
 #include <string>
 
-#include "actors/identity/setting_lines.hpp"
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/identity/setting_lines.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 
 namespace starling::deploy {
 

@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/host/guests/invitation.hpp"
+#include "actors/network/host/guests/invitation.hpp"
 #include "messages/security/files/key_text.hpp"
 #include "messages/types/result.hpp"
 

@@ -2,7 +2,7 @@
 #include <string>
 #include <string_view>
 
-#include "optimizers/kernels/blas.hpp"
+#include "optimizers/core/kernels/blas.hpp"
 
 // NOLINTBEGIN(readability-identifier-naming,bugprone-reserved-identifier): the linker's names
 extern "C" {

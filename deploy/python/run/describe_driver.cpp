@@ -6,9 +6,9 @@
 #include <variant>
 #include <vector>
 
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plug_ins.hpp"
 #include "deploy/config/key.hpp"
-#include "optimizers/machine/cores_driver.hpp"
+#include "optimizers/core/machine/cores_driver.hpp"
 
 namespace starling::python {
 

@@ -20,7 +20,7 @@
 #include "deploy/python/run/python_objective_driver.hpp"
 #include "deploy/python/run/run_thread_driver.hpp"
 #include "deploy/report/memory_report.hpp"
-#include "optimizers/machine/cores_driver.hpp"
+#include "optimizers/core/machine/cores_driver.hpp"
 
 namespace starling::python {
 

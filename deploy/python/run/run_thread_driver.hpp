@@ -3,7 +3,7 @@
 #include <functional>
 #include <memory>
 
-#include "actors/reports/run_result.hpp"
+#include "actors/core/reports/run_result.hpp"
 #include "deploy/python/run/run_errors_driver.hpp"
 
 namespace starling::python {

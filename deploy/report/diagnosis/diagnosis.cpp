@@ -11,7 +11,7 @@
 #include "deploy/config/key.hpp"
 #include "deploy/report/diagnosis/imbalance.hpp"
 #include "deploy/report/figures/figures.hpp"
-#include "optimizers/gradient/update_rule.hpp"
+#include "optimizers/core/gradient/update_rule.hpp"
 
 namespace starling::deploy {
 namespace {

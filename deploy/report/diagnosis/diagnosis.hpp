@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/plan/swarm_options.hpp"
-#include "actors/reports/run_result.hpp"
-#include "optimizers/datasets/dataset.hpp"
+#include "actors/core/plan/swarm_options.hpp"
+#include "actors/core/reports/run_result.hpp"
+#include "optimizers/core/data/dataset.hpp"
 
 namespace starling::deploy {
 

@@ -12,8 +12,8 @@
 #include "deploy/config/value.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/held_out/precision_recall.hpp"
-#include "optimizers/datasets/table/typed_number.hpp"
-#include "optimizers/gradient/update_rule.hpp"
+#include "optimizers/core/data/typed_number.hpp"
+#include "optimizers/core/gradient/update_rule.hpp"
 
 namespace starling::deploy {
 namespace {

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 #include "deploy/report/diagnosis/diagnosis.hpp"
-#include "optimizers/inference/metrics/held_out_figures.hpp"
+#include "optimizers/core/metrics/held_out_figures.hpp"
 
 namespace starling::deploy {
 

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <string>
 
-#include "actors/reports/run_result.hpp"
+#include "actors/core/reports/run_result.hpp"
 
 /// How nodes are named to the user. All text is free of control characters, and not escaped.
 namespace starling::deploy {

@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "actors/reports/program_outcome.hpp"
+#include "actors/core/reports/program_outcome.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/figures/json_values.hpp"
 

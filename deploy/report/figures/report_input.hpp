@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/reports/run_result.hpp"
+#include "actors/core/reports/run_result.hpp"
 #include "deploy/report/figures/objective_json.hpp"
-#include "optimizers/models/model.hpp"
+#include "optimizers/core/models/model.hpp"
 
 namespace starling::deploy {
 

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "optimizers/inference/metrics/held_out_figures.hpp"
+#include "optimizers/core/metrics/held_out_figures.hpp"
 
 namespace starling::deploy {
 

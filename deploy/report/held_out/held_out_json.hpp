@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "optimizers/inference/metrics/held_out_figures.hpp"
+#include "optimizers/core/metrics/held_out_figures.hpp"
 
 namespace starling::deploy {
 

@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <string>
 
-#include "optimizers/inference/metrics/held_out_figures.hpp"
+#include "optimizers/core/metrics/held_out_figures.hpp"
 
 namespace starling::deploy {
 

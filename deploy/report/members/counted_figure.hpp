@@ -3,7 +3,7 @@
 #include <set>
 #include <string>
 
-#include "actors/reports/run_result.hpp"
+#include "actors/core/reports/run_result.hpp"
 
 namespace starling::deploy {
 

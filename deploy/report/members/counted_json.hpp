@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/reports/run_result.hpp"
+#include "actors/core/reports/run_result.hpp"
 
 namespace starling::deploy {
 

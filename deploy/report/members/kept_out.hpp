@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "actors/reports/run_result.hpp"
+#include "actors/core/reports/run_result.hpp"
 
 namespace starling::deploy {
 

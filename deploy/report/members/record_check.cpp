@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "actors/agreement/agreement_message.hpp"
 #include "actors/audit/encryption/file_cipher_driver.hpp"
 #include "actors/audit/manifest/directory_driver.hpp"
+#include "actors/core/identity/agreement_message.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/figures/json_values.hpp"
 #include "deploy/report/members/record_json.hpp"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/reports/run_result.hpp"
+#include "actors/core/reports/run_result.hpp"
 #include "deploy/report/page/plots.hpp"
 
 /// Rounds that share a point of a plot, so that its size does not grow with their number.

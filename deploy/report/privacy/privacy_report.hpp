@@ -6,7 +6,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "actors/reports/run_result.hpp"
+#include "actors/core/reports/run_result.hpp"
 
 namespace starling::deploy {
 

@@ -1,7 +1,7 @@
 #include "deploy/server/agents/coordinator_driver.hpp"
 
 #include "actors/knowledge/agent/agent_report.hpp"
-#include "actors/peer/interface/peer_ticket.hpp"
+#include "actors/network/peer/interface/peer_ticket.hpp"
 #include "deploy/server/agents/browser_routes_driver.hpp"
 #include "transports/http/channel/routes_driver.hpp"
 

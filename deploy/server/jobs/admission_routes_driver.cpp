@@ -1,4 +1,4 @@
-#include "actors/peer/interface/peer_ticket.hpp"
+#include "actors/network/peer/interface/peer_ticket.hpp"
 #include "deploy/server/jobs/job_routes_driver.hpp"
 
 namespace starling::deploy {

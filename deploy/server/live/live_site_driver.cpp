@@ -9,7 +9,7 @@
 #include "deploy/server/live/page.css.hpp"
 #include "deploy/server/live/page.html.hpp"
 #include "deploy/server/live/page.js.hpp"
-#include "optimizers/inference/model/safetensors.hpp"
+#include "optimizers/core/model_files/safetensors.hpp"
 #include "optimizers/inference/model_loader.hpp"
 #include "optimizers/inference/request/predict_request.hpp"
 #include "transports/channel/now_driver.hpp"

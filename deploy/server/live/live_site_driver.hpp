@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/plan/swarm_options.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 #include "deploy/server/api/web_server_driver.hpp"
 #include "deploy/server/live/swarm_view.hpp"
 

@@ -3,7 +3,7 @@
 #include <array>
 #include <utility>
 
-#include "actors/privacy/public_figures.hpp"
+#include "actors/core/reports/public_figures.hpp"
 #include "deploy/report/figures/node_names.hpp"
 
 namespace starling::deploy {

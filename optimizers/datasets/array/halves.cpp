@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "optimizers/datasets/input_file.hpp"
-#include "optimizers/datasets/scaling.hpp"
-#include "optimizers/datasets/split.hpp"
+#include "optimizers/core/data/input_file.hpp"
+#include "optimizers/core/data/scaling.hpp"
+#include "optimizers/core/data/split.hpp"
 
 namespace starling::optimizers {
 namespace {

@@ -5,10 +5,10 @@
 #include <string>
 #include <utility>
 
+#include "optimizers/core/data/input_file.hpp"
 #include "optimizers/datasets/array/halves.hpp"
 #include "optimizers/datasets/array/idx_folder.hpp"
 #include "optimizers/datasets/array/read_numbers.hpp"
-#include "optimizers/datasets/input_file.hpp"
 
 namespace starling::optimizers {
 namespace {

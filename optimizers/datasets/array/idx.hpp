@@ -3,8 +3,8 @@
 #include <filesystem>
 
 #include "messages/types/result.hpp"
+#include "optimizers/core/data/dataset.hpp"
 #include "optimizers/datasets/array/stored_array.hpp"
-#include "optimizers/datasets/dataset.hpp"
 #include "optimizers/options.hpp"
 
 namespace starling::optimizers {

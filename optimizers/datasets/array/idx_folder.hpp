@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/dataset.hpp"
+#include "optimizers/core/data/dataset.hpp"
 
 namespace starling::optimizers {
 

@@ -5,8 +5,8 @@
 #include <filesystem>
 
 #include "messages/types/result.hpp"
+#include "optimizers/core/data/dataset.hpp"
 #include "optimizers/datasets/array/stored_array.hpp"
-#include "optimizers/datasets/dataset.hpp"
 #include "optimizers/datasets/zip/zip_archive.hpp"
 #include "optimizers/options.hpp"
 

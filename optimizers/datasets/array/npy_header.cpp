@@ -6,8 +6,8 @@
 #include <system_error>
 #include <utility>
 
+#include "optimizers/core/data/dataset.hpp"
 #include "optimizers/datasets/array/npy.hpp"
-#include "optimizers/datasets/dataset.hpp"
 
 namespace starling::optimizers {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/array/number_type.hpp"
+#include "optimizers/core/data/number_type.hpp"
 
 namespace starling::optimizers {
 

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <utility>
 
+#include "optimizers/core/data/text_encoding.hpp"
 #include "optimizers/datasets/array/halves.hpp"
 #include "optimizers/datasets/array/npy.hpp"
-#include "optimizers/datasets/table/text_encoding.hpp"
 #include "optimizers/datasets/zip/zip_archive.hpp"
 
 namespace starling::optimizers {

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
+#include "optimizers/core/data/input_file.hpp"
 #include "optimizers/datasets/array/stored_array.hpp"
-#include "optimizers/datasets/input_file.hpp"
 
 namespace starling::optimizers {
 

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/array/number_type.hpp"
-#include "optimizers/datasets/dataset.hpp"
+#include "optimizers/core/data/dataset.hpp"
+#include "optimizers/core/data/number_type.hpp"
 
 namespace starling::optimizers {
 

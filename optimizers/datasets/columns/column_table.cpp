@@ -12,14 +12,14 @@
 #include <string_view>
 #include <utility>
 
-#include "optimizers/datasets/input_file.hpp"
+#include "optimizers/core/data/input_file.hpp"
+#include "optimizers/core/data/text_encoding.hpp"
+#include "optimizers/core/data/typed_number.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/table/column_roles.hpp"
 #include "optimizers/datasets/table/dialect.hpp"
 #include "optimizers/datasets/table/table_examples.hpp"
-#include "optimizers/datasets/table/text_encoding.hpp"
-#include "optimizers/datasets/table/typed_number.hpp"
 
 namespace starling::optimizers {
 

@@ -9,13 +9,13 @@
 #include <variant>
 #include <vector>
 
-#include "optimizers/datasets/catalogue/load.hpp"
+#include "optimizers/core/data/input_file.hpp"
+#include "optimizers/core/data/load.hpp"
+#include "optimizers/core/data/scaling.hpp"
+#include "optimizers/core/data/table_records.hpp"
 #include "optimizers/datasets/declared/row_draws.hpp"
-#include "optimizers/datasets/input_file.hpp"
 #include "optimizers/datasets/picture/picture_folder.hpp"
-#include "optimizers/datasets/scaling.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
-#include "optimizers/datasets/table/table_records.hpp"
 
 namespace starling::optimizers {
 

@@ -4,8 +4,8 @@
 #include <cstdint>
 
 #include "messages/types/result.hpp"
+#include "optimizers/core/data/dataset.hpp"
 #include "optimizers/data_options.hpp"
-#include "optimizers/datasets/dataset.hpp"
 #include "optimizers/datasets/declared/declared_table.hpp"
 
 namespace starling::optimizers {

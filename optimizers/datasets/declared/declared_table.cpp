@@ -9,12 +9,12 @@
 #include <string_view>
 #include <utility>
 
-#include "optimizers/datasets/scaling.hpp"
+#include "optimizers/core/data/scaling.hpp"
+#include "optimizers/core/data/text_encoding.hpp"
+#include "optimizers/core/data/typed_number.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/table/dialect.hpp"
-#include "optimizers/datasets/table/text_encoding.hpp"
-#include "optimizers/datasets/table/typed_number.hpp"
 
 namespace starling::optimizers {
 

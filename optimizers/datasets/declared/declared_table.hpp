@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
+#include "optimizers/core/data/dataset.hpp"
 #include "optimizers/data_options.hpp"
-#include "optimizers/datasets/dataset.hpp"
 
 namespace starling::optimizers {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/dataset.hpp"
-#include "optimizers/datasets/partition.hpp"
+#include "optimizers/core/data/dataset.hpp"
+#include "optimizers/core/data/partition.hpp"
 
 // Splits in which adding or removing a row moves no other row; see docs/decisions/0024.
 

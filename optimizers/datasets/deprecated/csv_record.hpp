@@ -4,7 +4,7 @@
 #include <streambuf>
 #include <string>
 
-#include "optimizers/datasets/table/table_records.hpp"
+#include "optimizers/core/data/table_records.hpp"
 
 namespace starling::optimizers {
 

@@ -5,7 +5,7 @@
 #include <charconv>
 #include <utility>
 
-#include "optimizers/datasets/input_file.hpp"
+#include "optimizers/core/data/input_file.hpp"
 
 namespace starling::optimizers {
 

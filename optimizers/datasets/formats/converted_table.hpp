@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "optimizers/datasets/dataset.hpp"
+#include "optimizers/core/data/dataset.hpp"
 
 namespace starling::optimizers {
 

@@ -7,9 +7,9 @@
 #include <map>
 #include <utility>
 
+#include "optimizers/core/data/input_file.hpp"
 #include "optimizers/datasets/formats/converted_table.hpp"
 #include "optimizers/datasets/formats/xml_part.hpp"
-#include "optimizers/datasets/input_file.hpp"
 
 namespace starling::optimizers {
 namespace {

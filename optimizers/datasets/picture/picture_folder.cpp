@@ -10,11 +10,11 @@
 #include <system_error>
 #include <utility>
 
+#include "optimizers/core/data/input_file.hpp"
+#include "optimizers/core/machine/memory.hpp"
 #include "optimizers/datasets/array/halves.hpp"
-#include "optimizers/datasets/input_file.hpp"
 #include "optimizers/datasets/picture/orientation.hpp"
 #include "optimizers/datasets/picture/picture.hpp"
-#include "optimizers/machine/memory.hpp"
 
 namespace starling::optimizers {
 namespace {

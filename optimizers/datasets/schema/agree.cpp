@@ -8,7 +8,7 @@
 #include <numeric>
 #include <set>
 
-#include "optimizers/datasets/scaling.hpp"
+#include "optimizers/core/data/scaling.hpp"
 #include "optimizers/datasets/schema/unify.hpp"
 #include "optimizers/datasets/schema/unit_check.hpp"
 

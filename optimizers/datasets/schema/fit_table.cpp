@@ -6,10 +6,10 @@
 #include <string_view>
 #include <utility>
 
-#include "optimizers/datasets/input_file.hpp"
-#include "optimizers/datasets/scaling.hpp"
+#include "optimizers/core/data/input_file.hpp"
+#include "optimizers/core/data/scaling.hpp"
+#include "optimizers/core/data/table_schema.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
-#include "optimizers/datasets/schema/table_schema.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/table/dialect.hpp"
 #include "optimizers/datasets/table/table_values.hpp"

@@ -3,10 +3,10 @@
 #include <cstddef>
 #include <set>
 
+#include "optimizers/core/data/text_encoding.hpp"
+#include "optimizers/core/data/typed_number.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
 #include "optimizers/datasets/table/spellings.hpp"
-#include "optimizers/datasets/table/text_encoding.hpp"
-#include "optimizers/datasets/table/typed_number.hpp"
 
 namespace starling::optimizers {
 namespace {

@@ -3,8 +3,8 @@
 #include <string>
 #include <string_view>
 
-#include "optimizers/datasets/dataset.hpp"
-#include "optimizers/datasets/schema/table_schema.hpp"
+#include "optimizers/core/data/dataset.hpp"
+#include "optimizers/core/data/table_schema.hpp"
 
 namespace starling::optimizers {
 

@@ -5,9 +5,9 @@
 #include <string_view>
 #include <utility>
 
+#include "optimizers/core/data/split.hpp"
 #include "optimizers/datasets/schema/agree.hpp"
 #include "optimizers/datasets/schema/own_table.hpp"
-#include "optimizers/datasets/split.hpp"
 
 namespace starling::optimizers {
 

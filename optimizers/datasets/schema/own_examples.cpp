@@ -6,9 +6,9 @@
 #include <utility>
 #include <variant>
 
-#include "optimizers/datasets/catalogue/load.hpp"
+#include "optimizers/core/data/load.hpp"
+#include "optimizers/core/data/scaling.hpp"
 #include "optimizers/datasets/picture/picture_folder.hpp"
-#include "optimizers/datasets/scaling.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
 #include "optimizers/datasets/table/column_roles.hpp"
 #include "optimizers/datasets/text/bpe_tokenizer.hpp"

@@ -6,10 +6,10 @@
 #include <memory>
 #include <utility>
 
-#include "optimizers/datasets/input_file.hpp"
+#include "optimizers/core/data/input_file.hpp"
+#include "optimizers/core/data/split.hpp"
 #include "optimizers/datasets/schema/schema_bytes.hpp"
 #include "optimizers/datasets/schema/unit_check.hpp"
-#include "optimizers/datasets/split.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 
 namespace starling::optimizers {

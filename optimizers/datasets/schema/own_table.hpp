@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/dataset.hpp"
+#include "optimizers/core/data/dataset.hpp"
 #include "optimizers/datasets/schema/agree.hpp"
 #include "optimizers/options.hpp"
 

@@ -12,7 +12,7 @@
 #include <msgpack.hpp>
 #pragma GCC diagnostic pop
 
-#include "optimizers/datasets/dataset.hpp"
+#include "optimizers/core/data/dataset.hpp"
 
 namespace starling::optimizers {
 namespace {

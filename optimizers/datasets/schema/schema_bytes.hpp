@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/schema/table_schema.hpp"
+#include "optimizers/core/data/table_schema.hpp"
 
 namespace starling::optimizers {
 

@@ -9,9 +9,9 @@
 #include <set>
 #include <utility>
 
+#include "optimizers/core/data/typed_number.hpp"
 #include "optimizers/datasets/schema/majority_spelling.hpp"
 #include "optimizers/datasets/table/spellings.hpp"
-#include "optimizers/datasets/table/typed_number.hpp"
 
 namespace starling::optimizers {
 namespace {

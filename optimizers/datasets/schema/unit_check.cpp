@@ -6,8 +6,8 @@
 #include <map>
 #include <numeric>
 
-#include "optimizers/datasets/table/text_encoding.hpp"
-#include "optimizers/datasets/table/typed_number.hpp"
+#include "optimizers/core/data/text_encoding.hpp"
+#include "optimizers/core/data/typed_number.hpp"
 
 namespace starling::optimizers {
 namespace {

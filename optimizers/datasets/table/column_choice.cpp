@@ -6,7 +6,7 @@
 #include <tuple>
 #include <utility>
 
-#include "optimizers/datasets/table/text_encoding.hpp"
+#include "optimizers/core/data/text_encoding.hpp"
 
 namespace starling::optimizers {
 namespace {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "optimizers/datasets/dataset.hpp"
+#include "optimizers/core/data/dataset.hpp"
 
 namespace starling::optimizers {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "optimizers/datasets/input_file.hpp"
+#include "optimizers/core/data/input_file.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/table/column_roles.hpp"
 #include "optimizers/datasets/table/dialect.hpp"

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/dataset.hpp"
-#include "optimizers/datasets/table/table_records.hpp"
+#include "optimizers/core/data/dataset.hpp"
+#include "optimizers/core/data/table_records.hpp"
 #include "optimizers/options.hpp"
 
 namespace starling::optimizers {

@@ -7,11 +7,11 @@
 #include <span>
 #include <utility>
 
+#include "optimizers/core/data/text_encoding.hpp"
+#include "optimizers/core/data/typed_number.hpp"
 #include "optimizers/datasets/formats/json_lines.hpp"
 #include "optimizers/datasets/formats/xlsx.hpp"
 #include "optimizers/datasets/table/separator.hpp"
-#include "optimizers/datasets/table/text_encoding.hpp"
-#include "optimizers/datasets/table/typed_number.hpp"
 
 namespace starling::optimizers {
 namespace {

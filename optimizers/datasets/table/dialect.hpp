@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/table/table_records.hpp"
+#include "optimizers/core/data/table_records.hpp"
 #include "optimizers/options.hpp"
 
 namespace starling::optimizers {

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "optimizers/datasets/table/typed_number.hpp"
+#include "optimizers/core/data/typed_number.hpp"
 
 namespace starling::optimizers {
 namespace {

@@ -5,8 +5,8 @@
 #include <unordered_map>
 #include <utility>
 
-#include "optimizers/datasets/table/text_encoding.hpp"
-#include "optimizers/datasets/table/typed_number.hpp"
+#include "optimizers/core/data/text_encoding.hpp"
+#include "optimizers/core/data/typed_number.hpp"
 
 namespace starling::optimizers {
 namespace {

@@ -11,10 +11,10 @@
 #include <span>
 #include <utility>
 
-#include "optimizers/datasets/input_file.hpp"
-#include "optimizers/datasets/scaling.hpp"
-#include "optimizers/datasets/split.hpp"
-#include "optimizers/datasets/table/text_encoding.hpp"
+#include "optimizers/core/data/input_file.hpp"
+#include "optimizers/core/data/scaling.hpp"
+#include "optimizers/core/data/split.hpp"
+#include "optimizers/core/data/text_encoding.hpp"
 
 namespace starling::optimizers {
 namespace {

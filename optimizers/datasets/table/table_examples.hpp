@@ -3,7 +3,7 @@
 #include <cstdint>
 
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/dataset.hpp"
+#include "optimizers/core/data/dataset.hpp"
 #include "optimizers/datasets/table/column_roles.hpp"
 #include "optimizers/datasets/table/table_values.hpp"
 #include "optimizers/options.hpp"

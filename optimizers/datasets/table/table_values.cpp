@@ -6,11 +6,11 @@
 #include <optional>
 #include <utility>
 
-#include "optimizers/datasets/dataset.hpp"
-#include "optimizers/datasets/input_file.hpp"
+#include "optimizers/core/data/dataset.hpp"
+#include "optimizers/core/data/input_file.hpp"
+#include "optimizers/core/data/text_encoding.hpp"
+#include "optimizers/core/data/typed_number.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
-#include "optimizers/datasets/table/text_encoding.hpp"
-#include "optimizers/datasets/table/typed_number.hpp"
 
 namespace starling::optimizers {
 namespace {

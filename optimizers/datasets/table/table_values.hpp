@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
+#include "optimizers/core/data/table_records.hpp"
 #include "optimizers/data_options.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/table/dialect.hpp"
-#include "optimizers/datasets/table/table_records.hpp"
 #include "optimizers/datasets/table/word_book.hpp"
 
 namespace starling::optimizers {

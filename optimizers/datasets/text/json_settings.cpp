@@ -4,7 +4,7 @@
 #include <system_error>
 #include <utility>
 
-#include "optimizers/datasets/whole_file.hpp"
+#include "optimizers/core/data/whole_file.hpp"
 
 namespace starling::optimizers {
 

@@ -6,11 +6,11 @@
 #include <set>
 #include <utility>
 
-#include "optimizers/datasets/input_file.hpp"
-#include "optimizers/datasets/split.hpp"
+#include "optimizers/core/data/input_file.hpp"
+#include "optimizers/core/data/split.hpp"
+#include "optimizers/core/data/text_encoding.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 #include "optimizers/datasets/table/dialect.hpp"
-#include "optimizers/datasets/table/text_encoding.hpp"
 
 namespace starling::optimizers {
 

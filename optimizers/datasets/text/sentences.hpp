@@ -4,7 +4,7 @@
 #include <string>
 
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/dataset.hpp"
+#include "optimizers/core/data/dataset.hpp"
 #include "optimizers/options.hpp"
 
 namespace starling::optimizers {

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "optimizers/datasets/input_file.hpp"
-#include "optimizers/datasets/table/text_encoding.hpp"
+#include "optimizers/core/data/input_file.hpp"
+#include "optimizers/core/data/text_encoding.hpp"
 #include "optimizers/datasets/text/byte_pairs.hpp"
 #include "optimizers/datasets/text/tokenizer_files.hpp"
 

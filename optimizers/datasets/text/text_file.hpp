@@ -1,7 +1,7 @@
 #pragma once
 
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/dataset.hpp"
+#include "optimizers/core/data/dataset.hpp"
 #include "optimizers/options.hpp"
 
 namespace starling::optimizers {

@@ -6,7 +6,7 @@
 #include <system_error>
 #include <utility>
 
-#include "optimizers/datasets/array/safetensors_header.hpp"
+#include "optimizers/core/model_files/safetensors_header.hpp"
 #include "optimizers/datasets/text/json_settings.hpp"
 
 namespace starling::optimizers {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/dataset.hpp"
+#include "optimizers/core/data/dataset.hpp"
 
 namespace starling::optimizers {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "optimizers/core/models/loss.hpp"
 #include "optimizers/inference/decoding/row_product.hpp"
-#include "optimizers/models/loss.hpp"
 
 namespace starling::optimizers {
 

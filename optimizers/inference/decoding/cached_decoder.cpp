@@ -5,8 +5,8 @@
 #include <utility>
 #include <variant>
 
+#include "optimizers/core/kernels/blas.hpp"
 #include "optimizers/inference/decoding/row_product.hpp"
-#include "optimizers/kernels/blas.hpp"
 
 namespace starling::optimizers {
 

@@ -2,17 +2,17 @@
 
 #include <utility>
 
-#include "optimizers/layers/dropout.hpp"
-#include "optimizers/layers/picture/batch_norm.hpp"
-#include "optimizers/layers/picture/convolution.hpp"
-#include "optimizers/layers/relu.hpp"
-#include "optimizers/layers/text/attention.hpp"
-#include "optimizers/layers/text/gelu.hpp"
-#include "optimizers/layers/text/layer_norm.hpp"
-#include "optimizers/layers/text/low_rank.hpp"
-#include "optimizers/layers/text/silu.hpp"
-#include "optimizers/stack/residual.hpp"
-#include "optimizers/stack/tied_embedding.hpp"
+#include "optimizers/networks/layers/dropout.hpp"
+#include "optimizers/networks/layers/picture/batch_norm.hpp"
+#include "optimizers/networks/layers/picture/convolution.hpp"
+#include "optimizers/networks/layers/relu.hpp"
+#include "optimizers/networks/layers/text/attention.hpp"
+#include "optimizers/networks/layers/text/gelu.hpp"
+#include "optimizers/networks/layers/text/layer_norm.hpp"
+#include "optimizers/networks/layers/text/low_rank.hpp"
+#include "optimizers/networks/layers/text/silu.hpp"
+#include "optimizers/networks/stack/residual.hpp"
+#include "optimizers/networks/stack/tied_embedding.hpp"
 
 namespace starling::optimizers {
 

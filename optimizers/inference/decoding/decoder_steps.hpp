@@ -6,7 +6,7 @@
 #include <variant>
 #include <vector>
 
-#include "optimizers/models/network.hpp"
+#include "optimizers/networks/network.hpp"
 
 /// A step takes one row of numbers for each position. Each `offset` is into the parameters of the
 /// whole network.

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "optimizers/kernels/row_products.hpp"
+#include "optimizers/core/kernels/row_products.hpp"
 
 namespace starling::optimizers {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/dataset.hpp"
+#include "optimizers/core/data/dataset.hpp"
 #include "optimizers/options.hpp"
 
 // Each preprocessed example has a 64-bit fingerprint. Only their sum is stored, with one bit for

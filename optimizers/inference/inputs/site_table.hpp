@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
+#include "optimizers/core/model_files/input_range.hpp"
 #include "optimizers/inference/inputs/held_out_rows.hpp"
-#include "optimizers/inference/inputs/input_range.hpp"
 #include "optimizers/inference/inputs/unit_factors.hpp"
 
 namespace starling::optimizers {

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "messages/text/listed.hpp"
-#include "optimizers/datasets/input_file.hpp"
-#include "optimizers/datasets/scaling.hpp"
+#include "optimizers/core/data/input_file.hpp"
+#include "optimizers/core/data/scaling.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 #include "optimizers/datasets/table/dialect.hpp"

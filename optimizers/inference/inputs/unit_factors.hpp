@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/schema/table_schema.hpp"
+#include "optimizers/core/data/table_schema.hpp"
 #include "optimizers/options.hpp"
 
 namespace starling::optimizers {

@@ -2,8 +2,8 @@
 
 #include <cmath>
 
-#include "optimizers/imbalance/decision_threshold.hpp"
-#include "optimizers/inference/metrics/held_out.hpp"
+#include "optimizers/core/imbalance/decision_threshold.hpp"
+#include "optimizers/core/metrics/held_out.hpp"
 
 namespace starling::optimizers {
 

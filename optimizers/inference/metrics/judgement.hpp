@@ -4,8 +4,8 @@
 #include <memory>
 #include <string>
 
-#include "optimizers/datasets/dataset.hpp"
-#include "optimizers/inference/metrics/held_out_figures.hpp"
+#include "optimizers/core/data/dataset.hpp"
+#include "optimizers/core/metrics/held_out_figures.hpp"
 #include "optimizers/inference/model/trained_model.hpp"
 
 namespace starling::optimizers {

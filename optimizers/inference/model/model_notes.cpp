@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "messages/text/printable.hpp"
+#include "optimizers/core/models/zoo.hpp"
 #include "optimizers/datasets/text/tokenizer_export.hpp"
-#include "optimizers/models/zoo.hpp"
 
 namespace starling::optimizers {
 

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
-#include "optimizers/datasets/schema/table_schema.hpp"
+#include "optimizers/core/data/table_schema.hpp"
+#include "optimizers/core/model_files/input_range.hpp"
 #include "optimizers/datasets/text/byte_pairs.hpp"
-#include "optimizers/inference/inputs/input_range.hpp"
 #include "optimizers/inference/inputs/unit_factors.hpp"
 #include "optimizers/options.hpp"
 

@@ -7,12 +7,12 @@
 #include <vector>
 
 #include "messages/types/tensor.hpp"
-#include "optimizers/datasets/schema/table_schema.hpp"
+#include "optimizers/core/data/table_schema.hpp"
+#include "optimizers/core/model_files/input_range.hpp"
+#include "optimizers/core/models/model.hpp"
+#include "optimizers/core/models/predictor.hpp"
 #include "optimizers/datasets/text/byte_pairs.hpp"
-#include "optimizers/inference/inputs/input_range.hpp"
 #include "optimizers/inference/inputs/unit_factors.hpp"
-#include "optimizers/models/model.hpp"
-#include "optimizers/models/predictor.hpp"
 
 namespace starling::optimizers {
 

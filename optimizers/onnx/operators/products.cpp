@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "optimizers/kernels/row_products.hpp"
+#include "optimizers/core/kernels/row_products.hpp"
 #include "optimizers/onnx/operators/double_product.hpp"
 #include "optimizers/onnx/operators/elements.hpp"
 #include "optimizers/onnx/operators/shapes.hpp"

@@ -14,9 +14,9 @@
 #include <stdexcept>
 #include <utility>
 
-#include "optimizers/kernels/blas_threads_driver.hpp"
+#include "optimizers/core/kernels/blas_threads_driver.hpp"
 #include "optimizers/onnx/operators/elements.hpp"
-#include "optimizers/swarm/covariance_eigen.hpp"
+#include "optimizers/search/swarm/covariance_eigen.hpp"
 
 namespace starling::optimizers {
 

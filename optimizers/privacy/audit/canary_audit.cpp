@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "optimizers/federated/wrapping_strategy.hpp"
+#include "optimizers/core/federated/wrapping_strategy.hpp"
 #include "optimizers/privacy/audit/canary_model.hpp"
 #include "optimizers/privacy/training/private_learner.hpp"
 

@@ -3,9 +3,9 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "optimizers/gradient/gradient_learner.hpp"
+#include "optimizers/core/gradient/gradient_learner.hpp"
 #include "optimizers/privacy/audit/audit_bound.hpp"
-#include "optimizers/privacy/training/private_options.hpp"
+#include "optimizers/private_options.hpp"
 
 namespace starling::optimizers {
 

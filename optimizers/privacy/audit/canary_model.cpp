@@ -4,7 +4,7 @@
 #include <numeric>
 #include <utility>
 
-#include "optimizers/models/clipped_sum.hpp"
+#include "optimizers/core/models/clipped_sum.hpp"
 
 namespace starling::optimizers {
 

@@ -5,7 +5,7 @@
 #include <span>
 #include <vector>
 
-#include "optimizers/imbalance/forwarding_model.hpp"
+#include "optimizers/core/imbalance/forwarding_model.hpp"
 
 namespace starling::optimizers {
 

@@ -7,10 +7,10 @@
 #include <variant>
 
 #include "messages/assertion.hpp"
-#include "optimizers/federated/wrapping_strategy.hpp"
-#include "optimizers/gradient/learning_rate.hpp"
-#include "optimizers/models/partial_model.hpp"
-#include "optimizers/privacy/training/integer_update.hpp"
+#include "optimizers/core/federated/wrapping_strategy.hpp"
+#include "optimizers/core/gradient/integer_update.hpp"
+#include "optimizers/core/gradient/learning_rate.hpp"
+#include "optimizers/core/models/partial_model.hpp"
 #include "optimizers/privacy/training/private_model.hpp"
 
 namespace starling::optimizers {

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "optimizers/gradient/gradient_learner.hpp"
-#include "optimizers/privacy/training/private_options.hpp"
+#include "optimizers/core/gradient/gradient_learner.hpp"
+#include "optimizers/private_options.hpp"
 
 namespace starling::optimizers {
 

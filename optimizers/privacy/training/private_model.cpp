@@ -5,8 +5,8 @@
 #include <stdexcept>
 #include <utility>
 
-#include "optimizers/machine/workspace.hpp"
-#include "optimizers/models/clipped_sum.hpp"
+#include "optimizers/core/machine/workspace.hpp"
+#include "optimizers/core/models/clipped_sum.hpp"
 #include "optimizers/privacy/training/poisson_sampling.hpp"
 
 namespace starling::optimizers {

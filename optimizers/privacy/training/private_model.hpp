@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "optimizers/gradient/stepping_model.hpp"
+#include "optimizers/core/gradient/stepping_model.hpp"
 #include "optimizers/privacy/noise/gaussian_mechanism.hpp"
-#include "optimizers/privacy/training/private_options.hpp"
+#include "optimizers/private_options.hpp"
 #include "optimizers/state.hpp"
 
 namespace starling::optimizers {

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "optimizers/layers/layer.hpp"
-#include "optimizers/machine/memory.hpp"
+#include "optimizers/core/layers/layer.hpp"
+#include "optimizers/core/machine/memory.hpp"
 #include "optimizers/reinforcement/learners/decision_transformer.hpp"
 #include "optimizers/reinforcement/learners/dqn.hpp"
 #include "optimizers/reinforcement/learners/policy_gradient.hpp"

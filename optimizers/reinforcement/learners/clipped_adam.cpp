@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "optimizers/kernels/curves.hpp"
+#include "optimizers/core/kernels/curves.hpp"
 
 namespace starling::optimizers {
 

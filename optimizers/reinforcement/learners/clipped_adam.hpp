@@ -3,7 +3,7 @@
 #include <span>
 #include <vector>
 
-#include "optimizers/gradient/adam.hpp"
+#include "optimizers/core/gradient/adam.hpp"
 
 namespace starling::optimizers {
 

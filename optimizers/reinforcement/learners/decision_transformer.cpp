@@ -4,7 +4,7 @@
 #include <functional>
 #include <utility>
 
-#include "optimizers/models/loss.hpp"
+#include "optimizers/core/models/loss.hpp"
 #include "optimizers/reinforcement/learners/clipped_adam.hpp"
 #include "optimizers/reinforcement/policies/network_pass.hpp"
 

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "messages/assertion.hpp"
-#include "optimizers/models/loss.hpp"
+#include "optimizers/core/models/loss.hpp"
 
 namespace starling::optimizers {
 

@@ -2,7 +2,7 @@
 
 #include <span>
 
-#include "optimizers/layers/layer.hpp"
+#include "optimizers/core/layers/layer.hpp"
 
 namespace starling::optimizers {
 

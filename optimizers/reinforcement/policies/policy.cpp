@@ -6,7 +6,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "optimizers/models/loss.hpp"
+#include "optimizers/core/models/loss.hpp"
 #include "optimizers/reinforcement/policies/network_pass.hpp"
 #include "optimizers/reinforcement/policies/policy_networks.hpp"
 

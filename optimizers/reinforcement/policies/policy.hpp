@@ -4,8 +4,8 @@
 #include <span>
 #include <vector>
 
-#include "optimizers/models/model.hpp"
-#include "optimizers/models/predictor.hpp"
+#include "optimizers/core/models/model.hpp"
+#include "optimizers/core/models/predictor.hpp"
 #include "optimizers/reinforcement/environment.hpp"
 #include "optimizers/reinforcement_options.hpp"
 

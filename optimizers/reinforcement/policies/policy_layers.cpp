@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "optimizers/kernels/curves.hpp"
+#include "optimizers/core/kernels/curves.hpp"
 
 namespace starling::optimizers {
 

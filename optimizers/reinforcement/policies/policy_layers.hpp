@@ -1,6 +1,6 @@
 #pragma once
 
-#include "optimizers/layers/layer.hpp"
+#include "optimizers/core/layers/layer.hpp"
 
 namespace starling::optimizers {
 

@@ -8,11 +8,11 @@
 #include <string>
 #include <utility>
 
-#include "optimizers/layers/dense.hpp"
-#include "optimizers/layers/relu.hpp"
-#include "optimizers/layers/text/linear.hpp"
+#include "optimizers/networks/layers/dense.hpp"
+#include "optimizers/networks/layers/relu.hpp"
+#include "optimizers/networks/layers/text/linear.hpp"
+#include "optimizers/networks/stack/layer_text.hpp"
 #include "optimizers/reinforcement/policies/policy_layers.hpp"
-#include "optimizers/stack/layer_text.hpp"
 
 namespace starling::optimizers {
 

@@ -3,7 +3,7 @@
 #include <memory>
 #include <span>
 
-#include "optimizers/layers/layer.hpp"
+#include "optimizers/core/layers/layer.hpp"
 #include "optimizers/reinforcement/policies/policy.hpp"
 
 namespace starling::optimizers {

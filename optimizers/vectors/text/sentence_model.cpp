@@ -9,8 +9,8 @@
 
 #include "messages/text/printable.hpp"
 #include "messages/types/content_hash.hpp"
+#include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/datasets/text/json_settings.hpp"
-#include "optimizers/datasets/whole_file.hpp"
 #include "optimizers/onnx/format/external_data.hpp"
 #include "optimizers/onnx/operators/onnx_runner.hpp"
 #include "optimizers/vectors/text/word_piece.hpp"

@@ -5,7 +5,7 @@
 
 #include <utf8proc.h>
 
-#include "optimizers/layers/text/hashing_embedder.hpp"
+#include "optimizers/networks/layers/text/hashing_embedder.hpp"
 #include "optimizers/vectors/text/sentence_model.hpp"
 #include "optimizers/vectors/vector_store.hpp"
 

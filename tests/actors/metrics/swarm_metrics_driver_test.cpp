@@ -11,7 +11,7 @@
 #include <sstream>
 #include <string>
 
-#include "actors/plan/plan.hpp"
+#include "actors/core/plan/plan.hpp"
 
 using starling::round_report;
 using starling::actors::swarm_metrics;

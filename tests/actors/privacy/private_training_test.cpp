@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "actors/control/run_control.hpp"
+#include "actors/core/control/run_control.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/swarm/swarm_driver.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
-#include "actors/swarm/prepare.hpp"
-#include "actors/swarm/swarm_driver.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
 
 using namespace starling;

@@ -8,7 +8,7 @@
 
 #include <dnnl.hpp>
 
-#include "optimizers/layers/picture/convolution.hpp"
+#include "optimizers/networks/layers/picture/convolution.hpp"
 
 namespace {
 

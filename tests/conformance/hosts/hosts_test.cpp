@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "actors/host/wire/address.hpp"
-#include "actors/host/wire/frame_queue.hpp"
+#include "actors/network/host/wire/address.hpp"
+#include "actors/network/host/wire/frame_queue.hpp"
 #include "messages/codec/encode.hpp"
-#include "tests/actors/host/identities.hpp"
+#include "tests/actors/network/host/identities.hpp"
 #include "tests/conformance/channels/certificates.hpp"
 #include "tests/conformance/hosts/side.hpp"
 #include "transports/catalogue/catalogue_driver.hpp"

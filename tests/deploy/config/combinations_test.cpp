@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/compatibility/table.hpp"
+#include "actors/core/compatibility/table.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/library/swarm_builder.hpp"
 #include "tests/simulation/one_number.hpp"

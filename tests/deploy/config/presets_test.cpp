@@ -7,8 +7,8 @@
 #include <iterator>
 #include <string>
 
-#include "actors/compatibility/unusual_values.hpp"
-#include "actors/swarm/prepare.hpp"
+#include "actors/core/compatibility/unusual_values.hpp"
+#include "actors/core/swarm/prepare.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "tests/support/places.hpp"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/host/wire/file_marks.hpp"
+#include "actors/network/host/wire/file_marks.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/presets.hpp"

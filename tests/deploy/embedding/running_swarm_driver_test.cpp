@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <future>
 
-#include "actors/checkpoint/live_changes.hpp"
+#include "actors/core/checkpoint/live_changes.hpp"
 #include "actors/metrics/collector_driver.hpp"
 #include "actors/simulator/swarm_features.hpp"
 #include "tests/deploy/embedding/small_training.hpp"

@@ -4,7 +4,7 @@
 
 #include <stdexcept>
 
-#include "optimizers/inference/model/safetensors.hpp"
+#include "optimizers/core/model_files/safetensors.hpp"
 #include "tests/support/scratch_folder.hpp"
 
 using starling::saved_model;

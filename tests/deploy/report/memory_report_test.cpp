@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/actors/resources/sample_swarms.hpp"
+#include "tests/actors/core/resources/sample_swarms.hpp"
 
 using namespace starling;
 

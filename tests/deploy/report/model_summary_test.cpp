@@ -2,8 +2,8 @@
 
 #include <doctest/doctest.h>
 
-#include "optimizers/models/catalogue.hpp"
-#include "optimizers/models/mlp.hpp"
+#include "optimizers/core/models/catalogue.hpp"
+#include "optimizers/core/models/mlp.hpp"
 
 using namespace starling;
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "deploy/firmware/library/package/src/starling_agent.h"
-#include "tests/actors/gateway/test_rig.hpp"
+#include "tests/actors/edge/gateway/test_rig.hpp"
 
 using namespace starling;
 

@@ -8,7 +8,7 @@
 
 #include <sodium/randombytes.h>
 
-#include "actors/agent/agent_device.hpp"
+#include "actors/edge/agent/agent_device.hpp"
 
 int main(int count, char** arguments) {
   using namespace starling;

@@ -1,7 +1,7 @@
 #include <doctest/doctest.h>
 
 #include "deploy/gateway/emulator_driver.hpp"
-#include "tests/actors/gateway/test_rig.hpp"
+#include "tests/actors/edge/gateway/test_rig.hpp"
 #include "tests/support/places.hpp"
 
 using namespace starling;

@@ -4,8 +4,8 @@
 
 #include <cmath>
 
+#include "optimizers/core/models/mlp.hpp"
 #include "optimizers/embedded/drift_detector.hpp"
-#include "optimizers/models/mlp.hpp"
 
 using namespace starling;
 using messages::q20;

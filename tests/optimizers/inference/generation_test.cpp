@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-#include "optimizers/models/catalogue.hpp"
+#include "optimizers/core/models/catalogue.hpp"
 #include "tests/optimizers/inference/decoding/sample_decoders.hpp"
 #include "tests/optimizers/inference/sample_model.hpp"
 

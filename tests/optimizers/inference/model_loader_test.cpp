@@ -5,9 +5,9 @@
 #include <cmath>
 
 #include "messages/types/random.hpp"
+#include "optimizers/core/models/catalogue.hpp"
+#include "optimizers/core/models/mlp.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
-#include "optimizers/models/catalogue.hpp"
-#include "optimizers/models/mlp.hpp"
 #include "tests/optimizers/inference/sample_model.hpp"
 
 using starling::model::activation;

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "optimizers/models/model.hpp"
+#include "optimizers/core/models/model.hpp"
 
 /// One parameter for each of two classes; an example of one number belongs to the nearer. It is no
 /// `predictor`.

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "optimizers/inference/model/safetensors.hpp"
+#include "optimizers/core/model_files/safetensors.hpp"
 #include "optimizers/inference/model_loader.hpp"
 
 /// Takes the larger of `age` and `size` for its class, `young` or `big`.

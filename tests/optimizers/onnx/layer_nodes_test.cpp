@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "optimizers/layers/relu.hpp"
+#include "optimizers/networks/layers/relu.hpp"
 
 using namespace starling;
 

@@ -3,7 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "optimizers/onnx/format/onnx_graph.hpp"
-#include "tests/optimizers/layers/try_layer.hpp"
+#include "tests/optimizers/networks/layers/try_layer.hpp"
 #include "tests/support/scratch_folder.hpp"
 
 using namespace starling;

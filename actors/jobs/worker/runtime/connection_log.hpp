@@ -4,7 +4,7 @@
 #include <string>
 
 #include "actors/jobs/worker/worker_events.hpp"
-#include "actors/peer/runtime/connect_options.hpp"
+#include "actors/network/peer/runtime/connect_options.hpp"
 
 namespace starling::actors {
 

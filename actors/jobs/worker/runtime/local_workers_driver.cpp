@@ -8,8 +8,8 @@
 #include <caf/actor_system.hpp>
 #include <caf/send.hpp>
 
-#include "actors/peer/memory_link_actor.hpp"
-#include "actors/peer/runtime/peer_runtime_driver.hpp"
+#include "actors/network/peer/memory_link_actor.hpp"
+#include "actors/network/peer/runtime/peer_runtime_driver.hpp"
 #include "actors/system/task_folder_driver.hpp"
 
 namespace starling::actors {

@@ -4,7 +4,7 @@
 #include <fstream>
 #include <string>
 
-#include "optimizers/machine/control_group.hpp"
+#include "optimizers/core/machine/control_group.hpp"
 
 namespace starling::actors {
 

@@ -10,7 +10,7 @@
 #include <caf/send.hpp>
 
 #include "actors/jobs/worker/runtime/connection_log.hpp"
-#include "actors/peer/runtime/peer_runtime_driver.hpp"
+#include "actors/network/peer/runtime/peer_runtime_driver.hpp"
 #include "actors/system/task_folder_driver.hpp"
 
 namespace starling::actors {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "actors/jobs/worker/runtime/worker_process_driver.hpp"
-#include "actors/peer/interface/peer_ticket.hpp"
+#include "actors/network/peer/interface/peer_ticket.hpp"
 
 namespace starling::actors {
 

@@ -9,7 +9,7 @@
 
 #include "actors/jobs/worker/runtime/machine_load_driver.hpp"
 #include "actors/jobs/worker/runtime/task_runner_driver.hpp"
-#include "actors/peer/runtime/peer_runtime_driver.hpp"
+#include "actors/network/peer/runtime/peer_runtime_driver.hpp"
 
 namespace starling::actors {
 

@@ -60,7 +60,7 @@ class participant {
   std::vector<endpoint> endpoints_;
 };
 
-/// `Message` is a struct of actors/ros/ros_messages.hpp, or std::string.
+/// `Message` is a struct of actors/edge/ros/ros_messages.hpp, or std::string.
 template <class Message>
 class publisher {
  public:

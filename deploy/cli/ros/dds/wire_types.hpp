@@ -4,7 +4,7 @@
 
 #include <ros_types.h>
 
-#include "actors/ros/ros_messages.hpp"
+#include "actors/edge/ros/ros_messages.hpp"
 
 // What `to_wire` returns points into its argument.
 

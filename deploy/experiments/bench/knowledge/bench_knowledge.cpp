@@ -5,7 +5,7 @@
 #include <iostream>
 #include <nlohmann/json.hpp>
 
-#include "actors/swarm/prepare.hpp"
+#include "actors/core/swarm/prepare.hpp"
 #include "deploy/experiments/bench/knowledge/knowledge_groups.hpp"
 
 namespace starling::deploy {

@@ -5,7 +5,7 @@
 #include <functional>
 #include <span>
 
-#include "actors/swarm/prepare.hpp"
+#include "actors/core/swarm/prepare.hpp"
 #include "deploy/experiments/bench/knowledge/knowledge_groups.hpp"
 #include "optimizers/datasets/array/idx.hpp"
 #include "optimizers/datasets/array/idx_folder.hpp"

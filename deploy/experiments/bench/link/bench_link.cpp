@@ -8,7 +8,7 @@
 #include <optional>
 #include <stdexcept>
 
-#include "actors/swarm/prepare.hpp"
+#include "actors/core/swarm/prepare.hpp"
 #include "deploy/experiments/bench/bench.hpp"
 #include "deploy/experiments/bench/link/bench_certificate.hpp"
 #include "deploy/experiments/bench/link/exchange.hpp"

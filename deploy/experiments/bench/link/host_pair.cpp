@@ -22,8 +22,8 @@
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
-#include "actors/host/host_driver.hpp"
-#include "actors/host/settings/host_counters.hpp"
+#include "actors/network/host/host_driver.hpp"
+#include "actors/network/host/settings/host_counters.hpp"
 #include "deploy/experiments/bench/link/bench_certificate.hpp"
 #include "deploy/experiments/bench/link/paired_host.hpp"
 #include "deploy/experiments/bench/link/raw_socket.hpp"

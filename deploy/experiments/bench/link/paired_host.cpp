@@ -7,8 +7,8 @@
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
-#include "actors/host/bulk/protocol_version.hpp"
-#include "actors/swarm/prepare.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/network/host/bulk/protocol_version.hpp"
 
 namespace starling::deploy {
 

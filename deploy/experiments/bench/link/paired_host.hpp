@@ -10,8 +10,8 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 
-#include "actors/host/host_driver.hpp"
-#include "actors/host/settings/host_counters.hpp"
+#include "actors/network/host/host_driver.hpp"
+#include "actors/network/host/settings/host_counters.hpp"
 
 namespace starling::deploy {
 

@@ -4,7 +4,7 @@
 #include <cstring>
 #include <span>
 
-#include "actors/membership/rumours/rumour_seal.hpp"
+#include "actors/network/membership/rumours/rumour_seal.hpp"
 #include "messages/types/random.hpp"
 
 namespace starling::deploy {

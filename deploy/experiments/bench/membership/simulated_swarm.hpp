@@ -10,7 +10,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "actors/membership/membership.hpp"
+#include "actors/network/membership/membership.hpp"
 #include "deploy/experiments/bench/membership/simulated_seal.hpp"
 
 namespace starling::deploy {

@@ -8,7 +8,7 @@
 
 #include <poll.h>
 
-#include "actors/swarm/prepare.hpp"
+#include "actors/core/swarm/prepare.hpp"
 
 namespace starling::deploy {
 

@@ -5,7 +5,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "actors/reinforcement/policy_task.hpp"
+#include "actors/workloads/reinforcement/policy_task.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/presets.hpp"
 #include "deploy/config/swarm_file.hpp"

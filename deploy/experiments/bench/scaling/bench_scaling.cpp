@@ -6,9 +6,9 @@
 #include <string>
 #include <utility>
 
-#include "actors/swarm/memory_forecast.hpp"
-#include "actors/swarm/prepare.hpp"
-#include "actors/swarm/swarm_driver.hpp"
+#include "actors/core/swarm/memory_forecast.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/swarm/swarm_driver.hpp"
 
 namespace starling::deploy {
 

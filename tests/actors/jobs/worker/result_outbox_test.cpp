@@ -3,7 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/jobs/format/signed_document.hpp"
-#include "actors/peer/interface/peer_ticket.hpp"
+#include "actors/network/peer/interface/peer_ticket.hpp"
 #include "tests/actors/jobs/worker/assignments.hpp"
 
 using namespace starling;

@@ -9,7 +9,7 @@
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
-#include "actors/peer/memory_link_actor.hpp"
+#include "actors/network/peer/memory_link_actor.hpp"
 #include "tests/actors/jobs/worker/assignments.hpp"
 
 using namespace starling;

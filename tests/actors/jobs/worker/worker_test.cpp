@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/peer/interface/peer_ticket.hpp"
+#include "actors/network/peer/interface/peer_ticket.hpp"
 #include "tests/actors/jobs/worker/assignments.hpp"
 
 using namespace starling;

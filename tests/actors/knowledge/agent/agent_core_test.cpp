@@ -3,7 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/knowledge/agent/agent_report.hpp"
-#include "actors/peer/interface/peer_ticket.hpp"
+#include "actors/network/peer/interface/peer_ticket.hpp"
 
 using namespace starling;
 using namespace starling::knowledge;

@@ -6,7 +6,7 @@
 
 #include "actors/program/site/site_folder_driver.hpp"
 #include "messages/types/text_bytes.hpp"
-#include "optimizers/datasets/whole_file.hpp"
+#include "optimizers/core/data/whole_file.hpp"
 #include "tests/support/places.hpp"
 #include "tests/support/scratch_folder.hpp"
 

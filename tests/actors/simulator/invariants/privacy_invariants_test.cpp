@@ -3,8 +3,8 @@
 #include <limits>
 #include <memory>
 
-#include "actors/buckets/bucket_layout.hpp"
-#include "actors/buckets/bucket_session.hpp"
+#include "actors/core/plan/bucket_layout.hpp"
+#include "actors/exchange/buckets/bucket_session.hpp"
 #include "aggregation/secure/secure_messages.hpp"
 #include "tests/actors/simulator/invariants/written_history.hpp"
 

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/swarm/prepare.hpp"
-#include "actors/swarm/swarm_driver.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/swarm/swarm_driver.hpp"
 #include "deploy/experiments/attack/scores.hpp"
 #include "tests/deploy/experiments/attack/sample_grid.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "actors/host/caf/tls_files_driver.hpp"
+#include "actors/network/host/caf/tls_files_driver.hpp"
 #include "tests/support/scratch_folder.hpp"
 
 using namespace starling;

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/host/caf/tls_files_driver.hpp"
+#include "actors/network/host/caf/tls_files_driver.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/fleet/provision/site_keys_driver.hpp"
 #include "tests/support/scratch_folder.hpp"

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/plan/plug_ins.hpp"
+#include "actors/core/plan/plug_ins.hpp"
 #include "deploy/config/swarm_file.hpp"
 
 using namespace starling;

@@ -5,16 +5,16 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "actors/swarm/prepare.hpp"
-#include "actors/swarm/swarm_driver.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/swarm/swarm_driver.hpp"
 #include "aggregation/catalogue/attacks.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "deploy/config/reference.hpp"
 #include "deploy/config/swarm_file.hpp"
-#include "optimizers/datasets/catalogue/load.hpp"
-#include "optimizers/models/catalogue.hpp"
-#include "optimizers/problems/catalogue.hpp"
-#include "optimizers/swarm/catalogue.hpp"
+#include "optimizers/core/data/load.hpp"
+#include "optimizers/core/models/catalogue.hpp"
+#include "optimizers/search/problems/catalogue.hpp"
+#include "optimizers/search/swarm/catalogue.hpp"
 
 using namespace starling;
 namespace setting = starling::setting;

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/membership/attendance.hpp"
+#include "actors/network/membership/attendance.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"
 #include "deploy/report/run_directory.hpp"

@@ -6,7 +6,7 @@
 #include <limits>
 #include <random>
 
-#include "optimizers/problems/standard_functions.hpp"
+#include "optimizers/search/problems/standard_functions.hpp"
 
 using namespace starling;
 using namespace starling::deploy;

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "optimizers/datasets/schema/table_schema.hpp"
+#include "optimizers/core/data/table_schema.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 #include "optimizers/datasets/text/sentences.hpp"
 

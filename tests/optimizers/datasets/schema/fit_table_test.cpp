@@ -1,4 +1,4 @@
-#include "optimizers/datasets/schema/table_schema.hpp"
+#include "optimizers/core/data/table_schema.hpp"
 
 #include <doctest/doctest.h>
 

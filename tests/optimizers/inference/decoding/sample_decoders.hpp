@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "optimizers/models/catalogue.hpp"
+#include "optimizers/core/models/catalogue.hpp"
 
 namespace starling::sample_decoders {
 

@@ -4,7 +4,7 @@
 
 #include <cmath>
 
-#include "optimizers/inference/model/safetensors.hpp"
+#include "optimizers/core/model_files/safetensors.hpp"
 
 using starling::optimizers::model_metadata;
 using starling::optimizers::read_model_notes;

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "optimizers/inference/model/safetensors.hpp"
+#include "optimizers/core/model_files/safetensors.hpp"
 #include "optimizers/inference/model_loader.hpp"
 
 /// Predicts the sum of its four inputs, weighted with 1, 100, 1,000 and 10,000, so that the answer

@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
-#include "optimizers/federated/corrected_learner.hpp"
-#include "optimizers/federated/personal_learner.hpp"
-#include "optimizers/federated/wrapping_strategy.hpp"
-#include "optimizers/models/catalogue.hpp"
-#include "optimizers/privacy/training/integer_update.hpp"
+#include "optimizers/core/federated/corrected_learner.hpp"
+#include "optimizers/core/federated/personal_learner.hpp"
+#include "optimizers/core/federated/wrapping_strategy.hpp"
+#include "optimizers/core/gradient/integer_update.hpp"
+#include "optimizers/core/models/catalogue.hpp"
 #include "tests/optimizers/privacy/training/private_task.hpp"
 
 using namespace starling::optimizers;

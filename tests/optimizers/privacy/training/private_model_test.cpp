@@ -7,7 +7,7 @@
 #include <functional>
 #include <vector>
 
-#include "optimizers/models/clipped_sum.hpp"
+#include "optimizers/core/models/clipped_sum.hpp"
 #include "tests/optimizers/privacy/training/private_task.hpp"
 
 using namespace starling::optimizers;

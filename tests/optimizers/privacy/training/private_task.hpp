@@ -6,9 +6,9 @@
 #include <numeric>
 #include <vector>
 
-#include "optimizers/gradient/gradient_learner.hpp"
-#include "optimizers/models/mlp.hpp"
-#include "optimizers/privacy/training/private_options.hpp"
+#include "optimizers/core/gradient/gradient_learner.hpp"
+#include "optimizers/core/models/mlp.hpp"
+#include "optimizers/private_options.hpp"
 
 /// Softmax regression on two Gaussian clusters that differ in the first input. Inputs from
 /// `informative` on are 0. A longer task has the rows of a shorter one, and then more.

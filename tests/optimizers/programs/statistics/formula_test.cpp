@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "optimizers/datasets/whole_file.hpp"
+#include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/programs/statistics/distributions.hpp"
 #include "optimizers/programs/statistics/predict.hpp"
 #include "tests/support/places.hpp"

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "optimizers/gradient/gradient_learner.hpp"
+#include "optimizers/core/gradient/gradient_learner.hpp"
 #include "optimizers/reinforcement/environments/grid_world.hpp"
 #include "optimizers/reinforcement/evaluation/policy_evaluation.hpp"
 #include "optimizers/reinforcement/learners/episode_table.hpp"

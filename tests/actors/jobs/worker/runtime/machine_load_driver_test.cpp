@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/optimizers/machine/machine_files.hpp"
+#include "tests/optimizers/core/machine/machine_files.hpp"
 
 using starling::actors::load_meter;
 

@@ -4,7 +4,7 @@
 
 #include <future>
 
-#include "actors/peer/host/peer_host_driver.hpp"
+#include "actors/network/peer/host/peer_host_driver.hpp"
 
 using namespace starling;
 using namespace starling::actors;

@@ -1,0 +1,79 @@
+// What an aggregator saves for checkpoints: its jury's memory and FedBuff's buffer; the root also
+// its model and its downlink.
+
+#include <limits>
+#include <stdexcept>
+
+#include "actors/core/aggregator/aggregator.hpp"
+#include "actors/core/checkpoint/archive.hpp"
+#include "actors/core/checkpoint/resume.hpp"
+#include "actors/core/checkpoint/save_schedule.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+std::vector<std::byte> root_state_of(const messages::tensor& model) {
+  optimizers::state s;
+  auto of = model.precision();
+  s.exchange(of);
+  std::vector<std::byte> numbers(model.bytes().begin(), model.bytes().end());
+  s.exchange(numbers);
+  return s.written();
+}
+
+messages::tensor model_in_root_state(const std::vector<std::byte>& state) {
+  optimizers::state s(state);
+  auto of = messages::precision::float32;
+  s.exchange(of);
+  const bool wide = of == messages::precision::float64;
+  const auto d = s.left() / (wide ? sizeof(double) : sizeof(float));
+  auto model = messages::tensor::uninitialised(d, of);
+  if (d > 0 && wide) s.exchange(model.mutate_doubles());
+  if (d > 0 && !wide) s.exchange(model.mutate());
+  if (s.broken()) throw std::runtime_error("the checkpoint belongs to another swarm");
+  return model;
+}
+
+}  // namespace
+
+/// The root closes the rounds, so it is never behind.
+void aggregator::save_into(member_report& report) {
+  if (!(parent_ ? saves_after(*plan_, number_) : plan_->checkpointed(number_))) return;
+  if (!parent_) report.state = root_state_of(model_);
+  report.memory = jury_.memory();
+  report.extras =
+      write_extras({number_, jury_.rule_round()}, [this](archive& a) { exchange_extras(a); });
+}
+
+void aggregator::resume() {
+  const checkpoint& from = *plan_->resumed;
+  const auto head = read_extras(*plan_, id_, [this](archive& a) { exchange_extras(a); });
+  if (!from.memories.empty() && !from.memories[id_.value].empty()) {
+    jury_.recall(from.memories[id_.value], head.rule_from);
+  }
+  if (!parent_) {
+    model_ = from.fallback_model.empty() ? model_in_root_state(from.states.at(id_.value))
+                                         : from.fallback_model;
+  }
+  if (downlink_) downlink_->replace(origin());  // no effect if the checkpoint has the downlink
+}
+
+/// A checkpoint of a version without downlinks ends after the buffer.
+void aggregator::exchange_extras(archive& a) {
+  a(buffer_.waiting());
+  if (downlink_ && !parent_ && !(a.reading() && a.complete())) a(*downlink_);
+}
+
+/// Other actors follow in a snapshot, so the top bit of the last field says that more is here.
+void aggregator::exchange(archive& a) {
+  constexpr auto more = std::size_t{1} << (std::numeric_limits<std::size_t>::digits - 1);
+  if (downlink_ || announced_) held_for_liars_ |= more;
+  a(saved_fields(*this));
+  if ((held_for_liars_ & more) != 0) a(downlink_, announced_);
+  held_for_liars_ &= ~more;
+  if (buckets_) a(*buckets_);
+  if (a.reading() && !a.failed() && downlink_) downlink_->replace(origin());
+}
+
+}  // namespace starling::actors

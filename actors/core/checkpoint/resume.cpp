@@ -1,0 +1,183 @@
+#include "actors/core/checkpoint/resume.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "actors/core/checkpoint/live_changes.hpp"
+#include "actors/core/plan/plug_ins.hpp"
+#include "messages/text/hexadecimal.hpp"
+#include "messages/types/blake3.hpp"
+#include "messages/types/octets.hpp"
+
+namespace starling::actors {
+
+using messages::node_id;
+using messages::round_number;
+
+namespace {
+
+[[noreturn]] void reject_checkpoint(const std::string& why) {
+  throw invalid_swarm("--resume", why);
+}
+
+/// Restores a node's strategy on trial; returns what follows it: the memory of a liar's attack.
+std::vector<double> restore_on_trial(const plan& run, node_id node) {
+  optimizers::state s(run.resumed->states[node.value]);
+  round_number adopted;
+  s.exchange(adopted);
+  run.strategies(node)->exchange(s);
+  std::vector<double> learned(run.lies(node) ? s.left() / sizeof(double) : 0);
+  s.exchange(learned);
+  if (s.broken()) reject_checkpoint("it belongs to another swarm");
+  return learned;
+}
+
+void check_rounds_left(const plan& run) {
+  if (run.rounds_before() < run.options.rounds.max) return;
+  throw invalid_swarm("rounds.max", "the checkpoint is from round " +
+                                        std::to_string(run.rounds_before()) +
+                                        ": nothing is left to do");
+}
+
+bool note_has_changed(const plan& run, const std::string& name) {
+  const auto then = run.resumed->note(name);
+  const auto now = run.checkpoint_notes.find(name);
+  return !then.empty() && now != run.checkpoint_notes.end() && now->second != then;
+}
+
+void continue_from_model(plan& run, const std::string& change) {
+  check_rounds_left(run);
+  const auto& from = *run.resumed;
+  const auto last = progress_of(from).value_or(saved_progress{}).best_point;
+  if (last.model.empty() || run.best_wins() ||
+      (run.dimension != 0 && last.model.size() != run.dimension)) {
+    reject_checkpoint(
+        change + ", and it holds no model to continue from; begin a new run with --start-from");
+  }
+  run.warnings.push_back(change + ": the run continues from the model of round " +
+                         std::to_string(last.round) + ", with fresh optimizer states");
+  auto reduced = std::make_shared<checkpoint>(
+      checkpoint{from.round, std::vector<std::vector<std::byte>>(run.graph->members())});
+  reduced->host = from.host;
+  reduced->notes = from.notes;
+  reduced->fallback_model = last.model;
+  run.resumed = std::move(reduced);
+}
+
+void check_checkpoint_shape(const plan& run) {
+  const checkpoint& from = *run.resumed;
+  const auto members = run.graph->members();
+  for (const auto* by_member : {&from.memories, &from.extras}) {
+    if (!by_member->empty() && by_member->size() != members) {
+      reject_checkpoint("it belongs to another swarm");
+    }
+  }
+  if (from.states.size() != members) {
+    reject_checkpoint("it has " + std::to_string(from.states.size()) +
+                      " members, and this swarm has " + std::to_string(members));
+  }
+  check_rounds_left(run);
+  if (!progress_of(from)) reject_checkpoint("it is cut or damaged");
+  if (from.host.empty() && std::ranges::all_of(from.states, std::ranges::empty)) {
+    reject_checkpoint("it holds no state of any member");
+  }
+  const auto nodes = std::span(from.states).first(run.options.nodes);
+  const auto first = std::ranges::find_if(nodes, [](const auto& n) { return !n.empty(); });
+  if (first == nodes.end()) return;
+  restore_on_trial(run, node_id{static_cast<std::uint32_t>(first - nodes.begin())});
+}
+
+/// Each liar saved the attack as it was when that liar last sent an update; the latest counts.
+void restore_attack(plan& run) {
+  if (!run.eavesdropper || run.eavesdropper->memory().empty()) return;
+  std::optional<std::vector<double>> latest;
+  for (std::uint32_t i = 0; i < run.options.nodes; ++i) {
+    if (!run.lies({i}) || run.resumed->states[i].empty()) continue;
+    const auto learned = restore_on_trial(run, node_id{static_cast<std::uint32_t>(i)});
+    if (!latest || *latest < learned) latest = learned;
+  }
+  if (!latest) return;
+  run.eavesdropper = run.eavesdropper->recall(*latest);
+  if (!run.eavesdropper) reject_checkpoint("it does not say what its adversaries had learned");
+}
+
+}  // namespace
+
+void record_data(plan& run, const optimizers::dataset& train) {
+  const auto& o = run.options;
+  if (o.checkpoint.every == 0 && !run.resumed) return;
+  const bool sealed =
+      !o.checkpoint.key.empty() || !o.checkpoint.passphrase.empty() || o.compliance.encrypt;
+  if (o.privacy.enabled() && !sealed) return;  // a fingerprint would confirm a guess of the rows
+  const auto fingerprint = [](const auto& values) {
+    return messages::to_hex(messages::blake3(std::as_bytes(std::span(values))));
+  };
+  run.checkpoint_notes["rows"] = std::to_string(train.size());
+  run.checkpoint_notes["inputs"] = fingerprint(train.inputs);
+  run.checkpoint_notes["labels"] = fingerprint(train.targets);
+}
+
+void prepare_resume(plan& run) {
+  if (!run.resumed) return;
+  if (const auto change = run.resumed->note(changed_sites_note); !change.empty())
+    return continue_from_model(run, change);
+  if (run.resumed->notes.contains(live_changes_note)) run.checkpoint_notes[live_changes_note] = "";
+  if (note_has_changed(run, "rows")) {
+    return continue_from_model(run, "the training rows have changed from " +
+                                        run.resumed->note("rows") + " in the checkpoint to " +
+                                        run.checkpoint_notes["rows"]);
+  }
+  if (note_has_changed(run, "labels"))
+    run.warnings.emplace_back("the labels of the training data have changed since the checkpoint");
+  if (note_has_changed(run, "inputs"))
+    run.warnings.emplace_back(
+        "the inputs of the training data, or their scaling, have changed since the checkpoint");
+  check_checkpoint_shape(run);
+  restore_attack(run);
+}
+
+void check_resumed_host(const plan& run) {
+  if (!run.resumed) return;
+  const checkpoint& from = *run.resumed;
+  if (!from.host.empty() && from.host != host_name(run)) {
+    reject_checkpoint("it belongs to another host, '" + from.host +
+                      "', and holds only its members");
+  }
+  if (from.version < 3 && !run.is_whole(from.states, from.round)) {
+    reject_checkpoint("it belongs to another host");
+  }
+}
+
+std::string host_name(const plan& run) {
+  return run.home ? run.options.hosts.list[run.home->here()].name : std::string();
+}
+
+std::optional<saved_progress> progress_of(const checkpoint& from) {
+  saved_progress read;
+  if (from.progress.empty()) return read;
+  archive a(from.progress);
+  a(read);
+  return a.complete() ? std::optional(read) : std::nullopt;
+}
+
+std::vector<std::byte> write_extras(extras_head head, const extras_rest& rest) {
+  archive a;
+  a(head);
+  if (rest) rest(a);
+  return a.take();
+}
+
+extras_head read_extras(const plan& run, node_id member, const extras_rest& rest) {
+  const checkpoint& from = *run.resumed;
+  extras_head head{from.round, from.round};
+  if (from.extras.empty() || from.extras[member.value].empty()) return head;
+  archive a(from.extras[member.value], run.graph->members());
+  a(head);
+  if (rest) rest(a);
+  if (!a.complete()) reject_checkpoint("the checkpoint belongs to another swarm");
+  return head;
+}
+
+}  // namespace starling::actors

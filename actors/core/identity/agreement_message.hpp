@@ -1,0 +1,71 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/core/reports/result_record.hpp"
+#include "messages/security/keys.hpp"
+#include "messages/types/tensor.hpp"
+
+namespace starling::actors {
+
+inline constexpr std::size_t model_chunk_bytes = std::size_t{256} << 10U;
+
+/// What a process brings to the agreement.
+struct agreement_terms {
+  std::string settings;  ///< Those that bind the hosts, as lines.
+  std::string nonce;     ///< Fresh: 32 hexadecimal digits. A checkpoint's takes its place.
+  std::shared_ptr<const messages::signing_pair> key{};  ///< Only on a host.
+  /// The model as it is saved, where only a part of it is trained; empty: as it is.
+  std::function<messages::tensor(const messages::tensor&)> whole_model{};
+};
+
+/// See docs/protocols/agreement.md.
+struct agreement_message {
+  enum kind : std::uint8_t {
+    hello,       ///< `number` is its last round; `text` and the record's epsilon are a forecast.
+    evaluation,  ///< Of round `number`, on `size` examples.
+    report,      ///< Its own result. The model has `size` bytes; `text` is its privacy history.
+    signature,   ///< `text` signs the record, at attempt `number`.
+    withdrawal,  ///< Its run has failed; privacy as in a report.
+    request,     ///< For the model with hash `text`, from byte `number`.
+    chunk,       ///< The answer; without bytes, the sender lacks the model.
+  };
+
+  std::uint8_t what = hello;
+  std::uint64_t number = 0;
+  std::uint64_t size = 0;
+  std::string text{};
+  agreed_record record{};
+  messages::real loss{};
+  messages::real accuracy{};
+  std::vector<std::uint8_t> bytes{};
+  std::string nonce{};
+  bool established = false;  ///< Rounds have closed under that nonce.
+
+  static constexpr auto name = "agreement";
+  static constexpr auto fields(auto& self) {
+    return std::tie(self.what, self.number, self.size, self.text, self.record, self.loss,
+                    self.accuracy, self.bytes, self.nonce, self.established);
+  }
+};
+
+std::vector<std::uint8_t> encode_agreement(const agreement_message& message);
+/// None where the bytes are no such message of a swarm with so many hosts, or exceed a limit.
+std::optional<agreement_message> decode_agreement(std::span<const std::uint8_t> bytes,
+                                                  std::size_t hosts);
+
+/// The public key and the signature, in hexadecimal.
+std::string sign_record(const agreed_record& record, const messages::signing_pair& key);
+/// The peer id of the signer; empty where `signature` is none of this record.
+std::string signer_of_record(const agreed_record& record, std::string_view signature);
+/// Orders records, and tells them apart.
+std::string record_bytes(const agreed_record& record);
+
+}  // namespace starling::actors

@@ -1,0 +1,35 @@
+#include "actors/core/identity/run_identity.hpp"
+
+#include <span>
+#include <variant>
+
+namespace starling::actors {
+
+bool has_one_model(const plan& run) {
+  const auto keeps_layers = [](const auto& how) {
+    if constexpr (requires { how.work.personal; }) return !how.work.personal.empty();
+    return false;
+  };
+  return (run.graph->aggregators() > 0 || run.graph->kind() == "mesh") && !run.best_wins() &&
+         !std::visit(keeps_layers, run.options.strategy);
+}
+
+bool may_stop_early(const round_options& rounds) {
+  return rounds.patience > 0 || rounds.until_accuracy > 0 || rounds.until_loss_below > 0 ||
+         rounds.until_return;
+}
+
+std::string run_id_of(const std::string& settings, const std::string& nonce) {
+  messages::content_hash hash;
+  hash.add(std::as_bytes(std::span(settings)));
+  hash.add(std::as_bytes(std::span(nonce)));
+  return hash.hex().substr(0, 32);
+}
+
+std::string rule_text(const plan& run, messages::round_number round) {
+  const auto rule = run.live.rules->at(round);
+  const auto f = rule->defends ? rule->byzantine(run.graph->nodes()) : 0;
+  return f == 0 ? rule->name : rule->name + ", byzantine " + std::to_string(f);
+}
+
+}  // namespace starling::actors

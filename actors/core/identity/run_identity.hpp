@@ -1,0 +1,22 @@
+#pragma once
+
+#include <string>
+
+#include "actors/core/plan/plan.hpp"
+
+namespace starling::actors {
+
+/// Whether all hosts must end with the same model: in a star, a hierarchy or a mesh, unless the
+/// nodes keep personal layers or search for points.
+bool has_one_model(const plan& run);
+
+/// Whether a goal or `rounds.patience` may end the run.
+bool may_stop_early(const round_options& rounds);
+
+/// 32 hexadecimal digits.
+std::string run_id_of(const std::string& settings, const std::string& nonce);
+
+/// "median, byzantine 1" for the rule of `round`.
+std::string rule_text(const plan& run, messages::round_number round);
+
+}  // namespace starling::actors

@@ -1,0 +1,108 @@
+#include "actors/core/jury/defence.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "actors/core/plan/plug_ins.hpp"
+#include "aggregation/catalogue/rules.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+/// The filter costs n² d, and many updates average out well enough without it.
+constexpr std::size_t filtered_updates_max = 128;
+
+/// Rounded up to three decimals.
+std::string share_text(std::size_t part, std::size_t whole) {
+  if (part >= whole) return "1";
+  const auto thousandths = (1000 * part + whole - 1) / whole;
+  auto text = std::to_string(static_cast<double>(thousandths) / 1000);
+  return text.erase(text.find_last_not_of("0.") + 1);
+}
+
+/// Settings that together give every aggregation `needed` updates.
+std::string settings_for_updates(const plan& run, std::size_t needed) {
+  const auto& rounds = run.options.rounds;
+  const auto count = std::to_string(needed);
+  const auto kind = run.graph->kind();
+  const auto most = *run.live.terms.heard.rbegin();
+  const auto senders =
+      run.groups ? run.groups->count : run.options.nodes - run.roster().observers();
+  if (senders < needed)
+    return run.groups ? "enough nodes for " + count + " buckets" : "swarm.nodes: " + count;
+  if (rounds.mode == round_mode::asynchronous) {
+    return kind == "star" ? "rounds.buffer: " + count : "rounds.mode: synchronous in a mesh";
+  }
+  const std::string quorum = rounds.quorum < 1 ? " with rounds.quorum: 1" : "";
+  if (kind == "star" || kind == "mesh") {
+    if (most >= needed) return "rounds.quorum: " + share_text(needed, most);
+    return "rounds.sample: " + share_text(needed, senders) + quorum;
+  }
+  return (kind == "gossip" ? "topology.fanout: " + std::to_string(needed - 1)
+                           : "topology.kind: star or mesh") +
+         quorum + (rounds.sample < 1 ? " and rounds.sample: 1" : "");
+}
+
+}  // namespace
+
+void choose_defence(plan& run) {
+  auto& how = run.options.aggregation;
+  if (!std::holds_alternative<rule::automatic>(how.rule)) return;
+  const auto f = aggregation::byzantine_max(how, run.options.nodes - run.roster().observers());
+  how.byzantine_ratio = 0;
+  how.rule = rule::mean{};
+  const auto& heard = run.live.terms.heard;
+  if (f == 0 || heard.empty()) return;
+  const auto needed = 2 * f + 1;
+  if (const auto fewest = *heard.begin(); fewest < needed) {
+    throw invalid_swarm("aggregation.byzantine",
+                        "withstanding " + std::to_string(f) + " takes " + std::to_string(needed) +
+                            " updates in every aggregation, and some may get only " +
+                            std::to_string(fewest) + " (accepted: at most " +
+                            std::to_string((fewest - 1) / 2) + "; or set " +
+                            settings_for_updates(run, needed) + ")");
+  }
+  how.rule = rule::trimmed_mean{f};
+  const bool by_coordinate =
+      run.options.exchange.shards == shard_mode::on || *heard.rbegin() > filtered_updates_max;
+  if (by_coordinate || !how.before.empty()) return;
+  // Of three updates the filter keeps the closest two, and an unchanged model is close to any
+  // other.
+  if (*heard.rbegin() == 3) {
+    how.rule = rule::sign_guard{f};
+    return;
+  }
+  how.before = {before::arc};
+  how.rule = rule::covariance_filter{f};
+}
+
+std::vector<std::string> defence_warnings(const plan& run) {
+  const auto& how = run.options.aggregation;
+  const auto& terms = run.live.terms;
+  auto schedule = how.changes;
+  schedule.push_back({{1}, aggregation::rule_name(how.rule), {}, how.before});
+  std::vector<std::string> warnings;
+  for (const auto& entry : schedule) {
+    const auto rule = run.live.rules->at(entry.round);
+    const auto f = rule->byzantine(run.options.nodes - run.roster().observers());
+    if (!rule->defends || f == 0 || terms.heard.empty()) continue;
+    const auto fewest = *terms.heard.begin();
+    const auto withstood =
+        std::min((fewest - 1) / 2, byzantine_among(*rule, *rule->make(), terms, fewest));
+    auto text = rule->name + " cannot withstand " + std::to_string(f) + " Byzantine " +
+                (f == 1 ? "node" : "nodes");
+    if (rule->make()->traits().unbounded) {
+      text += ": it averages whatever passes its filter, so their influence has no bound";
+    } else if (withstood < f) {
+      text += " here: an aggregation of " + std::to_string(fewest) + " updates withstands only " +
+              std::to_string(withstood);
+    } else {
+      continue;
+    }
+    warnings.push_back(text + "; set only aggregation.byzantine, and Starling chooses a defence");
+  }
+  return warnings;
+}
+
+}  // namespace starling::actors

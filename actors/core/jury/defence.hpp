@@ -1,0 +1,19 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "actors/core/plan/plan.hpp"
+
+namespace starling::actors {
+
+/// Replaces `rule::automatic` in the plan's options by a defence that suits its `live.terms`.
+///
+/// Throws: invalid_swarm, with the values that would work, where some aggregation may get fewer
+///         than 2 f + 1 updates.
+void choose_defence(plan& run);
+
+/// One sentence for each rule of the run that cannot keep the bound that its settings suggest.
+std::vector<std::string> defence_warnings(const plan& run);
+
+}  // namespace starling::actors

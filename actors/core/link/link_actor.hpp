@@ -1,0 +1,42 @@
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include <caf/typed_event_based_actor.hpp>
+
+#include "actors/core/link/batches_actor.hpp"
+#include "actors/core/plan/handles_actor.hpp"
+
+namespace starling::actors {
+
+class archive;
+
+/// An edge of the topology: counts what passes and hands it on as its link says; or, without one,
+/// many edges that hand on at once.
+class link_actor : public batch_link_handle::base {
+ public:
+  /// `batch`: of a direct link, its queue in the wiring's `batches`.
+  link_actor(caf::actor_config& config, std::unique_ptr<transports::link> link,
+             std::shared_ptr<const wiring> wires, batch_queue<messages::letter>* batch = nullptr);
+
+  behavior_type make_behavior() override;
+  /// The wiring may hold handles of links: they would keep each other alive.
+  void on_exit() override { wires_.reset(); }
+  /// For a snapshot: the state of an emulated link. No other kind has one that can be saved.
+  void exchange(archive& a);
+
+ private:
+  void carry(messages::letter& what);
+  void carry_batch();
+  /// Null if the receiver lives in this process.
+  [[nodiscard]] const link_handle* host_of(const messages::letter& what) const;
+  template <class Handle>
+  void pass(const Handle& to, messages::letter& what, std::uint64_t size);
+
+  std::unique_ptr<transports::link> link_;  // null: direct delivery
+  std::shared_ptr<const wiring> wires_;
+  batch_queue<messages::letter>* batch_;
+};
+
+}  // namespace starling::actors

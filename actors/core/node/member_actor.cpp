@@ -1,0 +1,231 @@
+#include "actors/core/node/member_actor.hpp"
+
+#include <exception>
+#include <type_traits>
+
+#include "actors/core/external/work_tracker.hpp"
+#include "actors/core/link/batches_actor.hpp"
+#include "actors/core/plan/handover.hpp"
+#include "actors/core/plan/run_clock_actor.hpp"
+#include "actors/core/reports/member_observer.hpp"
+#include "actors/network/host/settings/host_counters.hpp"
+#include "messages/codec/encoded_size.hpp"
+#include "optimizers/core/machine/memory.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+/// What happened, for the trace of a deterministic run.
+void trace(const plan& shared, const caf::actor_clock& clock, messages::node_id member,
+           std::uint64_t what, std::uint64_t detail) {
+  if (!shared.trace) return;
+  shared.trace->add(static_cast<std::uint64_t>((clock.now() - shared.start).count()));
+  shared.trace->add(member.value);
+  shared.trace->add(what);
+  shared.trace->add(detail);
+}
+
+/// The queues between hosts follow the model's size, which only the members may know.
+void note_message_size(const plan& shared, std::uint64_t bytes) {
+  if (shared.dimension != 0 || !shared.between_hosts) return;
+  auto& largest = shared.between_hosts->largest_message;
+  for (auto seen = largest.load(); seen < bytes;) {
+    if (largest.compare_exchange_weak(seen, bytes)) return;
+  }
+}
+
+}  // namespace
+
+template <class Core>
+member_actor<Core>::member_actor(caf::actor_config& config, Core core, messages::node_id id,
+                                 std::shared_ptr<const wiring> wires)
+    : member_handle::base(config), core_(std::move(core)), id_(id), wires_(std::move(wires)) {
+  set_exception_handler([this](std::exception_ptr& problem) -> caf::error {
+    try {
+      std::rethrow_exception(problem);
+    } catch (const std::exception& e) {
+      if (const auto& observer = wires_->shared->observer) observer->on_crash(id_, e);
+      return caf::make_error(caf::sec::runtime_error, optimizers::failure_text(e));
+    } catch (...) {
+      return caf::make_error(caf::sec::runtime_error, std::string("an exception of unknown type"));
+    }
+  });
+}
+
+template <class Core>
+auto member_actor<Core>::make_behavior() -> behavior_type {
+  return {
+      [this](messages::letter& what) {
+        trace(*wires_->shared, clock(), id_, what.what.index(), what.from.value);
+        if (const auto& observer = wires_->shared->observer) observer->on_receive(what);
+        step([&](auto now, effects& out) {
+          // A parent on another host may call before this one has begun.
+          if (!started_ && wires_->shared->graph->parent(id_) == what.from) {
+            started_ = true;
+            core_.start(now, out);
+          }
+          core_.hear(what, now, out);
+        });
+      },
+      [this](wake_up) {
+        if (armed_ && clock().now() >= *armed_) armed_.reset();
+        step([&](auto now, effects& out) {
+          std::exchange(started_, true) ? core_.wake(now, out) : core_.start(now, out);
+        });
+      },
+      [this](forgery& what) {
+        trace(*wires_->shared, clock(), id_, 200, what.round.value);
+        if constexpr (std::is_base_of_v<participant, Core>) {
+          step([&](auto now, effects& out) { core_.hear(what, now, out); });
+        }
+      },
+  };
+}
+
+/// In a large swarm a member has left the cache since its last turn. Loading all of it at once is
+/// faster than missing one line after the other.
+template <class Core>
+auto member_actor<Core>::resume(caf::execution_unit* worker, std::size_t messages_max)
+    -> caf::resumable::resume_result {
+  constexpr std::size_t cache_line_bytes = 64;
+  const auto* bytes = reinterpret_cast<const char*>(this);
+  for (std::size_t at = 0; at < sizeof(*this); at += cache_line_bytes) {
+    __builtin_prefetch(bytes + at);
+  }
+  return resume_on_workers(*this, *wires_->shared, worker, messages_max);
+}
+
+template <class Core>
+void member_actor<Core>::on_exit() {
+  links_.clear();
+  if constexpr (!std::is_same_v<Core, program_core>) {
+    auto* next = wires_->shared->live.gate->successor();
+    if (next == nullptr || !next->collecting) return;
+    auto& legacy = next->legacies[id_.value];
+    try {
+      if constexpr (!std::is_same_v<Core, leaf>) legacy.memory = core_.rule_memory();
+      if constexpr (std::is_base_of_v<participant, Core>) {
+        if (next->keeps_states) legacy.state = core_.strategy_state();
+      }
+    } catch (...) {
+      ++wires_->shared->counters->restarts;  // it starts afresh, as after any crash
+    }
+  }
+}
+
+template <class Core>
+template <class Step>
+void member_actor<Core>::step(Step&& run) {
+  const work_tracker::step tracked(wires_->shared->work.get(), id_);
+  thread_local effects todo;
+  todo.clear();
+  auto now = step_time(*wires_->shared, clock());
+  run(now, todo);
+  for (;;) {
+    const bool again = todo.again;
+    carry_out(todo);
+    if (!again) break;
+    if (!may_step_at_once()) {
+      send(member_handle(this), wake_up{});
+      break;
+    }
+    now = step_time(*wires_->shared, clock());
+    core_.wake(now, todo);
+  }
+  arm(now);
+}
+
+/// Whether a `wake_up` to itself would be the next thing that this thread handles anyway. On
+/// virtual time and in asynchronous rounds, other actors get a turn first.
+template <class Core>
+bool member_actor<Core>::may_step_at_once() {
+  const auto& shared = *wires_->shared;
+  return started_ && !shared.trace && shared.options.rounds.mode != round_mode::asynchronous &&
+         mailbox().empty();
+}
+
+template <class Core>
+void member_actor<Core>::carry_out(effects& todo) {
+  if (const auto& observer = wires_->shared->observer) {
+    observer->on_step(id_, todo, clock().now() - wires_->shared->start);
+  }
+  for (const auto& letter : todo.letters) {
+    const std::uint64_t bytes = messages::encoded_size(letter.what);
+    sent_bytes_ += bytes;
+    note_message_size(*wires_->shared, bytes);
+  }
+  // First: whoever acts on a letter may close the round that a report is about.
+  for (auto& report : todo.reports) {
+    trace(*wires_->shared, clock(), id_, 100 + static_cast<std::uint64_t>(report.what),
+          report.round.value);
+    report.bytes = std::exchange(sent_bytes_, 0);
+    send_report(std::move(report));
+  }
+  for (auto& letter : todo.letters) send_letter(std::move(letter));
+  for (auto& whisper : todo.whispers) send(wires_->conspiracy, std::move(whisper));
+  todo.clear();
+}
+
+template <class Core>
+void member_actor<Core>::send_report(member_report&& report) {
+  if (!wires_->batches) return send(wires_->monitor, std::move(report));
+  if (wires_->batches->reports.push(std::move(report))) send(wires_->monitor, wake_up{});
+}
+
+template <class Core>
+void member_actor<Core>::send_letter(effects::outgoing&& letter) {
+  if (!wires_->batches || wires_->batches->links.empty()) {
+    return send(link(letter.slot), std::move(letter.what));
+  }
+  auto& direct = wires_->batches->link_to(letter.what.to);
+  if (direct.letters.push(std::move(letter.what))) send(direct.actor, wake_up{});
+}
+
+template <class Core>
+void member_actor<Core>::arm(messages::time_point now) {
+  const auto next = core_.next_deadline();
+  if (!next) return;
+  const auto due = *next + time_paused(*wires_->shared);
+  if (armed_ && *armed_ <= due) return;
+  armed_ = due;
+  // A pause during the step moves `due`, and the timer must not fire before it.
+  const auto delay = wires_->shared->live.pause ? due - clock().now() : *next - now;
+  wake_after<member_handle>(*this, *wires_->shared, std::max(delay, messages::duration{}));
+}
+
+template <class Core>
+const link_handle& member_actor<Core>::link(std::size_t slot) {
+  const auto& direct = wires_->direct_links;
+  if (!direct.empty()) return direct[id_.value % direct.size()];
+  if (links_.empty()) links_.resize(std::max<std::size_t>(1, wires_->shared->graph->links(id_)));
+  slot %= links_.size();
+  auto& handle = links_[slot];
+  if (!handle) {
+    auto behaviour = wires_->links ? wires_->links(id_, slot) : nullptr;
+    handle = this->template spawn<link_actor, caf::lazy_init>(std::move(behaviour), wires_);
+  }
+  return handle;
+}
+
+template <class Core>
+void member_actor<Core>::exchange(archive& a) {
+  std::vector<std::uint64_t> slots;
+  for (std::size_t slot = 0; slot < links_.size(); ++slot) {
+    if (links_[slot]) slots.push_back(slot);
+  }
+  if constexpr (std::is_same_v<Core, program_core>) {
+    a.reject();  // the parts of a program save a consistent cut of their own
+  } else {
+    a(core_, started_, armed_, sent_bytes_, slots);
+  }
+  if (!a.reading() || a.failed()) return;
+  for (const auto slot : slots) link(slot);
+}
+
+template class member_actor<node>;
+template class member_actor<leaf>;
+template class member_actor<aggregator>;
+template class member_actor<program_core>;
+
+}  // namespace starling::actors

@@ -1,0 +1,68 @@
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include <caf/typed_event_based_actor.hpp>
+
+#include "actors/core/aggregator/aggregator.hpp"
+#include "actors/core/checkpoint/archive.hpp"
+#include "actors/core/link/link_actor.hpp"
+#include "actors/core/node/leaf.hpp"
+#include "actors/core/node/node.hpp"
+#include "actors/core/plan/handles_actor.hpp"
+#include "actors/core/reports/program_run.hpp"
+
+namespace starling::actors {
+
+/// The shell of a member's core: receives, steps, carries out, arms one timer.
+///
+/// It spawns a link actor per slot when the slot is first used, so that a member that has not
+/// spoken yet costs one actor; where delivery is direct, it speaks through the links of all.
+template <class Core>
+class member_actor : public member_handle::base {
+ public:
+  member_actor(caf::actor_config& config, Core core, messages::node_id id,
+               std::shared_ptr<const wiring> wires);
+
+  behavior_type make_behavior() override;
+  caf::resumable::resume_result resume(caf::execution_unit* worker,
+                                       std::size_t messages_max) override;
+  /// Lets go of the links: a timer that is still armed keeps this object, and they would live on.
+  void on_exit() override;
+
+  /// For a snapshot: the core, the timer, and which links exist, but not their state.
+  void exchange(archive& a);
+  [[nodiscard]] const std::vector<link_handle>& links() const { return links_; }
+  [[nodiscard]] bool started() const { return started_; }
+
+ private:
+  template <class Step>
+  void step(Step&& run);
+  void carry_out(effects& todo);
+  void send_report(member_report&& report);
+  void send_letter(effects::outgoing&& letter);
+  [[nodiscard]] bool may_step_at_once();
+  void arm(messages::time_point now);
+  const link_handle& link(std::size_t slot);
+
+  Core core_;
+  messages::node_id id_;
+  bool started_ = false;  ///< By the first `wake_up`, or the first letter of its parent.
+  std::shared_ptr<const wiring> wires_;
+  std::vector<link_handle> links_;
+  std::optional<messages::time_point> armed_;  ///< On the clock, which goes on in a pause.
+  std::uint64_t sent_bytes_ = 0;               ///< Since the last report of a closed round.
+};
+
+extern template class member_actor<node>;
+extern template class member_actor<leaf>;
+extern template class member_actor<aggregator>;
+extern template class member_actor<program_core>;
+
+using node_actor = member_actor<node>;
+using leaf_actor = member_actor<leaf>;
+using aggregator_actor = member_actor<aggregator>;
+using part_actor = member_actor<program_core>;
+
+}  // namespace starling::actors

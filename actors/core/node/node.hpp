@@ -1,0 +1,201 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <limits>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "actors/core/jury/jury.hpp"
+#include "actors/core/node/early_proposals.hpp"
+#include "actors/core/node/participant.hpp"
+#include "actors/core/round/life_signs.hpp"
+#include "actors/core/round/round.hpp"
+#include "actors/exchange/buckets/bucket_peer.hpp"
+#include "actors/exchange/shards/sharded_exchange.hpp"
+#include "actors/exchange/vote/council.hpp"
+
+namespace starling::actors {
+
+/// A member that learns among peers: proposes, hears, combines, adopts, round after round.
+class node final : public participant {
+ public:
+  /// `incarnation` 0 starts with round 1; a later one has lost its state, listens first and joins
+  /// the round it hears about.
+  node(messages::node_id id, std::shared_ptr<const plan> shared, std::size_t incarnation);
+
+  void start(messages::time_point now, effects& out);
+  void hear(const messages::letter& what, messages::time_point now, effects& out);
+  /// What the conspiracy has this adversary tell.
+  void hear(const forgery& what, messages::time_point now, effects& out);
+  /// Whenever `next_deadline` has passed, or `effects::again` asked for it.
+  void wake(messages::time_point now, effects& out);
+  [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
+  /// For a snapshot.
+  void exchange(archive& a);
+  [[nodiscard]] std::vector<std::byte> rule_memory() { return jury_->memory(); }
+
+ private:
+  /// Where not all hear each other, some may be so many rounds ahead though nothing was lost.
+  static constexpr std::uint64_t rounds_apart_max = 3;
+
+  enum class state : unsigned char {
+    idle,        ///< Not started.
+    collecting,  ///< Has proposed; waits for the others.
+    deciding,    ///< Has combined; votes on which model all go on with.
+    ready,       ///< The round has closed; the next begins at the next step.
+    away,        ///< Kept out by a fault; comes back when it hears of a later round.
+    listening,   ///< Has no current model: adopts what it hears, then joins.
+    finished,
+    gathering,  ///< Knows whose updates count in a sharded round; waits for the owners' results.
+  };
+  /// Where the nodes vote: what it has combined, until one model is decided.
+  struct voting {
+    council body;
+    std::optional<messages::combination> combined{};
+    std::vector<counted_proposal> counted{};  ///< Of `combined`.
+    std::size_t accepted = 0;
+    std::string failure{};
+    std::optional<commitment> committed{};  ///< Until it is reported.
+
+    static auto saved_fields(auto& self) {
+      return std::tie(self.body, self.combined, self.counted, self.accepted, self.failure,
+                      self.committed);
+    }
+  };
+
+  // A round: node.cpp.
+  void begin(messages::round_number r, messages::time_point now, effects& out);
+  void finish();
+  void tell(effects& out) override;
+  void progress(messages::time_point now, effects& out);
+  void close(messages::time_point now, effects& out);
+  /// Adopts the next model, reports the round and prepares the next.
+  void end_round(jury::verdict decided, std::size_t accepted, effects& out);
+  void release_previous_round();
+  void note(const jury::verdict& decided);
+  /// Adopts what was decided; returns why nothing was.
+  std::string believe(jury::verdict decided, messages::round_number r);
+  void report_closed(effects& out, std::size_t accepted = 0, std::string failure = {});
+  void report_quorum_lost(effects& out) const;
+  /// Where whom it tells is drawn anew only when nothing has become better.
+  void redraw(std::span<const messages::contribution> heard);
+
+  // Checkpoints: node_checkpoint.cpp.
+  /// Resumes from the plan's checkpoint. False: what it had saved is too old to send to others.
+  bool restore();
+  void save_into(member_report& report);
+
+  // What others say: node_hears.cpp.
+  void hear_update(const messages::letter& l, const messages::model_update& u,
+                   messages::time_point now, effects& out);
+  void hear_request(messages::node_id from, messages::round_number wanted, effects& out);
+  void keep(const messages::letter& l, const messages::model_update& u);
+  bool accept_substitute(messages::node_id from, const messages::model_update& u,
+                         messages::time_point now);
+  void offer(messages::node_id from, const messages::model_update& u, messages::time_point now);
+  /// Offers a whole update to the open round; returns why it was rejected.
+  std::optional<messages::refusal> admit(messages::node_id from, const messages::model_update& u,
+                                         messages::time_point now);
+  std::optional<messages::refusal> admit_once(messages::node_id from,
+                                              const messages::model_update& u,
+                                              messages::time_point now);
+  void note_rejection(messages::node_id from, const messages::model_update& u,
+                      messages::refusal why, std::size_t elements);
+  [[nodiscard]] std::vector<messages::node_id> expected(messages::round_number r) const;
+
+  // Sharded rounds: node_shards.cpp.
+  [[nodiscard]] bool sharded() const { return shards_ && shards_->is_open(); }
+  /// Chooses this round's exchange, and sends the update if it is ready.
+  void open_exchange(std::size_t dimension, effects& out);
+  void hear_shards(const messages::letter& message, messages::round_number r,
+                   messages::time_point now, effects& out);
+  void hear_outside_sharded_round(const messages::letter& message, messages::round_number r,
+                                  messages::time_point now, effects& out);
+  void send_own_part(messages::node_id to, const messages::shard_request& wanted, effects& out);
+  void follow_later_round(messages::node_id from, messages::round_number r,
+                          messages::time_point now, effects& out);
+  void begin_gather(messages::time_point now, effects& out);
+  void gather(messages::time_point now, effects& out);
+
+  // Secure sums: node_buckets.cpp.
+  [[nodiscard]] bool summing() const { return bucket_ && bucket_->summing(); }
+  void join_bucket();
+  void submit_to_bucket();
+  void hear_bucket(messages::node_id from, const messages::bucket_packet& packet,
+                   messages::time_point now, effects& out);
+  /// Goes on with the bucket's sum; once it has ended, announces its mean as this node's update.
+  void continue_bucket(messages::time_point now, effects& out);
+  void close_buckets(messages::time_point now, effects& out);
+  /// How many of the missing nodes are gone, or have a bucket mate that has answered for them.
+  [[nodiscard]] std::size_t count_not_awaited() const;
+  /// Whether `peer` is silent, while a bucket mate of it has answered or is known to be alive.
+  [[nodiscard]] bool has_dropped_out(messages::node_id peer,
+                                     std::span<const messages::node_id> missing) const;
+
+  // Rounds that go on without it: node_catch_up.cpp.
+  void repair(messages::time_point now, effects& out);
+  void request_update(messages::node_id peer, effects& out);
+  void overdue(messages::time_point now, effects& out);
+  void catch_up(messages::time_point now, effects& out);
+  bool has_waited_in_vain(messages::time_point now);
+  /// Whether it has listened long enough; then it begins to listen anew.
+  bool has_listened(messages::time_point now);
+  void adopt_early(messages::round_number r);
+  void join(messages::round_number r, messages::time_point now, effects& out);
+  [[nodiscard]] std::optional<messages::round_number> present_round() const;
+  /// The latest round, from `first` on, of which enough proposals have come early; how many, by the
+  /// number of those who may contribute to it, oneself included.
+  [[nodiscard]] std::optional<messages::round_number> latest_with(
+      std::uint64_t first, const std::function<std::size_t(std::size_t)>& proposals_min) const;
+
+  // Where the nodes vote: node_in_council.cpp.
+  void convene();
+  void await_quorum(messages::time_point now);
+  void put_to_vote(jury::verdict decided, std::span<const messages::contribution> heard,
+                   std::size_t accepted, messages::time_point now, effects& out);
+  void hear_council(const messages::letter& what, messages::time_point now, effects& out);
+  void confer(messages::time_point now, effects& out);
+  void carry(council_effects& said, effects& out);
+  void take_decision(effects& out);
+  /// As `catch_up`, where no round is skipped but for what was decided of a later one.
+  void catch_up_with_decisions(messages::time_point now, effects& out);
+
+  state state_ = state::idle;
+  bool asked_ = false;  ///< What is missing in this round has been asked for.
+  bool silent_ = true;  ///< Nothing but heartbeats was heard since it began to listen.
+  /// It has joined hosts that do not wait for it. If it worked at once, it would be as late in
+  /// every round from then on.
+  /// So it tells its model as it is until it is the first in a round, or has had to wait in three:
+  /// at first it also waits for connections, in rounds that are long over.
+  enum class pace : unsigned char { in_step, behind, waits } pace_ = pace::in_step;
+  unsigned char waits_left_ = 0;
+  std::unique_ptr<jury> jury_;
+  std::unique_ptr<voting> voting_;  ///< None where the nodes do not vote.
+  messages::round_number wanted_;   ///< Of a listening node: the latest that it was asked for.
+  messages::round_number skip_to_;  ///< Where those are whose later proposals stood in for others.
+  double best_ =
+      std::numeric_limits<double>::infinity();  ///< Adaptive gossip: the least score known before.
+  round round_;
+  early_proposals early_;
+  life_signs alive_;
+  std::size_t held_for_liars_ = 0;  ///< As the last verdict said.
+  /// Null where updates are always exchanged whole. A snapshot holds it only if it is there.
+  std::unique_ptr<sharded_exchange> shards_;
+  std::unique_ptr<bucket_peer> bucket_;  ///< Null without secure aggregation.
+  /// Asynchronous rounds: the latest updates that were accepted, ascending.
+  std::vector<std::pair<messages::round_number, messages::node_id>> used_updates_;
+
+  static auto saved_fields(auto& self) {
+    return std::tie(self.state_, self.asked_, self.silent_, self.pace_, self.waits_left_,
+                    self.jury_, self.voting_, self.wanted_, self.skip_to_, self.best_, self.round_,
+                    self.early_, self.alive_, self.held_for_liars_);
+  }
+};
+
+}  // namespace starling::actors

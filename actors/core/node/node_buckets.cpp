@@ -1,0 +1,92 @@
+// A node of a mesh with secure aggregation: it sums its bucket with its mates, and announces the
+// bucket's mean in place of its own update. docs/protocols/buckets.md has the exchange.
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "actors/core/node/node.hpp"
+#include "actors/core/plan/bucket_layout.hpp"
+#include "actors/exchange/buckets/bucket_rows.hpp"
+
+namespace starling::actors {
+
+using messages::node_id;
+using messages::time_point;
+
+/// Masks are bound to the model, so all nodes must start from the same one.
+void node::join_bucket() {
+  bucket_ = std::make_unique<bucket_peer>(id_, plan_);
+  if (strategy_->parameters() != plan_->initial) strategy_->adopt({plan_->initial, {}}, {});
+}
+
+/// Until the sum has ended, `mine_` holds only the common model, and requests get a heartbeat.
+void node::submit_to_bucket() {
+  auto update = take_update();
+  mine_.parameters = update.base;
+  if (telling_ == telling::told) bucket_->submit(std::move(update));
+  telling_ = telling::withheld;
+}
+
+void node::hear_bucket(node_id from, const messages::bucket_packet& packet, time_point now,
+                       effects& out) {
+  std::vector<bucket_request> requests;
+  bucket_->receive(from, packet, now, requests);
+  for (auto& request : requests) send(request.to, std::move(request.packet), out);
+  if (summing()) progress(now, out);
+}
+
+void node::continue_bucket(time_point now, effects& out) {
+  std::vector<bucket_request> requests;
+  bucket_->wake(now, requests);
+  for (auto& request : requests) send(request.to, std::move(request.packet), out);
+  if (!bucket_->finished()) return;
+  if (auto row = bucket_->take()) {
+    mine_.samples = row->samples;
+    mine_.parameters = std::move(row->parameters);
+  }
+  telling_ = telling::told;
+  tell_all(mine_, out);
+  offer(id_, mine_, now);
+}
+
+void node::close_buckets(time_point now, effects& out) {
+  const auto rows = announced_bucket_means(*plan_, round_.take());
+  std::size_t survivors = 0;
+  for (const auto& row : rows) survivors += row.samples.value;
+  const auto present = strategy_->parameters();
+  auto decided = jury_->decide(rows, number_, present);
+  // A verdict on a bucket says nothing about any one of its members.
+  decided.refused.clear();
+  decided.counted.clear();
+  if (auto& combined = decided.combined) {
+    combined->parameters = jury_->next_model(present, std::move(combined->parameters), number_);
+  } else {
+    decided.failure += "; a bucket counts only if it keeps " +
+                       std::to_string(plan_->buckets->terms(0).threshold) + " members";
+  }
+  put_to_vote(std::move(decided), rows, survivors, now, out);
+}
+
+/// Mates stand in only once the missing have been asked for, so that a liar cannot be the only one
+/// heard by being first.
+std::size_t node::count_not_awaited() const {
+  if (!asked_ && !(plan_->presence && plan_->presence->any_gone())) return 0;
+  const auto missing = round_.missing();
+  const auto has_answered = [&](node_id mate) {
+    return !std::ranges::binary_search(missing, mate);
+  };
+  return static_cast<std::size_t>(std::ranges::count_if(missing, [&](node_id peer) {
+    return plan_->gone(peer) ||
+           (asked_ && std::ranges::any_of(plan_->buckets->mates_of(peer), has_answered));
+  }));
+}
+
+bool node::has_dropped_out(node_id peer, std::span<const node_id> missing) const {
+  if (alive_.furthest_of(peer)) return false;
+  return std::ranges::any_of(plan_->buckets->mates_of(peer), [&](node_id mate) {
+    return alive_.furthest_of(mate).has_value() || !std::ranges::binary_search(missing, mate);
+  });
+}
+
+}  // namespace starling::actors

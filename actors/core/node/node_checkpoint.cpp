@@ -1,0 +1,59 @@
+// What a node saves for checkpoints and snapshots, and how it resumes.
+
+#include "actors/core/checkpoint/archive.hpp"
+
+#include <limits>
+#include "actors/core/checkpoint/resume.hpp"
+#include "actors/core/checkpoint/save_schedule.hpp"
+#include "actors/core/node/node.hpp"
+#include "actors/core/plan/plug_ins.hpp"
+
+namespace starling::actors {
+
+void node::save_into(member_report& report) {
+  if (!saves_after(*plan_, number_)) return;
+  report.state = checkpoint_state();
+  report.memory = jury_->memory();
+  report.extras = write_extras({number_, jury_->rule_round()}, [this](archive& a) {
+    a(drawn_, best_);
+    if (shards_ && shards_->aggregator().has_lasting_state()) {
+      shards_->aggregator().exchange_lasting(a);
+    }
+  });
+}
+
+bool node::restore() {
+  const checkpoint& from = *plan_->resumed;
+  const auto head = read_extras(*plan_, id_, [this](archive& a) {
+    a(drawn_, best_);
+    if (!a.has_more() || a.failed()) return;
+    if (!shards_) {
+      throw invalid_swarm("--resume",
+                          "the checkpoint holds the server optimizer's state by shards, but this "
+                          "run exchanges whole updates; resume it with the same hosts.compression");
+    }
+    shards_->aggregator().exchange_lasting(a);
+  });
+  const bool saved = resume(head.saved_in);
+  if (saved && voting_) voting_->body.restore(adopted_, strategy_->parameters());
+  if (saved && !from.memories.empty()) jury_->recall(from.memories[id_.value], head.rule_from);
+  // An old model would pull the others' mean back, so the node first adopts theirs. Voters catch up
+  // by their decisions, and an old best point does no harm.
+  const bool recent = saved && head.saved_in.value + rounds_apart_max >= from.round.value;
+  const bool away = plan_->roster().away(id_, messages::round_number{from.round.value + 1});
+  return recent || away || voting_ || asynchronous() || plan_->best_wins();
+}
+
+void node::exchange(archive& a) {
+  participant::exchange(a);
+  // The top bit of the last field says that more follows than earlier snapshots have.
+  constexpr auto more = std::size_t{1} << (std::numeric_limits<std::size_t>::digits - 1);
+  if (!used_updates_.empty()) held_for_liars_ |= more;
+  a(saved_fields(*this));
+  if ((held_for_liars_ & more) != 0) a(used_updates_);
+  held_for_liars_ &= ~more;
+  if (shards_) a(*shards_);
+  if (bucket_) a(*bucket_);
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,140 @@
+// A node of a swarm that votes: no round begins before all before it have one model.
+
+#include "actors/core/external/work_tracker.hpp"
+
+#include <algorithm>
+#include "actors/core/node/node.hpp"
+
+namespace starling::actors {
+
+using messages::round_number;
+using messages::time_point;
+
+void node::convene() {
+  const ballot::options how{plan_->roster().voters(), plan_->voting_liars(),
+                            plan_->options.coordination.wait};
+  voting_ = std::make_unique<voting>(voting{council(how, id_, incarnation_ > 0)});
+}
+
+/// Where the rule combined nothing, the model that there was. A liar would have its own lie.
+void node::put_to_vote(jury::verdict decided, std::span<const messages::contribution> heard,
+                       std::size_t accepted, time_point now, effects& out) {
+  note(decided);
+  auto& v = *voting_;
+  v.combined = std::move(decided.combined);
+  v.counted = std::move(decided.counted);
+  v.accepted = accepted;
+  v.failure = std::move(decided.failure);
+  motion own{number_, v.combined ? v.combined->parameters : strategy_->parameters(), 0};
+  if (plan_->lies(id_) && number_ >= plan_->options.adversaries.from_round &&
+      !mine_.parameters.empty())
+    own.model = mine_.parameters;
+  own.reach = reach_of(heard, own.model);
+  state_ = state::deciding;
+  await_quorum(now);
+  council_effects said;
+  v.body.open(std::move(own), now, said);
+  carry(said, out);
+  take_decision(out);
+}
+
+void node::hear_council(const messages::letter& what, time_point now, effects& out) {
+  council_effects said;
+  voting_->body.hear(what.from, what.what, now, said);
+  carry(said, out);
+  take_decision(out);
+  if (state_ == state::away && !std::holds_alternative<messages::heartbeat>(what.what)) {
+    await_quorum(now);
+  }
+  if (!std::holds_alternative<messages::model_update>(what.what)) progress(now, out);
+}
+
+void node::confer(time_point now, effects& out) {
+  auto& v = *voting_;
+  council_effects said;
+  v.body.wake(now, said);
+  const auto reached = v.body.reached();
+  if (state_ == state::deciding && reached > number_) {
+    v.body.seek(round_number{reached.value - 1}, now, said);
+  }
+  // The others may have finished the run meanwhile, and then say nothing unasked.
+  if (state_ == state::deciding && timers_.due(timer::give_up, now))
+    v.body.seek(number_, now, said);
+  carry(said, out);
+  take_decision(out);
+  if (!timers_.due(timer::give_up, now)) return;
+  if (plan_->presence && plan_->presence->held()) return await_quorum(now);  // others may come back
+  if (any_working(*plan_)) return await_quorum(now);
+  report_quorum_lost(out);
+  timers_.stop(timer::give_up);
+}
+
+/// Of more silence than that, the run's owner hears; once a round.
+void node::await_quorum(time_point now) {
+  const auto& rounds = plan_->options.rounds;
+  if (rounds.deadline.count() == 0) return timers_.stop(timer::give_up);
+  const auto deadlines = static_cast<int>(plan_->deadlines_missed_max());
+  constexpr int waits_in_two_terms = 3 + 6;
+  const auto limit = std::max<messages::duration>(
+      rounds.deadline * deadlines, plan_->options.coordination.wait * waits_in_two_terms);
+  timers_.set(timer::give_up, now + limit);
+}
+
+void node::carry(council_effects& said, effects& out) {
+  refused_.insert(refused_.end(), said.refused.begin(), said.refused.end());
+  jury_->accuse(said.refused);
+  for (auto& one : said.said) {
+    if (one.to) {
+      send(*one.to, std::move(one.what), out);
+    } else {
+      tell_all(one.what, out);
+    }
+  }
+}
+
+/// One's own combination says more than the model alone. Of a later round, only the model is known.
+void node::take_decision(effects& out) {
+  auto& v = *voting_;
+  const auto decision = v.body.take();
+  if (!decision) return;
+  const bool of_this_round = state_ == state::deciding && decision->round == number_;
+  const bool failed = of_this_round && decision->own && !v.combined;
+  if (of_this_round && decision->own && v.combined) {
+    strategy_->adopt(*v.combined, decision->round);
+  } else if (!failed) {
+    messages::combination whole;
+    whole.parameters = decision->model;
+    strategy_->adopt(whole, decision->round);
+  }
+  number_ = adopted_ = decision->round;
+  v.committed = decision->what;
+  report_closed(out, of_this_round ? v.accepted : 0,
+                of_this_round ? std::move(v.failure) : std::string());
+  if (of_this_round && decision->own) out.reports.back().counted = std::move(v.counted);
+  v.combined.reset();
+  v.failure.clear();
+  timers_.stop(timer::give_up);
+  state_ = state::ready;
+  out.again = true;
+}
+
+/// Where everyone has lost its state, someone must begin; who is away waits for a decision.
+void node::catch_up_with_decisions(time_point now, effects& out) {
+  const bool waited = has_listened(now);
+  const auto reached = voting_->body.reached();
+  const bool listening = state_ == state::listening;
+  const bool behind = listening ? reached.value > adopted_.value + 1 : reached > number_;
+  if (behind) {
+    // All who knew the decision may have lost their state.
+    if (listening && !timers_.runs(timer::give_up)) await_quorum(now);
+    council_effects said;
+    voting_->body.seek(round_number{reached.value - 1}, now, said);
+    carry(said, out);
+    return take_decision(out);
+  }
+  if (!listening) return;
+  const bool forsaken = waited && std::exchange(silent_, true) && !any_working(*plan_);
+  if (reached.value > 0 || forsaken) begin(round_number{adopted_.value + 1}, now, out);
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "actors/core/plan/swarm_options.hpp"
+
+namespace starling::actors {
+
+/// In which process each member of a swarm lives: the nodes in the order of the hosts in the swarm
+/// file; the root of a tree with the coordinator, the aggregators below it in equal parts with the
+/// hosts that are aggregators; with the first host where no host is either.
+class residence {
+ public:
+  /// Throws: invalid_argument, with one sentence, unless the hosts' nodes are all of the swarm's
+  /// and their roles are those of its topology.
+  residence(const std::vector<host_options>& hosts, std::size_t here, std::size_t nodes,
+            std::size_t aggregators);
+
+  [[nodiscard]] std::size_t here() const { return here_; }
+  [[nodiscard]] std::size_t hosts() const { return ends_.size(); }
+  [[nodiscard]] std::size_t host_of(messages::node_id member) const;
+  [[nodiscard]] bool lives_here(messages::node_id member) const { return host_of(member) == here_; }
+  /// Whether the two hosts are connected: all are, but those that have a gateway with it alone.
+  [[nodiscard]] bool speaks_with(std::size_t host) const { return speaks_with_[host]; }
+  /// How many nodes live with a host.
+  [[nodiscard]] std::size_t nodes_of(std::size_t host) const {
+    return ends_[host] - (host == 0 ? 0 : ends_[host - 1]);
+  }
+
+ private:
+  void settle_aggregators(const std::vector<host_options>& hosts);
+
+  std::vector<std::size_t> ends_;  // by host: one past its last node
+  std::vector<bool> speaks_with_;  // by host; not with itself
+  std::size_t here_;
+  std::size_t aggregators_;
+  std::vector<std::size_t> below_root_;  // the hosts of the aggregators but the root
+  std::size_t root_ = 0;
+};
+
+}  // namespace starling::actors

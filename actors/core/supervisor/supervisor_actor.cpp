@@ -1,0 +1,117 @@
+#include "actors/core/supervisor/supervisor_actor.hpp"
+
+#include <exception>
+
+#include "actors/core/node/member_actor.hpp"
+#include "actors/core/plan/run_clock_actor.hpp"
+#include "optimizers/core/machine/memory.hpp"
+
+namespace starling::actors {
+
+using messages::node_id;
+
+namespace {
+
+/// glibc extends the heap of a thread other than the main one by a single page at a time, with a
+/// system call each. One large allocation extends it for the next members in one call.
+void extend_heap_before(std::uint32_t member) {
+  constexpr std::uint32_t members_per_extension = 48;
+  constexpr std::size_t extension_bytes = 120U << 10U;  // below the size that glibc maps by itself
+  if (member % members_per_extension != members_per_extension - 1) return;
+  void* volatile block = ::operator new(extension_bytes);  // volatile: or the pair is removed
+  ::operator delete(block);
+}
+
+}  // namespace
+
+supervisor_actor::supervisor_actor(caf::actor_config& config, std::shared_ptr<const wiring> wires,
+                                   std::function<void()> on_spawned)
+    : supervisor_handle::base(config),
+      wires_(std::move(wires)),
+      policy_(wires_->shared->options.supervision),
+      on_spawned_(std::move(on_spawned)) {
+  set_down_handler([this](const caf::down_msg& what) { crashed(what); });
+}
+
+supervisor_actor::behavior_type supervisor_actor::make_behavior() {
+  return {
+      [this](spawn_swarm) {
+        spawn_all(0);
+        if (on_spawned_) on_spawned_();
+      },
+      [this](start_swarm how) { start(how.late); },
+  };
+}
+
+void supervisor_actor::spawn_all(std::size_t incarnation) {
+  const auto members = static_cast<std::uint32_t>(wires_->shared->graph->members());
+  for (std::uint32_t i = 0; i < members; ++i) {
+    const node_id id{i};
+    if (!wires_->shared->lives_here(id)) continue;
+    if (const auto before = wires_->members->find(id)) {
+      send_exit(before, caf::exit_reason::user_shutdown);
+    }
+    extend_heap_before(i);
+    wires_->members->replace(id, spawn_member(id, incarnation));
+  }
+}
+
+void supervisor_actor::start(bool late) {
+  // Whoever comes late and has no state to go on from is like one that has lost it.
+  if (late && !wires_->shared->resumed) spawn_all(1);
+  const auto members = static_cast<std::uint32_t>(wires_->shared->graph->members());
+  for (std::uint32_t i = 0; i < members; ++i) {
+    if (const auto handle = wires_->members->find(node_id{i})) send(handle, wake_up{});
+  }
+}
+
+/// A member whose strategy or rule cannot even be made is gone: null. The factories are the user's,
+/// so they may throw.
+member_handle supervisor_actor::spawn_member(node_id id, std::size_t incarnation) try {
+  member_handle handle;
+  const auto& shared = wires_->shared;
+  if (shared->program) {
+    program_core core(shared->program->make_member(id, shared, incarnation));
+    handle = spawn<part_actor, caf::lazy_init>(std::move(core), id, wires_);
+  } else if (id.value >= shared->graph->nodes()) {
+    handle = spawn<aggregator_actor, caf::lazy_init>(aggregator(id, shared), id, wires_);
+  } else if (shared->graph->parent(id)) {
+    handle = spawn<leaf_actor, caf::lazy_init>(leaf(id, shared, incarnation), id, wires_);
+  } else {
+    handle = spawn<node_actor, caf::lazy_init>(actors::node(id, shared, incarnation), id, wires_);
+  }
+  monitor(handle);
+  return handle;
+} catch (const std::exception& e) {
+  if (wires_->conspiracy) send(wires_->conspiracy, member_lost{id});
+  send(wires_->monitor, member_gone{id, optimizers::failure_text(e)});
+  return {};
+}
+
+void supervisor_actor::crashed(const caf::down_msg& what) {
+  if (!what.reason || what.reason == caf::exit_reason::user_shutdown) return;
+  const auto members = static_cast<std::uint32_t>(wires_->shared->graph->members());
+  for (std::uint32_t i = 0; i < members; ++i) {
+    const node_id id{i};
+    const auto handle = wires_->members->find(id);
+    if (!handle || handle.address() != what.source) continue;
+    const auto why = system().render(what.reason);
+    if (wires_->conspiracy) send(wires_->conspiracy, member_lost{id});
+    if (policy_.crashed(id, clock().now())) {
+      wires_->shared->counters->restarts.fetch_add(1, std::memory_order_relaxed);
+      const auto next = spawn_member(id, policy_.crashes(id));
+      wires_->members->replace(id, next);
+      if (next) send(next, wake_up{});
+    } else {
+      send(wires_->monitor, member_gone{id, why});
+    }
+    return;
+  }
+}
+
+caf::resumable::resume_result supervisor_actor::resume(caf::execution_unit* worker,
+                                                       std::size_t messages_max) {
+  return resume_on_workers(*this, *wires_->shared, worker, messages_max);
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,133 @@
+#include "actors/core/swarm/monitor/monitor_actor.hpp"
+
+#include <exception>
+
+#include "actors/core/checkpoint/archive.hpp"
+#include "actors/core/link/batches_actor.hpp"
+#include "actors/core/plan/handover.hpp"
+#include "actors/core/plan/run_clock_actor.hpp"
+#include "actors/core/reports/program_run.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+/// Calls the application's `listener` about a round. Where a handle could pause the run, the
+/// members wait meanwhile if they are far ahead, or the handle would describe and change a distant
+/// past.
+void call_listener(const plan& run, std::uint64_t round, const std::function<void()>& listener) {
+  constexpr std::uint64_t lead_max = 8;
+  const auto& pause = run.live.pause;
+  if (!pause || run.home || !run.agents.empty()) return listener();
+  pause->wait();
+  pause->throttle(
+      run.live.gate->between_rounds([&](auto next) { return next.value > round + lead_max; }));
+  listener();
+  pause->throttle(false);
+}
+
+}  // namespace
+
+monitor_actor::monitor_actor(caf::actor_config& config, std::shared_ptr<const plan> shared,
+                             round_callback on_round, refusal_callback on_refusal,
+                             checkpoint_callback on_checkpoint,
+                             std::shared_ptr<std::promise<run_result>> outcome,
+                             std::shared_ptr<message_batches> batches,
+                             std::function<void(host_message)> to_hosts)
+    : monitor_handle::base(config),
+      plan_(std::move(shared)),
+      progress_(plan_, plan_->start),
+      on_round_(std::move(on_round)),
+      on_refusal_(std::move(on_refusal)),
+      on_checkpoint_(std::move(on_checkpoint)),
+      done_(std::move(outcome)),
+      batches_(std::move(batches)),
+      to_hosts_(std::move(to_hosts)) {
+  // What the program's callback or evaluator throws is thrown again where the run was begun.
+  set_exception_handler([this](std::exception_ptr& problem) -> caf::error {
+    if (plan_->live.pause) plan_->live.pause->release();
+    if (done_) done_->set_exception(problem);
+    done_.reset();
+    return caf::make_error(caf::sec::runtime_error);
+  });
+}
+
+monitor_actor::behavior_type monitor_actor::make_behavior() {
+  return {
+      [this](const member_report& r) { add(r, step_time(*plan_, clock())); },
+      [this](const member_gone& m) {
+        add_batch();
+        publish(progress_.gone(m.member, m.why, step_time(*plan_, clock())));
+      },
+      [this](interrupt_run) {
+        add_batch();
+        progress_.interrupt();
+        publish({});
+      },
+      [this](const host_event& event) {
+        add_batch();
+        progress_.hear(event, step_time(*plan_, clock()));
+        publish({});
+      },
+      [this](wake_up) {
+        add_batch();
+        publish(progress_.wake(step_time(*plan_, clock())));
+      },
+  };
+}
+
+void monitor_actor::add(const member_report& report, messages::time_point now) {
+  if (on_refusal_ && !(report.refused.empty() && report.disputed.empty())) on_refusal_(report);
+  if (plan_->live.pause && plan_->live.pause->abandoned() && !plan_->home) progress_.interrupt();
+  publish(progress_.add(report, now));
+}
+
+void monitor_actor::add_batch() {
+  if (!batches_) return;
+  for (auto& block : batches_->reports.take()) {
+    for (const auto& report : std::exchange(block, {})) add(report, step_time(*plan_, clock()));
+  }
+}
+
+void monitor_actor::exchange(archive& a, const checkpoint* from) {
+  if (from != nullptr) {
+    progress_.resume_snapshot(*from, a, step_time(*plan_, clock()));
+  } else {
+    a(progress_);
+  }
+  a(armed_);
+}
+
+void monitor_actor::publish(std::vector<round_report> closed) {
+  if (to_hosts_) {
+    for (auto& message : progress_.settle(step_time(*plan_, clock()), closed))
+      to_hosts_(std::move(message));
+  }
+  for (const auto& round : closed) {
+    if (on_round_) call_listener(*plan_, round.round, [&] { on_round_(round); });
+  }
+  while (const auto due = progress_.take_checkpoint()) {
+    if (on_checkpoint_) call_listener(*plan_, due->round.value, [&] { on_checkpoint_(*due); });
+    if (plan_->program) plan_->program->checkpoint_done(due->round);
+  }
+  if (progress_.over() && done_) {
+    auto history = progress_.unfinished();
+    const bool continues = history != nullptr;
+    if (continues) plan_->live.gate->successor()->history = std::move(history);
+    if (!continues && plan_->live.pause) plan_->live.pause->release();
+    done_->set_value(continues ? run_result() : progress_.result(step_time(*plan_, clock())));
+    done_.reset();
+  }
+  const auto next = progress_.next_deadline();
+  if (!next) return;
+  const auto now = step_time(*plan_, clock());
+  const auto due = *next + time_paused(*plan_);
+  if (std::exchange(armed_, due) != due) wake_after<monitor_handle>(*this, *plan_, *next - now);
+}
+
+caf::resumable::resume_result monitor_actor::resume(caf::execution_unit* worker,
+                                                    std::size_t messages_max) {
+  return resume_on_workers(*this, *plan_, worker, messages_max);
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,53 @@
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <future>
+#include <optional>
+
+#include <caf/typed_event_based_actor.hpp>
+
+#include "actors/core/plan/handles_actor.hpp"
+#include "actors/core/plan/run_settings.hpp"
+#include "actors/core/swarm/monitor/progress.hpp"
+
+namespace starling::actors {
+
+/// Called with a report that names refused proposals, on the monitor's thread.
+using refusal_callback = std::function<void(const member_report&)>;
+
+/// Hears every member's reports, closes the swarm's rounds, and fulfils `done` when the run is
+/// over.
+class monitor_actor : public monitor_handle::base {
+ public:
+  monitor_actor(caf::actor_config& config, std::shared_ptr<const plan> shared,
+                round_callback on_round, refusal_callback on_refusal,
+                checkpoint_callback on_checkpoint, std::shared_ptr<std::promise<run_result>> done,
+                std::shared_ptr<message_batches> batches = {},
+                std::function<void(host_message)> to_hosts = {});
+
+  behavior_type make_behavior() override;
+  caf::resumable::resume_result resume(caf::execution_unit* worker,
+                                       std::size_t messages_max) override;
+
+  /// For a snapshot. `from`: the checkpoint that it is read from; null to write.
+  void exchange(archive& a, const checkpoint* from);
+
+ private:
+  void add(const member_report& report, messages::time_point now);
+  /// Before any other message is handled, so that none overtakes a report.
+  void add_batch();
+  void publish(std::vector<round_report> closed);
+
+  std::shared_ptr<const plan> plan_;
+  progress progress_;
+  round_callback on_round_;
+  refusal_callback on_refusal_;
+  checkpoint_callback on_checkpoint_;
+  std::shared_ptr<std::promise<run_result>> done_;
+  std::optional<messages::time_point> armed_;
+  std::shared_ptr<message_batches> batches_;
+  std::function<void(host_message)> to_hosts_;
+};
+
+}  // namespace starling::actors

@@ -1,0 +1,380 @@
+#include "actors/core/swarm/monitor/progress.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+
+#include "actors/core/external/work_tracker.hpp"
+#include "actors/network/agreement/run_agreement.hpp"
+
+namespace starling::actors {
+
+using messages::node_id;
+using messages::time_point;
+
+namespace {
+
+double seconds_between(time_point a, time_point b) {
+  return std::chrono::duration<double>(b - a).count();
+}
+
+}  // namespace
+
+progress::progress(std::shared_ptr<const plan> shared, time_point now)
+    : plan_(std::move(shared)),
+      started_(now),
+      last_closed_(now),
+      first_open_(plan_->rounds_before() + 1),
+      passed_(plan_->graph->nodes(), plan_->rounds_before()),
+      down_(plan_->graph->nodes(), false),
+      members_live_(plan_->nodes_here()),
+      saved_(plan_->graph->members(), plan_->options.checkpoint.every) {
+  result_.name = plan_->options.name;
+  result_.seed = plan_->options.seed;
+  result_.nodes = plan_->graph->nodes();
+  result_.reinforcement = plan_->reinforcement;
+  result_.loss = result_.accuracy = result_.accuracy_min = unknown_figure;
+  for (std::uint32_t i = 0; i < result_.nodes; ++i) {
+    if (plan_->lies(node_id{i})) result_.adversaries.push_back(node_id{i});
+  }
+  result_.warnings = plan_->warnings;
+  if (plan_->agreement && plan_->home) agreement_ = std::make_shared<run_agreement>(plan_);
+  if (plan_->live.earlier) {
+    continue_after(*plan_->live.earlier);
+  } else if (plan_->resumed) {
+    resume(*plan_->resumed);
+  }
+}
+
+std::vector<round_report> progress::add(const member_report& report, time_point now) {
+  if (!std::exchange(begun_, true) && !stopped()) begin(now);
+  if (stopped()) return {};
+  count_refusals(report);
+  warn_of_shapes(report);
+  if (agreement_) agreement_->hosts().count_senders(report);
+  if (report.what == member_report::kind::quorum_lost) {
+    lose_quorum(report);
+    return {};
+  }
+  if (report.what == member_report::kind::finished) {
+    if (!tree() || is_root(report.member)) stopped_by_ = stop_reason::rounds_done;
+    return {};
+  }
+  if (report.what == member_report::kind::stopped) {
+    stopped_by_ = stop_reason::program_stopped;
+    return {};
+  }
+  const auto number = report.round.value;
+  const bool node = report.member.value < plan_->graph->nodes();
+  const bool root = is_root(report.member);
+  auto* r = find(number);
+  saved_.add(report);
+  if (r != nullptr) r->bytes += report.bytes;
+  if (report.what == member_report::kind::written) return {};
+  if (r != nullptr) {
+    r->worked += report.worked;
+    if (!plan_->lies(report.member)) r->shares.add(report, *plan_->graph);
+    if (report.what == member_report::kind::away) {
+      ++r->away;
+    } else if (!tree() || root) {
+      ++r->reports;
+      r->accepted += report.accepted;
+      if (!report.failure.empty() && (node || root)) {
+        ++r->failed;
+        r->failure = report.failure;
+      }
+      if (!plan_->lies(report.member) && !plan_->roster().observes(report.member)) {
+        r->train_score += report.train_score;
+        ++r->trained;
+      }
+      count_verdict(report, *r);
+      count_overrun(report, *r);
+      count_commitment(report, *r);
+    }
+  }
+  if (tree()) {
+    if (root && r != nullptr) r->passed = std::max<std::size_t>(live(), 1);
+  } else if (node) {
+    pass(report.member, number);
+  }
+  return close_ready(now);
+}
+
+std::vector<round_report> progress::gone(node_id member, const std::string& why, time_point now) {
+  if (stopped()) return {};
+  if (is_root(member)) {
+    fail(member, why);
+    return {};
+  }
+  // Without an inner aggregator its parent counts what is left.
+  if (member.value >= down_.size() || down_[member.value]) return {};
+  down_[member.value] = true;
+  --members_live_;
+  for (std::size_t i = 0; i < open_.size(); ++i) {
+    if (passed_[member.value] >= first_open_ + i) --open_[i].passed;
+  }
+  const auto needed =
+      std::ceil(plan_->options.rounds.quorum * static_cast<double>(plan_->nodes_here()) - 1e-9);
+  if (static_cast<double>(members_live_) < needed) {
+    fail(member, why);
+    return {};
+  }
+  return close_ready(now);
+}
+
+void progress::fail(node_id member, const std::string& why) {
+  stopped_by_ = stop_reason::node_failed;
+  result_.detail = "node " + std::to_string(member.value) + " failed permanently: " + why;
+}
+
+bool progress::is_root(node_id member) const {
+  return tree() && !plan_->graph->parent(member);
+}
+
+void progress::interrupt() {
+  if (agreement_ && stopped()) agreement_->abort();
+  if (!stopped()) stopped_by_ = stop_reason::interrupted;
+}
+
+std::vector<round_report> progress::wake(time_point now) {
+  if (stopped() || !give_up_at_ || now < *give_up_at_) return {};
+  if (any_working(*plan_)) {
+    give_up_at_ = now + plan_->options.rounds.deadline;
+    return {};
+  }
+  std::vector<round_report> closed;
+  while (!open_.empty() && !stopped()) close_front(now, closed);
+  give_up_at_.reset();
+  if (!stopped() && undecided_.empty()) stopped_by_ = stop_reason::rounds_done;
+  return closed;
+}
+
+void progress::count_refusals(const member_report& report) {
+  for (const auto& r : report.refused) {
+    ++refused_since_[static_cast<std::size_t>(r.why)];
+    ++result_.refused_by_peer[r.peer][static_cast<std::size_t>(r.why)];
+  }
+  if (report.refused.empty() && report.failure.empty()) return;
+  audit_record record;
+  record.round = report.round.value;
+  record.by = report.member;
+  record.rule = plan_->live.rules->at(report.round)->name;
+  for (const auto& r : report.refused) {
+    record.what = is_unused(r.why) ? audit_record::kind::unused : audit_record::kind::refused;
+    record.peer = r.peer;
+    record.why = r.why;
+    record.measured = r.measured;
+    record.limit = r.limit;
+    note(record);
+  }
+  if (report.failure.empty()) return;
+  note({audit_record::kind::round_failed,
+        record.round,
+        record.by,
+        {},
+        {},
+        record.rule,
+        0,
+        0,
+        report.failure});
+}
+
+void progress::note(audit_record record) {
+  if (plan_->on_decision) plan_->on_decision(record);
+  const bool usual =
+      record.what == audit_record::kind::unused ||
+      (record.what == audit_record::kind::refused && record.why == messages::refusal::stale);
+  if (result_.audit.size() == audit_records_max || (usual && usual_noted_ == audit_stale_max)) {
+    ++result_.audit_left_out;
+    return;
+  }
+  if (usual) ++usual_noted_;
+  result_.audit.push_back(std::move(record));
+}
+
+void progress::count_overrun(const member_report& report, open_round& r) {
+  if (report.held_for_liars == 0) return;
+  ++r.overrun;
+  r.overrun_last = {report.member, report.held_for_liars};
+}
+
+/// Two honest members that commit to different models are beyond what a vote promises.
+void progress::count_commitment(const member_report& report, open_round& r) {
+  if (!report.committed) return;
+  committed_until_ = std::max(committed_until_, report.round.value);
+  if (plan_->lies(report.member)) return;
+  if (!r.committed) r.committed = {report.member, *report.committed};
+  auto& [first, what] = *r.committed;
+  what.term = std::max(what.term, report.committed->term);
+  if (what.model == report.committed->model) return;
+  audit_record record;
+  record.what = audit_record::kind::two_commits;
+  record.round = report.round.value;
+  record.by = report.member;
+  record.rule = plan_->live.rules->at(report.round)->name;
+  record.detail = messages::to_hex(report.committed->model.bytes()) + ", node " +
+                  std::to_string(first.value) + " " + messages::to_hex(what.model.bytes());
+  note(std::move(record));
+}
+
+/// One record for each rule that comes into force, the first one included.
+void progress::note_rule(std::uint64_t round) {
+  auto now = plan_->live.rules->at(messages::round_number{round});
+  if (now == rule_) return;
+  rule_ = std::move(now);
+  audit_record record;
+  record.what = audit_record::kind::rule_in_force;
+  record.round = round;
+  record.rule = rule_->name;
+  record.detail = "byzantine " + std::to_string(rule_->byzantine(plan_->graph->nodes())) + " of " +
+                  std::to_string(plan_->graph->nodes()) + " nodes";
+  note(std::move(record));
+}
+
+void progress::count_verdict(const member_report& report, open_round& r) {
+  if (!report.evaluated && report.model.empty()) return;
+  if (report.evaluated) {
+    r.verdicts.push_back(
+        {report.member, report.loss, report.accuracy, report.model, report.positions});
+  } else {
+    r.verdicts.push_back({report.member, unknown_figure, unknown_figure, report.model});
+  }
+}
+
+/// A member that reports a round is done with all rounds before it, too.
+void progress::pass(node_id member, std::uint64_t until) {
+  until = std::min(until, plan_->last_round());
+  auto& last = passed_[member.value];
+  for (auto r = std::max(last + 1, first_open_); r <= until; ++r) ++find(r)->passed;
+  last = std::max(last, until);
+}
+
+progress::open_round* progress::find(std::uint64_t number) {
+  if (number < first_open_ || number > plan_->last_round()) return nullptr;
+  while (first_open_ + open_.size() <= number) open_.emplace_back();
+  return &open_[number - first_open_];
+}
+
+/// How many members close a round: a quorum, but all of them in the last one.
+std::size_t progress::enough() const {
+  if (tree() && live() == 0) return 1;  // the root alone
+  if (first_open_ == plan_->last_round()) return live();
+  const double share = plan_->options.rounds.quorum * static_cast<double>(plan_->nodes_here());
+  return std::min(live(), static_cast<std::size_t>(std::max(1.0, std::ceil(share - 1e-9))));
+}
+
+/// Where nodes vote, whether the first open round is: also one that all here have skipped, for a
+/// later one is.
+bool progress::decided() const {
+  return !plan_->votes() || committed_until_ >= first_open_;
+}
+
+std::vector<round_report> progress::close_ready(time_point now) {
+  std::vector<round_report> closed;
+  while (!stopped() && !open_.empty() && open_.front().passed >= enough() && decided()) {
+    close_front(now, closed);
+  }
+  if (stopped()) return closed;
+  const auto max = plan_->last_round();
+  const bool last = first_open_ == max && !open_.empty();
+  const auto share = plan_->options.rounds.quorum * static_cast<double>(plan_->nodes_here());
+  if (last && !give_up_at_ && plan_->options.rounds.deadline.count() > 0 &&
+      static_cast<double>(open_.front().passed) >= std::ceil(share - 1e-9)) {
+    const auto& rounds = plan_->options.rounds;
+    give_up_at_ =
+        now + rounds.deadline * static_cast<std::int64_t>(rounds.deadlines_missed_max + 1);
+  }
+  return closed;
+}
+
+void progress::close_front(time_point now, std::vector<round_report>& closed) {
+  auto r = std::move(open_.front());
+  open_.pop_front();
+  round_report report;
+  report.round = first_open_++;
+  report.reinforcement = plan_->reinforcement;
+  report.loss = report.accuracy = report.loss_min = report.loss_max = unknown_figure;
+  report.accuracy_min = report.accuracy_max = unknown_figure;
+  report.accepted = r.accepted;
+  report.failed = r.failed;
+  if (!plan_->program) note_rule(report.round);
+  judge_guarantee(report, r);
+  if (r.committed) {
+    report.committed = messages::to_hex(r.committed->second.model.bytes());
+    report.term = r.committed->second.term.value;
+  }
+  report.train_loss =
+      r.trained > 0 ? r.train_score / static_cast<double>(r.trained) : unknown_figure;
+  report.refused = refused_since_;
+  refused_since_ = {};
+  const auto is_counted = [this](node_id node) {
+    return plan_->lives_here(node) && !down_[node.value];
+  };
+  const auto idle = std::ranges::count_if(plan_->roster().idle({report.round}), is_counted);
+  report.live_nodes = live() - std::min(live(), r.away + static_cast<std::size_t>(idle));
+  report.seconds = seconds_between(last_closed_, now);
+  last_closed_ = now;
+  report.bytes = r.bytes;
+  if (tree()) {
+    // Leaves do not report; but when the root closes a round, nothing of the next has been sent.
+    const auto bytes = plan_->counters->bytes_sent.load(std::memory_order_relaxed);
+    report.bytes = bytes - std::exchange(bytes_before_, bytes);
+    const auto worked = plan_->counters->samples_worked.load(std::memory_order_relaxed);
+    if (plan_->objective) report.evaluations = worked - std::exchange(worked_before_, worked);
+  } else if (plan_->objective) {
+    report.evaluations = r.worked;
+  }
+  judge(report, r);
+  if (plan_->external) add_external_metrics(report, r);
+  if (plan_->privacy) add_privacy(report);
+  if (!r.verdicts.empty()) last_evaluated_ = report.round;
+  if (report.round <= reported_before_) {
+    check_goal(report);
+    if (!r.verdicts.empty()) check_patience(report);
+    if (report.round < reported_before_) stopped_by_.reset();
+    return;
+  }
+  judged_round judged{std::move(report), std::move(r), latest_figures()};
+  if (pools_evaluations()) return share_evaluation(std::move(judged), now);
+  conclude(std::move(judged), closed);
+}
+
+/// Too many rounds in a row that no member could combine, and the run is lost.
+void progress::check_failures(const open_round& r) {
+  failed_in_a_row_ = r.failed > 0 && r.failed == r.reports ? failed_in_a_row_ + 1 : 0;
+  if (failed_in_a_row_ < plan_->options.rounds.deadlines_missed_max) return;
+  stopped_by_ = stop_reason::quorum_lost;
+  result_.detail = "round " + std::to_string(result_.rounds) + " failed, and " +
+                   std::to_string(failed_in_a_row_ - 1) + " before it: " + r.failure;
+}
+
+void progress::lose_quorum(const member_report& report) {
+  // Without an aggregator below it the root counts what is left, wherever it lives.
+  if (report.member.value >= plan_->graph->nodes() && !is_root(report.member)) return;
+  // A restarted voter may be stuck in a round that has closed.
+  auto* r = find(plan_->votes() ? std::max(report.round.value, first_open_) : report.round.value);
+  if (r != nullptr) ++r->lost;
+  const auto here = plan_->nodes_here();
+  const double spare = plan_->votes()
+                           ? static_cast<double>(std::min(plan_->voting_liars(), here - 1))
+                           : static_cast<double>(here) * (1 - plan_->options.rounds.quorum);
+  // Nodes that are away do not vote either.
+  auto lost = r == nullptr ? 0 : r->lost + (plan_->votes() ? r->away : 0);
+  // Some voters may have seen a decision that the others lack, and be stuck in the next round.
+  for (const auto& other : open_) lost += plan_->votes() && &other != r ? other.lost : 0;
+  const bool fatal = tree() ? is_root(report.member) : static_cast<double>(lost) > spare + 1e-9;
+  if (!fatal) return;
+  stopped_by_ = stop_reason::quorum_lost;
+  if (!report.failure.empty()) {
+    result_.detail = "round " + std::to_string(report.round.value) + " failed: " + report.failure;
+    return;
+  }
+  std::string missing;
+  for (node_id m : report.missing) {
+    missing += (missing.empty() ? "" : ", ") + std::to_string(m.value);
+  }
+  result_.detail = "round " + std::to_string(report.round.value) +
+                   " found no quorum; missing: " + (missing.empty() ? "nobody" : "node " + missing);
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,98 @@
+// The checkpoints that become due as rounds close, and the monitor's own part in them.
+
+#include "actors/core/checkpoint/archive.hpp"
+#include "actors/core/checkpoint/live_changes.hpp"
+#include "actors/core/checkpoint/resume.hpp"
+#include "actors/core/swarm/monitor/progress.hpp"
+#include "actors/network/agreement/run_agreement.hpp"
+#include "actors/privacy/privacy_account_driver.hpp"
+
+namespace starling::actors {
+
+void progress::assemble_checkpoint(messages::round_number number) {
+  // A host that joins late passes many rounds at once, all with the same states.
+  if (!due_.empty() && !saved_.changed_by(number)) due_.pop_back();
+  auto next = saved_.assemble(number);
+  next.host = host_name(*plan_);
+  saved_progress so_far{best_, in_vain_, {}};
+  next.notes = plan_->checkpoint_notes;
+  note_live_changes(*plan_, next);
+  if (plan_->privacy) plan_->privacy->save_into(next.notes);
+  if (agreement_) agreement_->hosts().save_into(next.notes);
+  // The model lets a run go on after its sites or rows have changed. A large one is not worth it.
+  constexpr std::size_t spare_parameters_max = std::size_t{1} << 20U;
+  const bool spare = plan_->agreement && result_.model.size() <= spare_parameters_max;
+  if (!result_.model.empty() &&
+      (plan_->best_wins() || spare || stopped_by_ == stop_reason::loss_reached)) {
+    so_far.best_point = latest_figures();
+    if (plan_->best_wins()) so_far.best_point.round = number.value;
+  }
+  if (so_far.best.round != 0 || !so_far.best.model.empty() || so_far.best_point.round != 0) {
+    archive a;
+    a(so_far);
+    next.progress = a.take();
+  }
+  due_.push_back(std::make_shared<const checkpoint>(std::move(next)));
+}
+
+std::shared_ptr<const checkpoint> progress::take_checkpoint() {
+  if (due_.empty()) return nullptr;
+  auto first = std::move(due_.front());
+  due_.pop_front();
+  return first;
+}
+
+void progress::resume(const checkpoint& from) {
+  saved_.resume(from);
+  const auto so_far = progress_of(from).value_or(saved_progress{});
+  if (plan_->options.rounds.patience > 0) {
+    best_ = so_far.best;
+    in_vain_ = so_far.without_improvement;
+  }
+  if (so_far.best_point.round == 0) return;
+  last_evaluated_ = so_far.best_point.round;
+  result_.metrics = so_far.best_point.metrics;
+  result_.model = so_far.best_point.model;
+  result_.loss = so_far.best_point.loss;
+  result_.accuracy = so_far.best_point.accuracy;
+  result_.accuracy_min = so_far.best_point.accuracy_min;
+}
+
+std::shared_ptr<const progress> progress::unfinished() const {
+  if (stopped_by_ != stop_reason::rounds_done || plan_->live.gate->successor() == nullptr)
+    return nullptr;
+  auto copy = std::make_shared<progress>(*this);
+  copy->plan_.reset();  // it owns the handover, which owns the copy
+  if (model().empty()) copy->result_.model = plan_->model_in(plan_->initial);
+  return copy->model().empty() ? nullptr : copy;
+}
+
+void progress::continue_after(const progress& earlier) {
+  const auto lasting = [](auto& self) {
+    return std::tie(self.result_, self.best_, self.in_vain_, self.last_evaluated_, self.shares_,
+                    self.bytes_before_, self.worked_before_, self.positions_kept_,
+                    self.failed_in_a_row_, self.usual_noted_, self.models_differed_,
+                    self.wrongly_shaped_);
+  };
+  lasting(*this) = lasting(earlier);
+  result_.nodes = plan_->graph->nodes();
+  last_closed_ = started_ + earlier.elapsed();
+}
+
+void progress::resume_snapshot(const checkpoint& from, archive& a, messages::time_point now) {
+  saved_.resume(from);
+  reported_before_ = from.round.value;
+  started_ = now;
+  exchange(a);
+  result_.rounds = std::max(reported_before_, first_open_ - 1);
+  if (first_open_ == 0 || members_live_ > down_.size()) a.reject();
+  if (plan_->options.rounds.patience > 0) return;
+  best_ = {};
+  in_vain_ = 0;
+}
+
+void progress::exchange(archive& a) {
+  a(saved_fields(*this));
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,295 @@
+// When the run ends, and what its result is: alone, or in agreement with other hosts.
+#include <algorithm>
+#include <cmath>
+
+#include "actors/core/external/external_members_driver.hpp"
+#include "actors/core/external/metric_names.hpp"
+#include "actors/core/identity/run_identity.hpp"
+#include "actors/core/jury/defence.hpp"
+#include "actors/core/swarm/monitor/progress.hpp"
+#include "actors/exchange/buckets/bucket_summary.hpp"
+#include "actors/network/agreement/run_agreement.hpp"
+#include "messages/types/timer_table.hpp"
+
+namespace starling::actors {
+
+using messages::time_point;
+
+namespace {
+
+void take_figures(const evaluated_round& from, run_result& into) {
+  into.loss = from.loss;
+  into.accuracy = from.accuracy;
+  into.accuracy_min = from.accuracy_min;
+  into.model = from.model;
+  into.metrics = from.metrics;
+}
+
+}  // namespace
+
+evaluated_round progress::latest_figures() const {
+  return {last_evaluated_,      result_.loss,  result_.accuracy,
+          result_.accuracy_min, result_.model, result_.metrics};
+}
+
+evaluated_round progress::evaluate_model(const messages::tensor& model, std::uint64_t round) const {
+  evaluated_round figures{round, unknown_figure, unknown_figure, unknown_figure, model};
+  if (plan_->evaluate) {
+    const auto judged = plan_->evaluate(model);
+    figures.loss = judged.loss;
+    figures.accuracy = figures.accuracy_min = judged.accuracy;
+  } else if (plan_->external) {
+    const auto measured =
+        plan_->external->evaluate_model(model, {round}, plan_->liars_tolerated({round}));
+    examples_evaluated_ = measured.evaluation.examples.value;
+    figures.loss = measured.evaluation.value_of("loss");
+    figures.accuracy = measured.evaluation.value_of("accuracy");
+    figures.accuracy_min = measured.accuracy.min;
+    figures.metrics = shown_metrics(measured.evaluation.metrics, {});
+  }
+  return figures;
+}
+
+void progress::begin(time_point now) {
+  const auto patience = plan_->options.rounds.patience;
+  round_report report;
+  if (first_open_ > 1 || reported_before_ > 0) {
+    if (first_open_ <= reported_before_ || (agreement_ && agreement_->follows_root())) return;
+    const auto figure = [this](const char* pooled, double own) {
+      const auto found = result_.metrics.find(pooled);
+      return pools_evaluations() && found != result_.metrics.end() ? found->second : own;
+    };
+    report.loss = figure("pooled_loss", result_.loss);
+    report.accuracy = figure("pooled_accuracy", result_.accuracy);
+    check_goal(report);
+    if (!stopped() && patience > 0 && in_vain_ >= patience)
+      stopped_by_ = stop_reason::no_improvement;
+    if (stopped()) result_.rounds = first_open_ - 1;
+    return;
+  }
+  if (patience == 0 || !plan_->starts_trained || plan_->initial.empty()) return;
+  auto start = evaluate_model(plan_->model_in(plan_->initial), 0);
+  report.loss = start.loss;
+  report.accuracy = report.accuracy_min = start.accuracy;
+  if (pools_evaluations()) return share_evaluation({report, {}, std::move(start)}, now);
+  if (!std::isnan(start.loss)) best_ = std::move(start);
+}
+
+void progress::conclude(judged_round judged, std::vector<round_report>& closed) {
+  auto& report = judged.report;
+  const auto& r = judged.round;
+  take_figures(judged.figures, result_);
+  last_evaluated_ = judged.figures.round;
+  if (!pools_evaluations()) {
+    check_goal(report);
+    if (!r.verdicts.empty()) check_patience(report);
+  } else if (!r.verdicts.empty() || report.round == 0) {
+    decide_on_pooled(report);
+  }
+  if (report.round == 0) return;  // the starting model
+  if (plan_->on_round_model && !r.verdicts.empty() && !result_.model.empty())
+    plan_->on_round_model(report.round, result_.model);
+  result_.rounds = report.round;
+  result_.per_round.push_back(report);
+  report.counted = r.shares.mean(*plan_->graph);
+  shares_.add(report.counted);
+  if (!stopped()) check_failures(r);
+  if (!stopped() && report.round == plan_->last_round()) stopped_by_ = stop_reason::rounds_done;
+  if (plan_->checkpointed({report.round})) assemble_checkpoint({report.round});
+  closed.push_back(std::move(report));
+}
+
+bool progress::pools_evaluations() const {
+  return agreement_ && may_stop_early(plan_->options.rounds) && !plan_->best_wins();
+}
+
+void progress::share_evaluation(judged_round judged, time_point now) {
+  const auto& report = judged.report;
+  judged.due = now;
+  if (report.round == 0 || plan_->evaluated({report.round})) {
+    const auto examples =
+        plan_->external && !plan_->evaluate ? examples_evaluated_ : plan_->held_out_examples;
+    const bool measured = !std::isnan(report.loss) || !std::isnan(report.accuracy);
+    agreement_->share_evaluation(report.round,
+                                 {report.loss, report.accuracy, measured ? examples : 0});
+    if (!agreement_->follows_root()) judged.due += plan_->options.hosts.silence_max / 2;
+  }
+  undecided_.push_back(std::move(judged));
+}
+
+void progress::decide_on_pooled(round_report& report) {
+  if (agreement_->follows_root()) return;
+  const auto present = agreement_->pooled(report.round, false);
+  for (const auto& [name, value] :
+       {std::pair("pooled_loss", present.loss), std::pair("pooled_accuracy", present.accuracy)}) {
+    if (!std::isnan(value)) result_.metrics[name] = report.metrics[name] = value;
+  }
+  auto pooled = report;
+  pooled.loss = present.loss;
+  pooled.accuracy = present.accuracy;
+  if (report.round > 0) check_goal(pooled);
+  pooled.loss = agreement_->pooled(report.round, true).loss;
+  if (!std::isnan(pooled.loss)) check_patience(pooled);
+}
+
+void progress::hear(const host_event& event, time_point now) {
+  if (agreement_) agreement_->hear(event, now);
+}
+
+std::vector<host_message> progress::settle(time_point now, std::vector<round_report>& closed) {
+  if (!agreement_) return {};
+  constexpr std::size_t undecided_bytes_max = std::size_t{256} << 20U;
+  // A round that is still undecided may have ended the run before whatever has stopped it since.
+  const auto later_stop = std::exchange(stopped_by_, std::nullopt);
+  while (!undecided_.empty() && !stopped()) {
+    auto& first = undecided_.front();
+    const bool full = undecided_.size() > 2 &&
+                      undecided_.size() * first.figures.model.bytes().size() > undecided_bytes_max;
+    if (!later_stop && !full && now < first.due && !agreement_->has_evaluations(first.report.round))
+      break;
+    conclude(std::move(first), closed);
+    undecided_.pop_front();
+  }
+  if (!undecided_.empty() && !stopped()) {
+    take_figures(undecided_.back().figures, result_);
+    last_evaluated_ = undecided_.back().figures.round;
+  }
+  if (!stopped() || later_stop == stop_reason::interrupted) stopped_by_ = later_stop;
+  agreement_->step(now);
+  if (agreement_->running()) {
+    const bool behind =
+        (agreement_->must_stop() && !stopped()) || stopped_by_ == stop_reason::quorum_lost;
+    if (const auto decided = agreement_->decided_elsewhere(); behind && decided) {
+      stopped_by_ = decided;
+      result_.detail.clear();
+    }
+    if (stopped()) {
+      undecided_.clear();
+      agreement_->finish(own_result(), behind, now);
+      agreement_->step(now);
+    }
+  }
+  return agreement_->hosts().take_messages();
+}
+
+bool progress::over() const {
+  return stopped() && (!agreement_ || agreement_->done());
+}
+
+std::optional<time_point> progress::next_deadline() const {
+  if (!agreement_) return give_up_at_;
+  auto next = agreement_->next_deadline();
+  if (stopped()) return next;
+  if (!undecided_.empty()) next = messages::earlier(next, undecided_.front().due);
+  return messages::earlier(next, give_up_at_);
+}
+
+/// A member that rejects more updates than it accepts has the wrong shape itself.
+void progress::warn_of_shapes(const member_report& report) {
+  constexpr std::size_t warnings_max = 8;
+  const auto is_wrong = [](const refused_proposal& one) {
+    return one.why == messages::refusal::wrong_shape && one.measured > 0 &&
+           one.measured != one.limit;
+  };
+  const auto wrong = static_cast<std::uint64_t>(std::ranges::count_if(report.refused, is_wrong));
+  if (wrong == 0 || (wrong > report.accepted && !tree())) return;
+  for (const auto& one : report.refused) {
+    if (!is_wrong(one) || wrongly_shaped_.size() == warnings_max ||
+        !wrongly_shaped_.insert(one.peer).second)
+      continue;
+    result_.warnings.push_back(
+        "node " + std::to_string(one.peer.value) + " is rejected: its update has " +
+        std::to_string(std::llround(one.measured)) + " parameters, and the model has " +
+        std::to_string(std::llround(one.limit)));
+  }
+}
+
+run_result progress::own_result() const {
+  run_result r = result_;
+  r.stopped_by = stopped_by_.value_or(stop_reason::interrupted);
+  take_best(r);
+  const bool sees_nodes = !plan_->program && !plan_->root_elsewhere() && (tree() || !plan_->home);
+  const bool sees_all = sees_nodes && !r.per_round.empty() && r.per_round.front().round == 1;
+  // Of the rounds before a checkpoint, only the failures and the model are known.
+  const auto none_before = [&] {
+    return sees_all || (r.rounds > 0 && failed_in_a_row_ >= r.rounds) ||
+           (!r.model.empty() && !plan_->initial.empty() &&
+            result_.model == plan_->model_in(plan_->initial));
+  };
+  const bool accepted_none =
+      sees_nodes && std::ranges::none_of(r.per_round, &round_report::accepted) && none_before();
+  const bool agents_idle = sees_all && !plan_->home && plan_->agents.size() == r.nodes &&
+                           plan_->counters->samples_worked == 0;
+  if (r.stopped_by == stop_reason::rounds_done && (accepted_none || agents_idle)) {
+    r.stopped_by = stop_reason::nothing_trained;
+    r.detail = "no round had a usable update";
+    r.model = {};
+  }
+  return r;
+}
+
+/// Gives the saved model figures of its own, where those of the rounds are of other models.
+void progress::describe_model(run_result& into) const {
+  if (into.model.empty() || plan_->best_wins() || plan_->program) return;
+  const auto& measured = best_.model.empty() ? result_.model : best_.model;
+  const bool replaced = !into.model.same_storage(measured);
+  const bool claimed = models_differed_ && !plan_->evaluate;
+  const bool can_evaluate = plan_->evaluate || plan_->external;
+  if (replaced || (can_evaluate && into.succeeded() && (claimed || pools_evaluations()))) {
+    auto figures = evaluate_model(into.model, into.best_round > 0 ? into.best_round : into.rounds);
+    if (replaced && plan_->metrics) figures.metrics.merge(plan_->metrics(into.model));
+    if (!replaced) figures.metrics.merge(into.metrics);
+    take_figures(figures, into);
+  }
+  if (into.rounds > 0 && plan_->options.rounds.patience > 0 && plan_->starts_trained &&
+      into.best_round == 0 && into.model == plan_->model_in(plan_->initial)) {
+    into.warnings.emplace_back("no round improved on the starting model, so that is the result");
+  }
+  if (has_one_model(*plan_) && (plan_->home || !models_differed_)) {
+    into.model_scope =
+        plan_->home && !into.succeeded() ? "this host's last model" : "the swarm's one model";
+  } else {
+    into.model_scope = plan_->home                                 ? "this host's model"
+                       : plan_->liars_tolerated({into.rounds}) > 0 ? "the nodes' trimmed mean"
+                                                                   : "the nodes' mean";
+    into.model_scope +=
+        has_one_model(*plan_) ? ", as their models differed" : ", as models differ by design";
+  }
+  into.model_scope += !claimed ? "; the figures are of it"
+                      : can_evaluate
+                          ? "; the final figures are of it, those of rounds of each node's own"
+                          : "; the figures are of each node's own";
+}
+
+run_result progress::result(time_point now) const {
+  run_result r = own_result();
+  const auto& c = *plan_->counters;
+  r.samples = c.samples_worked.load(std::memory_order_relaxed);
+  r.bytes_sent = c.bytes_sent.load(std::memory_order_relaxed);
+  r.claims_checked = c.claims_checked.load(std::memory_order_relaxed);
+  r.restarts = c.restarts.load(std::memory_order_relaxed);
+  r.seconds = std::chrono::duration<double>(now - started_).count();
+  r.counted = shares_.result();
+  if (plan_->agreement) r.run_id = run_id_of(plan_->agreement->settings, plan_->agreement->nonce);
+  if (agreement_) agreement_->complete(r);
+  if (!plan_->program) r.rule = rule_text(*plan_, {r.rounds});
+  if (plan_->buckets) {
+    r.secure_aggregation = summarise_buckets(*plan_);
+    for (auto& warning : bucket_warnings(*plan_)) r.warnings.push_back(std::move(warning));
+  }
+  if (c.defence_weakened && defence_warnings(*plan_).empty()) {
+    r.warnings.emplace_back(
+        "some rounds had too few updates to withstand aggregation.byzantine_ratio of the swarm");
+  }
+  describe_model(r);
+  if (r.model.empty()) return r;
+  messages::content_hash hash;
+  hash.add(r.model.bytes());
+  r.model_hash = hash.hex();
+  if (plan_->examine) r.held_out = plan_->examine(r.model);
+  if (plan_->replay) r.replay = plan_->replay(r.model);
+  if (plan_->backdoor) r.backdoor_success = plan_->backdoor(r.model).accuracy;
+  return r;
+}
+
+}  // namespace starling::actors

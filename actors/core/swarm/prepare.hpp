@@ -1,0 +1,19 @@
+#pragma once
+
+#include "actors/core/plan/prepared.hpp"
+
+namespace starling::actors {
+
+struct run_context;
+
+/// Checks the options against each other, loads the data, divides it, and makes the plan of a run.
+/// The bounds of single values are the swarm file's business, see deploy/config/keys.
+///
+/// Throws: invalid_swarm, with the key that is to blame and what would be legal.
+prepared prepare(swarm_options options, plug_ins own = {});
+
+/// The first part of that, which needs no data: the graph and the rules, checked against the
+/// compatibility table as far as `context` is known. Throws: invalid_swarm.
+plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& context);
+
+}  // namespace starling::actors

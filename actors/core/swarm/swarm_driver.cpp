@@ -1,0 +1,369 @@
+#include "actors/core/swarm/swarm_driver.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <optional>
+
+#include <sys/resource.h>
+#include <caf/actor_system.hpp>
+#include <caf/actor_system_config.hpp>
+#include <caf/send.hpp>
+
+#include "actors/core/adversary/conspiracy_actor.hpp"
+#include "actors/core/external/external_members_driver.hpp"
+#include "actors/core/external/topics_driver.hpp"
+#include "actors/core/external/work_signal_driver.hpp"
+#include "actors/core/jury/suspicion.hpp"
+#include "actors/core/jury/thread_workers_driver.hpp"
+#include "actors/core/plan/run_clock_actor.hpp"
+#include "actors/core/reports/program_run.hpp"
+#include "actors/core/supervisor/supervisor_actor.hpp"
+#include "actors/core/swarm/growth.hpp"
+#include "actors/core/swarm/monitor/monitor_actor.hpp"
+#include "actors/core/swarm/virtual_run_driver.hpp"
+#include "actors/core/swarm/wiring_driver.hpp"
+#include "actors/core/task/member_figures.hpp"
+#include "actors/exchange/buckets/bucket_keys.hpp"
+#include "actors/network/host/host_driver.hpp"
+#include "actors/network/host/settings/host_counters.hpp"
+#include "actors/privacy/privacy_account_driver.hpp"
+#include "actors/privacy/private_training.hpp"
+#include "optimizers/core/kernels/blas_threads_driver.hpp"
+#include "optimizers/core/machine/cores_driver.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+using std::chrono::steady_clock;
+
+std::uint64_t peak_rss_bytes() {
+  rusage usage{};
+  getrusage(RUSAGE_SELF, &usage);
+  return static_cast<std::uint64_t>(usage.ru_maxrss) * 1024;
+}
+
+std::size_t threads_of(const run_settings& settings) {
+  return settings.threads > 0 ? settings.threads : optimizers::usable_cores();
+}
+
+/// An external member blocks its actor's thread during a call, and while it waits for its turn.
+/// The actors that keep a host's connections alive must still find a thread.
+std::size_t scheduler_threads(const run_settings& settings, const plan& run) {
+  if (!settings.host) return threads_of(settings);
+  if (run.program) return threads_of(settings) + 2;  // a site and the centre compute for long
+  if (!run.external) {  // a step of a large model blocks its thread, too
+    const bool all_busy = has_large_model(run) && run.nodes_here() >= threads_of(settings);
+    return threads_of(settings) + (all_busy ? 1 : 0);
+  }
+  constexpr std::size_t blocked_nodes_max = 4096;
+  constexpr std::size_t root_monitor_and_supervisor = 3;
+  return threads_of(settings) + std::min(run.nodes_here(), blocked_nodes_max) +
+         root_monitor_and_supervisor;
+}
+
+class configuration : public caf::actor_system_config {
+ public:
+  configuration(const run_settings& settings, const plan& run) {
+    const auto& options = run.options;
+    if (settings.host) configure_host(*this, options.hosts, *settings.host);
+    if (settings.virtual_time) {
+      set("scheduler.policy", caf::atom("testing"));
+      return;
+    }
+    // Work sharing, not stealing: CAF's stealing walks the victim's whole queue, which takes for
+    // ever with 100,000 actors in it, and an idle worker sleeps up to 10 ms before it looks again.
+    set("scheduler.policy", caf::atom("sharing"));
+    // Asynchronous nodes wait for nobody: each must let others have a turn, or it does all its
+    // rounds before the next has begun.
+    if (options.rounds.mode == round_mode::asynchronous)
+      set("scheduler.max-throughput", std::size_t{4});
+    set("scheduler.max-threads", scheduler_threads(settings, run));
+  }
+};
+
+bool interrupted(const run_settings& settings) {
+  return settings.interrupt != nullptr && settings.interrupt->load(std::memory_order_relaxed);
+}
+
+void run_really(const run_settings& settings, const std::future<run_result>& done,
+                const monitor_handle& monitor) {
+  bool told = false;
+  while (done.wait_for(std::chrono::milliseconds(50)) != std::future_status::ready) {
+    if (interrupted(settings) && !told) {
+      caf::anon_send(monitor, interrupt_run{});
+      told = true;
+    }
+  }
+}
+
+/// What a program here publishes goes to those on other hosts, until `disconnect_topics`.
+void connect_topics(const run_settings& settings, const plan& shared, host_actors& hosts) {
+  if (!settings.host->said) return;
+  settings.host->said->attach(shared.options.hosts.list[shared.home->here()].name,
+                              [&hosts](std::string topic, std::vector<std::uint8_t> content) {
+                                hosts.publish(std::move(topic), std::move(content));
+                              });
+}
+
+void disconnect_topics(const run_settings& settings) {
+  if (settings.host && settings.host->said) settings.host->said->attach({}, {});
+}
+
+/// Waits until the other hosts are done too, and writes down what passed between them.
+void leave(host_actors& hosts, const plan& shared, run_result& result) {
+  for (const auto& f : figures(*shared.between_hosts)) {
+    if (f.value == 0) continue;
+    const auto name = std::string(f.name) + (f.reason.empty() ? "" : " " + f.reason);
+    result.between_hosts[name] += f.value;
+  }
+  const auto own = result.held_out;
+  const bool tells = own && !own->members.empty() && !shared.options.privacy.hides_test_set();
+  auto left = hosts.wait_for_others(
+      !result.succeeded(), tells ? to_msgpack(own->members.front()) : std::vector<std::uint8_t>());
+  if (tells) result.held_out = with_hosts(*own, left.results, shared.options.hosts.list);
+  if (left.why.empty() || result.succeeded()) return;
+  result.stopped_by = result.rounds > 0 ? stop_reason::hosts_gone : stop_reason::quorum_lost;
+  result.detail = std::move(left.why);
+}
+
+/// What the whole run took; on virtual time also what it was.
+void take_measures(run_result& result, const plan& shared, steady_clock::time_point began) {
+  if (shared.trace) {
+    result.virtual_seconds = result.seconds;
+    result.seconds = std::chrono::duration<double>(steady_clock::now() - began).count();
+    result.trace_hash = shared.trace->hex();
+  }
+  result.samples_per_second =
+      result.seconds > 0 ? static_cast<double>(result.samples) / result.seconds : 0;
+  result.peak_rss_bytes = peak_rss_bytes();
+}
+
+/// Where a host cannot listen, all actors end, or their system would wait for them for ever.
+void open(host_actors& hosts, const std::function<void()>& end_others) {
+  try {
+    hosts.open();
+  } catch (...) {
+    hosts.dismiss();
+    end_others();
+    throw;
+  }
+}
+
+std::shared_ptr<const plan> started_plan(plan description, const run_settings& settings,
+                                         messages::time_point now) {
+  if (settings.virtual_time && !description.trace)
+    description.trace = std::make_unique<messages::content_hash>();
+  description.live.pause = settings.pause;
+  description.start = now - time_paused(description);
+  if (description.live.earlier) description.start -= description.live.earlier->elapsed();
+  if (settings.host) {
+    const auto& hosts = description.options.hosts.list;
+    if (const auto& self = settings.host->self; description.secure_keys) {
+      description.secure_keys->use_host_identity({self, &self->keys});
+    }
+    if (!description.presence) description.presence = std::make_shared<host_presence>(hosts.size());
+  }
+  return std::make_shared<const plan>(std::move(description));
+}
+
+/// Completes the result while the other hosts can still cosign the record of it.
+void conclude(run_result& result, const plan& shared, const run_settings& settings,
+              host_actors* hosts) {
+  if (shared.program) shared.program->complete(result);
+  const bool succeeded = result.succeeded();
+  try {
+    // Nobody writes to the books now.
+    if (shared.personal && !result.model.empty()) result.personal = shared.personal(result.model);
+    if (shared.books) result.reputation = mean_reputations(*shared.books, result.adversaries);
+    if (settings.on_result) settings.on_result(result);
+  } catch (...) {
+    if (hosts != nullptr) hosts->dismiss();
+    throw;
+  }
+  if (hosts == nullptr) return;
+  hosts->await_cosignatures(succeeded);
+  hosts->dismiss();
+}
+
+/// The application's actor system, with threads for the swarm; or else a system of the run's own.
+class system_of_run {
+ public:
+  system_of_run(plan& run, const run_settings& settings) : system_(settings.system) {
+    if (system_ == nullptr || settings.virtual_time || settings.host) {
+      system_ = &own_.emplace(config_.emplace(settings, run));
+    } else {
+      run.live.pool = pool_ = std::make_shared<worker_pool>(*system_, threads_of(settings));
+    }
+  }
+  ~system_of_run() {
+    if (pool_) pool_->stop();
+  }
+  system_of_run(const system_of_run&) = delete;
+  system_of_run& operator=(const system_of_run&) = delete;
+
+  caf::actor_system& operator*() const { return *system_; }
+
+ private:
+  std::optional<configuration> config_;
+  std::optional<caf::actor_system> own_;
+  caf::actor_system* system_;
+  std::shared_ptr<worker_pool> pool_;
+};
+
+/// Whether a larger swarm goes on. The members then leave their memory to it when they exit.
+bool collect_legacies(const plan& ended) {
+  auto* next = ended.live.gate->successor();
+  if (next == nullptr || !next->history) return false;
+  next->legacies.resize(ended.graph->members());
+  next->collecting = true;
+  return true;
+}
+
+/// The result; or the plan that has ended, where its successor goes on.
+using stage_end = std::variant<run_result, std::shared_ptr<const plan>>;
+
+stage_end run_actors(plan description, const run_settings& settings,
+                     steady_clock::time_point wall_start) {
+  std::optional<virtual_run> simulated;
+  if (settings.virtual_time) simulated.emplace(description, settings);
+  const system_of_run runtime(description, settings);
+  auto& system = *runtime;
+  const auto shared = started_plan(std::move(description), settings, system.clock().now());
+  auto promise = std::make_shared<std::promise<run_result>>();
+  auto done = promise->get_future();
+  const auto wires = make_wiring(system, shared, settings);
+  std::unique_ptr<host_actors> hosts;
+  auto on_round = settings.on_round;
+  refusal_callback on_refusal;
+  std::function<void(host_message)> to_hosts;
+  if (settings.host) {
+    to_hosts = [&hosts](host_message message) { hosts->send(std::move(message)); };
+    on_refusal = [&hosts](const member_report& by) { hosts->refused(by); };
+    on_round = [&hosts, told = settings.on_round](const round_report& r) {
+      hosts->closed(messages::round_number{r.round});
+      if (told) told(r);
+    };
+  }
+  wires->monitor =
+      system.spawn<monitor_actor>(shared, std::move(on_round), std::move(on_refusal),
+                                  simulated ? simulated->on_checkpoint() : settings.on_checkpoint,
+                                  std::move(promise), wires->batches, std::move(to_hosts));
+  if (shared->eavesdropper) {
+    wires->conspiracy = system.spawn<conspiracy_actor>(shared, wires->members, wires->monitor);
+  }
+  std::promise<void> spawned;
+  const supervisor_handle supervisor =
+      system.spawn<supervisor_actor>(std::shared_ptr<const wiring>(wires), [&] {
+        if (settings.on_spawned) settings.on_spawned();
+        spawned.set_value();
+      });
+  caf::anon_send(supervisor, spawn_swarm{});
+  if (settings.host) {
+    spawned.get_future().wait();  // nobody may be missing when the others' first letters come
+    hosts = std::make_unique<host_actors>(system, wires, supervisor, settings.host);
+    open(*hosts, [&] { take_down(system, *wires, supervisor, settings.virtual_time); });
+    connect_topics(settings, *shared, *hosts);
+  } else if (!simulated) {
+    caf::anon_send(supervisor, start_swarm{});
+  }
+
+  run_result result;
+  try {
+    if (simulated) {
+      simulated->run({&system, wires, supervisor}, done);
+    } else {
+      run_really(settings, done, wires->monitor);
+    }
+    result = done.get();
+    if (shared->privacy) complete_private_result(*shared->privacy, result);
+  } catch (...) {
+    disconnect_topics(settings);
+    if (hosts) hosts->dismiss();
+    take_down(system, *wires, supervisor, settings.virtual_time);
+    throw;
+  }
+  disconnect_topics(settings);
+  if (collect_legacies(*shared)) {
+    take_down(system, *wires, supervisor, settings.virtual_time);
+    return shared;
+  }
+  if (hosts) leave(*hosts, *shared, result);
+  take_measures(result, *shared, wall_start);
+  take_down(system, *wires, supervisor, settings.virtual_time);
+  conclude(result, *shared, settings, hosts.get());
+  return result;
+}
+
+/// Gives work some virtual time where the run needs it. Asynchronous peers would otherwise run all
+/// their rounds before the first update of another arrives, and adversaries could not answer before
+/// a quorum of the honest does.
+void let_work_take_time(plan& run) {
+  auto& o = run.options;
+  const bool peers_race =
+      o.rounds.mode == round_mode::asynchronous && run.graph->aggregators() == 0;
+  const bool adversaries_race =
+      o.rounds.mode == round_mode::synchronous && o.rounds.quorum < 1 && o.adversaries.count > 0;
+  if (o.faults.work.count() > 0 || (!peers_race && !adversaries_race)) return;
+  o.faults.work = std::max<std::chrono::microseconds>(std::chrono::milliseconds(10),
+                                                      o.emulate.latency + o.emulate.jitter);
+  o.faults.slow = 0;  // as the warning about it says
+}
+
+/// Threads that no node works on, for the micro-batches of those that there are.
+void share_threads(plan& run, std::size_t threads) {
+  const std::size_t micro_batches = std::visit(
+      [](const auto& how) -> std::size_t {
+        if constexpr (requires { how.work.micro_batches; }) return how.work.micro_batches;
+        return 1;
+      },
+      run.options.strategy);
+  if (threads == 0) threads = optimizers::usable_cores();
+  const std::size_t each = threads / std::max<std::size_t>(1, run.nodes_here());
+  if (micro_batches == 1 || each < 2) return;
+  const auto workers = std::make_shared<thread_workers>(std::min(each, micro_batches));
+  *run.learning_threads = [workers](std::size_t count, const auto& part) {
+    workers->each(count, part);
+  };
+}
+
+stage_end run_stage(plan description, const run_settings& settings,
+                    steady_clock::time_point wall_start) {
+  if (settings.virtual_time) let_work_take_time(description);
+  if (description.privacy) description.options.rounds.max = description.privacy->last_round();
+  const auto threads = description.options.aggregation.threads;
+  if (threads > 1) description.workers = std::make_shared<thread_workers>(threads);
+  share_threads(description, settings.threads);
+  auto with_topics = settings;
+  work_signal signal(description, with_topics);
+  if (description.external) {
+    description.external->begin(settings.virtual_time ? 1 : threads_of(settings), description.work);
+  }
+  return run_actors(std::move(description), with_topics, wall_start);
+}
+
+}  // namespace
+
+run_result run_in_process(plan description, const run_settings& settings) {
+  const optimizers::single_blas_thread limit(optimizers::single_blas_thread::span::run);
+  const auto wall_start = steady_clock::now();
+  if (settings.on_model) {
+    description.on_round_model = [&settings, first = description.on_round_model](
+                                     std::uint64_t round, const messages::tensor& model) {
+      if (first) first(round, model);
+      settings.on_model(round, model);
+    };
+  }
+  for (;;) {
+    auto end = run_stage(std::move(description), settings, wall_start);
+    if (auto* result = std::get_if<run_result>(&end)) return std::move(*result);
+    const plan& ended = *std::get<std::shared_ptr<const plan>>(end);
+    auto& successor = *ended.live.gate->successor();
+    take_over(ended, successor);
+    if (settings.on_growth) settings.on_growth(successor.next);
+    description = std::move(successor.next.run);
+  }
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,45 @@
+#include "actors/core/task/pretrained_task.hpp"
+
+#include <utility>
+#include <variant>
+
+#include "optimizers/datasets/text/tokenizer_files.hpp"
+#include "optimizers/inference/model_loader.hpp"
+#include "optimizers/networks/pretrained/pretrained_model.hpp"
+
+namespace starling::actors {
+
+model::options model_options_of(const swarm_options& o) {
+  auto resolved = optimizers::resolve_pretrained(o.model);
+  if (!resolved) throw invalid_swarm("model.folder", resolved.error());
+  return *std::move(resolved);
+}
+
+dataset::options data_options_of(const swarm_options& o) {
+  model_options_of(o);  // another architecture is the first thing to report
+  auto data = optimizers::with_model_tokenizer(o.data, o.model);
+  const auto* text = std::get_if<dataset::text>(&data);
+  if (text == nullptr || text->tokenizer.empty()) return data;
+  if (text->vocabulary != dataset::text().vocabulary) {
+    throw invalid_swarm("data.vocabulary", "the tokenizer of " + text->tokenizer.string() +
+                                               " has its own vocabulary: remove this key");
+  }
+  if (const auto tokenizer = optimizers::require_tokenizer(text->tokenizer); !tokenizer) {
+    throw invalid_swarm("data.tokenizer", tokenizer.error());
+  }
+  return data;
+}
+
+messages::tensor start_parameters(const swarm_options& o, const plug_ins& own,
+                                  const optimizers::model& learned) {
+  if (own.start) return own.start(learned);
+  const auto* pretrained = std::get_if<model::pretrained>(&o.model);
+  if (pretrained == nullptr || own.learned || own.make_learned) {
+    return optimizers::initial_parameters(learned, o.seed);
+  }
+  auto read = optimizers::read_parameters(pretrained->folder, learned);
+  if (!read) throw invalid_swarm("model.folder", read.error());
+  return *std::move(read);
+}
+
+}  // namespace starling::actors

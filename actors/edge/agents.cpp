@@ -1,0 +1,122 @@
+#include "actors/edge/agents.hpp"
+
+#include "actors/edge/gateway/stand_in.hpp"
+#include "optimizers/core/federated/wrapping_strategy.hpp"
+#include "optimizers/core/models/mlp.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+/// The node's own learner holds the model, judges it and writes it down, but never works.
+class learner_in_firmware final : public optimizers::wrapping_strategy<> {
+ public:
+  learner_in_firmware(std::unique_ptr<optimizers::strategy> inner,
+                      std::shared_ptr<stand_in> firmware)
+      : wrapping_strategy(std::move(inner)), firmware_(std::move(firmware)) {}
+  optimizers::proposal propose(messages::round_number /*round*/) override {
+    return firmware_->propose(parameters());
+  }
+  [[nodiscard]] messages::sample_count worked() const override { return firmware_->worked(); }
+
+ private:
+  std::shared_ptr<stand_in> firmware_;
+};
+
+void agents_need(bool there, const char* key, const std::string& what) {
+  if (!there) throw invalid_swarm(key, "radio.agents need " + what);
+}
+
+optimizers::small_mlp model_for_agents(const prepared& out) {
+  const auto* dense = dynamic_cast<const optimizers::mlp*>(out.learned.get());
+  const auto blocks = out.learned->layout();
+  const bool hidden =
+      dense != nullptr && blocks.size() == 4 && dense->hidden() == model::activation::relu;
+  const optimizers::small_mlp net{out.learned->features(), hidden ? blocks[1].shape[0] : 0,
+                                  out.data.train->classes};
+  agents_need(dense != nullptr && net.fits() && net.dimension() == dense->dimension(), "model",
+              "softmax, or an mlp with one hidden layer of ReLUs: at most " +
+                  std::to_string(messages::agent_width_max) + " inputs and hidden units, and " +
+                  std::to_string(messages::agent_classes_max) + " classes");
+  return net;
+}
+
+void check_swarm_for_agents(const plan& run) {
+  const auto& o = run.options;
+  agents_need(o.radio.agents.size() <= o.nodes, "swarm.nodes", "a node each");
+  const auto& sgd = std::get<strategy::sgd>(o.strategy);
+  const auto& work = sgd.work;
+  agents_need(work.batch * work.local_steps <= messages::agent_steps_max, "strategy.local_steps",
+              "at most " + std::to_string(messages::agent_steps_max) + " for batch × local_steps");
+  agents_need(sgd.learning_rate <= static_cast<float>(work.batch), "strategy.learning_rate",
+              "at most 1 for learning_rate / batch");
+}
+
+/// One sentence, or nothing.
+std::string refuse_agent(const agent_options& one, const radio_options& all,
+                         std::size_t dimension) {
+  const auto& profile = profile_of(one);
+  const auto at_most = [&](std::size_t n) {
+    return std::string(profile.name) + " has at most " + std::to_string(n);
+  };
+  if (std::ranges::count(all.agents, one.name, &agent_options::name) > 1)
+    return "another has that name";
+  if (dimension > profile.parameters_max)
+    return at_most(profile.parameters_max) + " parameters, and the model " +
+           std::to_string(dimension);
+  if (one.top_k > profile.gradients_max) return at_most(profile.gradients_max) + " for top_k";
+  if (const auto rates = transports::data_rates(all.region).size(); one.data_rate >= rates)
+    return "data_rate is 0 … " + std::to_string(rates - 1) + " in this region";
+  if (one.emulated()) return {};
+  if (one.adaptive || one.loss > 0 || one.load > 0 || one.gap.count() > 0 || one.reboots_in > 0 ||
+      one.silent_from > 0) {
+    return "adaptive, loss, load, gap, reboots_in and silent_from are for emulated agents";
+  }
+  if (one.streamed && (one.kind != link::radio_class::wire || one.uses_mqtt())) {
+    return "samples are streamed in the clear, so over a wire alone (accepted: samples: own)";
+  }
+  return {};
+}
+
+double duty_of(const agent_options& one, const radio_options& all) {
+  const double usual = all.region == link::lora_region::eu868 ? 868.3 : 915;
+  const int width = transports::data_rates(all.region)[one.data_rate].modulation.bandwidth_khz;
+  if (const auto duty =
+          transports::duty_cycle(all.region, all.megahertz > 0 ? all.megahertz : usual, width))
+    return *duty;
+  throw invalid_swarm("radio.megahertz", "a channel of " + std::to_string(width) +
+                                             " kHz lies in no sub-band there (accepted: in eu868 "
+                                             "such as 868.3 or 869.525; in us915 903 … 927)");
+}
+
+}  // namespace
+
+learner_factory with_agents(prepared& out, learner_factory learner) {
+  if (out.run.options.radio.agents.empty()) return learner;
+  check_swarm_for_agents(out.run);
+  const auto net = model_for_agents(out);
+  const auto swarm = std::make_shared<const swarm_options>(out.run.options);
+  std::map<bool, std::shared_ptr<transports::airtime_scheduler>>
+      lora;  // the emulated air, and the real
+  for (const auto& one : swarm->radio.agents) {
+    if (const auto why = refuse_agent(one, swarm->radio, net.dimension()); !why.empty())
+      throw invalid_swarm("radio.agents", one.name + ": " + why);
+    const bool shares = one.kind == link::radio_class::lora;
+    auto channel =
+        std::make_shared<transports::airtime_scheduler>(shares ? duty_of(one, swarm->radio) : 1);
+    if (shares) channel = lora.emplace(one.emulated(), channel).first->second;
+    out.run.agents.push_back(
+        std::make_shared<stand_in>(swarm, out.run.agents.size(), net, channel));
+  }
+  return [learner = std::move(learner), agents = out.run.agents, swarm](
+             optimizers::learning_task task,
+             const optimizers::learner_options& o) -> std::unique_ptr<optimizers::strategy> {
+    const auto i = o.node.value;
+    if (i >= agents.size()) return learner(std::move(task), o);
+    if (swarm->radio.agents[i].lies) task.examples.flip_labels = true;
+    agents[i]->draw_samples_from(task.examples);
+    return std::make_unique<learner_in_firmware>(learner(std::move(task), o), agents[i]);
+  };
+}
+
+}  // namespace starling::actors

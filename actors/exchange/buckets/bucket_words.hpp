@@ -1,0 +1,45 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "actors/core/plan/plan.hpp"
+
+// Between a model's changes and the 32-bit integers of a secure sum.
+
+namespace starling::actors {
+
+class archive;
+
+/// `secure_aggregation.range` where the swarm file does not set it.
+inline constexpr double bucket_range_default = 64;
+
+/// What a node has computed in a round. It leaves the node only under a mask.
+struct local_update {
+  messages::round_number round;
+  messages::tensor base;        ///< Shape: d; the model that it started from.
+  messages::tensor parameters;  ///< Shape: d.
+  std::shared_ptr<const optimizers::integer_update> exact{};  ///< With shared noise.
+
+  void exchange(archive& a);
+};
+
+/// Returns the change of a parameter that the integer 1 stands for.
+[[nodiscard]] double word_unit(const plan& run, messages::round_number round);
+
+/// Returns the integers that `node` masks. A simulated adversary ignores the range.
+///
+/// Shape:  d; empty if the update is not float32 or has another size than its base.
+/// Throws: logic_error if an honest update with shared noise lacks its exact integers.
+[[nodiscard]] std::vector<std::int32_t> update_words(const plan& run, messages::node_id node,
+                                                     const local_update& update);
+
+/// Returns `base` plus the mean of `count` changes whose integers add up to `sum`.
+[[nodiscard]] messages::tensor mean_model(const messages::tensor& base,
+                                          std::span<const std::int32_t> sum, std::size_t count,
+                                          double unit);
+
+}  // namespace starling::actors

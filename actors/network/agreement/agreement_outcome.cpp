@@ -1,0 +1,111 @@
+#include "actors/network/agreement/agreement_outcome.hpp"
+
+#include <algorithm>
+
+#include "actors/privacy/privacy_account_driver.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+void append_listed(std::string& list, const std::string& item) {
+  list.append(list.empty() ? "" : ", ").append(item);
+}
+
+void warn_of_sites(const plan& run, const signed_result& agreed,
+                   std::vector<std::string>& warnings) {
+  const auto& rounds = run.options.rounds;
+  const bool needs_all =
+      rounds.mode != round_mode::asynchronous && rounds.quorum >= 1 && rounds.sample >= 1;
+  const auto& sites = agreed.record.sites;
+  const auto most = std::ranges::max(sites, {}, &site_record::rounds).rounds;
+  std::string fewer;
+  std::string older;
+  std::string dissenters;
+  for (std::size_t i = 0; i < sites.size(); ++i) {
+    const auto& host = run.options.hosts.list[i];
+    if (sites[i].state == "older release") append_listed(older, host.name);
+    const bool missed = sites[i].rounds < most && (needs_all || sites[i].rounds == 0);
+    if (!host.is_site() || (sites[i].state != "absent" && !missed)) continue;
+    append_listed(fewer, host.name + " (" + std::to_string(sites[i].rounds) + " of " +
+                             std::to_string(agreed.record.rounds) + " rounds" +
+                             (sites[i].state == "absent" ? ", absent at the end)" : ")"));
+  }
+  for (const auto& name : agreed.dissenters) append_listed(dissenters, name);
+  if (!fewer.empty()) warnings.push_back("the run went on with fewer sites: " + fewer);
+  if (!older.empty())
+    warnings.push_back("hosts of an older release cannot confirm the result: " + older);
+  if (!dissenters.empty()) warnings.push_back("hosts have signed for another model: " + dissenters);
+}
+
+}  // namespace
+
+std::string lack_of_support(const plan& run, const host_table& hosts, const agreed_record& record) {
+  std::size_t agreeing = 0;
+  std::size_t dissenting = 0;
+  std::size_t silent = 0;
+  std::optional<bool> first_agrees;
+  const auto confirms = [&](std::size_t i) {
+    const auto& said = hosts[i].signature;
+    return !hosts[i].withdrawn &&
+           (said ? said->record.model_hash == record.model_hash : hosts.is_older(i));
+  };
+  // A host that has left may have returned to those that do not confirm, if there are any.
+  bool unanimous = true;
+  for (std::size_t i = 0; i < hosts.size(); ++i)
+    unanimous = unanimous && (hosts.weight(i) == 0 || hosts[i].withdrawn || confirms(i));
+  if (unanimous) return {};
+  std::string others;
+  for (std::size_t i = 0; i < hosts.size(); ++i) {
+    if (hosts.weight(i) == 0) continue;
+    const bool said = hosts[i].signature && !hosts[i].withdrawn;
+    const bool agrees = confirms(i);
+    if (!first_agrees) first_agrees = agrees;
+    auto& side = agrees ? agreeing : said ? dissenting : silent;
+    side += hosts.weight(i);
+    if (!agrees) append_listed(others, run.options.hosts.list[i].name);
+  }
+  // These settings ask that a part of the swarm goes on by itself.
+  const auto& rounds = run.options.rounds;
+  if (rounds.quorum <= 0.5 || rounds.mode == round_mode::asynchronous) silent = 0;
+  const auto against = dissenting + silent;
+  const auto liars = run.liars_tolerated({rounds.max});
+  const bool leads = agreeing > against || (agreeing == against && first_agrees.value_or(true));
+  if (leads && (liars == 0 || dissenting <= liars)) return {};
+  return "too few hosts have confirmed the model of this host; not " + others;
+}
+
+void add_record(const plan& run, const host_table& hosts, const agreed_record& record,
+                run_result& result) {
+  result.run_id = record.run_id;
+  auto& agreed = result.agreed.emplace(signed_result{record});
+  const bool is_signed = hosts[run.home->here()].signature.has_value();
+  for (std::size_t i = 0; is_signed && i < hosts.size(); ++i) {
+    const auto& host = run.options.hosts.list[i];
+    const auto& said = hosts[i].signature;
+    if (!said || signer_of_record(said->record, said->text) != host.peer) continue;
+    if (said->record == record) agreed.signatures.push_back({host.name, said->text});
+    if (said->record.model_hash != record.model_hash) agreed.dissenters.push_back(host.name);
+  }
+  if (result.succeeded()) warn_of_sites(run, agreed, result.warnings);
+  if (!run.privacy) return;
+  std::string rested;
+  for (std::size_t i = 0; i < hosts.size(); ++i) {
+    const auto& report = hosts[i].report;
+    if (report && report->number == 1) append_listed(rested, run.options.hosts.list[i].name);
+  }
+  if (!rested.empty())
+    result.warnings.push_back("their privacy budget ran out, so some rounds have no training of: " +
+                              rested);
+  auto [epsilon, history] = hosts.largest_privacy(record.rounds);
+  if (!is_signed) agreed.record.epsilon = epsilon;
+  auto& privacy = result.privacy.emplace(run.privacy->summary());
+  privacy.epsilon = agreed.record.epsilon.value();
+  privacy.delta = run.options.privacy.delta;
+  privacy.history = std::move(history);
+  if (run.nodes_here() > 0) return;
+  const auto& planned = run.privacy->planned();
+  privacy.steps = planned.round.steps * std::min(planned.rounds, record.rounds);
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,78 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/core/identity/agreement_message.hpp"
+#include "actors/core/plan/plan.hpp"
+#include "actors/core/reports/member_report.hpp"
+#include "actors/core/reports/run_result.hpp"
+#include "actors/network/agreement/record_choice.hpp"
+
+namespace starling::actors {
+
+/// What this host knows of all hosts, itself included, and the messages that keep them informed.
+class host_table {
+ public:
+  struct entry {
+    bool connected = false;
+    bool spoke = false;
+    bool withdrawn = false;
+    bool overdue = false;  ///< It has missed a deadline, and is not waited for until it reports.
+    std::uint64_t rounds_max = 0;
+    std::uint64_t rounds = 0;  ///< In which a member here accepted an update from there.
+    std::uint64_t last_round = 0;
+    double epsilon = 0;  ///< Its forecast, until it reports or withdraws.
+    std::string history{};
+    std::optional<agreement_message> report{};
+    std::optional<agreement_message> signature{};
+  };
+
+  explicit host_table(std::shared_ptr<const plan> shared);
+
+  /// Returns the event's message, if it has a valid one.
+  std::optional<agreement_message> hear(const host_event& event);
+  void count_senders(const member_report& report);
+
+  /// To one host, or to all. A report, signature or withdrawal is also this host's own entry.
+  void send(agreement_message message, std::optional<std::size_t> to = std::nullopt);
+  std::vector<host_message> take_messages() { return std::exchange(outbox_, {}); }
+
+  [[nodiscard]] std::size_t size() const { return entries_.size(); }
+  const entry& operator[](std::size_t host) const { return entries_[host]; }
+  void give_up_on(std::size_t host) { entries_[host].overdue = true; }
+  [[nodiscard]] std::size_t weight(std::size_t host) const;
+  [[nodiscard]] bool is_upgraded(std::size_t host) const;
+  [[nodiscard]] bool is_older(std::size_t host) const;
+  /// Whether another host takes part, and this one has a connection to it or to its gateway.
+  [[nodiscard]] bool is_reachable(std::size_t host) const;
+  /// The same, or some report says that it is there.
+  [[nodiscard]] bool is_awaited(std::size_t host) const;
+  [[nodiscard]] std::vector<host_statement> statements(
+      std::optional<agreement_message> entry::*which) const;
+
+  /// The result as this host alone sees it, with its privacy history.
+  [[nodiscard]] agreement_message own_report(const run_result& result) const;
+  /// The largest epsilon of any host after so many rounds, with its history.
+  [[nodiscard]] std::pair<double, std::string> largest_privacy(std::uint64_t rounds) const;
+  [[nodiscard]] std::string run_id() const;
+  /// Adds what a resumed run needs to `checkpoint::notes`.
+  void save_into(std::map<std::string, std::string>& notes) const;
+
+ private:
+  void note(std::size_t host, const agreement_message& message);
+  void introduce(std::optional<std::size_t> to);
+  void post(agreement_message message, std::optional<std::size_t> to);
+  void add_privacy(const privacy_summary& spent, agreement_message& into) const;
+
+  std::shared_ptr<const plan> plan_;
+  std::size_t here_;
+  std::vector<entry> entries_;
+  std::string nonce_;
+  bool established_ = false;
+  std::vector<host_message> outbox_;
+};
+
+}  // namespace starling::actors

@@ -1,0 +1,112 @@
+#include "actors/network/agreement/model_transfer.hpp"
+
+#include <algorithm>
+#include <cstring>
+
+namespace starling::actors {
+
+std::string model_transfer::hash_of(const messages::tensor& model) const {
+  const auto& whole = plan_->agreement->whole_model;
+  messages::content_hash hash;
+  hash.add((whole ? whole(model) : model).bytes());
+  return hash.hex();
+}
+
+std::string model_transfer::hold(const messages::tensor& model) {
+  return model.empty() ? std::string() : held_.emplace(hash_of(model), model).first->first;
+}
+
+messages::tensor model_transfer::find(const std::string& hash) const {
+  const auto found = held_.find(hash);
+  return found == held_.end() ? messages::tensor() : found->second;
+}
+
+void model_transfer::fetch(const std::string& hash, std::uint64_t bytes,
+                           std::deque<std::size_t> sources, messages::time_point now) {
+  constexpr std::uint64_t unknown_model_bytes_max = std::uint64_t{2} << 30U;
+  if (held_.contains(hash)) return;
+  const auto like = held_.empty() ? plan_->model_in(plan_->initial) : held_.begin()->second;
+  if (!like.empty()) bytes = like.bytes().size();
+  const bool fits = bytes > 0 && bytes % sizeof(float) == 0 &&
+                    (!like.empty() || bytes <= unknown_model_bytes_max);
+  if (!fits) return;
+  fetching_.emplace(
+      hash, download{bytes, std::move(sources), now + plan_->options.hosts.finish_within / 4, now});
+  wake(now);
+}
+
+bool model_transfer::serve(std::size_t host, const agreement_message& request) {
+  const auto model = find(request.text);
+  auto rest = model.bytes().subspan(std::min<std::size_t>(request.number, model.bytes().size()));
+  rest = rest.first(std::min(rest.size(), model_chunk_bytes));
+  const auto* first = reinterpret_cast<const std::uint8_t*>(rest.data());
+  outbox_.push_back({host,
+                     {.what = agreement_message::chunk,
+                      .number = request.number,
+                      .text = request.text,
+                      .bytes = {first, first + rest.size()}}});
+  if (rest.empty()) return false;
+  auto& furthest = served_[{host, request.text}];
+  if (request.number < furthest) return false;
+  furthest = request.number + rest.size();
+  return true;
+}
+
+bool model_transfer::receive(std::size_t host, const agreement_message& message,
+                             messages::time_point now) {
+  if (message.what == agreement_message::request) return serve(host, message);
+  const auto found = fetching_.find(message.text);
+  if (found == fetching_.end()) return false;
+  auto& into = found->second;
+  if (into.asked && into.sources.front() == host && message.number == into.bytes.size())
+    take_chunk(into, message, now);
+  wake(now);
+  return false;
+}
+
+/// A download that stays `asked` and is due loses its source.
+void model_transfer::take_chunk(download& into, const agreement_message& chunk,
+                                messages::time_point now) {
+  constexpr auto retry_after = std::chrono::milliseconds(50);
+  into.due = now;
+  if (chunk.bytes.empty() && now < into.retry_until) {
+    into.sources.push_back(into.sources.front());
+    into.due = now + retry_after;
+  }
+  if (chunk.bytes.size() !=
+      std::min<std::uint64_t>(model_chunk_bytes, into.size - into.bytes.size()))
+    return;
+  into.bytes.insert(into.bytes.end(), chunk.bytes.begin(), chunk.bytes.end());
+  into.asked = into.bytes.size() == into.size;
+  if (!into.asked) return;
+  auto model = messages::tensor::uninitialised(into.size / sizeof(float));
+  std::memcpy(model.mutate().data(), into.bytes.data(), into.size);
+  if (hash_of(model) != chunk.text) return;
+  if (model.all_finite()) held_.emplace(chunk.text, std::move(model));
+  into.sources.resize(1);
+}
+
+void model_transfer::wake(messages::time_point now) {
+  for (auto& [hash, one] : fetching_) {
+    if (now < one.due) continue;
+    if (std::exchange(one.asked, true)) {
+      one.sources.pop_front();
+      one.bytes.clear();
+    }
+    if (one.sources.empty()) continue;
+    one.due = now + plan_->options.hosts.finish_within / 2;
+    outbox_.push_back(
+        {one.sources.front(),
+         {.what = agreement_message::request, .number = one.bytes.size(), .text = hash}});
+  }
+  std::erase_if(fetching_, [](const auto& entry) { return entry.second.sources.empty(); });
+}
+
+std::optional<messages::time_point> model_transfer::next_deadline() const {
+  std::optional<messages::time_point> first;
+  for (const auto& entry : fetching_)
+    first = std::min(first.value_or(entry.second.due), entry.second.due);
+  return first;
+}
+
+}  // namespace starling::actors

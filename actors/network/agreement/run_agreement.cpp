@@ -1,0 +1,316 @@
+#include "actors/network/agreement/run_agreement.hpp"
+
+#include <algorithm>
+
+#include "actors/core/external/work_tracker.hpp"
+#include "actors/core/identity/run_identity.hpp"
+#include "actors/core/task/crowd.hpp"
+#include "actors/network/agreement/agreement_outcome.hpp"
+
+namespace starling::actors {
+
+using messages::time_point;
+
+namespace {
+
+bool stopped_early(const agreed_record& record) {
+  return static_cast<stop_reason>(record.stopped_by) != stop_reason::rounds_done;
+}
+
+}  // namespace
+
+run_agreement::run_agreement(std::shared_ptr<const plan> shared)
+    : plan_(std::move(shared)),
+      here_(plan_->home->here()),
+      one_model_(has_one_model(*plan_)),
+      hosts_(plan_),
+      evaluations_(hosts_.size()),
+      models_(plan_) {
+  if (one_model_ && plan_->graph->aggregators() > 0)
+    root_ = plan_->home->host_of({static_cast<std::uint32_t>(plan_->graph->members() - 1)});
+}
+
+void run_agreement::hear(const host_event& event, time_point now) {
+  const auto message = hosts_.hear(event);
+  if (!message) return;
+  if (message->what == agreement_message::evaluation) {
+    evaluations_.add(event.host, message->number,
+                     {message->loss.value(), message->accuracy.value(), message->size});
+  } else if (message->what >= agreement_message::request &&
+             models_.receive(event.host, *message, now) && due_) {
+    due_ = now + plan_->options.hosts.finish_within;
+  }
+}
+
+void run_agreement::share_evaluation(std::uint64_t round,
+                                     const evaluation_pool::figures& measured) {
+  evaluations_.add(here_, round, measured);
+  if (root_ == here_) return;
+  hosts_.send({.what = agreement_message::evaluation,
+               .number = round,
+               .size = measured.examples,
+               .loss = measured.loss,
+               .accuracy = measured.accuracy},
+              follows_root() ? root_ : std::nullopt);
+}
+
+bool run_agreement::has_evaluations(std::uint64_t round) const {
+  for (std::size_t i = 0; i < hosts_.size(); ++i) {
+    const bool expected = hosts_.weight(i) > 0 && hosts_.is_reachable(i) && !hosts_[i].report;
+    if (expected && !evaluations_.has_passed(i, round)) return false;
+  }
+  return true;
+}
+
+evaluation_pool::figures run_agreement::pooled(std::uint64_t round, bool with_absent) const {
+  std::vector<bool> counted;
+  std::size_t sites = 0;
+  for (std::size_t i = 0; i < hosts_.size(); ++i) {
+    const bool there = i == here_ || hosts_.is_reachable(i) || evaluations_.has_passed(i, round);
+    counted.push_back((hosts_.weight(i) > 0 || root_ == i) && (there || with_absent));
+    if (there && hosts_.weight(i) > 0) ++sites;
+  }
+  if (sites == 0) counted[here_] = true;
+  return evaluations_.pooled(
+      round, counted,
+      std::min(plan_->liars_tolerated({round}), (std::max<std::size_t>(sites, 1) - 1) / 2));
+}
+
+/// The reports of the sites that have a result of their own.
+std::vector<host_statement> run_agreement::candidates() const {
+  auto all = hosts_.statements(&host_table::entry::report);
+  std::erase_if(all,
+                [](const auto& one) { return one.weight == 0 || one.record->model_hash.empty(); });
+  return all;
+}
+
+/// Whether half of the nodes that are there, and more than may lie, have reported.
+bool run_agreement::has_majority() const {
+  std::size_t there = 0;
+  std::size_t reported = 0;
+  for (std::size_t i = 0; i < hosts_.size(); ++i) {
+    if (hosts_[i].report) reported += hosts_.weight(i);
+    if (hosts_[i].report || i == here_ || hosts_.is_reachable(i)) there += hosts_.weight(i);
+  }
+  return reported == there ||
+         (2 * reported >= there && reported > plan_->liars_tolerated({plan_->options.rounds.max}));
+}
+
+std::optional<stop_reason> run_agreement::decided_elsewhere() const {
+  if (root_ && hosts_.is_upgraded(*root_)) {
+    const auto& report = hosts_[*root_].report;
+    return report ? std::optional(static_cast<stop_reason>(report->record.stopped_by))
+                  : std::nullopt;
+  }
+  const auto all = candidates();
+  if (all.empty() || !has_majority()) return std::nullopt;
+  const auto record = middle_record(all);
+  if (!one_model_ && !stopped_early(record)) return std::nullopt;
+  return static_cast<stop_reason>(record.stopped_by);
+}
+
+void run_agreement::watch_others(time_point now) {
+  const auto decided = decided_elsewhere();
+  if (!decided) return due_.reset();
+  if (!due_ || (now >= *due_ && any_working(*plan_) && decided == stop_reason::rounds_done))
+    due_ = now + plan_->options.hosts.finish_within / 2;
+  if (now >= *due_ || (follows_root() && decided != stop_reason::rounds_done))
+    phase_ = phase::overtaken;
+}
+
+void run_agreement::finish(const run_result& own, bool behind, time_point now) {
+  own_.stopped_by = own.stopped_by;
+  own_.rounds = own.rounds;
+  own_.best_round = own.best_round;
+  own_.model = own.model;
+  const auto hash = models_.hold(own.model);
+  if (!behind || !one_model_) own_.model_hash = hash;
+  due_ = now + plan_->options.hosts.finish_within;
+  phase_ = phase::reporting;
+  if (!own.succeeded()) withdraw();
+}
+
+void run_agreement::withdraw() {
+  auto message = hosts_.own_report(own_);
+  message.what = agreement_message::withdrawal;
+  record_ = message.record;
+  hosts_.send(std::move(message));
+  phase_ = phase::done;
+}
+
+void run_agreement::abort() {
+  for (std::size_t i = 0; i < hosts_.size(); ++i) hosts_.give_up_on(i);
+}
+
+/// Waits without a limit while those who decide are there and will end by themselves.
+bool run_agreement::await_decision(time_point now) {
+  const bool decided =
+      follows_root() ? hosts_[*root_].report.has_value() : root_ == here_ || has_majority();
+  bool will_end = false;
+  for (std::size_t i = 0; i < hosts_.size() && !decided && one_model_; ++i) {
+    if (hosts_[i].report || hosts_[i].overdue || !hosts_.is_reachable(i)) continue;
+    const bool decides = follows_root() ? root_ == i : hosts_.weight(i) > 0;
+    will_end = will_end || (decides && hosts_[i].rounds_max <= plan_->options.rounds.max);
+  }
+  if (will_end) {
+    due_.reset();
+  } else if (!due_) {
+    due_ = now + plan_->options.hosts.finish_within;
+  }
+  return will_end;
+}
+
+bool run_agreement::await_hosts(bool (*has_spoken)(const run_agreement&, const host_table::entry&),
+                                time_point now) {
+  if (now >= due_ && any_working(*plan_) && own_.stopped_by == stop_reason::rounds_done)
+    due_ = now + plan_->options.hosts.finish_within;
+  bool waits = false;
+  for (std::size_t i = 0; i < hosts_.size(); ++i) {
+    if (has_spoken(*this, hosts_[i]) || !hosts_.is_awaited(i)) continue;
+    if (now >= due_) hosts_.give_up_on(i);
+    waits = now < due_;
+  }
+  return waits;
+}
+
+void run_agreement::step(time_point now) {
+  models_.wake(now);
+  if (phase_ == phase::training) watch_others(now);
+  // A leaf reports after the root, so that its epsilon covers all that the root has used.
+  if (phase_ == phase::reporting && !hosts_[here_].report &&
+      !(follows_root() && await_decision(now))) {
+    auto report = hosts_.own_report(own_);
+    report.record.model_hash = own_.model_hash;
+    hosts_.send(std::move(report));
+    if (follows_root())
+      due_ = now + 2 * plan_->options.hosts.finish_within;  // the root waits first
+  }
+  const auto has_reported = [](const run_agreement& self, const host_table::entry& other) {
+    if (!self.root_ || !self.follows_root()) return other.report.has_value();
+    return &other != &self.hosts_[*self.root_] || other.signature.has_value();
+  };
+  if (phase_ == phase::reporting && !await_decision(now) && !await_hosts(has_reported, now))
+    choose(now);
+  for (bool again = true; again;) {
+    if (phase_ == phase::fetching && !models_.busy()) sign(now);
+    if (phase_ == phase::signing) review_signatures(now);
+    again = phase_ == phase::fetching && !models_.busy();
+  }
+  for (auto& [host, message] : models_.take_messages()) hosts_.send(std::move(message), host);
+}
+
+std::optional<time_point> run_agreement::next_deadline() const {
+  if (done()) return std::nullopt;
+  return phase_ == phase::fetching ? models_.next_deadline() : due_;
+}
+
+void run_agreement::choose(time_point now) {
+  phase_ = phase::fetching;
+  const auto all = candidates();
+  const auto own = hosts_.own_report(own_).record;
+  record_ = own;
+  record_.model_hash = own_.model_hash;
+  if (follows_root()) {
+    const auto& root = hosts_[*root_];
+    const auto& said = root.signature ? root.signature : root.report;
+    if (!said) {
+      failure_ = "host " + own.sites[*root_].host + " has the root, and did not confirm the result";
+      return withdraw();
+    }
+    record_ = said->record;
+  } else {
+    if (root_ != here_ && !all.empty()) {
+      const auto backed = backed_record(all, liars_among(*plan_, all), false);
+      record_ = backed ? *backed : middle_record(all);
+      if (!backed || !one_model_) record_.model_hash.clear();
+    }
+    record_.run_id = own.run_id;
+    record_.epsilon = hosts_.largest_privacy(record_.rounds).first;
+    record_.sites =
+        merged_sites(*plan_, hosts_.statements(&host_table::entry::report), record_.rounds);
+  }
+  record_.protections = own.protections;
+  if (!one_model_) return;
+  if (!record_.model_hash.empty()) return fetch(record_.model_hash, now);
+  for (const auto& one : all) fetch(one.record->model_hash, now);
+}
+
+void run_agreement::fetch(const std::string& hash, time_point now) {
+  std::deque<std::size_t> sources;
+  std::uint64_t bytes = 0;
+  for (std::size_t i = 0; i < hosts_.size(); ++i) {
+    const auto& said = hosts_[i].signature ? hosts_[i].signature : hosts_[i].report;
+    const bool holds = said && said->record.model_hash == hash;
+    if (holds && (bytes == 0 || root_ == i)) bytes = said->size;
+    if (hosts_[i].connected && hosts_.is_reachable(i))
+      sources.insert(holds ? sources.begin() : sources.end(), i);
+  }
+  models_.fetch(hash, bytes, std::move(sources), now);
+}
+
+void run_agreement::sign(time_point now) {
+  if (one_model_ && record_.model_hash.empty()) {
+    const auto all = candidates();
+    const auto liars = liars_among(*plan_, all);
+    std::vector<messages::tensor> fetched;
+    for (const auto& one : all) {
+      const auto model = models_.find(one.record->model_hash);
+      if (model.empty() || (!fetched.empty() && model.size() != fetched.front().size())) continue;
+      fetched.insert(fetched.end(), std::min(one.weight, liars + 1), model);
+    }
+    // Too few models could be dominated by a liar's.
+    record_.model_hash =
+        fetched.size() > 2 * liars ? models_.hold(robust_mean_of(fetched, liars)) : own_.model_hash;
+  }
+  const auto model = models_.find(record_.model_hash);
+  if (one_model_ && model.empty() && !record_.model_hash.empty()) {
+    failure_ = "this host could not get the agreed model " + record_.model_hash;
+    return withdraw();
+  }
+  const bool complete = !follows_root() || hosts_[*root_].signature;
+  record_.epsilon =
+      std::max(record_.epsilon.value(),
+               complete ? hosts_[here_].epsilon : hosts_.largest_privacy(record_.rounds).first);
+  hosts_.send({agreement_message::signature, ++attempt_, model.bytes().size(),
+               sign_record(record_, *plan_->agreement->key), record_});
+  due_ = now + plan_->options.hosts.finish_within;
+  phase_ = phase::signing;
+}
+
+/// Peers that have heard different reports sign different records. They then choose once more.
+void run_agreement::review_signatures(time_point now) {
+  const auto has_signed = [](const run_agreement& self, const host_table::entry& other) {
+    return other.signature &&
+           (other.signature->number >= self.attempt_ || other.signature->record == self.record_);
+  };
+  if (await_hosts(has_signed, now)) return;
+  const auto all = hosts_.statements(&host_table::entry::signature);
+  const bool alike =
+      std::ranges::all_of(all, [this](const auto& one) { return *one.record == record_; });
+  if (alike || attempt_ > 1 || root_ == here_ || follows_root()) {
+    phase_ = phase::done;
+    if (one_model_ && !root_) failure_ = lack_of_support(*plan_, hosts_, record_);
+    return;
+  }
+  record_ = backed_record(all, liars_among(*plan_, all), true).value_or(record_);
+  phase_ = phase::fetching;
+  if (one_model_) fetch(record_.model_hash, now);
+}
+
+void run_agreement::complete(run_result& result) const {
+  const bool agreed = own_.succeeded() && failure_.empty();
+  if (!failure_.empty()) {
+    result.stopped_by = stop_reason::no_agreement;
+    result.detail = failure_;
+  }
+  if (agreed && one_model_) {
+    result.model = models_.find(record_.model_hash);
+    result.stopped_by = static_cast<stop_reason>(record_.stopped_by);
+    result.rounds = record_.rounds;
+    result.best_round = record_.best_round;
+    std::erase_if(result.per_round, [&](const auto& one) { return one.round > result.rounds; });
+  }
+  add_record(*plan_, hosts_, record_, result);
+}
+
+}  // namespace starling::actors

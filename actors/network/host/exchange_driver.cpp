@@ -1,0 +1,87 @@
+#include "actors/network/host/exchange_driver.hpp"
+
+#include <chrono>
+#include <future>
+#include <stdexcept>
+#include <utility>
+
+#include <caf/actor_system.hpp>
+#include <caf/actor_system_config.hpp>
+
+#include "actors/network/host/guests/seat.hpp"
+#include "actors/network/host/host_driver.hpp"
+#include "actors/network/host/notice_actor.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+using heard = messages::result<messages::notices, std::string>;
+
+notice_terms terms_of(const swarm_options& o) {
+  notice_terms terms{o.name};
+  for (const auto& host : o.hosts.list) {
+    terms.peers.push_back(host.peer);
+    terms.speaks.push_back(host.is_site());
+    terms.nodes.push_back(host.nodes);
+  }
+  terms.quorum = o.rounds.quorum;
+  terms.sites_min = o.hosts.minimum;
+  return terms;
+}
+
+std::int64_t microseconds_now() {
+  using std::chrono::microseconds;
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  return std::chrono::duration_cast<microseconds>(now).count();
+}
+
+heard wait_for(std::future<heard> all, const std::atomic<bool>& interrupt) {
+  while (all.wait_for(std::chrono::milliseconds(20)) != std::future_status::ready) {
+    if (interrupt) return messages::failure{std::string("interrupted")};
+  }
+  return all.get();
+}
+
+}  // namespace
+
+messages::result<std::shared_ptr<const messages::notices>, std::string> exchange_notices(
+    std::shared_ptr<const plan> shared, const host_settings& settings,
+    std::vector<std::uint8_t> content, const std::atomic<bool>& interrupt) {
+  const auto& o = shared->options;
+  notice_exchange what{notice_board(terms_of(o))};
+  if (!content.empty()) {
+    auto own = notice_board::sign(o.name, shared->home->here(), std::move(content),
+                                  settings.self->keys, microseconds_now());
+    messages::notices said;
+    said.all.push_back(std::move(own));
+    what.board.hear(std::move(said));
+  }
+  auto promise = std::make_shared<std::promise<heard>>();
+  auto all = promise->get_future();
+  what.done = [promise](heard result) { promise->set_value(std::move(result)); };
+
+  caf::actor_system_config config;
+  configure_host(config, o.hosts, settings);
+  config.set("scheduler.policy", caf::atom("sharing"));
+  config.set("scheduler.max-threads", std::size_t{2});
+  caf::actor_system system(config);
+  auto wires = std::make_shared<wiring>();
+  wires->shared = std::move(shared);
+  wires->members = std::make_shared<directory>(0);
+  host_actors hosts(system, wires, std::make_shared<const host_settings>(settings),
+                    std::move(what));
+  heard result = messages::failure{std::string()};
+  try {
+    hosts.open();
+    result = wait_for(std::move(all), interrupt);
+  } catch (const std::runtime_error& e) {
+    result = messages::failure{std::string(e.what())};
+  }
+  hosts.finish(true);
+  if (!result) return messages::failure{result.error()};
+  result->settled = true;
+  return std::make_shared<const messages::notices>(*std::move(result));
+}
+
+}  // namespace starling::actors

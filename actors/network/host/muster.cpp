@@ -1,0 +1,263 @@
+#include "actors/network/host/muster.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/core/plan/plan.hpp"
+#include "actors/network/host/wire/admission.hpp"
+
+namespace starling::actors {
+
+using messages::host_phase;
+using messages::host_status;
+using messages::time_point;
+
+muster_options muster_of(const plan& shared, std::vector<std::size_t> absent) {
+  const auto& hosts = shared.options.hosts;
+  muster_options o;
+  for (std::size_t i = 0; i < hosts.list.size(); ++i) {
+    o.hosts.push_back(hosts.list[i].name);
+    o.nodes.push_back(hosts.list[i].nodes);
+    o.sites.push_back(hosts.list[i].is_site() ? 1 : 0);
+    o.seats.push_back(hosts.list[i].is_seat());
+    o.speaks_with.push_back(shared.home->speaks_with(i));
+    o.leaves.push_back(hosts.list[i].gateway == hosts.list[shared.home->here()].name);
+  }
+  o.here = shared.home->here();
+  o.leaf = !hosts.list[o.here].gateway.empty();
+  for (std::size_t i = 0; i < hosts.list.size(); ++i) {
+    if (i == o.here || o.speaks_with[i]) continue;
+    const auto way = std::ranges::find(hosts.list, hosts.list[i].gateway, &host_options::name);
+    // A gateway is ready with its leaves.
+    if (way != hosts.list.end()) {
+      o.nodes[static_cast<std::size_t>(way - hosts.list.begin())] += hosts.list[i].nodes;
+      o.sites[static_cast<std::size_t>(way - hosts.list.begin())] += std::exchange(o.sites[i], 0);
+    }
+  }
+  o.quorum = shared.options.rounds.quorum;
+  o.absent = std::move(absent);
+  o.sites_min = hosts.minimum;
+  o.start_within = hosts.start_within;
+  o.finish_within = hosts.finish_within;
+  return o;
+}
+
+attendance_options attendance_of(const muster_options& muster, const plan& shared) {
+  const auto& hosts = shared.options.hosts;
+  attendance_options o;
+  o.hosts = muster.hosts;
+  o.nodes = muster.nodes;
+  o.speaks_with = muster.speaks_with;
+  o.here = muster.here;
+  o.seats = muster.seats;
+  o.sites = muster.sites;
+  o.sites_min = muster.sites_min;
+  for (std::size_t i = 0; i < hosts.list.size(); ++i) {
+    if (hosts.list[i].role == host_role::observer) o.nodes[i] = 0;
+  }
+  o.above.resize(hosts.list.size());
+  const auto members = static_cast<std::uint32_t>(shared.graph->members());
+  for (std::uint32_t i = 0; i < members && shared.graph->aggregators() > 0; ++i) {
+    const auto parent = shared.graph->parent({i});
+    if (!parent || !shared.lives_here({i}) || shared.lives_here(*parent)) continue;
+    o.above[shared.home->host_of(*parent)] = true;
+  }
+  o.quorum = shared.options.rounds.quorum;
+  if (shared.votes()) o.voters_min = (shared.roster().voters() + shared.voting_liars()) / 2 + 1;
+  o.waits = shared.options.rounds.mode != round_mode::asynchronous;
+  o.back_within = hosts.silence_max / 2;
+  o.return_within = hosts.return_within;
+  return o;
+}
+
+std::optional<messages::round_number> proposed_round(const messages::content& what) {
+  if (const auto* whole = std::get_if<messages::model_update>(&what)) return whole->round;
+  if (const auto* shards = std::get_if<messages::shard_list>(&what)) return shards->round;
+  if (const auto* ranges = std::get_if<messages::range_list>(&what)) return ranges->round;
+  if (const auto* masked = std::get_if<messages::bucket_packet>(&what)) return masked->round;
+  return std::nullopt;
+}
+
+muster::muster(muster_options options, time_point now)
+    : options_(std::move(options)),
+      peers_(options_.hosts.size()),
+      deadline_(now + options_.start_within) {}
+
+muster::effects muster::connected(std::size_t host, time_point /*now*/) {
+  effects out;
+  peers_[host].connected = true;
+  rejected_.erase(host);
+  tell(host, out);
+  look(out);
+  return out;
+}
+
+muster::effects muster::lost(std::size_t host, time_point /*now*/) {
+  effects out;
+  auto& gone = peers_[host];
+  const bool ended = gone.phase == host_phase::finished || gone.phase == host_phase::leaving;
+  gone = {.connected = false, .phase = ended ? gone.phase : std::nullopt, .counted = false};
+  look(out);
+  return out;
+}
+
+muster::effects muster::heard(std::size_t host, const host_status& what, time_point /*now*/) {
+  effects out;
+  auto& from = peers_[host];
+  const bool waited = !leaves_ready();
+  from.phase = what.phase;
+  if (waited && leaves_ready()) tell_all(out);
+  const bool begun = state_ == state::running || state_ == state::finishing;
+  if (what.phase == host_phase::ready && begun && !from.counted) {
+    out.tell.emplace_back(host, status(from));
+  }
+  if (what.phase == host_phase::running && what.without_you && state_ == state::gathering) {
+    begin(true, out);
+  }
+  look(out);
+  return out;
+}
+
+muster::effects muster::closed(messages::round_number round) {
+  effects out;
+  round_ = round;
+  if (state_ != state::gathering) return out;
+  // Those whom it has not met may be at work, too. Who is late, the host of the root knows.
+  for (std::size_t i = 0; i < peers_.size(); ++i) {
+    peers_[i].counted = !is_seat(i) && !options_.leaves[i];
+  }
+  begin(false, out);
+  return out;
+}
+
+muster::effects muster::finish(bool leaving, time_point now) {
+  effects out;
+  if (state_ == state::over || state_ == state::failed) return out;
+  leaving_ = leaving;
+  state_ = leaving ? state::over : state::finishing;
+  deadline_ = now + options_.finish_within;
+  tell_all(out);
+  look(out);
+  return out;
+}
+
+muster::effects muster::wake(time_point now) {
+  effects out;
+  look(out);
+  if (!deadline_ || now < *deadline_) return out;
+  if (state_ == state::finishing) {
+    state_ = state::over;
+    leaving_ = true;
+    tell_all(out);
+  } else if (state_ == state::gathering && options_.leaf &&
+             std::ranges::any_of(peers_, &peer::connected)) {
+    deadline_ = now + options_.start_within;  // its gateway decides
+    return out;
+  } else if (state_ == state::gathering) {
+    if (enough()) {
+      begin(false, out);
+    } else {
+      state_ = state::failed;
+    }
+  }
+  deadline_.reset();
+  return out;
+}
+
+bool muster::is_absent(std::size_t host) const {
+  return std::ranges::find(options_.absent, host) != options_.absent.end();
+}
+
+bool muster::enough() const {
+  if (options_.leaf) return false;
+  std::size_t sites = 0;
+  for (std::size_t i = 0; i < options_.sites.size(); ++i) {
+    if (i == options_.here || (peers_[i].connected && peers_[i].phase)) sites += options_.sites[i];
+  }
+  if (sites < options_.sites_min) return false;
+  std::size_t here = options_.nodes[options_.here];
+  std::size_t all = here;
+  std::size_t rejected = 0;
+  for (std::size_t i = 0; i < peers_.size(); ++i) {
+    if (!options_.speaks_with[i] || is_seat(i)) continue;
+    all += options_.nodes[i];
+    if (rejected_.contains(i)) rejected += options_.nodes[i];
+    if (peers_[i].connected && peers_[i].phase) here += options_.nodes[i];
+  }
+  return is_start_quorum(here, rejected, all, options_.quorum);
+}
+
+std::optional<time_point> muster::next_deadline() const {
+  const bool waits = state_ == state::gathering || state_ == state::finishing;
+  return waits ? deadline_ : std::nullopt;
+}
+
+std::string muster::missing() const {
+  std::string names;
+  for (std::size_t i = 0; i < peers_.size(); ++i) {
+    const bool there = peers_[i].connected && peers_[i].phase;
+    if (!options_.speaks_with[i] || is_seat(i) || there) continue;
+    names += (names.empty() ? "" : ", ") + options_.hosts[i];
+  }
+  return names;
+}
+
+/// Whether it is time to begin, or to end.
+void muster::look(effects& out) {
+  bool all = true;
+  bool ended = true;
+  for (std::size_t i = 0; i < peers_.size(); ++i) {
+    if (!options_.speaks_with[i]) continue;
+    const auto& p = peers_[i];
+    all = all && (is_seat(i) || is_absent(i) || (p.connected && p.phase.has_value()));
+    const bool done = p.phase == host_phase::finished || p.phase == host_phase::leaving;
+    ended = ended && (done || !p.connected);
+  }
+  if (state_ == state::gathering && all) begin(false, out);
+  if (state_ == state::finishing && ended) {
+    state_ = state::over;
+    leaving_ = true;
+    tell_all(out);
+  }
+}
+
+void muster::begin(bool late, effects& out) {
+  state_ = state::running;
+  deadline_.reset();
+  out.begin = true;
+  out.late = late;
+  for (auto& p : peers_) p.counted = p.counted || (p.connected && p.phase.has_value());
+  tell_all(out);
+}
+
+void muster::tell_all(effects& out) const {
+  for (std::size_t i = 0; i < peers_.size(); ++i) {
+    if (peers_[i].connected) tell(i, out);
+  }
+}
+
+void muster::tell(std::size_t host, effects& out) const {
+  if (state_ == state::gathering && (options_.leaves[host] || !leaves_ready())) return;
+  out.tell.emplace_back(host, status(peers_[host]));
+}
+
+bool muster::leaves_ready() const {
+  for (std::size_t i = 0; i < peers_.size(); ++i) {
+    if (options_.leaves[i] && !is_absent(i) && !(peers_[i].connected && peers_[i].phase))
+      return false;
+  }
+  return true;
+}
+
+host_status muster::status(const peer& to) const {
+  const bool begun = state_ != state::gathering && state_ != state::failed;
+  return {.phase = phase(), .without_you = begun && !to.counted, .round = round_};
+}
+
+host_phase muster::phase() const {
+  if (leaving_) return host_phase::leaving;
+  if (state_ == state::finishing || state_ == state::over) return host_phase::finished;
+  return state_ == state::running ? host_phase::running : host_phase::ready;
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,80 @@
+#include "actors/network/host/notice_actor.hpp"
+
+#include <utility>
+
+#include <caf/send.hpp>
+
+#include "actors/network/host/settings/host_counters.hpp"
+
+namespace starling::actors {
+
+notice_actor::notice_actor(caf::actor_config& config, notice_exchange what,
+                           std::shared_ptr<const wiring> wires,
+                           std::shared_ptr<std::promise<farewell>> over)
+    : muster_handle::base(config),
+      what_(std::move(what)),
+      wires_(std::move(wires)),
+      over_(std::move(over)) {}
+
+notice_actor::behavior_type notice_actor::make_behavior() {
+  const auto patience = wires_->shared->options.hosts.start_within;
+  const auto deadline = clock().now() + patience;
+  delayed_send(muster_handle(this), patience, wake_up{});
+  end_if_whole();
+  return {
+      [this](const host_line& line) {
+        if (line.other_settings) what_.board.reject(line.host);
+        if (!line.connected) {
+          connected_.erase(line.host);
+        } else if (connected_.insert(line.host).second) {
+          tell(line.host);
+        }
+      },
+      [](const host_said&) {},
+      [](host_proposed) {},
+      [](round_passed) {},
+      [this](const swarm_done&) {
+        if (const auto over = std::exchange(over_, nullptr)) over->set_value({});
+      },
+      [this](host_told_notices& said) { hear(std::move(said)); },
+      [](const host_posted&) {},  // there is no run yet
+      [](const posting_wanted&) {},
+      [](const host_called&) {},
+      [this, deadline](wake_up) {  // one comes as soon as this host listens, too
+        if (clock().now() < deadline) return;
+        const auto tell_it = std::exchange(what_.done, nullptr);
+        if (!tell_it) return;
+        if (what_.board.has_quorum()) return tell_it(what_.board.all());
+        std::string names;
+        for (const std::size_t i : what_.board.missing()) {
+          names += (names.empty() ? "" : ", ") + wires_->shared->options.hosts.list[i].name;
+        }
+        tell_it(messages::failure{"no description has arrived of the data of " + names +
+                                  " (not reached, or rejected as reported above); the others are "
+                                  "too few for rounds.quorum or hosts.minimum"});
+      },
+  };
+}
+
+void notice_actor::hear(host_told_notices said) {
+  const auto heard = what_.board.hear(std::move(said.what));
+  for (const auto why : heard.refused) {
+    count(wires_->shared->between_hosts->notices_refused[static_cast<std::size_t>(why)]);
+  }
+  if (!heard.changed) return;
+  for (const std::size_t host : connected_) {
+    if (host != said.host) tell(host);
+  }
+  end_if_whole();
+}
+
+void notice_actor::tell(std::size_t host) {
+  send(caf::actor_cast<courier_handle>(wires_->hosts[host]), what_.board.all());
+}
+
+void notice_actor::end_if_whole() {
+  if (!what_.board.all().settled && !what_.board.missing().empty()) return;
+  if (const auto tell_it = std::exchange(what_.done, nullptr)) tell_it(what_.board.all());
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,37 @@
+#include "actors/network/host/wire/admission.hpp"
+
+#include <vector>
+
+namespace starling::actors {
+
+std::string binding_differences(const setting_map& own, std::string_view their_lines) {
+  const auto here = settings_in(to_lines(own));
+  const auto there = settings_in(their_lines);
+  auto keys = differing_keys(here, there);
+  std::erase_if(keys, [&](const std::string& key) {
+    return key.find(' ') != std::string::npos && !(here.contains(key) && there.contains(key));
+  });
+  return describe_differences(keys, here, there);
+}
+
+std::string binding_sections(const setting_map& own, std::string_view sections,
+                             bool starts_differ) {
+  std::string names = starts_differ ? "--start-from" : "";
+  const auto add = [&](std::string_view section, std::string_view name) {
+    if (sections.find(section) != std::string_view::npos)
+      names.append(names.empty() ? "" : ", ").append(name);
+  };
+  for (const char* section :
+       {"swarm", "topology", "coordination", "objective", "model", "aggregation", "server"})
+    add(section, section);
+  add("exchange", "exchange or secure_aggregation");
+  if (own.contains("privacy.epsilon")) add("strategy", "strategy or privacy");
+  return names;
+}
+
+bool is_start_quorum(std::size_t ready, std::size_t rejected, std::size_t all, double quorum) {
+  if (2 * ready > all) all -= rejected;
+  return static_cast<double>(ready) >= quorum * static_cast<double>(all) - 1e-9;
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,27 @@
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include "actors/core/identity/setting_lines.hpp"
+
+namespace starling::actors {
+
+/// The topic of the posting with which a host begins each connection: its binding settings.
+inline constexpr std::string_view settings_topic = "starling/settings/1";
+
+/// Names the keys in which two hosts differ; empty where they may train together. A key with a
+/// space, such as "starting model", is a fingerprint, and counts only if both have it.
+std::string binding_differences(const setting_map& own, std::string_view their_lines);
+
+/// The same for a host of an earlier release, of which only the differing sections are known.
+std::string binding_sections(const setting_map& own, std::string_view sections, bool starts_differ);
+
+/// Whether `ready` of `all` nodes may begin. The `rejected` nodes, whose hosts have other settings,
+/// are left out of the quorum if the ready ones are a majority, so two groups cannot both gain by
+/// it.
+[[nodiscard]] bool is_start_quorum(std::size_t ready, std::size_t rejected, std::size_t all,
+                                   double quorum);
+
+}  // namespace starling::actors

@@ -1,0 +1,260 @@
+#include "actors/network/host_data_driver.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <functional>
+#include <numeric>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "actors/core/task/learning.hpp"
+#include "actors/core/task/pretrained_task.hpp"
+#include "actors/core/task/rare_classes.hpp"
+#include "actors/core/topology/edge_limit.hpp"
+#include "actors/network/host/exchange_driver.hpp"
+#include "actors/network/host/guests/seat.hpp"
+#include "actors/privacy/private_data.hpp"
+#include "aggregation/catalogue/rules.hpp"
+#include "aggregation/robust/claim_bounds.hpp"
+#include "optimizers/core/data/load.hpp"
+#include "optimizers/core/data/split.hpp"
+#include "optimizers/datasets/declared/declared_table.hpp"
+#include "optimizers/datasets/schema/own_examples.hpp"
+#include "optimizers/datasets/schema/own_table.hpp"
+#include "optimizers/datasets/schema/schema_bytes.hpp"
+#include "optimizers/datasets/schema/unit_check.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+using messages::failure;
+using messages::result;
+
+/// What each host has told, by its name.
+result<std::vector<optimizers::member_schema>, std::string> read_notices(
+    const messages::notices& said, const std::vector<host_options>& hosts) {
+  std::vector<optimizers::member_schema> out;
+  for (const auto& one : said.all) {
+    auto schema = optimizers::schema_from_msgpack(one.content);
+    if (!schema) return failure{"host " + hosts[one.host].name + ": " + schema.error()};
+    out.push_back({hosts[one.host].name, *std::move(schema)});
+  }
+  return out;
+}
+
+/// This host's own data: what it tells of them, and what they are once all have agreed.
+struct own_data {
+  optimizers::member_schema told;
+  std::function<result<optimizers::data_split, optimizers::data_error>(optimizers::joint_schema)>
+      fit;
+};
+
+result<own_data, optimizers::data_error> read_table(const host_options& here, dataset::csv options,
+                                                    const std::filesystem::path& own,
+                                                    const swarm_options& o) {
+  options.path = own.empty() ? data_of(here, options.path) : own;
+  options.columns.insert(options.columns.end(), here.columns.begin(), here.columns.end());
+  const auto seed = optimizers::split_seed(o.seed, options.path, o.split_by_file_name);
+  auto table = optimizers::read_own_table(here.name, options, seed);
+  if (!table) return failure{table.error()};
+  auto told = table->told;
+  const auto held = std::make_shared<optimizers::own_table>(*std::move(table));
+  return own_data{std::move(told), [held](optimizers::joint_schema joint) {
+                    std::vector<optimizers::own_table> tables;
+                    tables.push_back(std::move(*held));
+                    return optimizers::fit_own_tables(std::move(tables), std::move(joint));
+                  }};
+}
+
+result<own_data, optimizers::data_error> read_examples(const host_options& here,
+                                                       const std::filesystem::path& own,
+                                                       const swarm_options& o) {
+  const auto path = own.empty() ? data_of(here, *optimizers::path_of(o.data)) : own;
+  const auto seed = optimizers::split_seed(o.seed, path, o.split_by_file_name);
+  auto read = optimizers::read_own_examples(
+      here.name, optimizers::at_path(data_options_of(o), path), seed, o.split_by_file_name);
+  if (!read) return failure{read.error()};
+  auto told = read->told;
+  const auto held = std::make_shared<optimizers::own_examples>(*std::move(read));
+  using fitted = result<optimizers::data_split, optimizers::data_error>;
+  return own_data{std::move(told), [held](const optimizers::joint_schema& joint) -> fitted {
+                    std::vector<optimizers::own_examples> all;
+                    all.push_back(std::move(*held));
+                    return optimizers::join_own_examples(std::move(all), joint);
+                  }};
+}
+
+bool learns(const host_options& host) {
+  return host.nodes > 0 && host.role != host_role::observer;
+}
+
+/// A host without nodes needs no table. If it has one, it evaluates on it.
+bool lacks_table(const host_options& here, const std::filesystem::path& own,
+                 const swarm_options& o) {
+  const auto* table = std::get_if<dataset::csv>(&o.data);
+  if (table == nullptr || here.nodes > 0 || !own.empty() || !here.data.empty()) return false;
+  std::error_code unknown;
+  return !std::filesystem::exists(data_of(here, table->path), unknown) && !unknown;
+}
+
+result<own_data, optimizers::data_error> no_table() {
+  return own_data{{}, [](optimizers::joint_schema joint) {
+                    return optimizers::fit_own_tables({}, std::move(joint));
+                  }};
+}
+
+/// Changes only what the host of a simulated adversary says.
+void falsify_columns(const plan& run, optimizers::table_schema& told) {
+  for (std::uint32_t i = 0; i < run.options.nodes; ++i) {
+    if (!run.lives_here({i}) ||
+        !claims_falsely(run.options, {i}, false_claim::columns, run.options.adversaries.from_round))
+      continue;
+    for (float& mean : told.scaling.offset) mean *= falsely_claimed_value;
+    if (told.summary && !told.summary->class_counts.empty())
+      told.summary->class_counts.front() *= static_cast<std::uint64_t>(falsely_claimed_value);
+    return;
+  }
+}
+
+/// With a defence, no site's class counts may outweigh the others'. Scales are medians anyway.
+void bound_class_counts(std::vector<optimizers::member_schema>& members, const swarm_options& o) {
+  const auto named = in_force(o.aggregation);
+  const auto liars =
+      named ? named->claims_doubted(o.nodes) : aggregation::byzantine_max(o.aggregation, o.nodes);
+  std::vector<std::vector<std::uint64_t>*> counts;
+  std::vector<double> totals;
+  for (auto& member : members) {
+    auto& summary = member.schema.summary;
+    if (!summary || summary->class_counts.empty()) return;
+    counts.push_back(&summary->class_counts);
+    totals.push_back(std::accumulate(
+        counts.back()->begin(), counts.back()->end(), 0.0,
+        [](double sum, std::uint64_t count) { return sum + static_cast<double>(count); }));
+  }
+  if (counts.empty()) return;
+  const double limit = aggregation::weight_limit(totals, liars);
+  for (std::size_t i = 0; i < counts.size(); ++i) {
+    if (totals[i] <= limit) continue;
+    for (auto& count : *counts[i])
+      count = static_cast<std::uint64_t>(std::ceil(static_cast<double>(count) * limit / totals[i]));
+  }
+}
+
+/// Whether the agreement has compared these very numbers with the others'. It has not for a guest,
+/// or for a host that returns with other rows.
+bool is_among_notices(const optimizers::member_schema& own,
+                      const std::vector<optimizers::member_schema>& members) {
+  const auto means = [](const optimizers::table_schema& schema) {
+    return schema.summary ? schema.summary->means : schema.scaling.offset;
+  };
+  return std::ranges::any_of(members, [&](const auto& one) {
+    return one.name == own.name && means(one.schema) == means(own.schema);
+  });
+}
+
+/// Gives the other hosts their places, without examples, around this host's.
+void add_other_hosts(optimizers::data_split& examples, const std::vector<host_options>& hosts,
+                     const host_options& here) {
+  if (examples.members.empty()) examples.members.push_back({here.name, 0, 0, 0});
+  auto mine = std::exchange(examples.members, {}).front();
+  for (const auto& host : hosts) {
+    if (&host == &here) {
+      mine.nodes = learns(host) ? host.nodes : 0;
+      examples.members.push_back(mine);
+    } else if (learns(host)) {
+      examples.members.push_back({host.name, 0, 0, host.nodes});
+    }
+  }
+}
+
+/// In a private run there is nothing to negotiate: hosts only check that they declare the same.
+result<host_data, no_host_data> compare_declared_data(const std::shared_ptr<const plan>& shared,
+                                                      const host_settings& settings,
+                                                      const std::filesystem::path& own,
+                                                      const std::atomic<bool>& interrupt) {
+  const auto& o = shared->options;
+  const auto& hosts = o.hosts.list;
+  const auto& here = hosts[shared->home->here()];
+  const optimizers::member_table site{
+      here.name, own.empty() ? data_of(here, *optimizers::path_of(o.data)) : own, 1, here.columns};
+  auto examples = lacks_table(here, own, o)
+                      ? optimizers::empty_declared_table(std::get<dataset::csv>(o.data),
+                                                         {o.privacy.columns, o.privacy.classes})
+                      : load_private_data(o, {&site, 1});
+  if (!examples) return failure{no_host_data{to_string(examples.error())}};
+  const auto declared = public_schema_hash(*examples);
+  auto said = exchange_notices(
+      shared, settings, learns(here) && !here.is_seat() ? declared : std::vector<std::uint8_t>(),
+      interrupt);
+  if (!said) return failure{no_host_data{said.error(), true}};
+  for (const auto& notice : (*said)->all) {
+    if (notice.content.empty() || notice.content == declared) continue;
+    return failure{no_host_data{"host " + hosts[notice.host].name +
+                                " has other inputs or classes, or does not train privately: all "
+                                "need the same privacy.columns and privacy.classes"}};
+  }
+  add_other_hosts(*examples, hosts, here);
+  return host_data{*std::move(examples), *std::move(said)};
+}
+
+}  // namespace
+
+bool hosts_have_own_data(const swarm_options& o) {
+  return !o.hosts.list.empty() && !tables_of_hosts(o).empty();
+}
+
+plan plan_without_data(const swarm_options& o) {
+  plan out;
+  out.options = o;
+  auto graph = make_runnable_topology(o.topology, o.nodes, o.seed);
+  if (!graph) throw invalid_swarm("topology", graph.error().why);
+  out.graph = *std::move(graph);
+  out.presence = std::make_shared<host_presence>(o.hosts.list.size());
+  return out;
+}
+
+result<host_data, no_host_data> agree_on_data(std::shared_ptr<const plan> shared,
+                                              const host_settings& settings,
+                                              const std::filesystem::path& own,
+                                              const std::atomic<bool>& interrupt) {
+  const auto& o = shared->options;
+  if (o.privacy.enabled()) return compare_declared_data(shared, settings, own, interrupt);
+  const auto& hosts = o.hosts.list;
+  const auto& here = hosts[shared->home->here()];
+  const auto* table = std::get_if<dataset::csv>(&o.data);
+  const bool has_data = !lacks_table(here, own, o);
+  auto mine_alone = !has_data          ? no_table()
+                    : table == nullptr ? read_examples(here, own, o)
+                                       : read_table(here, *table, own, o);
+  if (!mine_alone) return failure{no_host_data{to_string(mine_alone.error())}};
+
+  if (auto& summary = mine_alone->told.schema.summary; summary && !balances_classes(o)) {
+    summary->class_counts.clear();
+  }
+  falsify_columns(*shared, mine_alone->told.schema);
+  // A guest goes by what the members have agreed on.
+  auto told = learns(here) && !here.is_seat() ? optimizers::to_msgpack(mine_alone->told.schema)
+                                              : std::vector<std::uint8_t>();
+  auto said = exchange_notices(shared, settings, std::move(told), interrupt);
+  if (!said) return failure{no_host_data{said.error(), true}};
+  auto members = read_notices(**said, hosts);
+  if (!members) return failure{no_host_data{members.error()}};
+  bound_class_counts(*members, o);
+  const auto scale = table == nullptr ? dataset::scaling::none : table->scale;
+  auto joint = optimizers::agree(*members, scale);
+  if (!joint) return failure{no_host_data{joint.error()}};
+  if (has_data && !is_among_notices(mine_alone->told, *members)) {
+    for (auto& remark : optimizers::compare_units(mine_alone->told, *members)) {
+      joint->remarks.push_back(std::move(remark));
+    }
+  }
+
+  auto examples = mine_alone->fit(*std::move(joint));
+  if (!examples) return failure{no_host_data{to_string(examples.error())}};
+  add_other_hosts(*examples, hosts, here);
+  return host_data{*std::move(examples), *std::move(said)};
+}
+
+}  // namespace starling::actors

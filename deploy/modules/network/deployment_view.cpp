@@ -1,0 +1,118 @@
+#include "deploy/modules/network/deployment_view.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/network/host/settings/host_counters.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+/// Empty unless the owners have all nodes of the swarm between them.
+template <class Owners>
+std::vector<node_group> groups_in_order(const Owners& owners, std::size_t nodes) {
+  std::vector<node_group> groups;
+  std::uint64_t next = 0;
+  for (const auto& one : owners) {
+    groups.push_back({one.name, next, one.nodes});
+    next += one.nodes;
+  }
+  if (next != nodes) groups.clear();
+  return groups;
+}
+
+}  // namespace
+
+deployment_view::deployment_view(const actors::plan& run,
+                                 std::span<const optimizers::member_examples> tables)
+    : hosts_(run.options.hosts.list),
+      here_(run.home ? run.home->here() : 0),
+      counters_(run.between_hosts),
+      groups_(groups_in_order(hosts_, run.options.nodes)) {
+  if (groups_.empty()) groups_ = groups_in_order(tables, run.options.nodes);
+  const auto& agents = run.options.radio.agents;
+  for (std::uint32_t i = 0; i < agents.size(); ++i) {
+    groups_.push_back({agents[i].name, i, 1});
+    if (agents[i].lies) lying_agents_.push_back({i});
+  }
+}
+
+void deployment_view::describe(run_result& result) const {
+  if (counters_) result.host = hosts_[here_].name;
+  result.groups = groups_;
+  auto& liars = result.adversaries;
+  liars.insert(liars.end(), lying_agents_.begin(), lying_agents_.end());
+  std::sort(liars.begin(), liars.end());
+  liars.erase(std::unique(liars.begin(), liars.end()), liars.end());
+}
+
+host_state deployment_view::state_of(std::size_t host) const {
+  if (host == here_) return host_state::self;
+  const auto& one = counters_->each[host];
+  if (one.banned != 0) return host_state::banned;
+  if (one.connected != 0) return host_state::connected;
+  if (one.direct) return one.seat ? host_state::free_seat : host_state::disconnected;
+  const auto& name = hosts_[here_].gateway.empty() ? hosts_[host].gateway : hosts_[here_].gateway;
+  const auto is_open_gateway = [&](const auto& h) { return h.name == name && h.connected != 0; };
+  return std::ranges::any_of(counters_->each, is_open_gateway) ? host_state::indirect
+                                                               : host_state::disconnected;
+}
+
+deployment_view::round_listener deployment_view::completing(round_listener next) {
+  return [this, next = std::move(next)](const round_report& closed) {
+    auto round = closed;
+    complete(round);
+    if (next) next(round);
+  };
+}
+
+void deployment_view::complete(round_report& round) {
+  for (std::size_t i = 0; i < hosts_.size(); ++i) {
+    const auto state = round.hosts.emplace_back(state_of(i));
+    if (state == host_state::connected || state == host_state::indirect) {
+      round.live_elsewhere += hosts_[i].nodes;
+    }
+  }
+  round.live_nodes += round.live_elsewhere;
+  const auto sent = counters_->bytes_sent.load();
+  round.bytes_encoded = std::exchange(round.bytes, sent - bytes_before_);
+  bytes_before_ = sent;
+  rounds_[round.round] = {round.bytes, round.live_nodes};
+}
+
+void deployment_view::complete(run_result& result) const {
+  describe(result);
+  if (!counters_) return;
+  const auto sent = result.between_hosts.find("bytes_sent");
+  result.bytes_encoded =
+      std::exchange(result.bytes_sent, sent == result.between_hosts.end() ? 0 : sent->second);
+  for (auto& round : result.per_round) {
+    const auto found = rounds_.find(round.round);
+    if (found == rounds_.end()) continue;
+    round.bytes = found->second.bytes;
+    round.live_nodes = found->second.live_nodes;
+  }
+  explain_bans(result);
+}
+
+/// A run that ends for lack of hosts, or alone, because of bans is no success.
+void deployment_view::explain_bans(run_result& result) const {
+  std::string names;
+  bool by_all = true;
+  for (const auto& one : counters_->each) {
+    if (one.bans_this_host == 0) {
+      by_all = by_all && (!one.direct || one.seat);
+      continue;
+    }
+    if (!names.empty()) names += ", ";
+    names += one.name;
+  }
+  const bool too_few =
+      result.stopped_by == stop_reason::hosts_gone || result.stopped_by == stop_reason::quorum_lost;
+  if (names.empty() || !(by_all || too_few)) return;
+  result.stopped_by = stop_reason::banned;
+  result.detail = "this host is banned by " + names + "; the reason is logged there";
+}
+
+}  // namespace starling::deploy

@@ -1,0 +1,105 @@
+#include "optimizers/core/federated/personal_learner.hpp"
+
+#include "messages/assertion.hpp"
+#include "optimizers/core/federated/tilted_model.hpp"
+#include "optimizers/core/federated/wrapping_strategy.hpp"
+
+namespace starling::optimizers {
+
+namespace {
+
+using messages::round_number;
+using messages::tensor;
+
+class personal_layers final : public wrapping_strategy<> {
+ public:
+  personal_layers(std::unique_ptr<strategy> whole, std::shared_ptr<const partial_model> shared,
+                  tensor start, personal_sink show)
+      : wrapping_strategy(std::move(whole)),
+        shared_(std::move(shared)),
+        adopted_(std::move(start)),
+        show_(std::move(show)) {}
+
+  proposal propose(round_number round) override {
+    proposal out = inner_->propose(round);
+    show_(out.parameters);
+    go_on_from(*inner_, shared_->with_part(out.parameters, adopted_), round);
+    out.parameters = shared_->part_of(out.parameters);
+    out.base = adopted_;
+    return out;
+  }
+  void adopt(const messages::combination& heard, round_number round) override {
+    STARLING_ASSERT(heard.parameters.size() == adopted_.size(),
+                    "the combination has another number of parameters than travel");
+    adopted_ = heard.parameters;
+    go_on_from(*inner_, shared_->with_part(inner_->parameters(), adopted_), round);
+  }
+  [[nodiscard]] tensor parameters() const override { return adopted_; }
+  bool exchange(state& s) override {
+    const bool can = inner_->exchange(s);
+    if (!s.reading()) return can;
+    adopted_ = shared_->part_of(inner_->parameters());
+    if (worked().value > 0) show_(inner_->parameters());
+    return can;
+  }
+
+ private:
+  std::shared_ptr<const partial_model> shared_;
+  tensor adopted_;
+  personal_sink show_;
+};
+
+class ditto_learner final : public wrapping_strategy<> {
+ public:
+  ditto_learner(std::unique_ptr<strategy> joint, const starling::strategy::gradient& how,
+                learning_task task, const learner_options& options, personal_sink show)
+      : wrapping_strategy(std::move(joint)),
+        tilted_(std::make_shared<tilted_model>(task.learned)),
+        pull_(work_of(how).ditto),
+        show_(std::move(show)) {
+    task.learned = tilted_;
+    own_ = make_learner(how, std::move(task), options);
+  }
+
+  proposal propose(round_number round) override {
+    tensor tilt(inner_->parameters().values().first(tilted_->dimension()));
+    for (float& w : tilt.mutate()) w *= -pull_;
+    tilted_->set(std::move(tilt), pull_);
+    go_on_from(*own_, own_->propose(round).parameters, round);
+    tilted_->set({});
+    show_(own_->parameters());
+    return inner_->propose(round);
+  }
+  [[nodiscard]] messages::sample_count worked() const override {
+    return {inner_->worked().value + own_->worked().value};
+  }
+  bool exchange(state& s) override {
+    own_->exchange(s);
+    if (s.reading() && own_->worked().value > 0) show_(own_->parameters());
+    return inner_->exchange(s);
+  }
+
+ private:
+  std::shared_ptr<tilted_model> tilted_;
+  float pull_;
+  personal_sink show_;
+  std::unique_ptr<strategy> own_;
+};
+
+}  // namespace
+
+std::unique_ptr<strategy> with_personal_layers(std::unique_ptr<strategy> whole,
+                                               std::shared_ptr<const partial_model> shared,
+                                               tensor start, personal_sink show) {
+  return std::make_unique<personal_layers>(std::move(whole), std::move(shared), std::move(start),
+                                           std::move(show));
+}
+
+std::unique_ptr<strategy> with_ditto(std::unique_ptr<strategy> joint,
+                                     const starling::strategy::gradient& how, learning_task task,
+                                     const learner_options& options, personal_sink show) {
+  return std::make_unique<ditto_learner>(std::move(joint), how, std::move(task), options,
+                                         std::move(show));
+}
+
+}  // namespace starling::optimizers

@@ -1,0 +1,17 @@
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <thread>
+
+#include "optimizers/core/machine/control_group.hpp"
+
+namespace starling::optimizers {
+
+/// The cores that this process may run on, but no more than its CPU quota pays for; at least 1.
+inline std::size_t usable_cores() {
+  const std::size_t visible = std::max(1U, std::thread::hardware_concurrency());
+  return std::min<std::size_t>(visible, cgroup_cores().value_or(visible));
+}
+
+}  // namespace starling::optimizers

@@ -1,0 +1,26 @@
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "optimizers/core/models/model.hpp"
+
+namespace starling::optimizers {
+
+/// A model that can say what it takes an example for. Whoever wants to know looks for it with
+/// `dynamic_cast`.
+class predictor {
+ public:
+  virtual ~predictor() = default;
+  /// Of each example the class of the largest output, or the value. Shape: size.
+  [[nodiscard]] virtual std::vector<float> predict(std::span<const float> parameters,
+                                                   const batch& examples) const = 0;
+  /// Of each example how likely it is of each class. Shape: size × outputs; empty where the model
+  /// answers a number, or cannot tell.
+  [[nodiscard]] virtual std::vector<float> probabilities(std::span<const float> /*parameters*/,
+                                                         const batch& /*examples*/) const {
+    return {};
+  }
+};
+
+}  // namespace starling::optimizers

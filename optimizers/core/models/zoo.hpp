@@ -1,0 +1,34 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "optimizers/networks/stack/chain.hpp"
+#include "optimizers/options.hpp"
+
+namespace starling::optimizers {
+
+/// The sizes of a decoder with the layers of GPT-2.
+struct decoder_shape {
+  std::size_t layers = 0;
+  std::size_t width = 0;
+  std::size_t heads = 0;
+  std::size_t positions = 0;
+  std::size_t inner = 4 * width;  ///< Units of a feed-forward layer.
+  std::size_t vocabulary = 50'257;
+  std::string activation = "gelu";  ///< Or "relu", "silu".
+
+  bool operator==(const decoder_shape&) const = default;
+};
+
+/// Its layers, as `model.stack` has them.
+std::vector<std::string> decoder_layers(const decoder_shape& shape);
+
+/// The layers of a preset, or those that the options name; none for models that are made otherwise.
+std::optional<std::vector<std::string>> layers_of(const starling::model::options& options);
+
+/// How it holds what its way back needs.
+activation_storage storage_of(const starling::model::options& options);
+
+}  // namespace starling::optimizers
