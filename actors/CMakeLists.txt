@@ -214,7 +214,6 @@ starling_library(actors
     core/swarm/monitor/counted_shares.cpp
     core/swarm/monitor/progress.cpp
     core/swarm/monitor/progress_checkpoint.cpp
-    core/swarm/monitor/progress_privacy.cpp
     core/swarm/monitor/progress_result.cpp
     core/swarm/monitor/progress_verdicts.cpp
     core/swarm/monitor/progress_external.cpp
@@ -224,10 +223,12 @@ starling_library(actors
     core/task/learning.cpp
     core/task/member_figures.cpp
     core/task/optimizing.cpp
+    workloads/search/searchers.cpp
     core/task/personal_models.cpp
     core/task/pretrained_task.cpp
     core/task/rare_classes.cpp
     core/task/server_plan.cpp
+    core/task/round_stages.cpp
     core/topology/draw.cpp
     core/topology/edge_limit.cpp
     core/topology/edge_list.cpp
@@ -258,11 +259,13 @@ starling_library(actors
     core/external/work_signal_driver.cpp
     core/external/external_members_driver.cpp
     workloads/process/process_member_driver.cpp
+    workloads/module.cpp
     core/external/topics_driver.cpp
     network/host/bans/ban_list_driver.cpp
     network/host/bans/guest_log_driver.cpp
     core/adversary/conspiracy_actor.cpp
     exchange/buckets/bucket_setup_driver.cpp
+    exchange/buckets/module.cpp
     network/host/settings/page_advice_driver.cpp
     network/host/channel_actor.cpp
     network/host/connector_driver.cpp
@@ -271,6 +274,7 @@ starling_library(actors
     network/host/courier_ways_actor.cpp
     network/host/guests/relay_actor.cpp
     network/host/host_driver.cpp
+    network/module.cpp
     network/host/muster_actor.cpp
     network/host/exchange_driver.cpp
     network/host/notice_actor.cpp
@@ -299,6 +303,7 @@ starling_library(actors
     core/plan/worker_pool_actor.cpp
     privacy/ledger_store_driver.cpp
     privacy/privacy_account_driver.cpp
+    privacy/module.cpp
     simulator/scenario_driver.cpp
     simulator/seed_process_driver.cpp
     core/supervisor/supervisor_actor.cpp
@@ -348,7 +353,4 @@ include(edge/ros/sources.cmake)
 include(knowledge/sources.cmake)
 include(program/sources.cmake)
 
-starling_first_run_part(starling_actors audit/audit_log_driver audit/log audit/manifest
-  core/adversary edge/agent core/aggregator core/checkpoint core/compatibility core/control
-  core/external edge/gateway core/identity core/jury core/link metrics core/node core/plan exchange/ranges core/resources core/round exchange/shards core/supervisor
-  core/swarm system core/task core/topology exchange/vote core)
+starling_modules(starling_actors actors::registry)

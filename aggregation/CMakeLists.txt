@@ -82,5 +82,4 @@ set_source_files_properties(
   kernels/squared_distances.cpp kernels/subset_sums.cpp kernels/weighted_mean.cpp
   PROPERTIES COMPILE_OPTIONS "-ffp-contract=off;-falign-loops=64")
 
-starling_first_run_part(starling_aggregation attacks catalogue detection kernels reputation robust
-  gathering rule)
+starling_modules(starling_aggregation)

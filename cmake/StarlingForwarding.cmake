@@ -30,7 +30,8 @@ endfunction()
 file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/released_headers.txt public_headers)
 starling_forward(starling.hpp deploy/library/starling.hpp
   deploy/model/predictions.hpp deploy/model/trained_model.hpp)
-starling_forward(extensions.hpp deploy/library/extension/extensions.hpp deploy/sandbox/task_run.hpp)
+starling_forward(extensions.hpp deploy/library/extension/extensions.hpp deploy/sandbox/task_run.hpp
+  optimizers/onnx/onnx_form.hpp optimizers/reinforcement/environment.hpp)
 starling_forward(actor.hpp deploy/embedding/swarm_actor.hpp)
 starling_forward(agent.hpp deploy/library/agents/agent.hpp)
 starling_forward(armadillo.hpp deploy/embedding/armadillo.hpp)

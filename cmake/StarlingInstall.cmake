@@ -35,6 +35,9 @@ install(CODE "
   include(\"${CMAKE_CURRENT_LIST_DIR}/StarlingHeaders.cmake\")")
 install(PROGRAMS ${CMAKE_CURRENT_LIST_DIR}/precompile.sh
   DESTINATION ${CMAKE_INSTALL_DATADIR}/starling)
+if(TARGET starling_core)
+  list(APPEND starling_parts core)
+endif()
 list(TRANSFORM starling_parts PREPEND starling_)
 install(TARGETS starling_public ${starling_parts} EXPORT StarlingTargets
   ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
@@ -64,7 +67,7 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples/robots ${PROJECT_SOURCE_DIR}/ex
   DESTINATION ${starling_examples} FILES_MATCHING PATTERN "*.cpp" PATTERN "*.hpp")
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples/project ${PROJECT_SOURCE_DIR}/examples/own_program
   ${PROJECT_SOURCE_DIR}/examples/codec ${PROJECT_SOURCE_DIR}/examples/topics
-  ${PROJECT_SOURCE_DIR}/examples/embedding
+  ${PROJECT_SOURCE_DIR}/examples/embedding ${PROJECT_SOURCE_DIR}/examples/module
   DESTINATION ${starling_examples})
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR}-dev
   RENAME copyright)
@@ -77,7 +80,7 @@ if(TARGET starling)
       DESTINATION ${CMAKE_INSTALL_DATADIR}/starling)
   endif()
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples/ DESTINATION ${starling_examples}
-    FILES_MATCHING PATTERN "project" EXCLUDE PATTERN "own_program" EXCLUDE
+    FILES_MATCHING PATTERN "project" EXCLUDE PATTERN "own_program" EXCLUDE PATTERN "module" EXCLUDE
       PATTERN "codec" EXCLUDE PATTERN "topics" EXCLUDE PATTERN "embedding" EXCLUDE
       PATTERN "*.yaml" PATTERN "*.tsp" PATTERN "*.wat" PATTERN "README.md"
       REGEX "/jobs/[^/]+$")

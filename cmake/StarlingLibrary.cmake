@@ -1,3 +1,4 @@
+include(StarlingModules)
 include(StarlingUnits)
 
 # starling_library(NAME CORES a.cpp… SHELLS b.cpp… DEPENDS t… SHELL_DEPENDS t…)
@@ -18,34 +19,22 @@ function(starling_library name)
     $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>
     $<INSTALL_INTERFACE:include/starling>)
   target_compile_features(starling_${name} PUBLIC cxx_std_20)
-  starling_units(starling_${name})
   target_link_libraries(starling_${name}
     PUBLIC ${depends} PRIVATE $<BUILD_INTERFACE:starling_build>)
 endfunction()
 
 # starling_optional_part(TARGET OPTION [CORES a.cpp…] [SHELLS b.cpp…] [DEPENDS t…]
-#   [SHELL_DEPENDS t…] [OTHERWISE no_part.cpp…])
-# Adds a part to a library if OPTION is on. If it is off, the sources in OTHERWISE define the
-# functions through which the part is reached, and report the option. No other source is compiled
-# differently. Call it before starling_first_run_part.
+#   [SHELL_DEPENDS t…]): adds sources and what they need to a library, if OPTION is on.
 function(starling_optional_part target option)
-  cmake_parse_arguments(arg "" "" "CORES;SHELLS;DEPENDS;SHELL_DEPENDS;OTHERWISE" ${ARGN})
-  set(sources ${arg_OTHERWISE})
+  cmake_parse_arguments(arg "" "" "CORES;SHELLS;DEPENDS;SHELL_DEPENDS" ${ARGN})
+  if(STARLING_SHELLS)
+    list(APPEND arg_CORES ${arg_SHELLS})
+    list(APPEND arg_DEPENDS ${arg_SHELL_DEPENDS})
+  endif()
   if(${option})
-    set(sources ${arg_CORES} ${arg_SHELLS})
+    set_property(TARGET ${target} APPEND PROPERTY SOURCES ${arg_CORES})
     target_link_libraries(${target} PUBLIC ${arg_DEPENDS})
-    if(STARLING_SHELLS)
-      target_link_libraries(${target} PUBLIC ${arg_SHELL_DEPENDS})
-    endif()
   endif()
-  if(NOT STARLING_SHELLS)
-    list(REMOVE_ITEM sources "" ${arg_SHELLS})
-    list(FILTER sources EXCLUDE REGEX "_driver\\.cpp$")
-  endif()
-  if(sources)
-    target_sources(${target} PRIVATE ${sources})
-  endif()
-  set_property(SOURCE ${arg_OTHERWISE} PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
 endfunction()
 
 # starling_embed(TARGET FILE…): compiles text files into a target. The file a/page.css becomes the
@@ -80,26 +69,4 @@ namespace starling::embedded {
 inline constexpr std::string_view @name@ = R"embedded(@text@)embedded";
 }
 ]])
-endfunction()
-
-# starling_first_run_part(TARGET NAME…): moves the sources in these folders or files into
-# TARGET_first, an object library that is built like TARGET and whose objects are part of it. They
-# are what the quick start's swarm executes; see deploy/cli/first_run/README.md.
-function(starling_first_run_part target)
-  if(NOT STARLING_SHELLS)
-    return()
-  endif()
-  string(JOIN "|" names ${ARGN})
-  set(regex "^(/.*/)?(${names})(/[a-z0-9_/]+)?\\.cpp$")  # generated sources have absolute paths
-  get_target_property(first ${target} SOURCES)
-  set(rest ${first})
-  list(FILTER first INCLUDE REGEX "${regex}")
-  list(FILTER rest EXCLUDE REGEX "${regex}")
-  add_library(${target}_first OBJECT ${first})
-  foreach(property IN ITEMS COMPILE_DEFINITIONS COMPILE_OPTIONS INCLUDE_DIRECTORIES)
-    set_property(TARGET ${target}_first PROPERTY ${property}
-      "$<TARGET_PROPERTY:${target},${property}>")
-  endforeach()
-  starling_units(${target}_first)
-  set_property(TARGET ${target} PROPERTY SOURCES ${rest} $<TARGET_OBJECTS:${target}_first>)
 endfunction()

@@ -20,10 +20,12 @@ starling_library(deploy
     config/keys/data.cpp
     config/keys/federated.cpp
     modules/network/hosts_keys.cpp
+    modules/network/file_marks.cpp
     config/keys/learning.cpp
     config/keys/operation.cpp
     modules/workloads/optimizing_keys.cpp
     modules/privacy/privacy_keys.cpp
+    modules/secure/secure_keys.cpp
     config/keys/programs/program.cpp
     modules/edge/radio_keys.cpp
     modules/workloads/reinforcement_keys.cpp
@@ -66,6 +68,7 @@ starling_library(deploy
     report/members/counted_json.cpp
     modules/network/deployment_view.cpp
     report/members/kept_out.cpp
+    report/members/node_labels.cpp
     report/members/record_check.cpp
     report/members/record_json.cpp
     report/figures/node_names.cpp
@@ -133,6 +136,7 @@ starling_library(deploy
     embedding/trainer_actor.cpp
     experiments/attack/cell_runs_driver.cpp
     library/calls/network_driver.cpp
+    gateway/emulator_driver.cpp
     jobs/job_client_driver.cpp
     library/own_host_driver.cpp
     library/extension/extension.cpp
@@ -151,12 +155,16 @@ starling_library(deploy
     library/described_swarm.cpp
     library/guest_seat_driver.cpp
     library/model_record.cpp
-    library/run_metrics_driver.cpp
     library/run_wishes.cpp
     library/saved_model.cpp
     library/swarm_builder.cpp
     library/training.cpp
     library/whole_run.cpp
+    modules/inference/input_record.cpp
+    modules/metrics/metrics_service.cpp
+    modules/privacy/privacy_service.cpp
+    modules/network/hosts_service.cpp
+    modules/secure/sums_file_driver.cpp
     library/compliance/whole_run_compliance.cpp
     library/programs/whole_run_program.cpp
     library/resume/whole_run_resume.cpp
@@ -186,14 +194,11 @@ starling_optional_part(starling_deploy STARLING_ONNX
     programs/results/results_figures.cpp
     programs/results/results_report.cpp
   SHELLS programs/program_swarm.cpp
-  OTHERWISE programs/no_program_swarm.cpp)
-starling_optional_part(starling_deploy STARLING_ONNX
-  CORES library/extension/program_extensions.cpp
-  OTHERWISE library/extension/no_program_extensions.cpp)
+    modules/programs/module.cpp)
 starling_optional_part(starling_deploy STARLING_RADIO
-  SHELLS gateway/agent_lines_driver.cpp gateway/emulator_driver.cpp gateway/enrolment_driver.cpp
+  SHELLS gateway/agent_lines_driver.cpp gateway/enrolment_driver.cpp
     gateway/mqtt_login_driver.cpp
-  OTHERWISE gateway/no_radio_driver.cpp)
+    modules/radio/agents_service.cpp)
 starling_optional_part(starling_deploy STARLING_JOBS
   SHELLS
     server/jobs/admission_routes_driver.cpp
@@ -206,6 +211,7 @@ starling_optional_part(starling_deploy STARLING_JOBS
     server/training_desk_driver.cpp
     server/training_record.cpp
   SHELL_DEPENDS crypto)
+starling_modules(starling_deploy deploy::key_registry deploy::registry)
 
 if(NOT STARLING_SHELLS)
   return()
@@ -227,6 +233,8 @@ add_library(starling_program STATIC
   cli/help/command_groups.cpp
   cli/help/complaint.cpp
   cli/help/help_commands.cpp
+    modules/tools/module.cpp
+    cli/help/manual_commands.cpp
   cli/help/program_tree.cpp
   cli/guests/invite_command.cpp
   cli/guests/join_command.cpp
@@ -279,15 +287,13 @@ starling_optional_part(starling_program STARLING_BENCHMARKS
     experiments/bench/peers/peer_libraries.cpp
     experiments/bench/reinforcement/bench_reinforcement.cpp
     experiments/bench/scaling/bench_scaling.cpp
-    cli/bench_command.cpp
-  OTHERWISE cli/left_out/no_benchmarks.cpp)
+    cli/bench_command.cpp)
 if(STARLING_BENCHMARKS)
   starling_optional_part(starling_program STARLING_KNOWLEDGE
     SHELLS
       experiments/bench/knowledge/bench_agents.cpp
       experiments/bench/knowledge/bench_knowledge.cpp
-      experiments/bench/knowledge/bench_vectors.cpp
-    OTHERWISE experiments/bench/knowledge/no_bench_knowledge.cpp)
+      experiments/bench/knowledge/bench_vectors.cpp)
 endif()
 starling_optional_part(starling_program STARLING_JOBS
   SHELLS
@@ -299,30 +305,25 @@ starling_optional_part(starling_program STARLING_JOBS
     cli/jobs/simulate_command.cpp
     cli/jobs/task_flags.cpp
     cli/jobs/worker_admission_commands.cpp
-    cli/jobs/worker_command.cpp
-  OTHERWISE cli/left_out/no_jobs.cpp)
+    cli/jobs/worker_command.cpp)
 starling_optional_part(starling_program STARLING_ONNX
   SHELLS
     cli/programs/approve_command.cpp
     cli/programs/predict_results.cpp
     cli/programs/program_actions.cpp
     cli/programs/program_arguments.cpp
-    cli/programs/program_command.cpp
-  OTHERWISE cli/left_out/no_programs.cpp)
+    cli/programs/program_command.cpp)
 starling_optional_part(starling_program STARLING_KNOWLEDGE
   SHELLS
     cli/agents/agent_admission_commands.cpp
     cli/agents/agent_command.cpp
     cli/agents/agent_flags.cpp
     cli/agents/coordinator_command.cpp
-    server/agents/coordinator_driver.cpp  # here, so that the Python module does not link wabt
-  OTHERWISE cli/left_out/no_agents.cpp)
+    server/agents/coordinator_driver.cpp)  # here, so that the Python module does not link wabt
 starling_optional_part(starling_program STARLING_NAT
-  SHELLS cli/fleet/rendezvous_command.cpp
-  OTHERWISE cli/left_out/no_nat.cpp)
+  SHELLS cli/fleet/rendezvous_command.cpp)
 starling_optional_part(starling_program STARLING_RADIO
-  SHELLS cli/identity/enroll_command.cpp
-  OTHERWISE cli/left_out/no_radio.cpp)
+  SHELLS cli/identity/enroll_command.cpp)
 starling_optional_part(starling_program STARLING_ROS
   SHELLS
     cli/ros/dds/participant_driver.cpp
@@ -330,8 +331,7 @@ starling_optional_part(starling_program STARLING_ROS
     cli/ros/drive_command.cpp
     cli/ros/ros_command.cpp
     cli/ros/simulate_command.cpp
-    cli/ros/topics_command.cpp
-  OTHERWISE cli/left_out/no_ros.cpp)
+    cli/ros/topics_command.cpp)
 include(cli/ros/dds/types.cmake)
 target_link_libraries(starling_program
   PUBLIC starling::deploy PRIVATE $<BUILD_INTERFACE:starling_build> $<BUILD_INTERFACE:CLI11::CLI11>)
@@ -340,11 +340,8 @@ if(NOT STARLING_OPTIMISED)
   target_compile_definitions(starling_program PRIVATE STARLING_QUICK_BUILD)
 endif()
 set_target_properties(starling_program PROPERTIES EXPORT_NAME program)
-starling_units(starling_program)
+starling_modules(starling_program deploy::command_registry)
 
-starling_first_run_part(starling_deploy
-  config gateway/agent_lines_driver gateway/no_radio_driver library report modules)
-starling_first_run_part(starling_program cli/flags cli/process cli/run_command modules)
 if(NOT STARLING_PROGRAM)
   return()
 endif()
@@ -353,4 +350,3 @@ add_executable(starling cli/main.cpp)
 target_link_libraries(starling PRIVATE starling_build starling_program)
 set_target_properties(starling PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 include(StarlingTexts)
-add_subdirectory(cli/first_run)

@@ -23,6 +23,7 @@ print_next_steps() {
 
 Next:
   runs/quickstart/report.html     the report of this run; open it in a browser
+  build/quick/bin/starling-core   has the commands run, config, report and verify
   deploy/quickstart.sh            runs it again, and builds build/release/bin/starling
   tests/run.sh                    builds the whole program and runs the tests
   docs/guides/getting-started.md  shows how to write your own swarm file
@@ -34,20 +35,13 @@ report=(--report runs/quickstart)
 [[ " $* " != *" --report"* ]] || report=()
 run=(run examples/quickstart.yaml "${report[@]}" "$@")
 
-# Only what this one swarm needs, so that the result comes early: see cli/first_run/README.md.
-if [ $# -eq 0 ] && [[ -n $core || ! -f build/release/bin/starling ]]; then
+# The core is enough for this swarm, so the result comes before the modules are compiled.
+if [[ -n $core || ! -f build/release/bin/starling ]] && [ $# -eq 0 ]; then
   configure_quick
-  build quick starling_first_run
-  status=0
-  build/quick/bin/starling_first_run "${run[@]}" || status=$?
-  case $status in
-    0)
-      [ -z "$core" ] || { print_next_steps && exit 0; }
-      say 'the run is done; now the whole program, build/release/bin/starling' && run=()
-      ;;
-    139) say 'this swarm file needs the whole program' ;;
-    *) exit $status ;;
-  esac
+  build quick starling-core
+  build/quick/bin/starling-core "${run[@]}"
+  [ -z "$core" ] || { print_next_steps && exit 0; }
+  say 'the run is done; now the whole program, build/release/bin/starling' && run=()
 fi
 [ $# -eq 0 ] || say "$* goes to \"starling run\", so the whole program is built first; see --help"
 build_program

@@ -70,6 +70,9 @@ target_link_libraries(matrices PRIVATE starling_build)
 add_test(NAME example_matrices COMMAND matrices)
 set_tests_properties(example_matrices PROPERTIES LABELS example TIMEOUT 300)
 add_subdirectory(own_program)  # tests/integration/own_program_test.py runs it
+add_subdirectory(module)  # tests/integration/core_test.py runs this and the next
+add_executable(hello_core 01_hello_swarm.cpp)
+target_link_libraries(hello_core PRIVATE starling_build Starling::core)
 if(STARLING_ONNX)
   add_subdirectory(programs)
   add_test(NAME example_own_protocol COMMAND own_protocol)

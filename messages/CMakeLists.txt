@@ -39,6 +39,7 @@ starling_library(messages
     text/utc_time.cpp
     types/blake3.cpp
     types/content_hash.cpp
+    types/hook.cpp
     types/octets.cpp
     types/random.cpp
     types/shared_bytes.cpp
@@ -55,8 +56,7 @@ starling_optional_part(starling_messages STARLING_SHELLS
     security/certificates/request_driver.cpp
     security/stream/fresh_key_driver.cpp
     security/stream/openssl_driver.cpp
-  SHELL_DEPENDS OpenSSL::Crypto
-  OTHERWISE security/stream/no_openssl.cpp)
+  SHELL_DEPENDS OpenSSL::Crypto)
 # A fused multiply-add rounds once where two instructions round twice: without it the kernels
 # write the same bytes on every instruction set.
 set_source_files_properties(compression/half.cpp compression/quantise.cpp
@@ -65,4 +65,9 @@ set_source_files_properties(compression/half.cpp compression/quantise.cpp
 set_source_files_properties(compression/sparse/selection.cpp
   PROPERTIES COMPILE_OPTIONS -falign-loops=64)
 
-starling_first_run_part(starling_messages audit security/keys text types)
+if(NOT STARLING_SHELLS)
+  target_compile_definitions(starling_messages PRIVATE STARLING_WITHOUT_OPENSSL)
+endif()
+starling_embed(starling_messages)
+starling_embed_text(messages/module_options "${starling_module_options}")
+starling_modules(starling_messages)

@@ -5,13 +5,6 @@ pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET GLOBAL expat)
 pkg_check_modules(ZIP REQUIRED IMPORTED_TARGET GLOBAL libzip)
 find_package(nlohmann_json CONFIG REQUIRED)
 
-if(STARLING_PICTURES)
-  set(unpacks_pictures datasets/picture/unpack_picture.cpp)
-  set(picture_libraries PkgConfig::PICTURES)
-else()
-  set(unpacks_pictures datasets/picture/no_pictures.cpp)
-endif()
-
 starling_library(optimizers
   CORES
     datasets/declared/declared_data.cpp
@@ -38,12 +31,12 @@ starling_library(optimizers
     core/data/input_file.cpp
     core/data/load.cpp
     core/data/partition.cpp
+    core/data/member_paths.cpp
     datasets/picture/orientation.cpp
     datasets/picture/picture.cpp
     datasets/picture/picture_folder.cpp
     core/data/whole_file.cpp
     embedded/small_mlp.cpp
-    ${unpacks_pictures}
     core/data/scaling.cpp
     core/data/split.cpp
     datasets/schema/agree.cpp
@@ -52,6 +45,7 @@ starling_library(optimizers
     datasets/schema/majority_spelling.cpp
     datasets/schema/member_schema.cpp
     datasets/schema/member_tables.cpp
+    datasets/module.cpp
     datasets/schema/own_examples.cpp
     datasets/schema/own_table.cpp
     datasets/schema/schema_bytes.cpp
@@ -108,11 +102,13 @@ starling_library(optimizers
     core/metrics/held_out.cpp
     inference/metrics/judgement.cpp
     core/model_files/model_hashes.cpp
+    core/model_files/model_metadata.cpp
     inference/model/model_notes.cpp
     core/model_files/own_model.cpp
     core/model_files/safetensors.cpp
     inference/model_examples.cpp
     inference/model_loader.cpp
+    inference/module.cpp
     inference/model_tables.cpp
     inference/npy.cpp
     inference/predictions.cpp
@@ -120,9 +116,9 @@ starling_library(optimizers
     inference/request/predict_request.cpp
     core/kernels/blas.cpp
     core/kernels/blas_threads_driver.cpp
-    core/kernels/curves.cpp
+    networks/kernels/curves.cpp
     core/kernels/halves.cpp
-    core/kernels/max_pool.cpp
+    networks/kernels/max_pool.cpp
     core/kernels/products/bf16_tile.cpp
     core/kernels/products/blocked_product.cpp
     core/kernels/products/float_tile.cpp
@@ -130,7 +126,7 @@ starling_library(optimizers
     core/kernels/products/weight_products.cpp
     core/kernels/row_products.cpp
     core/kernels/softmax.cpp
-    core/kernels/sparse_rows.cpp
+    networks/kernels/sparse_rows.cpp
     core/kernels/small_batches.cpp
     networks/layers/picture/batch_norm.cpp
     networks/layers/picture/convolution.cpp
@@ -159,6 +155,8 @@ starling_library(optimizers
     core/models/mlp.cpp
     core/models/model.cpp
     networks/network.cpp
+    networks/module.cpp
+    networks/build_network.cpp
     core/models/partial_model.cpp
     core/models/picture_inputs.cpp
     core/models/zoo.cpp
@@ -261,7 +259,7 @@ starling_library(optimizers
   SHELLS
     backends/torch/torch_door_driver.cpp
   DEPENDS starling::messages ZLIB::ZLIB PkgConfig::OPENBLAS PkgConfig::UTF8PROC
-    PkgConfig::EXPAT PkgConfig::ZIP ${picture_libraries})
+    PkgConfig::EXPAT PkgConfig::ZIP)
 target_link_libraries(starling_optimizers PRIVATE hwy::hwy $<BUILD_INTERFACE:starling_msgpack>
   $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 # The headers alone: its library is a wrapper around the libblas.so.3 alternative.
@@ -270,6 +268,8 @@ target_include_directories(starling_optimizers SYSTEM PRIVATE ${ARMADILLO_INCLUD
 # Square roots over whole vectors: errno, which nobody reads, would keep them scalar.
 set_source_files_properties(core/gradient/adam.cpp PROPERTIES COMPILE_OPTIONS -fno-math-errno)
 
+starling_optional_part(starling_optimizers STARLING_PICTURES
+  CORES datasets/picture/unpack_picture.cpp DEPENDS PkgConfig::PICTURES)
 starling_optional_part(starling_optimizers STARLING_ONNX
   CORES
     onnx/format/external_data.cpp
@@ -281,6 +281,7 @@ starling_optional_part(starling_optimizers STARLING_ONNX
     onnx/onnx_embedder.cpp
     onnx/onnx_export.cpp
     onnx/onnx_import.cpp
+    onnx/module.cpp
     onnx/operators/double_product.cpp
     onnx/operators/elements.cpp
     onnx/operators/elementwise.cpp
@@ -345,20 +346,12 @@ starling_optional_part(starling_optimizers STARLING_ONNX
     programs/statistics/predict.cpp
     programs/statistics/results.cpp
     programs/statistics/results_json.cpp
-    vectors/text/sentence_model.cpp
-  OTHERWISE onnx/no_onnx.cpp)
+    vectors/text/sentence_model.cpp)
 if(STARLING_ONNX)  # headers only, and in none of ours
   find_path(PROTOZERO_INCLUDE_DIR protozero/pbf_reader.hpp REQUIRED)
   target_include_directories(starling_optimizers SYSTEM PRIVATE ${PROTOZERO_INCLUDE_DIR})
 endif()
 starling_optional_part(starling_optimizers STARLING_DEVICES
-  SHELLS backends/devices/cuda_driver.cpp backends/devices/opencl_driver.cpp
-  OTHERWISE backends/devices/no_devices_driver.cpp)
+  SHELLS backends/devices/cuda_driver.cpp backends/devices/opencl_driver.cpp)
 
-starling_first_run_part(starling_optimizers embedded core/federated core/gradient core/imbalance core/kernels
-  networks/layers core/machine core/models core/server networks/stack objective particle search_space
-  datasets/array datasets/catalogue core/data/dataset core/data/digits core/data/glyphs
-  core/data/input_file core/data/partition core/data/scaling core/data/split core/data/whole_file
-  datasets/schema/member_tables core/data/text_encoding
-  inference/model core/metrics/held_out networks/pretrained/pretrained_model
-  inference/inputs/held_out_rows core/model_files/input_range inference/inputs/unit_factors core)
+starling_modules(starling_optimizers optimizers::registry)

@@ -47,7 +47,7 @@ group programs 4 \
   '^(tests/)?(optimizers/(programs|onnx)|actors/program)/|/programs/' \
   "chromium r-cran-survival $(echo python3-{statsmodels,sklearn,xgboost,onnx})"
 group knowledge 4 \
-  '^(tests/)?(actors/(knowledge|.*/peer)|optimizers/(vectors|onnx)|deploy/javascript)/|/knowledge/' \
+  '^(tests/)?(actors/network/peer|optimizers/(vectors|onnx)|deploy/javascript)/|/knowledge/' \
   'chromium iproute2 python3-venv'
 group wheel 17 \
   '^(pyproject|cmake/|CMake|deploy/(python/|(environment|packages)\.sh)|tests/python/wheel/)' \

@@ -25,7 +25,8 @@ module_folders() {
   name=${name#tests/}
   folders=$(cd tests && find messages transports aggregation optimizers actors deploy simulation \
     -name '*_test.cpp' | awk '{ while (sub("/[^/]*$", "")) print }' | sort -u)
-  grep -xF -- "$name" <<<"$folders" || grep -x -- "[a-z]*/$name" <<<"$folders"
+  grep -xF -- "$name" <<<"$folders" || grep -x -- "[a-z]*/$name" <<<"$folders" ||
+    grep -x -- "$(dirname "$name" | sed 's/^\.$/[a-z]*/')/[a-z]*/${name##*/}" <<<"$folders"
 }
 
 presets=() chosen=() modules=() targets=() full=''

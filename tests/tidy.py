@@ -2,7 +2,7 @@
 """clang-tidy on the lines that are new since a commit; a moved file is not new.
 
 Usage: tidy.py BUILD_FOLDER COMMIT
-Most of the time goes into headers, so the changed files of an area, such as actors/network/host, are
+Most of the time goes into headers, so the changed files of an area, such as actors/core, are
 checked as one unit. A unit that passed before and is the same now is not checked again.
 Exit status 1: something was found.
 """

@@ -58,11 +58,9 @@ starling_optional_part(starling_transports STARLING_NAT
     nat/gateway_mapping_driver.cpp
     nat/nat_driver.cpp
     nat/rendezvous_driver.cpp
-  SHELL_DEPENDS miniupnpc natpmp
-  OTHERWISE nat/no_nat_driver.cpp)
+  SHELL_DEPENDS miniupnpc natpmp)
 starling_optional_part(starling_transports STARLING_WEBSOCKET
-  SHELLS websocket/ws_driver.cpp websocket/ws_session_driver.cpp websocket/ws_upgrade_driver.cpp
-  OTHERWISE websocket/no_websocket_driver.cpp)
+  SHELLS websocket/ws_driver.cpp websocket/ws_session_driver.cpp websocket/ws_upgrade_driver.cpp)
 starling_optional_part(starling_transports STARLING_RADIO
   SHELLS radio/mosquitto_driver.cpp radio/mqtt_driver.cpp radio/serial_driver.cpp)
 
@@ -91,4 +89,4 @@ starling_optional_part(starling_transports STARLING_DEPLOY
     http/tls_driver.cpp
   DEPENDS ZLIB::ZLIB)
 
-starling_first_run_part(starling_transports emulation)
+starling_modules(starling_transports transports::registry)

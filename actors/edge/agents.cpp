@@ -1,5 +1,6 @@
 #include "actors/edge/agents.hpp"
 
+#include "actors/core/plan/registry.hpp"
 #include "actors/edge/gateway/stand_in.hpp"
 #include "optimizers/core/federated/wrapping_strategy.hpp"
 #include "optimizers/core/models/mlp.hpp"
@@ -117,6 +118,11 @@ learner_factory with_agents(prepared& out, learner_factory learner) {
     agents[i]->draw_samples_from(task.examples);
     return std::make_unique<learner_in_firmware>(learner(std::move(task), o), agents[i]);
   };
+}
+
+void register_edge(registry& into) {
+  into.with_agents = with_agents;
+  into.as_worker = [](stand_in* one) -> remote_worker* { return one; };
 }
 
 }  // namespace starling::actors

@@ -6,6 +6,7 @@
 #include <utility>
 #include <variant>
 
+#include "aggregation/catalogue/rule_description.hpp"
 #include "aggregation/robust/before/arc.hpp"
 #include "aggregation/robust/before/bucketing.hpp"
 #include "aggregation/robust/before/clipping.hpp"
@@ -30,6 +31,7 @@
 #include "aggregation/robust/trust/fltrust.hpp"
 #include "aggregation/robust/trust/foolsgold.hpp"
 #include "aggregation/robust/trust/sign_guard.hpp"
+#include "messages/assertion.hpp"
 
 namespace starling::aggregation {
 
@@ -40,6 +42,7 @@ namespace {
 /// One rule of the library's own.
 struct entry {
   std::string_view name;
+  std::string_view sentence;
   bool (*holds)(const options::options&);
   std::unique_ptr<rule> (*make)(const options::options&);
   options::options (*describe)(std::size_t byzantine);
@@ -62,31 +65,62 @@ options::options describe(std::size_t byzantine) {
 }
 
 template <class Options, class Rule>
-constexpr entry entry_of(std::string_view name) {
-  return {name, [](const options::options& o) { return std::holds_alternative<Options>(o); },
+constexpr entry entry_of(std::string_view name, std::string_view sentence) {
+  return {name, sentence,
+          [](const options::options& o) { return std::holds_alternative<Options>(o); },
           make<Options, Rule>, describe<Options>};
 }
 
 constexpr std::array own_rules = {
-    entry_of<options::mean, mean>("mean"),
-    entry_of<options::median, median>("median"),
-    entry_of<options::trimmed_mean, trimmed_mean>("trimmed_mean"),
-    entry_of<options::meamed, meamed>("meamed"),
-    entry_of<options::phocas, phocas>("phocas"),
-    entry_of<options::krum, krum>("krum"),
-    entry_of<options::multi_krum, multi_krum>("multi_krum"),
-    entry_of<options::geometric_median, geometric_median>("geometric_median"),
-    entry_of<options::centered_clipping, centered_clipping>("centered_clipping"),
-    entry_of<options::mda, mda>("mda"),
-    entry_of<options::monna, monna>("monna"),
-    entry_of<options::covariance_filter, covariance_filter>("covariance_filter"),
-    entry_of<options::dnc, dnc>("dnc"),
-    entry_of<options::smea, smea>("smea"),
-    entry_of<options::sign_guard, sign_guard>("sign_guard"),
-    entry_of<options::foolsgold, foolsgold>("foolsgold"),
-    entry_of<options::fltrust, fltrust>("fltrust"),
-    entry_of<options::bulyan, bulyan>("bulyan"),
-    entry_of<options::best, best>("best"),
+    entry_of<options::mean, mean>(
+        "mean", "the mean weighted by number of examples (FedAvg); tolerates no Byzantine node"),
+    entry_of<options::median, median>("median", "the coordinate-wise median"),
+    entry_of<options::trimmed_mean, trimmed_mean>(
+        "trimmed_mean",
+        "the coordinate-wise mean without the `byzantine` largest and smallest values"),
+    entry_of<options::meamed, meamed>(
+        "meamed", "the coordinate-wise mean of the n - byzantine values closest to the median"),
+    entry_of<options::phocas, phocas>(
+        "phocas",
+        "the coordinate-wise mean of the n - byzantine values closest to the trimmed mean"),
+    entry_of<options::krum, krum>(
+        "krum", "Krum: the single update that is closest to its nearest neighbours"),
+    entry_of<options::multi_krum, multi_krum>(
+        "multi_krum", "Multi-Krum: the mean of the `chosen` updates with the best Krum scores"),
+    entry_of<options::geometric_median, geometric_median>(
+        "geometric_median", "the point that minimises the sum of distances to all updates (RFA)"),
+    entry_of<options::centered_clipping, centered_clipping>(
+        "centered_clipping",
+        "the previous aggregate plus the mean difference from it, each clipped to `radius`"),
+    entry_of<options::mda, mda>(
+        "mda",
+        "minimum-diameter averaging: the mean of the n - byzantine updates of smallest diameter"),
+    entry_of<options::monna, monna>(
+        "monna", "MoNNA: the mean of the n - byzantine updates closest to the trusted update"),
+    entry_of<options::covariance_filter, covariance_filter>(
+        "covariance_filter",
+        "the mean, with less weight for outliers along the direction of largest variance"),
+    entry_of<options::dnc, dnc>(
+        "dnc",
+        "divide and conquer: the mean without spectral outliers, found on sampled coordinates"),
+    entry_of<options::smea, smea>(
+        "smea", "SMEA: the mean of the n - byzantine updates with the smallest covariance"),
+    entry_of<options::sign_guard, sign_guard>(
+        "sign_guard",
+        "SignGuard: the mean of the updates whose norms and signs match the majority"),
+    entry_of<options::foolsgold, foolsgold>(
+        "foolsgold", "FoolsGold: the mean, with less weight for updates that resemble each other"),
+    entry_of<options::fltrust, fltrust>(
+        "fltrust",
+        "FLTrust: the mean weighted by similarity to the trusted update, each "
+        "rescaled to its norm"),
+    entry_of<options::bulyan, bulyan>(
+        "bulyan",
+        "Bulyan: repeated Krum selection, then the mean of the values closest to the median"),
+    entry_of<options::best, best>(
+        "best",
+        "the update with the lowest score; swarm optimizers need it and use it in "
+        "place of `mean`"),
 };
 
 constexpr std::array<std::string_view, 4> before_names = {"nnm", "bucketing", "clipping", "arc"};
@@ -238,6 +272,19 @@ bool uses_byzantine(const options::options& o) {
          !std::holds_alternative<options::centered_clipping>(o) &&
          !std::holds_alternative<options::foolsgold>(o) &&
          !std::holds_alternative<options::fltrust>(o) && !std::holds_alternative<options::best>(o);
+}
+
+rule_description description_of(const options::options& kind) {
+  for (const entry& one : own_rules) {
+    if (one.holds(kind)) return {std::string(one.name), std::string(one.sentence)};
+  }
+  if (std::holds_alternative<options::registered>(kind))
+    return {"registered", "a custom rule that the program has registered under `name`"};
+  STARLING_ASSERT(std::holds_alternative<options::automatic>(kind),
+                  "a rule is missing from the catalogue");
+  return {"auto",
+          "a defence against `byzantine` nodes, chosen for this swarm; the "
+          "default where only `byzantine` is set"};
 }
 
 }  // namespace starling::aggregation

@@ -5,6 +5,7 @@
 
 #include "aggregation/secure/secure_session.hpp"
 #include "deploy/cli/flags/bench_output.hpp"
+#include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/config/key.hpp"
@@ -363,12 +364,17 @@ void add_bench(CLI::App& program, int& status) {
   add<scaling_case>(*bench, out, "scaling",
                     "Measure and simulate speed-up and memory per member as a swarm grows",
                     bench_scaling, scaling_options);
-  add<knowledge_case>(*bench, out, "knowledge",
-                      "Measure vector search, embeddings, and how agents merge and sync",
-                      bench_knowledge, knowledge_bench_options);
+  add<knowledge_case>(
+      *bench, out, "knowledge", "Measure vector search, embeddings, and how agents merge and sync",
+      +[](const knowledge_case& c) { return module_commands().bench_knowledge(c); },
+      knowledge_bench_options);
   add<reinforcement_case>(*bench, out, "reinforcement",
                           "Measure the speed and the results of reinforcement learning",
                           bench_reinforcement, reinforcement_bench_options);
+}
+
+void register_benchmarks(command_registry& into) {
+  into.commands.add([](CLI::App& app, const auto&, int& status) { add_bench(app, status); });
 }
 
 }  // namespace starling::deploy

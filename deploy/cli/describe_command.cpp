@@ -20,6 +20,7 @@
 #include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/own_host_driver.hpp"
 #include "deploy/modules/privacy/privacy_forecast.hpp"
+#include "deploy/modules/privacy/privacy_service.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/memory_report.hpp"
 #include "deploy/report/model_summary.hpp"

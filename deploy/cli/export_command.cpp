@@ -11,7 +11,7 @@
 #include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "optimizers/networks/pretrained/transformers_export.hpp"
-#include "optimizers/onnx/onnx_export.hpp"
+#include "optimizers/registry.hpp"
 
 namespace starling::deploy {
 
@@ -28,7 +28,7 @@ int write_onnx(const export_arguments& a) {
   if (const auto why = unwritable_file(a.output); !why.empty()) return refuse("-o: " + why);
   const auto model = load_model(a.model);
   if (!model) return refuse(model.error());
-  const auto file = optimizers::to_onnx(*model, a.site);
+  const auto file = optimizers::modules().to_onnx(*model, a.site);
   if (!file) return refuse(a.model + ": " + file.error());
   if (a.site.empty() && model->units.differ_by_site()) {
     std::cerr << "no site is named: the graph applies "

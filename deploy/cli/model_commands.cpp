@@ -11,12 +11,12 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/cli/inputs/table_format.hpp"
 #include "deploy/cli/policies/evaluate_policy.hpp"
-#include "deploy/cli/programs/predict_results.hpp"
 #include "deploy/config/value.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/held_out/judgement_report.hpp"
@@ -28,6 +28,11 @@
 namespace starling::deploy {
 
 namespace {
+
+bool is_program_result(const std::string& model) {
+  const auto& file_of = module_commands().results_file_of;
+  return file_of && !file_of(model).empty();
+}
 
 struct model_arguments {
   std::string model;
@@ -97,12 +102,13 @@ int show_program_predictions(const model_arguments& a) {
   auto table = table_format(a.sets);
   if (!table) return refuse(table.error());
   table->path = a.from.file;
-  const auto text = predict_from_results(results_file_of(a.model), *table, a.json);
+  const auto text = module_commands().predict_from_results(
+      module_commands().results_file_of(a.model), *table, a.json);
   return text ? deliver(a, *text) : refuse(text.error());
 }
 
 int show_predictions(model_arguments& a) {
-  if (!results_file_of(a.model).empty()) return show_program_predictions(a);
+  if (is_program_result(a.model)) return show_program_predictions(a);
   const auto both = read_both(a);
   if (!both) return both.error();
   tell_remarks(both->first, both->second);
@@ -124,7 +130,7 @@ int show_policy_score(const model_arguments& a) {
 
 int show_judgement(model_arguments& a) {
   if (a.from.file.ends_with(".yaml") || a.from.file.ends_with(".yml")) return show_policy_score(a);
-  if (!results_file_of(a.model).empty()) {
+  if (is_program_result(a.model)) {
     return refuse(a.model + ": only `starling predict` takes the results of a program");
   }
   const auto both = read_both(a);

@@ -8,11 +8,11 @@
 
 #include <CLI/CLI.hpp>
 
-#include "actors/jobs/sandbox/cell_driver.hpp"
+#include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/commands.hpp"
+#include "deploy/cli/help/command_groups.hpp"
 #include "deploy/cli/help/complaint.hpp"
 #include "deploy/cli/help/program_tree.hpp"
-#include "deploy/cli/privacy/compliance_commands.hpp"
 #include "deploy/cli/process/own_process.hpp"
 #include "deploy/cli/process/terminal_text.hpp"
 #include "deploy/library/extension/extensions.hpp"
@@ -32,6 +32,17 @@ void restart_with_better_blas(char** arguments) {
   deploy::start_again(arguments);  // where it fails, the slow kernel has to do
 }
 
+/// A command of an absent module accepts any arguments, and says how to build it.
+void add_missing_commands(CLI::App& app) {
+  for (const auto& [command, module] : deploy::commands_of_modules()) {
+    const auto is_named = [name = command](CLI::App* one) { return one->get_name() == name; };
+    if (!app.get_subcommands(is_named).empty()) continue;
+    auto* absent =
+        app.add_subcommand(std::string(command), "(needs the module " + std::string(module) + ")");
+    absent->prefix_command()->callback([name = module] { throw missing_module(name); });
+  }
+}
+
 int run_program(int count, char** arguments, const extensions& own) {
   std::vector<std::string> tasks;
   for (const auto& task : own.tasks()) tasks.push_back(task.first);
@@ -41,47 +52,12 @@ int run_program(int count, char** arguments, const extensions& own) {
   app.require_subcommand(1);
   int status = deploy::exit_success;
   deploy::add_run(app, status);
-  deploy::add_node(app, status);
-  deploy::add_invite(app, status);
-  deploy::add_join(app, status);
-  deploy::add_ban(app, status);
-  deploy::add_up(app, status);
-  deploy::add_status(app, status);
-  deploy::add_serve(app, tasks, status);
-  deploy::add_worker(app, tasks);
-  deploy::add_job(app, status);
-  deploy::add_coordinator(app);
-  deploy::add_agent(app, tasks);
-  deploy::add_ros(app);
   deploy::add_verify(app, status);
-  deploy::add_decrypt(app, status);
-  deploy::add_expire(app, status);
-  deploy::add_standby(app, status);
-  deploy::add_approve(app, status);
-  deploy::add_rendezvous(app, status);
-  deploy::add_keygen(app, status);
-  deploy::add_provision(app, status);
-  deploy::add_request(app, status);
-  deploy::add_enroll(app, status);
-  deploy::add_evidence(app, status);
-  deploy::add_aggregate(app, status);
-  deploy::add_program(app, status);
-  deploy::add_predict(app, status);
-  deploy::add_evaluate(app, status);
-  deploy::add_generate(app, status);
-  deploy::add_embed(app, status);
-  deploy::add_export(app, status);
-  deploy::add_describe(app, status);
   deploy::add_config(app, status);
-  deploy::add_privacy(app, status);
-  deploy::add_sweep(app, status);
-  deploy::add_attack(app, status);
-  deploy::add_simulate(app, status);
-  deploy::add_bench(app, status);
   deploy::add_report(app, status);
   deploy::add_version(app, status);
-  deploy::add_completion(app, status);
-  deploy::add_manual(app, status);
+  deploy::module_commands().commands(app, tasks, status);
+  add_missing_commands(app);
   deploy::add_help(app, status);  // it knows those before it
   deploy::accept_home_folder(app);
   deploy::use_help_text(app);
@@ -104,8 +80,9 @@ int run_program(int count, char** arguments, const extensions& own) {
 
 int program(int count, char** words, const extensions& own) {
   deploy::open_standard_streams();
-  if (count == 6 && words[1] == actors::cell_word)
-    actors::be_cell(std::span<char*, 4>(words + 2, 4), own.tasks());
+  if (const auto& be_cell = deploy::module_commands().be_cell;
+      be_cell && count == 6 && words[1] == actors::cell_word)
+    be_cell(std::span<char*, 4>(words + 2, 4), own.tasks());
   restart_with_better_blas(words);
   optimizers::use_one_blas_thread();
   deploy::filter_terminal_output();
@@ -113,6 +90,9 @@ int program(int count, char** words, const extensions& own) {
   try {
     own.install();
     return run_program(count, words, own);
+  } catch (const missing_module& e) {
+    std::cerr << "starling: " << e.what() << '\n';
+    return deploy::exit_usage;
   } catch (const std::exception& e) {
     std::cerr << "starling: " << optimizers::failure_text(e) << '\n';
     return deploy::exit_failed;

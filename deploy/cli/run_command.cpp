@@ -13,6 +13,7 @@
 #include <CLI/Formatter.hpp>
 
 #include "actors/system/output_place_driver.hpp"
+#include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
@@ -25,8 +26,7 @@
 #include "deploy/report/progress.hpp"
 #include "deploy/report/run_json.hpp"
 #include "deploy/report/run_summary.hpp"
-#include "deploy/server/live/live_site_driver.hpp"
-#include "optimizers/networks/pretrained/pretrained_model.hpp"
+#include "optimizers/registry.hpp"
 
 namespace starling::deploy {
 
@@ -102,51 +102,21 @@ run_wishes wishes_of(const run_arguments& a) {
   return {a.metrics, a.report, a.resume, a.start_from, a.host, &asked_to_end(), tell};
 }
 
-/// Who follows the rounds, beside the terminal.
-struct onlookers {
-  std::optional<live_site> site;
-  std::optional<replicator> copies;
-
-  /// Throws: invalid_swarm, with the flag.
-  void gather(const run_arguments& a, run_wishes& wishes) {
-    const char* flag = "--replicate";
-    try {
-      if (!a.replicate.list.empty())
-        copies.emplace(
-            replicator::options{a.replicate.list, a.file, a.host->key, a.replicate.above},
-            log_line);
-      if (a.page.address.empty()) return;
-      flag = "--page";
-      site.emplace(a.page).open({});
-    } catch (const std::runtime_error& e) {
-      throw invalid_swarm(flag, e.what());
-    }
-    wishes.on_model = [this](const messages::tensor& model) { site->has_model(model); };
-    wishes.on_news({run_news::kind::remark, "page at " + site->url()});
-  }
-  void closed(const round_report& r) {
-    if (site) site->closed(r);
-    if (copies)
-      copies->take_part(
-          std::ranges::count_if(r.counted, [](const auto& one) { return one.equal > 0; }));
-  }
-};
-
 const report_input& train(const run_arguments& a, const swarm_options& options, whole_run& all,
-                          onlookers& others) {
+                          run_observer* others) {
   progress shown(unfiltered_stderr(), terminal_options(a.progress_seconds));
   actors::run_settings settings;
   settings.virtual_time = a.virtual_time;
   settings.threads = threads_to_use(a.threads);
   settings.interrupt = &asked_to_end();
   settings.on_round = [&](const round_report& r) {
-    others.closed(r);
+    if (others != nullptr) others->closed(r);
     if (!a.quiet && !options.program.enabled()) shown.on_round(r, options.rounds.max);
   };
-  if (others.site) others.site->begun(options, all.described());
+  if (others != nullptr) others->begun(options, all.described());
   work_has_begun();
   const auto& input = all.run(std::move(settings));
-  if (others.site) others.site->ended(input.result);
+  if (others != nullptr) others->ended(input.result);
   if (!a.quiet) shown.finish(input.result, input.diagnosis);
   return input;
 }
@@ -169,26 +139,28 @@ int run(const run_arguments& a) {
     if (as_run.program.enabled() && as_run.program.hash.empty()) {
       return refuse_flag("--skip-finished", "it recognises a federated program by program.hash");
     }
-    if (a.start_from) optimizers::adopt_start_folder(*a.start_from, as_run.model, as_run.data);
+    if (a.start_from)
+      optimizers::modules().adopt_start_folder(*a.start_from, as_run.model, as_run.data);
     if (const auto note = finished_before(as_run, a.report, a.resume)) {
       log_line(*note);
       return exit_success;
     }
   }
-  onlookers others;
+  std::unique_ptr<run_observer> others;
   std::optional<whole_run> all;
   try {
     auto wishes = wishes_of(a);
     wishes.restart_if_changed = a.restart_if_changed;
     if (a.signing_key) wishes.signing_key = *a.signing_key;
-    others.gather(a, wishes);
+    if (!a.replicate.list.empty() || !a.page.address.empty())
+      others = module_commands().observe_run(a, wishes);
     all.emplace(file->options, actors::plug_ins(), std::move(wishes));
     if (a.json && a.json != "-") all->expect_json(*a.json);
   } catch (const invalid_swarm& e) {
     if (e.key().starts_with("--")) return refuse_flag(e.key(), e.what());
     return refuse(error_at(*file, e.key(), e.what()));
   }
-  const auto& input = train(a, file->options, *all, others);
+  const auto& input = train(a, file->options, *all, others.get());
   const auto unwritten = all->write_reputations();
   if (!unwritten.empty()) std::cerr << "starling: " << unwritten << '\n';
   const int status = finish(a, *all, input);

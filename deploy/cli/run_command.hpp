@@ -7,8 +7,7 @@
 
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/library/run_wishes.hpp"
-#include "deploy/server/api/web_server_driver.hpp"
-#include "deploy/server/replication_driver.hpp"
+#include "deploy/library/service/server_options.hpp"
 
 namespace starling::deploy {
 
@@ -26,7 +25,7 @@ struct run_arguments {
   std::size_t progress_seconds = 3;  ///< Between lines, where stderr is no terminal.
   std::optional<host_flags> host{};  ///< None: all members live in this process.
   web_options page{};
-  replicator::options replicate{};
+  replication_options replicate{};
   bool skip_finished = false;
   bool restart_if_changed = false;
   bool exit_zero_on_stop = false;

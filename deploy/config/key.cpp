@@ -5,6 +5,7 @@
 #include <iterator>
 #include <list>
 
+#include "deploy/config/key_registry.hpp"
 #include "deploy/config/suggestions/nearest.hpp"
 
 namespace starling::deploy {
@@ -72,11 +73,14 @@ key described(std::string path, std::string type, std::string accepted, std::str
 }
 
 std::vector<key> library_keys() {
+  const auto& added = module_keys();
   std::vector<key> all = swarm_keys();
-  for (auto more : {coordination_keys(), objective_keys(), environment_keys(), learning_keys(),
-                    belief_keys(), suspicion_keys(), by_loss_keys(), server_keys(), exchange_keys(),
-                    privacy_keys(), secure_aggregation_keys(), adversary_keys(), link_keys(),
-                    operation_keys(), radio_keys(), host_keys(), program_keys()}) {
+  for (auto more :
+       {coordination_keys(), if_present(added.objective), if_present(added.environment),
+        learning_keys(), belief_keys(), suspicion_keys(), by_loss_keys(), server_keys(),
+        exchange_keys(), if_present(added.privacy), if_present(added.secure_aggregation),
+        adversary_keys(), link_keys(), operation_keys(), if_present(added.radio),
+        if_present(added.hosts), program_keys()}) {
     std::ranges::move(more, std::back_inserter(all));
   }
   return all;
@@ -86,12 +90,10 @@ std::span<const key> keys() {
   return tables().back();
 }
 
-void use_keys(std::vector<key> all) {
-  tables().push_back(completed(std::move(all)));
-}
+namespace {
 
-std::span<const section> sections() {
-  static const std::array all{
+std::vector<section> library_sections() {
+  return {
       section{"swarm", "The name, size and random seed of the swarm."},
       section{"topology", "Which nodes exchange updates with each other."},
       section{"rounds",
@@ -134,7 +136,42 @@ std::span<const section> sections() {
       section{"radio.mqtt", "How a gateway logs in to the MQTT broker of its agents."},
       section{"hosts", "The processes of a distributed swarm. `starling node` starts one host."},
       section{"program", "A federated program, which runs instead of a training."}};
+}
+
+/// As `tables`.
+std::list<std::vector<section>>& section_tables() {
+  static std::list<std::vector<section>> all{library_sections()};
   return all;
+}
+
+}  // namespace
+
+std::span<const section> sections() {
+  return section_tables().back();
+}
+
+void use_keys(std::vector<key> all) {
+  tables().push_back(completed(std::move(all)));
+  auto& known = section_tables().emplace_back(library_sections());
+  for (const key& one : keys()) {
+    if (one.chooses() && find_section(one.section) == nullptr)
+      known.push_back({one.section, one.sentence});
+  }
+}
+
+std::string why_keys_missing(std::string_view path) {
+  const auto& added = module_keys();
+  for (const auto& [start, group] : {std::pair("objective.", added.objective),
+                                     {"environment.", added.environment},
+                                     {"strategy.", added.search},
+                                     {"rounds.until_return", added.until_return},
+                                     {"privacy.", added.privacy},
+                                     {"secure_aggregation.", added.secure_aggregation},
+                                     {"radio.", added.radio},
+                                     {"hosts.", added.hosts}}) {
+    if (path.starts_with(start)) return group.why_missing();
+  }
+  return {};
 }
 
 const key* find_key(std::string_view path) {

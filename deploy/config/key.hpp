@@ -43,6 +43,7 @@ struct key {
   std::function<outcome(const node&, const std::filesystem::path& folder, swarm_options&)> read;
   /// None where the key does not belong to the kind that is held.
   std::function<std::optional<std::string>(const swarm_options&)> write;
+  bool binds_hosts = false;  ///< A host with another value is rejected; see `binding_settings`.
 
   [[nodiscard]] bool chooses() const { return !alternatives.empty(); }
   /// Whether it holds paths, which are each machine's own.

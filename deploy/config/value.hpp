@@ -272,4 +272,18 @@ value<R> record(std::vector<record_part<R>> parts, std::function<std::string(con
   return {"map", accepted, read, write, false, described};
 }
 
+/// A number, or a word that stands for none.
+template <class T>
+value<std::optional<T>> or_word(const value<T>& number, const std::string& word,
+                                std::string accepted) {
+  const auto read = [=](const node& from, const std::filesystem::path& folder,
+                        std::optional<T>& into) -> outcome {
+    into.reset();
+    if (from.what == node::kind::scalar && from.text == word) return std::nullopt;
+    return number.read(from, folder, into.emplace());
+  };
+  const auto write = [=](const std::optional<T>& x) { return x ? number.write(*x) : word; };
+  return {number.type, std::move(accepted), read, write};
+}
+
 }  // namespace starling::deploy

@@ -4,7 +4,6 @@
 
 #include "actors/core/swarm/prepare.hpp"
 #include "deploy/report/figures/report_input.hpp"
-#include "optimizers/inference/inputs/unit_factors.hpp"
 
 namespace starling::deploy {
 
@@ -13,10 +12,6 @@ namespace starling::deploy {
 /// `host`: empty unless this process is one of several hosts.
 void record_model(const swarm_options& options, const actors::plug_ins& own,
                   const actors::prepared& ready, const std::string& host, report_input& report);
-
-/// The factors with which a run has read its tables. `host`: empty unless it is one of several.
-optimizers::unit_factors unit_factors_of(const swarm_options& options,
-                                         const optimizers::dataset& train, const std::string& host);
 
 /// Puts the guarantee into the metadata of the model file, in place of an earlier one.
 void record_privacy(const privacy_summary& privacy, report_input& report);

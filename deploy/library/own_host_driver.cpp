@@ -17,7 +17,6 @@
 #include "actors/network/host/evidence/list_witness.hpp"
 #include "actors/network/host/guests/seat.hpp"
 #include "actors/network/host/settings/host_counters.hpp"
-#include "actors/privacy/ledger_store_driver.hpp"
 #include "actors/system/output_directory_driver.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
@@ -201,38 +200,6 @@ void bind_settings(const host_flags& flags, const actors::plan& run, actors::hos
   if (!files.empty()) binding["the files of the model or its tokenizer"] = files;
 }
 
-/// Empty where the options name no data.
-fs::path own_data_path(const swarm_options& options, const host_flags& host) {
-  const auto* path = optimizers::path_of(options.data);
-  const auto& hosts = options.hosts.list;
-  const auto here = std::ranges::find(hosts, host.name, &host_options::name);
-  if (!host.data.empty() || path == nullptr || here == hosts.end()) return host.data;
-  return actors::data_of(*here, *path);
-}
-
-void check_privacy_flags(const privacy_options& privacy, const host_flags& host) {
-  if (!host.ledger.empty() && (!privacy.enabled() || privacy.danger_seeded_noise)) {
-    throw invalid_swarm("--ledger",
-                        "a host with a ledger takes part in private runs only, and this swarm "
-                        "file has no privacy.epsilon, or has seeded noise");
-  }
-  if (!privacy.protects_members() || privacy.danger_seeded_noise) return;
-  if (!host.ledger.empty()) {
-    const auto ledger = actors::open_ledger_store(host.ledger)->read();
-    if (ledger && ledger->unit != optimizers::ledger_unit::member) {
-      throw invalid_swarm("--ledger",
-                          "with privacy.unit: member, this host's updates would leave without "
-                          "noise; to allow that, run: starling privacy ledger " +
-                              host.ledger + " --trust-root");
-    }
-  }
-  if (!host.evidence.empty() || !host.outgoing.empty()) {
-    throw invalid_swarm(host.evidence.empty() ? "--outgoing" : "--evidence",
-                        "with privacy.unit: member it would store updates that have no noise; "
-                        "leave it out, or use privacy.unit: row");
-  }
-}
-
 }  // namespace
 
 own_settings own_host(const host_flags& flags, actors::plan& run, const news_listener& on_news) {
@@ -302,18 +269,6 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
   settings->on_news = news_of_hosts(on_news);
   bind_settings(flags, run, *settings);
   return std::shared_ptr<const actors::host_settings>(std::move(settings));
-}
-
-void choose_ledger(const swarm_options& options, const std::optional<host_flags>& host,
-                   actors::plug_ins& own) {
-  if (host) check_privacy_flags(options.privacy, *host);
-  if (!options.privacy.enabled() || own.ledger) return;
-  fs::path path = host ? host->ledger : "";
-  if (path.empty()) {
-    path = host ? actors::ledger_path(options, host->key, own_data_path(options, *host))
-                : actors::ledger_path(options, {}, {});
-  }
-  own.ledger = actors::open_ledger_store(path);
 }
 
 void agreed_host::move_into(actors::plan& run) const {

@@ -43,9 +43,4 @@ messages::result<agreed_host, host_error> agree_as_host(const host_flags& flags,
                                                         const std::atomic<bool>& interrupt,
                                                         const news_listener& on_news);
 
-/// Sets `own.ledger` for a private run, unless the program has. A host's `--ledger` comes before
-/// the swarm file's. Throws: invalid_swarm, where the host's flags do not fit the swarm's privacy.
-void choose_ledger(const swarm_options& options, const std::optional<host_flags>& host,
-                   actors::plug_ins& own);
-
 }  // namespace starling::deploy

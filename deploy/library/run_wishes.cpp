@@ -1,5 +1,6 @@
 #include "deploy/library/run_wishes.hpp"
 
+#include <iostream>
 #include <utility>
 
 #include "deploy/library/state/run_recorder_driver.hpp"
@@ -29,6 +30,12 @@ recorder_options recorder_options_of(const run_wishes& wishes) {
   if (wishes.host) options.data_source = wishes.host->data;
   options.unlisted = wishes.unlisted_files;
   return options;
+}
+
+void run_wishes::tell(run_news::kind what, const std::string& text) const {
+  if (text.empty()) return;
+  if (on_news) on_news({what, text});
+  if (!on_news && what == run_news::kind::warning) std::cerr << "warning: " + text + '\n';
 }
 
 }  // namespace starling::deploy

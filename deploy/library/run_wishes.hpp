@@ -83,6 +83,9 @@ struct run_wishes {
   std::function<std::string(const run_result&)> model_file{};
   bool restart_if_changed = false;  ///< A `resume` of other settings starts a new run instead.
   std::shared_ptr<metrics_collector> collector{};  ///< The application's; null: it has none.
+
+  /// To `on_news`; without it, warnings go to stderr. An empty text is no news.
+  void tell(run_news::kind what, const std::string& text) const;
 };
 
 struct recorder_options;

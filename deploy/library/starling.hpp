@@ -26,3 +26,4 @@
 #include "optimizers/core/models/predictor.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
 #include "optimizers/privacy/accounting/calibration.hpp"
+#include "optimizers/reinforcement/environment.hpp"

@@ -1,6 +1,5 @@
 #include "deploy/library/training.hpp"
 
-#include "deploy/library/extension/start_model.hpp"
 #include "deploy/library/whole_run.hpp"
 
 namespace starling {
@@ -88,7 +87,7 @@ training& training::start_from(std::filesystem::path model) & {
   return *this;
 }
 training& training::started_from(const std::filesystem::path& model) & {
-  own_.start_notes = deploy::notes_of_model(model);
+  own_.start_notes = deploy::modules().notes_of_model(model);
   return *this;
 }
 

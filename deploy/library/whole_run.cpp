@@ -1,7 +1,6 @@
 #include "deploy/library/whole_run.hpp"
 
 #include <algorithm>
-#include <iostream>
 #include <new>
 #include <stdexcept>
 #include <utility>
@@ -11,30 +10,19 @@
 #include "actors/core/compatibility/table.hpp"
 #include "actors/core/compatibility/unusual_values.hpp"
 #include "actors/core/external/external_members_driver.hpp"
-#include "actors/core/reports/public_figures.hpp"
+#include "actors/core/plan/registry.hpp"
 #include "actors/core/resources/memory_needs.hpp"
 #include "actors/core/topology/draw.hpp"
 #include "actors/core/topology/graph.hpp"
 #include "actors/exchange/shards/exchange_choice.hpp"
-#include "actors/metrics/checkpoint_metrics_driver.hpp"
-#include "actors/metrics/host_metrics_driver.hpp"
-#include "actors/network/host/settings/host_counters.hpp"
-#include "actors/workloads/process/process_member_driver.hpp"
 #include "deploy/config/combinations.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
-#include "deploy/gateway/agent_lines_driver.hpp"
 #include "deploy/library/extension/extensions.hpp"
-#include "deploy/library/extension/start_model.hpp"
 #include "deploy/library/model_record.hpp"
-#include "deploy/library/own_host_driver.hpp"
-#include "deploy/library/run_metrics_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/reputation_file.hpp"
-#include "deploy/modules/network/deployment_view.hpp"
-#include "deploy/modules/privacy/privacy_forecast.hpp"
-#include "deploy/programs/program_swarm.hpp"
 #include "deploy/report/diagnosis/agent_warnings.hpp"
 #include "deploy/report/diagnosis/diagnosis.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
@@ -45,8 +33,6 @@
 #include "optimizers/core/machine/memory.hpp"
 #include "optimizers/core/model_files/model_hashes.hpp"
 #include "optimizers/core/models/partial_model.hpp"
-#include "optimizers/datasets/text/bpe_tokenizer.hpp"
-#include "optimizers/inference/model_loader.hpp"
 
 namespace starling::deploy {
 
@@ -71,17 +57,19 @@ actors::run_context context_of(const swarm_options& options, const run_wishes& w
   return context;
 }
 
+bool has_agent_here(const actors::plan& run) {
+  for (std::uint32_t i = 0; i < run.agents.size(); ++i) {
+    if (run.lives_here({i})) return true;
+  }
+  return false;
+}
+
 /// The threads of `settings`, or fewer where a ulimit leaves no room for their BLAS buffers.
 std::size_t threads_with_blas_buffers(const actors::run_settings& settings) {
   const auto asked = settings.threads > 0 ? settings.threads : optimizers::usable_cores();
   const auto granted = optimizers::reserve_blas_buffers(settings.virtual_time ? 1 : asked);
   if (!granted) throw std::runtime_error("OpenBLAS " + to_string(granted.error()));
   return settings.virtual_time ? settings.threads : *granted;
-}
-
-[[noreturn]] void refuse(const host_error& wrong) {
-  if (wrong.flag.empty() && wrong.key.empty()) throw std::runtime_error(wrong.why);
-  throw invalid_swarm(wrong.flag.empty() ? wrong.key : wrong.flag, wrong.why);
 }
 
 }  // namespace
@@ -97,24 +85,19 @@ whole_run::~whole_run() {
   if (!began_) folder_.release();
 }
 
-void whole_run::tell(run_news::kind what, const std::string& text) const {
-  if (text.empty()) return;
-  if (wishes_.on_news) wishes_.on_news({what, text});
-  if (!wishes_.on_news && what == run_news::kind::warning) std::cerr << "warning: " + text + '\n';
-}
-
 void whole_run::check_combinations(const actors::plug_ins& own) {
   actors::check_compatibility({ready_.run, own, context_of(options_, wishes_)});
   own_ = own;
 }
 
 whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wishes)
-    : options_(with_start_model(std::move(options), wishes.start_from)),
+    : options_(wishes.start_from ? modules().with_start_model(std::move(options), wishes.start_from)
+                                 : std::move(options)),
       wishes_(std::move(wishes)),
       key_(checked_key_of(options_, wishes_.report.has_value())),
       checkpoints_(usable_store(options_)) {
   check_bounds(options_);
-  metrics_ = open_metrics(options_.name, wishes_);
+  if (wishes_.metrics || wishes_.collector) add_service(modules().open_metrics);
   recording_ = recorder_options_of(wishes_);
   if (wishes_.report) {
     if (const auto why = folder_.claim(*wishes_.report); !why.empty()) {
@@ -125,7 +108,7 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
     // After the report's folder has been made, for the checkpoint may lie in it.
     const auto why = checkpoints_.writes() ? checkpoints_.try_out() : std::string();
     if (!why.empty()) throw invalid_swarm("checkpoint.path", why);
-    if (runs_program(options_, own)) {
+    if (options_.program.enabled() || own.program) {
       prepare_program(std::move(own));
     } else {
       prepare_training(std::move(own));
@@ -142,16 +125,18 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
 
 void whole_run::prepare_training(actors::plug_ins own) {
   own = plug_ins_for(options_, std::move(own));
-  choose_ledger(options_, wishes_.host, own);
-  if (own.strategies && (checkpoints_.writes() || wishes_.resume)) {
-    own.strategies = actors::warning_of_unsaved_state(
-        std::move(own.strategies),
-        [this](const auto& text) { tell(run_news::kind::warning, text); });
+  modules().before_preparing(options_, wishes_, own);
+  const auto& with_warning = actors::modules().warning_of_unsaved_state;
+  if (with_warning && own.strategies && (checkpoints_.writes() || wishes_.resume)) {
+    own.strategies = with_warning(std::move(own.strategies), [this](const auto& text) {
+      tell(run_news::kind::warning, text);
+    });
   }
   const auto recorded = resume(own);
-  if (wishes_.start_from) start_from_model(*wishes_.start_from, options_, own);
+  if (wishes_.start_from) modules().start_from_model(*wishes_.start_from, options_, own);
   if (wishes_.host && !wishes_.resume) {
-    wishes_.host->start_fingerprint = start_fingerprint(options_, own, wishes_.start_from);
+    wishes_.host->start_fingerprint =
+        modules().start_fingerprint(options_, own, wishes_.start_from);
   }
   reject_other_settings();
   // A host is rejected before it waits for the others.
@@ -161,68 +146,30 @@ void whole_run::prepare_training(actors::plug_ins own) {
   own.check_size = [&](const actors::prepared& known) {
     memory_.require_fit(known.run, actors::workload_of(known, own), optimizers::usable_cores());
   };
-  make_ready(own);
+  if (wishes_.host) {
+    modules().prepare_host(state_, options(own), own);
+  } else {
+    ready_ = actors::prepare(options(own), own);
+  }
   own.check_size = nullptr;
   check_and_record_names(recorded);
   check_combinations(own);
   if (wishes_.start_from) {
-    for (const auto& warning : optimizers::warnings_on_start(*wishes_.start_from, ready_.data)) {
+    for (const auto& warning : modules().warnings_on_start(*wishes_.start_from, ready_.data)) {
       tell(run_news::kind::warning, warning);
     }
   }
   for (const auto& remark : ready_.data.remarks) tell(run_news::kind::remark, remark);
   tell(run_news::kind::remark, std::string(actors::remark_of(*ready_.run.graph)));
-  join_hosts();
+  if (wishes_.host) add_service(modules().join_hosts);
   actors::check_resumed_host(ready_.run);
   actors::require_memory_for_round(ready_.run);
   // Nodes that evaluate for a root report their own metrics where it lives on another host.
   if (own.strategies && ready_.run.root_elsewhere()) ready_.run.evaluate = own.evaluate;
-  agents_ = attach_agents(ready_.run, [this](const std::string& text, bool problem) {
-    tell(problem ? run_news::kind::problem : run_news::kind::remark, text);
-  });
-  if (metrics_) metrics_->show(agents_);
+  if (has_agent_here(ready_.run)) add_service(modules().attach_agents);
   read_reputations();
   describe(own);
   identify_run();
-}
-
-/// Where each host has data of its own, they agree on them before there is a run.
-void whole_run::make_ready(const actors::plug_ins& own) {
-  const auto& host = wishes_.host;
-  if (host && !host->data.empty() && strategy::as<strategy::reinforcement>(options_.strategy)) {
-    throw invalid_swarm("--data", "a reinforcement learner reads no training data");
-  }
-  if (!host || (host->data.empty() && !actors::hosts_have_own_data(options_))) {
-    ready_ = actors::prepare(options(own), own);
-    return;
-  }
-  static const std::atomic<bool> never{false};
-  auto agreed = agree_as_host(*host, options_, wishes_.interrupt ? *wishes_.interrupt : never,
-                              wishes_.on_news);
-  if (!agreed) refuse(agreed.error());
-  auto with_data = own;
-  with_data.data = std::move(agreed->examples);
-  ready_ = actors::prepare(options(own), std::move(with_data));
-  agreed->move_into(ready_.run);
-  host_ = std::move(agreed->settings);
-}
-
-void whole_run::join_hosts() {
-  if (!wishes_.host) return;
-  if (!host_) {
-    // Hosts compare the defence that was asked for, which they know before they have a plan.
-    auto& defence = ready_.run.options.aggregation;
-    const auto chosen = defence;
-    if (std::holds_alternative<rule::automatic>(options_.aggregation.rule))
-      defence = options_.aggregation;
-    auto mine = own_host(*wishes_.host, ready_.run, wishes_.on_news);
-    defence = chosen;
-    if (!mine) refuse(mine.error());
-    host_ = *std::move(mine);
-  }
-  if (metrics_) {
-    metrics_->show(std::make_shared<actors::host_metrics>(ready_.run.between_hosts));
-  }
 }
 
 void whole_run::read_reputations() {
@@ -236,7 +183,7 @@ void whole_run::read_reputations() {
 
 void whole_run::describe_nodes(const actors::prepared& ready) {
   input_.examples = ready.shares;
-  deployment_ = std::make_unique<deployment_view>(ready.run, ready.data.members);
+  labels_ = node_labels(ready.run, ready.data.members);
   constexpr std::size_t drawn_nodes_max = 1024;
   input_.topology = {};
   if ((wishes_.report || wishes_.on_model) && ready.run.graph->nodes() <= drawn_nodes_max) {
@@ -246,7 +193,7 @@ void whole_run::describe_nodes(const actors::prepared& ready) {
 
 void whole_run::describe(const actors::plug_ins& own) {
   describe_nodes(ready_);
-  deployment_->describe(input_.result);
+  labels_.describe(input_.result);
   part_ = std::dynamic_pointer_cast<const optimizers::partial_model>(ready_.learned);
   if (!wishes_.report && !wishes_.on_model) return;
   input_.configuration = recorded_configuration(own, options_);
@@ -279,31 +226,26 @@ void whole_run::review_training(actors::run_settings& settings) {
   warned_before_ = ready_.run.warnings.size();
   const auto threads = settings.threads > 0 ? settings.threads : optimizers::usable_cores();
   warn(memory_.warning(ready_.run, settings.virtual_time ? 1 : threads));
-  const auto privacy = forecast_privacy(ready_.run, ready_.run.starts_trained);
-  tell(run_news::kind::remark, privacy.plan);
-  std::ranges::for_each(privacy.warnings, warn);
+
   if (ready_.run.external) ready_.run.external->on_warning(warn);
 }
 
 const report_input& whole_run::run(actors::run_settings settings) {
-  settings.host = host_;
+  settings.host = state_.host;
   if (!ready_.run.program) {
     review_training(settings);
-  } else if (settings.virtual_time && host_) {
+  } else if (settings.virtual_time && state_.host) {
     throw invalid_swarm("--virtual-time", "hosts share no simulated clock");
   }
   began_ = true;
   const auto external = ready_.run.external;
   if (checkpoints_.writes()) {
-    auto counted = std::make_shared<actors::checkpoint_metrics>();
-    if (metrics_) metrics_->show(counted);
-    settings.on_checkpoint = [this, counted](const actors::checkpoint& c) {
+    settings.on_checkpoint = [this](const actors::checkpoint& c) {
       const auto why = checkpoints_.write(c);
-      counted->tried(why.empty());
+      for (const auto& service : services_) service->checkpoint_tried(why.empty());
       tell(run_news::kind::problem, news_.tried(c.round, why));
     };
   }
-  if (metrics_) count_rounds(*metrics_, ready_.run, settings);
   settings.on_growth = [this](const actors::prepared& larger) {
     describe_nodes(larger);
     if (books_) books_ = larger.run.books;
@@ -322,7 +264,7 @@ const report_input& whole_run::run(actors::run_settings settings) {
   }
   announce_compliance();
   recorder_ = std::make_unique<run_recorder>(recording_, input_, ready_, settings);
-  if (host_) settings.on_round = deployment_->completing(std::move(settings.on_round));
+  for (const auto& service : services_) service->start(settings);
   if (wishes_.on_model) {
     ready_.run.metrics = [this, own = ready_.run.metrics](const messages::tensor& model) {
       wishes_.on_model(part_ ? part_->whole_of(model) : model);
@@ -339,10 +281,12 @@ const report_input& whole_run::run(actors::run_settings settings) {
 void whole_run::complete(run_result outcome, bool external) {
   auto& result = input_.result;
   result = std::move(outcome);
-  if (agents_) result.agents = agents_->by_agent();
-  deployment_->complete(result);
+  labels_.describe(result);
+  add_rejected_hosts(result);
+  for (const auto& service : services_) service->finish(result);
   if (result.program) {
-    for (const auto& warning : present_program(input_)) tell(run_news::kind::warning, warning);
+    for (const auto& warning : modules().present_program(input_))
+      tell(run_news::kind::warning, warning);
     return recorder_->conclude(input_);
   }
   if (part_ && !result.model.empty()) {  // whoever asks it wants all of it
@@ -358,7 +302,8 @@ void whole_run::complete(run_result outcome, bool external) {
   tell(run_news::kind::warning, clipping_warning(result));
   tell(run_news::kind::warning, success_rate_warning(result, options_));
   tell(run_news::kind::warning, idle_agents_warning(result));
-  complete_warnings(result);
+  for (auto i = warned_before_; i < result.warnings.size(); ++i)
+    tell(run_news::kind::warning, result.warnings[i]);
   auto found = diagnose(input_.result, options_, guessing_of(ready_.data, options_));
   if (found.found() && !result.warnings.empty())
     found.advice.insert(found.advice.begin(), "first check the warning below");

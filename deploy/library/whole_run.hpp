@@ -10,15 +10,15 @@
 #include "actors/core/swarm/swarm_driver.hpp"
 #include "actors/system/output_directory_driver.hpp"
 #include "deploy/library/run_wishes.hpp"
+#include "deploy/library/service/registry.hpp"
 #include "deploy/library/state/checkpoint_news.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"
 #include "deploy/library/state/run_recorder_driver.hpp"
 #include "deploy/report/figures/report_input.hpp"
+#include "deploy/report/members/node_labels.hpp"
 #include "messages/types/result.hpp"
 
 namespace starling::actors {
-class agent_metrics;
-class swarm_metrics;
 struct host_settings;
 }  // namespace starling::actors
 namespace starling::optimizers {
@@ -26,8 +26,6 @@ class partial_model;
 }
 
 namespace starling::deploy {
-
-class deployment_view;
 
 /// Throws: invalid_swarm where a value is none that a swarm file could have.
 void check_bounds(const swarm_options& options);
@@ -82,18 +80,15 @@ class whole_run {
   void check_and_record_names(const data_names& recorded);
   void describe(const actors::plug_ins& own);
   void describe_nodes(const actors::prepared& ready);
-  void make_ready(const actors::plug_ins& own);
-  void join_hosts();
   /// Gives the run its id, and a host what it needs to agree with the others.
   void identify_run();
-  void keep_secure_sums();
-  /// Adds the hosts that were rejected to the result, and passes its new warnings on.
-  void complete_warnings(run_result& result);
+  void add_rejected_hosts(run_result& result);
   void keep_newer_checkpoint() const;
   void read_reputations();
   /// After this `input_` must not change: the audit log has the hashes of its files.
   void complete(run_result outcome, bool external);
-  void tell(run_news::kind what, const std::string& text) const;
+  void tell(run_news::kind what, const std::string& text) const { wishes_.tell(what, text); }
+  void add_service(const registry::service& make) { services_.push_back(make(state_)); }
 
   swarm_options options_;
   actors::plug_ins own_;
@@ -102,14 +97,11 @@ class whole_run {
   std::filesystem::path json_file_;
   checkpoint_store checkpoints_;
   checkpoint_news news_;
-  std::shared_ptr<actors::swarm_metrics> metrics_;
-  std::shared_ptr<actors::agent_metrics> agents_;
   actors::output_directory folder_;
   actors::prepared ready_;
   std::shared_ptr<aggregation::reputation_books> books_;
-  std::shared_ptr<const actors::host_settings> host_;
   std::shared_ptr<const optimizers::partial_model> part_;  ///< Null where all of it is learned.
-  std::unique_ptr<deployment_view> deployment_;
+  node_labels labels_;
   report_input input_;
   bool began_ = false;
   actors::memory_guard memory_;
@@ -118,7 +110,8 @@ class whole_run {
   struct rejected_hosts;
   std::shared_ptr<rejected_hosts> rejected_;
   std::size_t warned_before_ = 0;
-  std::filesystem::path sums_file_;
+  run_state state_{options_, wishes_, ready_, input_};
+  std::vector<std::unique_ptr<run_service>> services_;
 };
 
 }  // namespace starling::deploy

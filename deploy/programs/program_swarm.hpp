@@ -7,13 +7,9 @@
 #include "actors/program/swarm/program_process_driver.hpp"
 #include "deploy/report/figures/report_input.hpp"
 
-// The steps of a run whose swarm has a federated program. A build without ONNX rejects the first.
+// The steps of a run whose swarm has a federated program.
 
 namespace starling::deploy {
-
-inline bool runs_program(const swarm_options& options, const actors::plug_ins& own) {
-  return options.program.enabled() || own.program != nullptr;
-}
 
 /// Rejects every key that a program would ignore, and plans its star. Throws: invalid_swarm.
 [[nodiscard]] actors::plan plan_program(const swarm_options& options, const actors::plug_ins& own);

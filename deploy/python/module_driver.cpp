@@ -17,10 +17,17 @@ PyMODINIT_FUNC PyInit__native() {
   try {
     import_numpy();
     auto native = object::steal(PyModule_Create(&definition));
-    for (PyMethodDef* functions :
-         {run_functions(), handle_functions(), aggregation_functions(), data_functions(),
-          model_functions(), calls_functions(), jobs_functions(), peer_functions(),
-          agent_functions(), privacy_functions(), program_functions()}) {
+    for (PyMethodDef* functions : {
+           run_functions(), handle_functions(), aggregation_functions(), data_functions(),
+               model_functions(), calls_functions(), jobs_functions(), peer_functions(),
+#if STARLING_KNOWLEDGE
+               agent_functions(),
+#endif
+#if STARLING_ONNX
+               program_functions(),
+#endif
+               privacy_functions()
+         }) {
       if (PyModule_AddFunctions(native.get(), functions) != 0) throw python_error();
     }
     return native.release();

@@ -5,6 +5,7 @@
 #include <map>
 #include <thread>
 
+#include "deploy/library/service/server_options.hpp"
 #include "messages/security/files/key_text.hpp"
 
 // A swarm spreads to machines that wait for it. Both ends have to want it: the host has signed a
@@ -28,12 +29,7 @@ std::string await_copy(const std::string& address, const messages::identity_seed
 /// seconds.
 class replicator {
  public:
-  struct options {
-    std::string list{};  ///< Files.
-    std::string swarm{};
-    std::string key{};
-    std::size_t above = 0;  ///< It begins when more nodes than these take part in a round.
-  };
+  using options = replication_options;
   /// Refuses a list that this host has not signed, or that has expired.
   replicator(const options& wanted, const teller& tell);
   void take_part(std::size_t nodes) {

@@ -259,5 +259,6 @@ nav:
           - docs/decisions/0036-tests-run-on-the-quick-build.md
           - docs/decisions/0037-hosts-agree-on-one-result.md
           - docs/decisions/0038-a-swarm-grows-between-rounds.md
+          - docs/decisions/0039-core-and-modules.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

@@ -21,9 +21,8 @@
 #include "optimizers/core/models/picture_inputs.hpp"
 #include "optimizers/datasets/text/tokenizer_files.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
+#include "optimizers/networks/build_network.hpp"
 #include "optimizers/networks/pretrained/transformers_folder.hpp"
-#include "optimizers/onnx/onnx_embedder.hpp"
-#include "optimizers/onnx/onnx_import.hpp"
 #include "optimizers/reinforcement/policies/policy_metadata.hpp"
 
 namespace starling::optimizers {
@@ -239,7 +238,9 @@ result<trained_model, std::string> to_library_model(const safetensors_model& fil
   }
   if (stack) {
     auto built = build_network(notes->stack, notes->shape, inputs, outputs, loss,
-                               {.embedder = onnx_embedder(folder / embedder_file_name)});
+                               {.embedder = [&folder](const layer_shape& shape) {
+                                 return modules().onnx_embedder(folder / embedder_file_name)(shape);
+                               }});
     if (!built) return failure{built.error()};
     out.reads_sentences =
         notes->shape == std::vector<std::size_t>{1, inputs, 1} && !(*built)->reads_text();
@@ -321,7 +322,8 @@ result<trained_model, std::string> to_trained_model(const safetensors_model& fil
 
 result<trained_model, std::string> read_trained_model(const std::filesystem::path& path,
                                                       const model_factory& own) {
-  if (path.extension() == ".onnx") return read_onnx_model(path);
+  if (const auto& read = modules().read_onnx_model; path.extension() == ".onnx")
+    return read ? read(path) : messages::failure{read.why_missing()};
   if (const auto folder = transformers_folder_of(path)) return read_transformers_model(*folder);
   std::string name;
   const auto file = read_model_file(path, name);

@@ -1,12 +1,24 @@
 # The rules of the house, held as tests.
 set(check ${CMAKE_CURRENT_SOURCE_DIR}/check.py)
 foreach(rule includes directions cores tests sizes layout names finished readmes commands
-    program_layers snippets formatted)
+    modules program_layers snippets formatted)
   add_test(NAME "architecture: ${rule}" COMMAND ${check} ${PROJECT_SOURCE_DIR} ${rule})
   set_tests_properties("architecture: ${rule}" PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 120)
 endforeach()
 add_test(NAME "architecture: every rule can fail"
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/rules_test.py)
+
+set(objects "")
+foreach(part IN ITEMS messages transports aggregation optimizers actors deploy program)
+  foreach(module IN LISTS starling_modules)
+    if(TARGET starling_${part}.${module})
+      list(APPEND objects $<TARGET_OBJECTS:starling_${part}.${module}>)
+    endif()
+  endforeach()
+endforeach()
+file(GENERATE OUTPUT objects.txt CONTENT "${objects}")
+starling_script_test("architecture: each module links with its dependencies alone"
+  modules.py ${PROJECT_SOURCE_DIR}/cmake/modules.txt ${CMAKE_CURRENT_BINARY_DIR}/objects.txt)
 
 # A failure is seen to be one, by the same means as everywhere else.
 add_executable(canary canary.cpp $<TARGET_OBJECTS:starling_test_main>)

@@ -5,6 +5,8 @@ A tree is a dict from path to text; a rule returns one sentence per violation.
 import re
 import subprocess
 
+from modules import Modules
+
 # Who may include whom: a folder includes itself and what is listed. Tests include everything.
 EDGES = {
     "messages": set(),
@@ -59,23 +61,55 @@ FILE_READERS = {
 EXCEPTIONS = {
     ("messages/types/tensor.cpp", "#include <mutex>"): "all threads share the hashes of a storage",
     ("messages/types/storage/block_pool.hpp", "#include <mutex>"): "all threads share the pool",
-    ("optimizers/core/machine/workspace.hpp", "#include <mutex>"): "all threads share large buffers",
-    ("actors/core/plan/round_gate.hpp", "#include <mutex>"): "what all threads hold while it changes",
+    ("optimizers/core/machine/workspace.hpp", "#include <mutex>"):
+        "all threads share large buffers",
+    ("actors/core/plan/round_gate.hpp", "#include <mutex>"):
+        "what all threads hold while it changes",
     ("aggregation/catalogue/rules.cpp", "#include <mutex>"): "all threads share the rules by name",
     ("messages/compression/own_codec.cpp", "#include <mutex>"): "all threads share them by name",
-    ("actors/exchange/buckets/survivor_log.hpp", "#include <mutex>"): "the nodes of a host share the log",
+    ("actors/exchange/buckets/survivor_log.hpp", "#include <mutex>"):
+        "the nodes of a host share the log",
     ("actors/core/task/server_plan.cpp", "#include <mutex>"): "members of a process share a step",
     ("transports/radio/airtime_scheduler.hpp", "#include <mutex>"): "leaves share a frequency",
-    ("optimizers/core/kernels/blas.cpp", "getenv("): "OpenBLAS takes its kernel from the environment",
+    ("optimizers/core/kernels/blas.cpp", "getenv("):
+        "OpenBLAS takes its kernel from the environment",
 }
 
 # Units that are tables or parts, tested where their whole is: unit -> test.
 TESTED_AT = {
+    "actors/core/task/round_stages.cpp": "tests/simulation/pairs_test.cpp",
+    "actors/exchange/buckets/module.cpp": "tests/simulation/pairs_test.cpp",
+    "actors/workloads/module.cpp": "tests/simulation/pairs_test.cpp",
+    "actors/workloads/search/searchers.cpp": "tests/simulation/pairs_test.cpp",
+    "actors/network/module.cpp": "tests/integration/hosts_test.py",
+    "deploy/modules/network/hosts_service.cpp": "tests/integration/hosts_test.py",
+    "deploy/modules/inference/input_record.cpp": "tests/deploy/library/model_record_test.cpp",
+    "deploy/modules/metrics/metrics_service.cpp": "tests/integration/prometheus_test.py",
+    "deploy/modules/network/file_marks.cpp": "tests/deploy/config/swarm_file_test.cpp",
+    "deploy/modules/privacy/privacy_service.cpp": "tests/integration/privacy_test.py",
+    "deploy/modules/programs/module.cpp": "tests/integration/left_out_test.py",
+    "optimizers/onnx/module.cpp": "tests/integration/left_out_test.py",
+    "deploy/modules/radio/agents_service.cpp": "tests/integration/firmware_test.py",
+    "deploy/modules/secure/secure_keys.cpp": "tests/deploy/config/key_test.cpp",
+    "deploy/modules/tools/module.cpp": "tests/integration/cli_test.py",
+    "deploy/report/members/node_labels.cpp":
+        "tests/deploy/modules/network/deployment_view_test.cpp",
+    "optimizers/core/data/member_paths.cpp":
+        "tests/optimizers/datasets/schema/member_tables_test.cpp",
+    "optimizers/core/model_files/model_metadata.cpp":
+        "tests/optimizers/inference/model/model_notes_test.cpp",
+    "optimizers/datasets/module.cpp": "tests/optimizers/core/data/load_test.cpp",
+    "optimizers/inference/module.cpp": "tests/actors/core/task/pretrained_task_test.cpp",
+    "optimizers/networks/build_network.cpp": "tests/optimizers/networks/network_test.cpp",
+    "optimizers/networks/module.cpp": "tests/optimizers/networks/network_test.cpp",
     **{f"actors/{unit}.cpp": "tests/deploy/embedding/running_swarm_driver_test.cpp"
-       for unit in ("core/checkpoint/live_changes", "core/compatibility/idle_nodes", "core/swarm/growth")},
+       for unit in ("core/checkpoint/live_changes", "core/compatibility/idle_nodes",
+                    "core/swarm/growth")},
     **{f"actors/{unit}.cpp": "tests/simulation/one_result_test.cpp" for unit in (
-        "network/agreement/agreement_outcome", "network/agreement/host_table", "network/agreement/model_transfer",
-        "network/agreement/run_agreement", "core/identity/run_identity", "core/swarm/monitor/progress_result")},
+        "network/agreement/agreement_outcome", "network/agreement/host_table",
+        "network/agreement/model_transfer",
+        "network/agreement/run_agreement", "core/identity/run_identity",
+        "core/swarm/monitor/progress_result")},
     **{f"actors/{unit}.cpp": "tests/simulation/promises_test.cpp" for unit in (
         "core/aggregator/aggregator_shape", "core/jury/defence", "core/plan/swarm_options",
         "simulator/invariants/promise_invariants")},
@@ -94,7 +128,8 @@ TESTED_AT = {
                                  "learners/reinforcement_learner learners/tabular "
                                  "policies/trajectory"}.items() for unit in units.split()},
     **{f"{unit}.cpp": "tests/simulation/reinforcement_test.cpp"
-       for unit in ("actors/workloads/reinforcement/reinforcement", "actors/workloads/reinforcement/policy_task",
+       for unit in ("actors/workloads/reinforcement/reinforcement",
+                    "actors/workloads/reinforcement/policy_task",
                     "actors/workloads/reinforcement/reinforcement_plan",
                     "deploy/modules/workloads/reinforcement_keys",
                     "deploy/report/reinforcement/reinforcement_figures",
@@ -106,7 +141,8 @@ TESTED_AT = {
     **{f"optimizers/vectors/text/{unit}.cpp": "tests/optimizers/vectors/text/text_embedder_test.cpp"
        for unit in ("sentence_model", "word_piece")},
     "deploy/report/diagnosis/agent_warnings.cpp": "tests/simulation/agent_warnings_test.cpp",
-    "actors/core/aggregator/aggregator_async.cpp": "tests/actors/core/aggregator/aggregator_test.cpp",
+    "actors/core/aggregator/aggregator_async.cpp":
+        "tests/actors/core/aggregator/aggregator_test.cpp",
     **{f"actors/core/compatibility/{unit}.cpp": "tests/actors/core/compatibility/table_test.cpp"
        for unit in ("external", "rejections", "rule_limits", "swarm_facts", "warnings")},
     **{f"actors/simulator/{unit}.cpp": "tests/simulation/fault_simulator_test.cpp"
@@ -118,12 +154,15 @@ TESTED_AT = {
         "tests/simulation/fault_simulator_test.cpp",
     "actors/core/swarm/monitor/progress_external.cpp":
         "tests/actors/core/external/external_members_driver_test.cpp",
-    "actors/core/aggregator/aggregator_rewind.cpp": "tests/actors/core/aggregator/root_restart_test.cpp",
+    "actors/core/aggregator/aggregator_rewind.cpp":
+        "tests/actors/core/aggregator/root_restart_test.cpp",
     **{f"actors/{unit}_checkpoint.cpp": "tests/simulation/resume_test.cpp"
        for unit in ("core/aggregator/aggregator", "core/node/node", "core/swarm/monitor/progress")},
-    **{f"actors/exchange/buckets/bucket_{unit}.cpp": "tests/actors/core/aggregator/aggregator_buckets_test.cpp"
+    **{f"actors/exchange/buckets/bucket_{unit}.cpp":
+       "tests/actors/core/aggregator/aggregator_buckets_test.cpp"
        for unit in ("collector", "sum", "summary")},
-    **{f"actors/exchange/buckets/bucket_{unit}.cpp": "tests/actors/exchange/buckets/bucket_member_test.cpp"
+    **{f"actors/exchange/buckets/bucket_{unit}.cpp":
+       "tests/actors/exchange/buckets/bucket_member_test.cpp"
        for unit in ("keys", "session")},
     "actors/exchange/buckets/bucket_peer.cpp": "tests/actors/core/node/node_buckets_test.cpp",
     "actors/knowledge/gun/gun_messages.cpp": "tests/actors/knowledge/gun/gun_router_test.cpp",
@@ -136,7 +175,8 @@ TESTED_AT = {
        "tests/actors/knowledge/agent/agent_core_test.cpp" for unit in ("messages", "report")},
     "actors/core/node/node_catch_up.cpp": "tests/actors/core/node/node_test.cpp",
     "actors/core/node/node_shards.cpp": "tests/actors/exchange/shards/sharded_exchange_test.cpp",
-    "actors/exchange/shards/sharded_exchange_sends.cpp": "tests/actors/exchange/shards/sharded_exchange_test.cpp",
+    "actors/exchange/shards/sharded_exchange_sends.cpp":
+        "tests/actors/exchange/shards/sharded_exchange_test.cpp",
     "actors/core/node/node_hears.cpp": "tests/actors/core/node/node_test.cpp",
     "actors/core/node/participant.cpp": "tests/actors/core/node/node_test.cpp",
     "actors/core/node/participant_luggage.cpp": "tests/simulation/population_test.cpp",
@@ -158,7 +198,7 @@ TESTED_AT = {
     "deploy/config/keys/operation.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/modules/workloads/optimizing_keys.cpp": "tests/deploy/config/key_test.cpp",
     "deploy/modules/privacy/privacy_keys.cpp": "tests/deploy/config/key_test.cpp",
-    **dict.fromkeys(("actors/core/swarm/monitor/progress_privacy.cpp",
+    **dict.fromkeys(("actors/privacy/module.cpp",
                      "actors/core/compatibility/privacy_rejections.cpp"),
                     "tests/actors/privacy/private_training_test.cpp"),
     "deploy/modules/edge/radio_keys.cpp": "tests/deploy/config/key_test.cpp",
@@ -187,13 +227,8 @@ TESTED_AT = {
                     "roles/saved_values")},
     **{f"optimizers/programs/{unit}.cpp": "tests/actors/program/training_programs_test.cpp"
        for unit in ("bundled/fedavg", "bundled/split", "statistics/network_training")},
-    "deploy/library/extension/no_program_extensions.cpp": "tests/integration/left_out_test.py",
-    "deploy/programs/no_program_swarm.cpp": "tests/integration/left_out_test.py",
     "deploy/library/resume/whole_run_resume.cpp": "tests/deploy/library/training_test.cpp",
     "deploy/library/whole_run.cpp": "tests/deploy/library/training_test.cpp",
-    "optimizers/datasets/picture/no_pictures.cpp":
-        "tests/optimizers/datasets/picture/unpack_picture_test.cpp",
-    "messages/security/stream/no_openssl.cpp": "tests/messages/security/stream/aes_ctr_test.cpp",
     **{f"optimizers/onnx/{unit}.cpp": "tests/optimizers/onnx/stage/onnx_stage_test.cpp"
        for unit in ("operators/double_product", "operators/elements", "operators/indexing",
                     "operators/reductions", "stage/row_sum", "stage/stage_plan",
@@ -223,7 +258,6 @@ TESTED_AT = {
     **{f"optimizers/programs/{unit}.cpp": "tests/actors/program/control/control_node_test.cpp"
        for unit in ("graph/control_signatures", "recorder/control")},
     "optimizers/programs/recorder/slots.cpp": "tests/actors/program/components/contract_test.cpp",
-    "optimizers/onnx/no_onnx.cpp": "tests/optimizers/onnx/onnx_import_test.cpp",
     "optimizers/core/gradient/adam.cpp": "tests/optimizers/core/gradient/update_rule_test.cpp",
     "optimizers/core/gradient/sgd.cpp": "tests/optimizers/core/gradient/update_rule_test.cpp",
 }
@@ -298,6 +332,16 @@ def directions(tree):
         for there, (path, target) in sorted(targets.items()):
             if start < there and start in reached(edges, there):
                 yield f"{path} includes {target}, whose folder leads back to {start}"
+
+
+def modules(tree):
+    """The core includes no module, and a module only those that it depends on."""
+    table = Modules(tree.get("cmake/modules.txt", "core:\n"))
+    for path, text in tree.items():
+        if is_code(path) and top(path) in LIBRARY_FOLDERS:
+            for target in re.findall(r'#include "([^"]+)"', text):
+                if target in tree and table.of(target) not in table.may_use[table.of(path)]:
+                    yield f"{path} ({table.of(path)}) includes {target} ({table.of(target)})"
 
 
 def program_layers(tree):
@@ -464,4 +508,4 @@ def formatted(tree, root="."):
 
 RULES = {rule.__name__: rule for rule in
          (includes, directions, cores, tests, sizes, layout, names, finished, readmes, commands,
-          program_layers, snippets, formatted)}
+          modules, program_layers, snippets, formatted)}

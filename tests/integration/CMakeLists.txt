@@ -106,10 +106,6 @@ if(TARGET starling)
   starling_script_test("integration: five hosts over a network that loses, delays and breaks"
     network_test.py ${program} GROUP network SERIAL)
 
-  add_test(NAME "integration: the quick start's first program runs a swarm"
-    COMMAND starling_first_run run ${source}/examples/quickstart.yaml --set rounds.max=2
-      --report ${CMAKE_CURRENT_BINARY_DIR}/first_run)
-
   starling_script_test("integration: the privacy example learns more with a larger budget"
     ${source}/examples/privacy/accuracy.py ${program})
   starling_script_test("integration: hospitals learn as much with secure aggregation"
@@ -142,6 +138,11 @@ if(TARGET application)
   starling_script_test("example: Prometheus scrapes an application whose swarm grows"
     embedding_test.py $<TARGET_FILE:application> GROUP example TIMEOUT 300)
 endif()
+if(TARGET starling AND TARGET step_limit)
+  starling_script_test("integration: the core runs alone, and a module attaches from outside"
+    core_test.py ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
+endif()
+
 if(TARGET own_program)
   add_test(NAME "example: a program of one's own runs swarms in one process and in three"
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/own_program_test.py

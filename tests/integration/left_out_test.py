@@ -134,7 +134,7 @@ class LeftOut(unittest.TestCase):
     def test_every_part_at_once(self):
         build_without(*PARTS)
         self.assertEqual(self.model_hash(PROGRAM), self.model_hash(FULL_PROGRAM))
-        self.assertIn("-DSTARLING_JOBS=ON", self.call("--help").stdout)
+        self.assertIn("needs the module jobs", self.call("--help").stdout)
 
 
 if __name__ == "__main__":

@@ -116,7 +116,44 @@ void check_pairs_in(const feature& topology, std::size_t half) {
   }
 }
 
+/// Shortens each step by more than the one before, so a lost state shows.
+struct damping final : actors::round_stage {
+  float factor = 1;
+  void process(messages::round_number, std::span<const float> start,
+               std::span<float> update) override {
+    factor *= 0.9F;
+    for (std::size_t i = 0; i < update.size(); ++i)
+      update[i] = start[i] + factor * (update[i] - start[i]);
+  }
+  void exchange(optimizers::state& saved) override { saved.exchange(factor); }
+};
+
+void check_round_stage(const pair_case& one) {
+  const auto all = settings_of(one);
+  if (!all || baseline(*all).what != outcome::kind::ran) return;
+  INFO(name_of(one));
+  outcome run = baseline(*all);
+  run.options.checkpoint.every = checkpoint_every;
+  run.own.stages = {[](messages::node_id) { return std::make_unique<damping>(); }};
+  try {
+    run.result = run_plan(actors::prepare(run.options, run.own).run, run.checkpoints);
+  } catch (const invalid_swarm& e) {
+    CHECK(std::string(e.what()).find("round stage") != std::string::npos);
+    return;
+  }
+  REQUIRE(run.result.succeeded());
+  CHECK(final_models(run.result) != final_models(baseline(*all).result));
+  if (!run.options.radio.agents.empty() || run.checkpoints.empty()) return;
+  CHECK(final_models(resumed(run, run.checkpoints.front())) == final_models(run.result));
+}
+
 }  // namespace
+
+TEST_CASE("pairs: a round stage works with every feature, also across a checkpoint") {
+  for (const auto& topology : std::span(topologies).first(2)) {
+    for (const auto& f : features) check_round_stage({&topology, &f});
+  }
+}
 
 TEST_CASE("pairs: every feature in every topology") {
   for (const auto& topology : topologies) {

@@ -2,7 +2,7 @@
 """Declares each case of a doctest program as a CTest test.
 
 Usage: list_cases.py PROGRAM RUN_SERIAL OUTPUT
-A test's labels are its source file, such as tests/actors/core/node/node_test.cpp, and its test suite,
+A test's labels are its source file, such as tests/optimizers/state_test.cpp, and its test suite,
 which may name a group. doctest's own script splits a name at a semicolon into two tests that run
 nothing and pass.
 """

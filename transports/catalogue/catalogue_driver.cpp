@@ -2,12 +2,11 @@
 
 #include <utility>
 
+#include "transports/channel/registry.hpp"
 #include "transports/fallback/multi_driver.hpp"
 #include "transports/ip/tcp_driver.hpp"
 #include "transports/ip/udp_driver.hpp"
 #include "transports/memory/shm_driver.hpp"
-#include "transports/nat/nat_driver.hpp"
-#include "transports/websocket/ws_driver.hpp"
 
 namespace starling::transports {
 
@@ -20,11 +19,13 @@ messages::result<std::unique_ptr<channel>, std::string> open_channel(
       return open_udp(to, std::move(events), options);
     case channel_kind::ws:
     case channel_kind::wss:
-      return open_ws(to, std::move(events), options);
+      if (!modules().open_ws) return messages::failure{modules().open_ws.why_missing()};
+      return modules().open_ws(to, std::move(events), options);
     case channel_kind::shm:
       return open_shm(to, std::move(events), options);
     case channel_kind::nat:
-      return open_nat(to, std::move(events), options);
+      if (!modules().open_nat) return messages::failure{modules().open_nat.why_missing()};
+      return modules().open_nat(to, std::move(events), options);
     case channel_kind::multi:
       return open_multi(to, std::move(events), options, open_channel);
   }
@@ -41,11 +42,13 @@ messages::result<std::unique_ptr<listener>, std::string> listen(const endpoint& 
       return listen_udp(at, std::move(accept), options);
     case channel_kind::ws:
     case channel_kind::wss:
-      return listen_ws(at, std::move(accept), options);
+      if (!modules().listen_ws) return messages::failure{modules().listen_ws.why_missing()};
+      return modules().listen_ws(at, std::move(accept), options);
     case channel_kind::shm:
       return listen_shm(at, std::move(accept), options);
     case channel_kind::nat:
-      return listen_nat(at, std::move(accept), options);
+      if (!modules().listen_nat) return messages::failure{modules().listen_nat.why_missing()};
+      return modules().listen_nat(at, std::move(accept), options);
     case channel_kind::multi:
       return listen_multi(at, std::move(accept), options, listen);
   }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "transports/channel/now_driver.hpp"
+#include "transports/channel/registry.hpp"
 #include "transports/ip/nat_address_driver.hpp"
 #include "transports/nat/gateway_mapping_driver.hpp"
 #include "transports/nat/nat_agent.hpp"
@@ -230,6 +231,11 @@ messages::result<std::unique_ptr<listener>, std::string> listen_nat(
   auto found_at = at;
   found_at.path = "/" + messages::to_hex(options.identity->id().value);
   return std::unique_ptr<listener>(std::make_unique<nat_listener>(made, to_string(found_at), key));
+}
+
+void register_nat(registry& into) {
+  into.open_nat = open_nat;
+  into.listen_nat = listen_nat;
 }
 
 }  // namespace starling::transports

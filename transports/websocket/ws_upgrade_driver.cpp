@@ -1,6 +1,8 @@
 #include "transports/websocket/ws_upgrade_driver.hpp"
 
+#include "transports/channel/registry.hpp"
 #include "transports/channel/traits.hpp"
+#include "transports/websocket/ws_driver.hpp"
 #include "transports/websocket/ws_session_driver.hpp"
 
 namespace starling::transports {
@@ -38,10 +40,6 @@ struct upgrade_in_progress {
 
 }  // namespace
 
-std::string why_no_websocket() {
-  return "";
-}
-
 void accept_upgrade(byte_stream stream, const header_fields& fields, const channel_options& options,
                     ws_link_callback opened) {
   namespace http = boost::beast::http;
@@ -70,6 +68,13 @@ void request_upgrade(byte_stream stream, const ws_request& request, const channe
     refused({static_cast<int>(upgrade->response.result_int()), upgrade->response.body()});
   };
   upgrade->stream->async_handshake(upgrade->response, request.host, request.path, done);
+}
+
+void register_websocket(registry& into) {
+  into.open_ws = open_ws;
+  into.listen_ws = listen_ws;
+  into.accept_upgrade = accept_upgrade;
+  into.request_upgrade = request_upgrade;
 }
 
 }  // namespace starling::transports

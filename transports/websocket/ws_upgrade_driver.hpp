@@ -4,6 +4,7 @@
 
 #include <map>
 
+#include "transports/channel/registry.hpp"
 #include "transports/channel/session_driver.hpp"
 
 // WebSocket on a connection that an HTTP server or client has opened. The functions and their
@@ -12,8 +13,10 @@
 
 namespace starling::transports {
 
-/// Empty, or a sentence that names the build option. Without WebSocket the functions below fail.
-std::string why_no_websocket();
+/// Empty, or a sentence that names the build option. Other modules call through `modules()`.
+inline std::string why_no_websocket() {
+  return modules().open_ws.why_missing();
+}
 
 /// An open WebSocket. The callback that receives it sets its events; then it starts to read.
 struct ws_link {

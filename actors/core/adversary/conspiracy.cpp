@@ -6,8 +6,8 @@
 #include "actors/core/adversary/adversary.hpp"
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/jury/jury.hpp"
+#include "actors/core/plan/registry.hpp"
 #include "actors/core/plan/round_roster.hpp"
-#include "actors/exchange/buckets/bucket_rows.hpp"
 
 namespace starling::actors {
 
@@ -222,11 +222,12 @@ forgery conspiracy::forge(const whisper& asked, std::span<const contribution> ov
 
 /// The attack sees the buckets as the rule will: each is one row, honest or forged.
 forgery conspiracy::dictate_sum(const whisper& asked, const plot& p) const {
-  const auto rows = honest_bucket_means(*plan_, p.overheard);
+  const auto rows = modules().honest_bucket_means(*plan_, p.overheard);
   auto known = known_to(asked, rows, &p);
   known.nodes = rows.size() + known.adversaries;
   auto forged = p.how->forge(known);
-  if (forged) forged = update_for_bucket_mean(*plan_, asked.from, p.liars, p.overheard, *forged);
+  if (forged)
+    forged = modules().update_for_bucket_mean(*plan_, asked.from, p.liars, p.overheard, *forged);
   return {asked.what.round, std::move(forged), p.learned};
 }
 

@@ -6,6 +6,7 @@
 
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/external/work_tracker.hpp"
+#include "actors/core/plan/registry.hpp"
 
 namespace starling::actors {
 
@@ -47,7 +48,7 @@ aggregator::aggregator(node_id id, std::shared_ptr<const plan> shared)
   workers_ = children_.size() - static_cast<std::size_t>(std::ranges::count_if(
                                     children_, [&](node_id m) { return roster.observes(m); }));
   if (plan_->buckets && children_.front().value < plan_->graph->nodes()) {
-    buckets_ = std::make_unique<bucket_collector>(plan_);
+    buckets_ = modules().unmask(plan_);
   }
   if (plan_->downlink) {
     downlink_ = std::make_unique<downlink>(downlink::options{*plan_->downlink, plan_->fragments(),

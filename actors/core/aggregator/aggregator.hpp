@@ -11,11 +11,11 @@
 #include "actors/core/aggregator/downlink.hpp"
 #include "actors/core/aggregator/update_buffer.hpp"
 #include "actors/core/jury/jury.hpp"
+#include "actors/core/plan/mask_stages.hpp"
 #include "actors/core/plan/plan.hpp"
 #include "actors/core/plan/round_roster.hpp"
 #include "actors/core/reports/effects.hpp"
 #include "actors/core/round/round.hpp"
-#include "actors/exchange/buckets/bucket_collector.hpp"
 #include "actors/exchange/ranges/range_pull.hpp"
 #include "actors/exchange/ranges/range_result.hpp"
 
@@ -176,7 +176,7 @@ class aggregator {
   std::unique_ptr<downlink> downlink_;          ///< Null: models are sent as they are.
   std::unique_ptr<announced_round> announced_;  ///< Null: all updates of this round came whole.
   /// Null unless its children are nodes that mask their updates.
-  std::unique_ptr<bucket_collector> buckets_;
+  std::unique_ptr<unmask_stage> buckets_;
   std::optional<messages::time_point> held_until_;  ///< While finished sums wait for hosts.
   /// By size and sender, the updates of a round whose right size is not known yet.
   std::map<std::size_t, std::map<messages::node_id, messages::model_update>> unsettled_;

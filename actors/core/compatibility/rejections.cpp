@@ -10,8 +10,7 @@
 #include "actors/core/compatibility/features.hpp"
 #include "actors/core/compatibility/privacy_rejections.hpp"
 #include "actors/core/compatibility/shard_rejections.hpp"
-#include "actors/exchange/buckets/bucket_rejections.hpp"
-#include "actors/workloads/reinforcement/reinforcement.hpp"
+#include "actors/core/plan/registry.hpp"
 #include "aggregation/catalogue/attacks.hpp"
 
 namespace starling::actors {
@@ -357,10 +356,10 @@ void reject_operation(rejection_rows& rows) {
 std::span<const incompatibility> rejected_combinations() {
   static const auto table = [] {
     std::vector<incompatibility> rows;
-    features::reject_with_reinforcement(rows);
+    modules().workload_rejections(rows);
     features::reject_with_clients(rows);
     features::reject_with_privacy(rows);
-    features::reject_buckets(rows);
+    modules().stage_rejections(rows);
     features::reject_rounds(rows);
     features::reject_particles(rows);
     features::reject_defences(rows);

@@ -9,11 +9,10 @@
 #include "actors/core/compatibility/external.hpp"
 #include "actors/core/compatibility/features.hpp"
 #include "actors/core/compatibility/privacy_rejections.hpp"
-#include "actors/exchange/buckets/bucket_rejections.hpp"
-#include "actors/workloads/reinforcement/reinforcement.hpp"
+#include "actors/core/plan/registry.hpp"
 #include "aggregation/catalogue/rules.hpp"
 #include "optimizers/core/data/load.hpp"
-#include "optimizers/datasets/schema/member_tables.hpp"
+#include "optimizers/core/data/member_paths.hpp"
 
 namespace starling::actors {
 
@@ -150,7 +149,7 @@ void warn_of_evaluation(warning_rows& rows) {
 void warn_of_strategies(warning_rows& rows) {
   using shape = decltype(strategy::rate_schedule::shape);
   warn_with_clients(rows);
-  warn_with_buckets(rows);
+  modules().stage_warnings(rows);
   rows.push_back({{"objective.*"}, own_strategies, "they decide themselves what they minimise"});
   rows.push_back({{"strategy.batch, strategy.local_epochs, strategy.micro_batches, strategy.clip, "
                    "strategy.trainable, strategy.device"},
@@ -375,7 +374,7 @@ void warn_of_operation(warning_rows& rows) {
 std::span<const incompatibility> ineffective_combinations() {
   static const auto table = [] {
     std::vector<incompatibility> rows;
-    features::warn_with_reinforcement(rows);
+    modules().workload_warnings(rows);
     features::warn_of_rounds(rows);
     features::warn_of_evaluation(rows);
     features::warn_of_data(rows);

@@ -5,7 +5,7 @@
 
 #include "actors/core/checkpoint/resume.hpp"
 #include "actors/core/checkpoint/save_schedule.hpp"
-#include "actors/edge/gateway/stand_in.hpp"
+#include "actors/core/plan/registry.hpp"
 #include "actors/exchange/ranges/range_source.hpp"
 #include "optimizers/core/federated/model_changes.hpp"
 
@@ -17,7 +17,7 @@ using messages::time_point;
 
 leaf::leaf(node_id id, std::shared_ptr<const plan> shared, std::size_t incarnation)
     : participant(id, std::move(shared), incarnation), parent_(*plan_->graph->parent(id)) {
-  if (plan_->buckets) bucket_ = std::make_unique<bucket_member>(id_, plan_);
+  if (plan_->buckets) bucket_ = modules().mask_leaf(id_, plan_);
 }
 
 void leaf::start(time_point now, effects& out) {
@@ -198,6 +198,11 @@ void leaf::write_down(effects& out) {
 void leaf::exchange(archive& a) {
   participant::exchange(a);
   if (bucket_) bucket_->exchange(a);
+}
+
+remote_worker* leaf::firmware() const {
+  return id_.value < plan_->agents.size() ? modules().as_worker(plan_->agents[id_.value].get())
+                                          : nullptr;
 }
 
 }  // namespace starling::actors

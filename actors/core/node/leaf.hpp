@@ -3,7 +3,8 @@
 #include <memory>
 
 #include "actors/core/node/participant.hpp"
-#include "actors/exchange/buckets/bucket_member.hpp"
+#include "actors/core/plan/mask_stages.hpp"
+#include "actors/core/plan/remote_worker.hpp"
 
 namespace starling::actors {
 
@@ -41,12 +42,10 @@ class leaf final : public participant {
   void forget_round();
 
   /// Null unless firmware does its work.
-  [[nodiscard]] stand_in* firmware() const {
-    return id_.value < plan_->agents.size() ? plan_->agents[id_.value].get() : nullptr;
-  }
+  [[nodiscard]] remote_worker* firmware() const;
 
   messages::node_id parent_;
-  std::unique_ptr<bucket_member> bucket_;  ///< Null without secure aggregation.
+  std::unique_ptr<leaf_mask_stage> bucket_;  ///< Null without secure aggregation.
 };
 
 }  // namespace starling::actors

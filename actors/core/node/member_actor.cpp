@@ -6,9 +6,9 @@
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/link/batches_actor.hpp"
 #include "actors/core/plan/handover.hpp"
+#include "actors/core/plan/registry.hpp"
 #include "actors/core/plan/run_clock_actor.hpp"
 #include "actors/core/reports/member_observer.hpp"
-#include "actors/network/host/settings/host_counters.hpp"
 #include "messages/codec/encoded_size.hpp"
 #include "optimizers/core/machine/memory.hpp"
 
@@ -29,7 +29,7 @@ void trace(const plan& shared, const caf::actor_clock& clock, messages::node_id 
 /// The queues between hosts follow the model's size, which only the members may know.
 void note_message_size(const plan& shared, std::uint64_t bytes) {
   if (shared.dimension != 0 || !shared.between_hosts) return;
-  auto& largest = shared.between_hosts->largest_message;
+  auto& largest = modules().largest_message(*shared.between_hosts);
   for (auto seen = largest.load(); seen < bytes;) {
     if (largest.compare_exchange_weak(seen, bytes)) return;
   }

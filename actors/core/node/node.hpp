@@ -14,9 +14,9 @@
 #include "actors/core/jury/jury.hpp"
 #include "actors/core/node/early_proposals.hpp"
 #include "actors/core/node/participant.hpp"
+#include "actors/core/plan/mask_stages.hpp"
 #include "actors/core/round/life_signs.hpp"
 #include "actors/core/round/round.hpp"
-#include "actors/exchange/buckets/bucket_peer.hpp"
 #include "actors/exchange/shards/sharded_exchange.hpp"
 #include "actors/exchange/vote/council.hpp"
 
@@ -187,7 +187,7 @@ class node final : public participant {
   std::size_t held_for_liars_ = 0;  ///< As the last verdict said.
   /// Null where updates are always exchanged whole. A snapshot holds it only if it is there.
   std::unique_ptr<sharded_exchange> shards_;
-  std::unique_ptr<bucket_peer> bucket_;  ///< Null without secure aggregation.
+  std::unique_ptr<peer_mask_stage> bucket_;  ///< Null without secure aggregation.
   /// Asynchronous rounds: the latest updates that were accepted, ascending.
   std::vector<std::pair<messages::round_number, messages::node_id>> used_updates_;
 

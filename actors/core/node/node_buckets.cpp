@@ -7,7 +7,7 @@
 
 #include "actors/core/node/node.hpp"
 #include "actors/core/plan/bucket_layout.hpp"
-#include "actors/exchange/buckets/bucket_rows.hpp"
+#include "actors/core/plan/registry.hpp"
 
 namespace starling::actors {
 
@@ -16,7 +16,7 @@ using messages::time_point;
 
 /// Masks are bound to the model, so all nodes must start from the same one.
 void node::join_bucket() {
-  bucket_ = std::make_unique<bucket_peer>(id_, plan_);
+  bucket_ = modules().mask_peer(id_, plan_);
   if (strategy_->parameters() != plan_->initial) strategy_->adopt({plan_->initial, {}}, {});
 }
 
@@ -51,7 +51,7 @@ void node::continue_bucket(time_point now, effects& out) {
 }
 
 void node::close_buckets(time_point now, effects& out) {
-  const auto rows = announced_bucket_means(*plan_, round_.take());
+  const auto rows = modules().announced_bucket_means(*plan_, round_.take());
   std::size_t survivors = 0;
   for (const auto& row : rows) survivors += row.samples.value;
   const auto present = strategy_->parameters();

@@ -7,10 +7,10 @@
 #include <tuple>
 #include <vector>
 
+#include "actors/core/plan/mask_stages.hpp"
 #include "actors/core/plan/plan.hpp"
 #include "actors/core/plan/round_roster.hpp"
 #include "actors/core/reports/effects.hpp"
-#include "actors/exchange/buckets/bucket_words.hpp"
 #include "messages/types/timer_table.hpp"
 
 namespace starling::actors {

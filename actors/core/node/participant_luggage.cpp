@@ -7,6 +7,7 @@
 #include "actors/core/checkpoint/archive.hpp"
 #include "actors/core/node/participant.hpp"
 #include "optimizers/core/federated/wrapping_strategy.hpp"
+#include "optimizers/core/gradient/integer_update.hpp"
 
 namespace starling::actors {
 
@@ -147,6 +148,13 @@ void participant::count_work() {
   const auto total = strategy_->worked().value;
   plan_->counters->samples_worked.fetch_add(total - worked_, std::memory_order_relaxed);
   worked_ = total;
+}
+
+void local_update::exchange(archive& a) {
+  auto integers = exact ? *exact : optimizers::integer_update{};
+  a(round, base, parameters, integers.values, integers.unit);
+  if (a.reading() && !integers.values.empty())
+    exact = std::make_shared<const optimizers::integer_update>(std::move(integers));
 }
 
 }  // namespace starling::actors

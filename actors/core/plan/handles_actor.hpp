@@ -113,6 +113,13 @@ struct wiring {
   std::shared_ptr<message_batches> batches{};
 };
 
+/// The actors of a run that has not started yet.
+struct spawned_swarm {
+  caf::actor_system& system;
+  std::shared_ptr<wiring> wires;
+  supervisor_handle supervisor;
+};
+
 }  // namespace starling::actors
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::wake_up)

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/core/plan/round_stage.hpp"
 #include "actors/core/topology/topology.hpp"
 #include "aggregation/attacks/attack.hpp"
 #include "aggregation/attacks/data/poison.hpp"
@@ -17,12 +18,13 @@
 #include "optimizers/core/models/model.hpp"
 #include "optimizers/core/server/server_step.hpp"
 #include "optimizers/population.hpp"
-#include "optimizers/reinforcement/environment.hpp"
 #include "optimizers/strategy.hpp"
 
 namespace starling::optimizers {
+class environment;
 class layer;
 struct layer_shape;
+using environment_factory = std::function<std::unique_ptr<environment>()>;
 }  // namespace starling::optimizers
 
 namespace starling {
@@ -114,6 +116,7 @@ struct plug_ins {
   optimizers::environment_factory environment{};
   /// The metadata of the trained model that the run starts from; none: it starts untrained.
   std::optional<std::map<std::string, std::string>> start_notes{};
+  std::vector<stage_factory> stages{};  ///< In the order in which they see an update.
 };
 
 }  // namespace starling::actors

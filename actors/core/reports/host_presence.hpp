@@ -82,4 +82,7 @@ class host_presence {
   std::vector<std::atomic<host_protocol>> protocols_;
 };
 
+/// Ends the reason with which a host gives up, if the others have ended well.
+inline constexpr std::string_view finished_elsewhere_note = ": the run has finished there";
+
 }  // namespace starling::actors

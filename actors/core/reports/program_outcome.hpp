@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "optimizers/onnx/format/onnx_file.hpp"
+#include "optimizers/core/model_files/onnx_tensor.hpp"
 
 namespace starling {
 

@@ -4,10 +4,10 @@
 #include <initializer_list>
 #include <string>
 
+#include "actors/core/plan/buffer_budget.hpp"
 #include "actors/core/resources/model_copies.hpp"
 #include "actors/core/resources/search_memory.hpp"
 #include "actors/core/resources/training_memory.hpp"
-#include "actors/network/host/settings/memory_budget.hpp"
 
 namespace starling::actors {
 

@@ -5,13 +5,13 @@
 #include <variant>
 
 #include "actors/core/compatibility/unusual_values.hpp"
+#include "actors/core/plan/registry.hpp"
 #include "actors/core/resources/memory_check.hpp"
 #include "actors/core/resources/training_memory.hpp"
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/core/task/learning.hpp"
 #include "actors/core/task/optimizing.hpp"
 #include "actors/exchange/shards/exchange_choice.hpp"
-#include "actors/workloads/reinforcement/policy_task.hpp"
 
 namespace starling::actors {
 
@@ -80,13 +80,7 @@ workload find_workload(prepared& known, const plug_ins& own, const forecast_opti
                         "given for an estimate");
   }
   if (strategy::as<strategy::reinforcement>(options.strategy)) {
-    const auto task = policy_task_of(options, own);
-    known.learned = task.learned;
-    known.run.reinforcement = true;
-    auto sizes = workload_of_clients(task.learned->dimension());
-    sizes.data_bytes =
-        static_cast<double>(task.bytes_per_node()) * static_cast<double>(options.nodes);
-    return sizes;
+    return modules().policy_workload(known, own);
   }
   if (optimises(options, own)) {
     add_searchers(known, own);

@@ -13,17 +13,16 @@
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/jury/defence.hpp"
 #include "actors/core/jury/suspicion.hpp"
+#include "actors/core/plan/registry.hpp"
 #include "actors/core/plan/round_roster.hpp"
 #include "actors/core/task/learning.hpp"
 #include "actors/core/task/optimizing.hpp"
 #include "actors/core/task/root_evaluation_driver.hpp"
+#include "actors/core/task/round_stages.hpp"
 #include "actors/core/task/server_plan.hpp"
 #include "actors/core/topology/edge_limit.hpp"
-#include "actors/exchange/buckets/bucket_setup_driver.hpp"
 #include "actors/exchange/shards/exchange_choice.hpp"
 #include "actors/exchange/shards/shard_layout.hpp"
-#include "actors/privacy/private_training.hpp"
-#include "actors/workloads/reinforcement/reinforcement_plan.hpp"
 #include "aggregation/catalogue/attacks.hpp"
 #include "aggregation/catalogue/rules.hpp"
 
@@ -263,7 +262,7 @@ plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& c
   }
   place_adversaries(run.options, own);
   check_options(run.options, *run.graph);
-  if (run.options.secure_aggregation.enabled) add_buckets(run);
+  if (run.options.secure_aggregation.enabled) modules().add_buckets(run);
   run.live.terms = terms_of(run);
   if (optimises(run.options, own)) choose_best(run.options, own);
   const bool promised =
@@ -296,7 +295,7 @@ prepared prepare(swarm_options options, plug_ins own) {
   run.live.check = check_of_changes(std::move(options), own);
   const swarm_facts facts(run, own, context);
   run.books = empty_books(run);
-  if (run.options.privacy.enabled()) open_privacy_account(run, own);
+  if (run.options.privacy.enabled()) modules().open_privacy_account(run, own);
   if (facts.external) {
     run.external = std::make_shared<external_members>(run.options);
     run.external->wrap_factories(own);
@@ -308,13 +307,14 @@ prepared prepare(swarm_options options, plug_ins own) {
     run.evaluate = own.evaluate;
     if (!facts.external && facts.nodes_evaluate_for_root()) let_nodes_evaluate(run);
   } else if (facts.reinforcement) {
-    add_reinforcement_learners(out, own);
+    modules().add_reinforcement_learners(out, own);
   } else if (facts.searches) {
     add_searchers(out, own);
   } else {
     add_learners(out, own);
   }
-  if (run.options.privacy.protects_members()) add_member_privacy(run);
+  add_round_stages(run, own);
+  modules().after_strategies(run);
   add_server_step(out, own);
   add_shard_owners(run, own);
   note_running_statistics(out, own);
@@ -338,7 +338,7 @@ prepared prepare(swarm_options options, plug_ins own) {
   run.live.nodes = run.options.nodes;
   run.live.rounds_max = run.options.rounds.max;
   run.live.population = std::make_shared<population_schedule>(run.options.population);
-  if (run.buckets) settle_bucket_model(run);
+  modules().before_adversaries(run);
   add_adversaries(run, own);
   if (out.data.test) run.held_out_examples = out.data.test->size();
   run.starts_trained = own.start_notes.has_value();

@@ -17,9 +17,9 @@
 #include "actors/core/link/link_actor.hpp"
 #include "actors/core/node/member_actor.hpp"
 #include "actors/core/plan/plug_ins.hpp"
+#include "actors/core/plan/registry.hpp"
 #include "actors/core/supervisor/supervisor_actor.hpp"
 #include "actors/core/swarm/monitor/monitor_actor.hpp"
-#include "actors/exchange/buckets/bucket_keys.hpp"
 
 namespace starling::actors {
 
@@ -76,7 +76,7 @@ class snapshot_walk {
     a_(scheduler_.clock().current_time);
     list<monitor_actor>(wires_.monitor).exchange(a_, from_);
     a_(list<supervisor_actor>(swarm_.supervisor));
-    if (wires_.shared->secure_keys) a_(*wires_.shared->secure_keys);
+    modules().snapshot(*wires_.shared, a_);
     if (wires_.shared->books) {
       for (auto& [member, book] : *wires_.shared->books) a_(book);
     }

@@ -12,10 +12,10 @@
 
 #include "actors/core/adversary/conspiracy_actor.hpp"
 #include "actors/core/external/external_members_driver.hpp"
-#include "actors/core/external/topics_driver.hpp"
 #include "actors/core/external/work_signal_driver.hpp"
 #include "actors/core/jury/suspicion.hpp"
 #include "actors/core/jury/thread_workers_driver.hpp"
+#include "actors/core/plan/registry.hpp"
 #include "actors/core/plan/run_clock_actor.hpp"
 #include "actors/core/reports/program_run.hpp"
 #include "actors/core/supervisor/supervisor_actor.hpp"
@@ -24,11 +24,6 @@
 #include "actors/core/swarm/virtual_run_driver.hpp"
 #include "actors/core/swarm/wiring_driver.hpp"
 #include "actors/core/task/member_figures.hpp"
-#include "actors/exchange/buckets/bucket_keys.hpp"
-#include "actors/network/host/host_driver.hpp"
-#include "actors/network/host/settings/host_counters.hpp"
-#include "actors/privacy/privacy_account_driver.hpp"
-#include "actors/privacy/private_training.hpp"
 #include "optimizers/core/kernels/blas_threads_driver.hpp"
 #include "optimizers/core/machine/cores_driver.hpp"
 
@@ -67,7 +62,7 @@ class configuration : public caf::actor_system_config {
  public:
   configuration(const run_settings& settings, const plan& run) {
     const auto& options = run.options;
-    if (settings.host) configure_host(*this, options.hosts, *settings.host);
+    if (settings.host) modules().configure_host(*this, options.hosts, *settings.host);
     if (settings.virtual_time) {
       set("scheduler.policy", caf::atom("testing"));
       return;
@@ -98,36 +93,6 @@ void run_really(const run_settings& settings, const std::future<run_result>& don
   }
 }
 
-/// What a program here publishes goes to those on other hosts, until `disconnect_topics`.
-void connect_topics(const run_settings& settings, const plan& shared, host_actors& hosts) {
-  if (!settings.host->said) return;
-  settings.host->said->attach(shared.options.hosts.list[shared.home->here()].name,
-                              [&hosts](std::string topic, std::vector<std::uint8_t> content) {
-                                hosts.publish(std::move(topic), std::move(content));
-                              });
-}
-
-void disconnect_topics(const run_settings& settings) {
-  if (settings.host && settings.host->said) settings.host->said->attach({}, {});
-}
-
-/// Waits until the other hosts are done too, and writes down what passed between them.
-void leave(host_actors& hosts, const plan& shared, run_result& result) {
-  for (const auto& f : figures(*shared.between_hosts)) {
-    if (f.value == 0) continue;
-    const auto name = std::string(f.name) + (f.reason.empty() ? "" : " " + f.reason);
-    result.between_hosts[name] += f.value;
-  }
-  const auto own = result.held_out;
-  const bool tells = own && !own->members.empty() && !shared.options.privacy.hides_test_set();
-  auto left = hosts.wait_for_others(
-      !result.succeeded(), tells ? to_msgpack(own->members.front()) : std::vector<std::uint8_t>());
-  if (tells) result.held_out = with_hosts(*own, left.results, shared.options.hosts.list);
-  if (left.why.empty() || result.succeeded()) return;
-  result.stopped_by = result.rounds > 0 ? stop_reason::hosts_gone : stop_reason::quorum_lost;
-  result.detail = std::move(left.why);
-}
-
 /// What the whole run took; on virtual time also what it was.
 void take_measures(run_result& result, const plan& shared, steady_clock::time_point began) {
   if (shared.trace) {
@@ -141,7 +106,7 @@ void take_measures(run_result& result, const plan& shared, steady_clock::time_po
 }
 
 /// Where a host cannot listen, all actors end, or their system would wait for them for ever.
-void open(host_actors& hosts, const std::function<void()>& end_others) {
+void open(host_connections& hosts, const std::function<void()>& end_others) {
   try {
     hosts.open();
   } catch (...) {
@@ -160,9 +125,7 @@ std::shared_ptr<const plan> started_plan(plan description, const run_settings& s
   if (description.live.earlier) description.start -= description.live.earlier->elapsed();
   if (settings.host) {
     const auto& hosts = description.options.hosts.list;
-    if (const auto& self = settings.host->self; description.secure_keys) {
-      description.secure_keys->use_host_identity({self, &self->keys});
-    }
+
     if (!description.presence) description.presence = std::make_shared<host_presence>(hosts.size());
   }
   return std::make_shared<const plan>(std::move(description));
@@ -170,7 +133,7 @@ std::shared_ptr<const plan> started_plan(plan description, const run_settings& s
 
 /// Completes the result while the other hosts can still cosign the record of it.
 void conclude(run_result& result, const plan& shared, const run_settings& settings,
-              host_actors* hosts) {
+              host_connections* hosts) {
   if (shared.program) shared.program->complete(result);
   const bool succeeded = result.succeeded();
   try {
@@ -234,7 +197,7 @@ stage_end run_actors(plan description, const run_settings& settings,
   auto promise = std::make_shared<std::promise<run_result>>();
   auto done = promise->get_future();
   const auto wires = make_wiring(system, shared, settings);
-  std::unique_ptr<host_actors> hosts;
+  std::unique_ptr<host_connections> hosts;
   auto on_round = settings.on_round;
   refusal_callback on_refusal;
   std::function<void(host_message)> to_hosts;
@@ -262,9 +225,8 @@ stage_end run_actors(plan description, const run_settings& settings,
   caf::anon_send(supervisor, spawn_swarm{});
   if (settings.host) {
     spawned.get_future().wait();  // nobody may be missing when the others' first letters come
-    hosts = std::make_unique<host_actors>(system, wires, supervisor, settings.host);
+    hosts = modules().connect_hosts({system, wires, supervisor}, settings);
     open(*hosts, [&] { take_down(system, *wires, supervisor, settings.virtual_time); });
-    connect_topics(settings, *shared, *hosts);
   } else if (!simulated) {
     caf::anon_send(supervisor, start_swarm{});
   }
@@ -277,19 +239,17 @@ stage_end run_actors(plan description, const run_settings& settings,
       run_really(settings, done, wires->monitor);
     }
     result = done.get();
-    if (shared->privacy) complete_private_result(*shared->privacy, result);
+    modules().after_run(*shared, result);
   } catch (...) {
-    disconnect_topics(settings);
     if (hosts) hosts->dismiss();
     take_down(system, *wires, supervisor, settings.virtual_time);
     throw;
   }
-  disconnect_topics(settings);
   if (collect_legacies(*shared)) {
     take_down(system, *wires, supervisor, settings.virtual_time);
     return shared;
   }
-  if (hosts) leave(*hosts, *shared, result);
+  if (hosts) hosts->leave(result);
   take_measures(result, *shared, wall_start);
   take_down(system, *wires, supervisor, settings.virtual_time);
   conclude(result, *shared, settings, hosts.get());
@@ -331,7 +291,7 @@ void share_threads(plan& run, std::size_t threads) {
 stage_end run_stage(plan description, const run_settings& settings,
                     steady_clock::time_point wall_start) {
   if (settings.virtual_time) let_work_take_time(description);
-  if (description.privacy) description.options.rounds.max = description.privacy->last_round();
+  modules().before_run(description, settings);
   const auto threads = description.options.aggregation.threads;
   if (threads > 1) description.workers = std::make_shared<thread_workers>(threads);
   share_threads(description, settings.threads);

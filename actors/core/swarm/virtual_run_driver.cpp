@@ -10,8 +10,8 @@
 #include <caf/send.hpp>
 
 #include "actors/core/checkpoint/save_schedule.hpp"
+#include "actors/core/plan/registry.hpp"
 #include "actors/core/swarm/swarm_driver.hpp"
-#include "actors/exchange/buckets/bucket_keys.hpp"
 
 namespace starling::actors {
 
@@ -82,8 +82,7 @@ virtual_run::virtual_run(plan& description, const run_settings& settings)
                        !in_lockstep(description.options) &&
                        snapshot_obstacle(description, settings) == nullptr) {
   const bool restores = description.resumed && unusable_snapshot(description, settings) == nullptr;
-  if (description.secure_keys && (takes_snapshots_ || restores))
-    description.secure_keys->simulate();
+  if (takes_snapshots_ || restores) modules().before_snapshots(description);
   if (!restores) return;
   resumed_ = std::exchange(description.resumed, nullptr);
   auto initial = initial_model_of_snapshot(resumed_->snapshot);

@@ -5,15 +5,14 @@
 #include <string>
 
 #include "actors/core/adversary/late_poisoner.hpp"
+#include "actors/core/plan/registry.hpp"
 #include "actors/core/resources/memory_needs.hpp"
 #include "actors/core/task/federated.hpp"
 #include "actors/core/task/pretrained_task.hpp"
 #include "actors/core/task/rare_classes.hpp"
-#include "actors/edge/agents.hpp"
-#include "actors/privacy/private_data.hpp"
-#include "actors/privacy/private_training.hpp"
 #include "aggregation/catalogue/attacks.hpp"
 #include "optimizers/core/data/load.hpp"
+#include "optimizers/core/data/member_paths.hpp"
 #include "optimizers/core/data/partition.hpp"
 #include "optimizers/core/data/split.hpp"
 #include "optimizers/core/gradient/backdoor.hpp"
@@ -21,9 +20,7 @@
 #include "optimizers/core/metrics/held_out.hpp"
 #include "optimizers/core/models/catalogue.hpp"
 #include "optimizers/core/models/partial_model.hpp"
-#include "optimizers/datasets/schema/member_tables.hpp"
-#include "optimizers/datasets/schema/own_examples.hpp"
-#include "optimizers/networks/pretrained/pretrained_model.hpp"
+#include "optimizers/registry.hpp"
 
 namespace starling::actors {
 
@@ -81,37 +78,16 @@ std::vector<optimizers::member_table> tables_of_hosts(const swarm_options& o) {
   return all;
 }
 
-/// The pictures or arrays of all members, read as if none saw another's.
-messages::result<optimizers::data_split, optimizers::data_error> load_examples_of(
-    const std::vector<optimizers::member_table>& members, const swarm_options& o) {
-  std::vector<optimizers::own_examples> all;
-  std::vector<optimizers::member_schema> told;
-  const auto data = data_options_of(o);
-  for (const auto& member : members) {
-    const auto seed = optimizers::split_seed(o.seed, member.path, o.split_by_file_name);
-    auto read = optimizers::read_own_examples(member.name, optimizers::at_path(data, member.path),
-                                              seed, o.split_by_file_name);
-    if (!read) return messages::failure{read.error()};
-    told.push_back(read->told);
-    all.push_back(*std::move(read));
-  }
-  const auto joint = optimizers::agree(told, dataset::scaling::none);
-  if (!joint) return messages::failure{optimizers::data_error{.expected = joint.error()}};
-  auto out = optimizers::join_own_examples(std::move(all), *joint);
-  for (std::size_t i = 0; i < members.size(); ++i) out.members[i].nodes = members[i].nodes;
-  return out;
-}
-
 optimizers::data_split load_data(const swarm_options& o, const plug_ins& own) try {
   if (own.data) return *own.data;
   const auto* table = std::get_if<starling::dataset::csv>(&o.data);
   auto tables = tables_of_hosts(o);
   if (tables.empty() && table != nullptr) tables = optimizers::member_tables(table->path, o.nodes);
-  auto loaded = o.privacy.enabled() ? load_private_data(o, tables)
-                : tables.empty()    ? optimizers::load(data_options_of(o), o.seed)
-                : table == nullptr
-                    ? load_examples_of(tables, o)
-                    : optimizers::load_member_tables(tables, *table, o.seed, o.split_by_file_name);
+  const auto& load_sites = optimizers::modules().load_sites;
+  auto loaded = o.privacy.enabled() ? modules().load_private_data(o, tables)
+                : tables.empty()
+                    ? optimizers::load(data_options_of(o), o.seed)
+                    : load_sites(tables, data_options_of(o), o.seed, o.split_by_file_name);
   if (!loaded) throw invalid_swarm("data", optimizers::to_string(loaded.error()));
   return *std::move(loaded);
 } catch (const std::bad_alloc&) {
@@ -128,8 +104,9 @@ std::shared_ptr<const optimizers::model> model_for(const swarm_options& o, const
   auto learned = own.make_learned ? own.make_learned(train) : own.learned;
   if (!learned) {
     auto wanted = model_options_of(o);
-    if (const auto why = optimizers::misfit_of_pretrained(o.model, train)) {
-      throw invalid_swarm("model", *why);
+    if (std::holds_alternative<model::pretrained>(o.model)) {
+      if (const auto why = optimizers::modules().misfit_of_pretrained(o.model, train))
+        throw invalid_swarm("model", *why);
     }
     if (std::holds_alternative<dataset::csv>(o.data) ||
         std::holds_alternative<dataset::npz>(o.data) ||
@@ -183,7 +160,7 @@ optimizers::shares divide(const optimizers::data_split& data, const plan& run) {
   const auto contributors = o.nodes - roster.observers();
   optimizers::shares divided;
   if (o.privacy.enabled()) {
-    divided = private_shares(data, o, contributors);
+    divided = modules().private_shares(data, o, contributors);
   } else if (data.members.empty()) {
     auto dealt = optimizers::partition_indices(*data.train, o.partition, contributors, o.seed);
     if (!dealt) throw invalid_swarm("data.partition", optimizers::to_string(dealt.error()));
@@ -246,9 +223,10 @@ void add_learners(prepared& out, const plug_ins& own) {
   const auto shares = std::make_shared<const optimizers::shares>(std::move(divided));
   auto learner = own.learner ? own.learner : library_learner(out, *how, shares);
   run.dimension = run.initial.size();
-  learner = with_exchange(run, with_agents(out, std::move(learner)));
+  if (!o.radio.agents.empty()) learner = modules().with_agents(out, std::move(learner));
+  learner = with_exchange(run, std::move(learner));
   if (o.privacy.protects_rows())
-    learner = with_row_privacy(out, *learned, *how, std::move(learner));
+    learner = modules().with_row_privacy(out, *learned, *how, std::move(learner));
   add_validation(out);
   run.evaluate = optimizers::test_evaluator(out.learned, data.test, o.evaluation.samples);
   run.examine = [learned = out.learned, test = data.test, scaled = data.target,

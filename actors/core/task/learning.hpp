@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "actors/core/plan/prepared.hpp"
-#include "optimizers/datasets/schema/member_tables.hpp"
+#include "optimizers/core/data/member_paths.hpp"
 
 // What nodes that learn a model work on. All throw invalid_swarm, with the key that is to blame.
 

@@ -3,28 +3,28 @@
 #include <utility>
 #include <variant>
 
-#include "optimizers/datasets/text/tokenizer_files.hpp"
-#include "optimizers/inference/model_loader.hpp"
-#include "optimizers/networks/pretrained/pretrained_model.hpp"
+#include "optimizers/registry.hpp"
 
 namespace starling::actors {
 
 model::options model_options_of(const swarm_options& o) {
-  auto resolved = optimizers::resolve_pretrained(o.model);
+  if (!std::holds_alternative<model::pretrained>(o.model)) return o.model;
+  auto resolved = optimizers::modules().resolve_pretrained(o.model);
   if (!resolved) throw invalid_swarm("model.folder", resolved.error());
   return *std::move(resolved);
 }
 
 dataset::options data_options_of(const swarm_options& o) {
   model_options_of(o);  // another architecture is the first thing to report
-  auto data = optimizers::with_model_tokenizer(o.data, o.model);
+  if (!std::holds_alternative<dataset::text>(o.data)) return o.data;
+  auto data = optimizers::modules().with_model_tokenizer(o.data, o.model);
   const auto* text = std::get_if<dataset::text>(&data);
   if (text == nullptr || text->tokenizer.empty()) return data;
   if (text->vocabulary != dataset::text().vocabulary) {
     throw invalid_swarm("data.vocabulary", "the tokenizer of " + text->tokenizer.string() +
                                                " has its own vocabulary: remove this key");
   }
-  if (const auto tokenizer = optimizers::require_tokenizer(text->tokenizer); !tokenizer) {
+  if (const auto tokenizer = optimizers::modules().require_tokenizer(text->tokenizer); !tokenizer) {
     throw invalid_swarm("data.tokenizer", tokenizer.error());
   }
   return data;
@@ -37,7 +37,7 @@ messages::tensor start_parameters(const swarm_options& o, const plug_ins& own,
   if (pretrained == nullptr || own.learned || own.make_learned) {
     return optimizers::initial_parameters(learned, o.seed);
   }
-  auto read = optimizers::read_parameters(pretrained->folder, learned);
+  auto read = optimizers::modules().read_parameters(pretrained->folder, learned);
   if (!read) throw invalid_swarm("model.folder", read.error());
   return *std::move(read);
 }

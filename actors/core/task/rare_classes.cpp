@@ -15,7 +15,7 @@
 #include "optimizers/core/imbalance/class_weights.hpp"
 #include "optimizers/core/imbalance/decision_threshold.hpp"
 #include "optimizers/core/models/predictor.hpp"
-#include "optimizers/datasets/schema/known_word.hpp"
+#include "optimizers/registry.hpp"
 
 namespace starling::actors {
 namespace {
@@ -50,7 +50,9 @@ std::string accepted_classes(const std::vector<std::string>& names) {
 
 std::size_t class_called(const char* key, const std::vector<std::string>& names,
                          const std::string& name) {
-  if (const auto found = optimizers::find_word(names, name)) return *found;
+  if (const auto exact = std::ranges::find(names, name); exact != names.end())
+    return static_cast<std::size_t>(exact - names.begin());
+  if (const auto found = optimizers::modules().find_word(names, name)) return *found;
   throw invalid_swarm(key, "the data have no class '" + name + "'" + accepted_classes(names));
 }
 

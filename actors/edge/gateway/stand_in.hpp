@@ -1,5 +1,6 @@
 #pragma once
 
+#include "actors/core/plan/remote_worker.hpp"
 #include "actors/core/plan/swarm_options.hpp"
 #include "actors/edge/gateway/agent_dialogue.hpp"
 #include "optimizers/core/data/dataset.hpp"
@@ -27,7 +28,7 @@ struct agent_line {
 /// deadline: the agent's update if that has come, else the model as it is, with no samples behind
 /// it. An update that comes later counts in a later round, for less. Times count from the start of
 /// the run.
-class stand_in {
+class stand_in final : public remote_worker {
  public:
   /// Of agent number `index` of a swarm that learns by `strategy::sgd`.
   stand_in(std::shared_ptr<const swarm_options> swarm, std::size_t index,
@@ -40,10 +41,11 @@ class stand_in {
   void draw_samples_from(optimizers::shard examples) { examples_ = std::move(examples); }
 
   /// Throws: std::runtime_error where it is not attached.
-  void call(messages::round_number round, const messages::tensor& model, messages::duration now);
+  void call(messages::round_number round, const messages::tensor& model,
+            messages::duration now) override;
   /// True, once after a call: it is time to propose.
-  bool step(messages::duration now);
-  [[nodiscard]] std::optional<messages::duration> next_deadline() const;
+  bool step(messages::duration now) override;
+  [[nodiscard]] std::optional<messages::duration> next_deadline() const override;
   optimizers::proposal propose(const messages::tensor& model);
   [[nodiscard]] messages::sample_count worked() const { return {worked_}; }
 

@@ -12,30 +12,25 @@
 namespace starling::actors {
 
 /// The secure sums of all buckets below one aggregator, one round at a time.
-class bucket_collector {
+class bucket_collector final : public unmask_stage {
  public:
   explicit bucket_collector(std::shared_ptr<const plan> shared) : plan_(std::move(shared)) {}
 
   /// Begins a sum for each bucket of the `called` nodes, and forgets the round before.
   void open(messages::round_number round, std::span<const messages::node_id> called,
-            const messages::tensor& base, messages::time_point now);
+            const messages::tensor& base, messages::time_point now) override;
   /// Ignores a packet of a node that has not been called.
   void receive(messages::node_id from, const messages::bucket_packet& packet,
-               messages::time_point now, std::vector<bucket_request>& out);
-  void wake(messages::time_point now, std::vector<bucket_request>& out);
-  [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
+               messages::time_point now, std::vector<bucket_request>& out) override;
+  void wake(messages::time_point now, std::vector<bucket_request>& out) override;
+  [[nodiscard]] std::optional<messages::time_point> next_deadline() const override;
   /// Whether all sums have ended, or `rounds.quorum` of the buckets have a mean.
-  [[nodiscard]] bool complete() const;
+  [[nodiscard]] bool complete() const override;
 
-  struct outcome {
-    std::vector<messages::contribution> rows;  ///< Ascending by sender.
-    std::vector<messages::node_id> survivors;  ///< Ascending.
-    std::size_t buckets = 0;                   ///< With and without a row.
-  };
   /// Ends the round; unfinished buckets are missing.
-  [[nodiscard]] outcome take();
+  [[nodiscard]] outcome take() override;
   /// For a snapshot.
-  void exchange(archive& a);
+  void exchange(archive& a) override;
 
  private:
   void note_if_finished(const bucket_sum& sum);

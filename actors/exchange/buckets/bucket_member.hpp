@@ -15,21 +15,22 @@ namespace starling::actors {
 /// A node's side of its bucket's secure sums, one round at a time.
 ///
 /// Each update enters one sum at most, and a repeated request gets the same bytes again.
-class bucket_member {
+class bucket_member final : public leaf_mask_stage {
  public:
   bucket_member(messages::node_id id, std::shared_ptr<const plan> shared);
 
   /// Draws fresh keys for `update`. False: the node sits this round out, because it has already
   /// begun a sum in it, or the update has the wrong shape.
-  bool begin(const local_update& update);
+  bool begin(const local_update& update) override;
   /// Answers a combiner's packet or request; none if it is of another round, or is rejected.
-  [[nodiscard]] std::optional<messages::bucket_packet> answer(const messages::bucket_packet& asked);
+  [[nodiscard]] std::optional<messages::bucket_packet> answer(
+      const messages::bucket_packet& asked) override;
   /// Erases the keys of the current sum.
-  void end() { sum_.reset(); }
+  void end() override { sum_.reset(); }
   /// Allows earlier rounds again, after the root has restarted; see `survivor_log`.
-  void rewind();
+  void rewind() override;
   /// For a snapshot. It holds the inputs of the current sum, which reading replays.
-  void exchange(archive& a);
+  void exchange(archive& a) override;
 
  private:
   struct sum_inputs {
@@ -48,10 +49,5 @@ class bucket_member {
   std::optional<aggregation::secure_member> sum_;
   sum_inputs inputs_;  ///< Kept only with simulated keys.
 };
-
-/// Returns the request for a member's first packet of `round`.
-[[nodiscard]] inline messages::bucket_packet keys_request(messages::round_number round) {
-  return {round, 0, {}, {}};
-}
 
 }  // namespace starling::actors

@@ -14,26 +14,26 @@ namespace starling::actors {
 ///
 /// It sends each of its packets to all bucket mates, and follows only its own combiner. Mates that
 /// disagree about a dropout cannot collect the signatures for two lists of survivors.
-class bucket_peer {
+class bucket_peer final : public peer_mask_stage {
  public:
   bucket_peer(messages::node_id id, std::shared_ptr<const plan> shared);
 
   /// Ends the previous sum, and erases its keys.
-  void enter(messages::round_number round);
+  void enter(messages::round_number round) override;
   /// Hands over the update of the round. The next `wake` begins its sum.
-  void submit(local_update update) { update_ = std::move(update); }
+  void submit(local_update update) override { update_ = std::move(update); }
   void receive(messages::node_id from, const messages::bucket_packet& packet,
-               messages::time_point now, std::vector<bucket_request>& out);
-  void wake(messages::time_point now, std::vector<bucket_request>& out);
-  [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
+               messages::time_point now, std::vector<bucket_request>& out) override;
+  void wake(messages::time_point now, std::vector<bucket_request>& out) override;
+  [[nodiscard]] std::optional<messages::time_point> next_deadline() const override;
 
   /// From `submit` until `take`, unless the node has to sit the round out.
-  [[nodiscard]] bool summing() const { return update_ || sum_; }
-  [[nodiscard]] bool finished() const { return sum_ && sum_->finished(); }
+  [[nodiscard]] bool summing() const override { return update_ || sum_; }
+  [[nodiscard]] bool finished() const override { return sum_ && sum_->finished(); }
   /// Requires `finished`. Returns the bucket's mean; none if it is missing.
-  [[nodiscard]] std::optional<messages::contribution> take();
+  [[nodiscard]] std::optional<messages::contribution> take() override;
   /// For a snapshot.
-  void exchange(archive& a);
+  void exchange(archive& a) override;
 
  private:
   void begin(messages::time_point now, std::vector<bucket_request>& out);

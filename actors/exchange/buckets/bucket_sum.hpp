@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/plan/mask_stages.hpp"
 #include "actors/core/plan/plan.hpp"
 #include "aggregation/secure/secure_combiner.hpp"
 #include "messages/types/time.hpp"
@@ -16,13 +17,6 @@
 namespace starling::actors {
 
 class archive;
-
-/// A packet for one node.
-struct bucket_request {
-  messages::node_id to;
-  messages::bucket_packet packet;
-  bool repeated = false;  ///< The node has been asked for this step before.
-};
 
 /// The combiner's side of one bucket in one round, with its deadlines.
 ///

@@ -113,11 +113,4 @@ messages::tensor mean_model(const messages::tensor& base, std::span<const std::i
   return model;
 }
 
-void local_update::exchange(archive& a) {
-  auto integers = exact ? *exact : optimizers::integer_update{};
-  a(round, base, parameters, integers.values, integers.unit);
-  if (a.reading() && !integers.values.empty())
-    exact = std::make_shared<const optimizers::integer_update>(std::move(integers));
-}
-
 }  // namespace starling::actors

@@ -6,26 +6,15 @@
 #include <span>
 #include <vector>
 
+#include "actors/core/plan/mask_stages.hpp"
 #include "actors/core/plan/plan.hpp"
 
 // Between a model's changes and the 32-bit integers of a secure sum.
 
 namespace starling::actors {
 
-class archive;
-
 /// `secure_aggregation.range` where the swarm file does not set it.
 inline constexpr double bucket_range_default = 64;
-
-/// What a node has computed in a round. It leaves the node only under a mask.
-struct local_update {
-  messages::round_number round;
-  messages::tensor base;        ///< Shape: d; the model that it started from.
-  messages::tensor parameters;  ///< Shape: d.
-  std::shared_ptr<const optimizers::integer_update> exact{};  ///< With shared noise.
-
-  void exchange(archive& a);
-};
 
 /// Returns the change of a parameter that the integer 1 stands for.
 [[nodiscard]] double word_unit(const plan& run, messages::round_number round);

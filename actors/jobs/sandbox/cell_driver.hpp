@@ -9,11 +9,6 @@
 
 namespace starling::actors {
 
-/// PROGRAM --cell ENGINE MEMORY_MB sum|bytes NAME, where ENGINE and NAME are `interpreter` and the
-/// entry, `compiled` and a shared object, or `native` and a task. The engine `translator` ignores
-/// NAME and answers a metered module with its C source.
-inline constexpr std::string_view cell_word = "--cell";
-
 /// Before the bytes of each request and answer. The interpreter's first request is its module, and
 /// is answered with the metered one.
 struct cell_head {

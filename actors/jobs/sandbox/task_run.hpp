@@ -7,6 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "actors/system/native_tasks.hpp"
+
 // Also read as C++17, which the headers of wabt need.
 
 namespace starling::actors {
@@ -53,8 +55,5 @@ struct module_end {
 /// Runs a fresh instance of a metered module, given the input, its placement (see
 /// module_run.hpp) and the fuel.
 using wasm_engine = std::function<module_end(std::string_view, std::uint32_t, std::int64_t)>;
-
-/// Of the program's own, by name.
-using native_tasks = std::map<std::string, std::function<std::string(std::string_view)>>;
 
 }  // namespace starling::actors

@@ -4,6 +4,8 @@
 #include <map>
 #include <vector>
 
+#include "actors/core/plan/host_services.hpp"
+
 namespace starling::actors {
 
 /// The hosts' evaluations of the rounds, each on its own held-out examples.
@@ -12,11 +14,7 @@ class evaluation_pool {
   /// Of one host; older ones are dropped.
   static constexpr std::size_t rounds_kept_max = 4096;
 
-  struct figures {
-    double loss = 0;
-    double accuracy = 0;
-    std::uint64_t examples = 0;  ///< 0: there are no figures.
-  };
+  using figures = result_agreement::figures;
 
   explicit evaluation_pool(std::size_t hosts) : by_host_(hosts) {}
 

@@ -11,39 +11,46 @@ namespace starling::actors {
 
 /// One host's side of the agreement on when a run stops and what its result is. In a tree the
 /// root's host decides. Among peers, each host applies the same choice to the reports of all.
-class run_agreement {
+class run_agreement final : public result_agreement {
  public:
   explicit run_agreement(std::shared_ptr<const plan> shared);
 
-  host_table& hosts() { return hosts_; }
-  void hear(const host_event& event, messages::time_point now);
+  void count_senders(const member_report& report) override { hosts_.count_senders(report); }
+  [[nodiscard]] std::vector<host_message> take_messages() override {
+    return hosts_.take_messages();
+  }
+  void save_into(std::map<std::string, std::string>& notes) const override {
+    hosts_.save_into(notes);
+  }
+  void hear(const host_event& event, messages::time_point now) override;
   /// After any event, and at `next_deadline`.
-  void step(messages::time_point now);
-  [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
+  void step(messages::time_point now) override;
+  [[nodiscard]] std::optional<messages::time_point> next_deadline() const override;
 
   /// Whether this host leaves early stopping to the root's.
-  [[nodiscard]] bool follows_root() const {
+  [[nodiscard]] bool follows_root() const override {
     return root_ && *root_ != here_ && hosts_.is_upgraded(*root_);
   }
-  void share_evaluation(std::uint64_t round, const evaluation_pool::figures& measured);
+  void share_evaluation(std::uint64_t round, const evaluation_pool::figures& measured) override;
   /// Whether all hosts that are there have evaluated the round.
-  [[nodiscard]] bool has_evaluations(std::uint64_t round) const;
+  [[nodiscard]] bool has_evaluations(std::uint64_t round) const override;
   /// `with_absent`: hosts that are gone count with their last figures.
-  [[nodiscard]] evaluation_pool::figures pooled(std::uint64_t round, bool with_absent) const;
+  [[nodiscard]] evaluation_pool::figures pooled(std::uint64_t round,
+                                                bool with_absent) const override;
 
   /// How the others have ended the run, once that binds this host.
-  [[nodiscard]] std::optional<stop_reason> decided_elsewhere() const;
+  [[nodiscard]] std::optional<stop_reason> decided_elsewhere() const override;
   /// Whether this host has had its time to get there by itself.
-  [[nodiscard]] bool must_stop() const { return phase_ == phase::overtaken; }
+  [[nodiscard]] bool must_stop() const override { return phase_ == phase::overtaken; }
 
   /// The run has ended here. `behind`: only because the others have ended it.
-  void finish(const run_result& own, bool behind, messages::time_point now);
+  void finish(const run_result& own, bool behind, messages::time_point now) override;
   /// Waits for nobody any more.
-  void abort();
-  [[nodiscard]] bool running() const { return phase_ <= phase::overtaken; }
-  [[nodiscard]] bool done() const { return phase_ == phase::done; }
+  void abort() override;
+  [[nodiscard]] bool running() const override { return phase_ <= phase::overtaken; }
+  [[nodiscard]] bool done() const override { return phase_ == phase::done; }
   /// Replaces the model, the ending and epsilon by the agreed ones, or makes the result a failure.
-  void complete(run_result& result) const;
+  void complete(run_result& result) const override;
 
  private:
   enum class phase : unsigned char { training, overtaken, reporting, fetching, signing, done };

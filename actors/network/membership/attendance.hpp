@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/core/reports/host_presence.hpp"
 #include "messages/types/time.hpp"
 #include "messages/vocabulary/host_messages.hpp"
 
@@ -44,7 +45,7 @@ class attendance {
   };
   using notices = std::vector<notice>;
   /// How `given_up` ends where a host has left because the run was over for it.
-  static constexpr std::string_view finished_note = ": the run has finished there";
+  static constexpr std::string_view finished_note = finished_elsewhere_note;
 
   explicit attendance(attendance_options options);
 

@@ -5,6 +5,7 @@
 #include "actors/knowledge/agent/agent_setup_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
 #include "deploy/cli/agents/agent_flags.hpp"
+#include "deploy/jobs/job_client_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/server/api/web_client_driver.hpp"
 #include "deploy/server/api/web_json.hpp"

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "deploy/cli/flags/service_flags.hpp"
+#include "deploy/jobs/job_client_driver.hpp"
 
 namespace starling::deploy {
 

@@ -15,8 +15,10 @@
 #include "actors/system/passing_folder_driver.hpp"
 #include "deploy/cli/agents/agent_admission_commands.hpp"
 #include "deploy/cli/agents/agent_flags.hpp"
+#include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/process/end_signals.hpp"
+#include "deploy/jobs/job_client_driver.hpp"
 #include "deploy/server/agents/coordinator_driver.hpp"
 
 namespace starling::deploy {
@@ -240,6 +242,13 @@ void add_agent(CLI::App& program, const std::vector<std::string>& tasks) {
     if (!command.get_subcommands().empty()) return;
     complete_agent_flags(command, flags->agent);
     run_agent_command([&] { run_member(*flags); });
+  });
+}
+
+void register_knowledge(command_registry& into) {
+  into.commands.add([](CLI::App& app, const auto& tasks, int&) {
+    add_coordinator(app);
+    add_agent(app, tasks);
   });
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <iostream>
 #include <optional>
 #include <string>
 #include <vector>
@@ -50,5 +51,11 @@ int refuse(const std::string& why, int status = exit_usage);
 
 /// Why nothing could be written there, known before there is anything to write; empty where it can.
 std::string unwritable_file(const std::string& path);
+
+/// Prints to stdout; the exit status for whether that worked.
+inline int print_text(const std::string& text) {
+  std::cout << text << std::flush;
+  return std::cout ? exit_success : exit_failed;
+}
 
 }  // namespace starling::deploy

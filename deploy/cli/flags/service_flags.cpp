@@ -60,11 +60,11 @@ void add_worker_token_flag(CLI::App& command, web_options& into) {
       ->needs("--token-file");
 }
 
-void add_client_flags(CLI::App& command, job_server& into) {
-  add_token_flag(command, into.token);
+void add_client_flags(CLI::App& command, std::string& token, std::string& authority) {
+  add_token_flag(command, token);
   command
       .add_option(
-          "--ca", into.authority,
+          "--ca", authority,
           "CA certificate (PEM) for verifying an HTTPS server. Default: the system's trust store")
       ->type_name("FILE");
 }
@@ -133,6 +133,18 @@ CLI::Validator a_peer_id() {
                        : "'" + word + "' is not a peer id, as `starling keygen` prints one";
           },
           ""};
+}
+
+void add_decryption_flags(CLI::App& command, std::string& key, std::string& passphrase) {
+  const auto named = [](const std::string& file) { return file.empty() ? "names no file" : ""; };
+  command.add_option("--key", key, "The key file of an encrypted run, as in `compliance.key`")
+      ->check(named)
+      ->type_name("FILE");
+  command
+      .add_option("--passphrase", passphrase,
+                  "Instead of `--key`: a file whose first line is the passphrase")
+      ->check(named)
+      ->type_name("FILE");
 }
 
 }  // namespace starling::deploy

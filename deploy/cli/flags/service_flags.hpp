@@ -1,8 +1,7 @@
 #pragma once
 
 #include "deploy/cli/flags/flags.hpp"
-#include "deploy/jobs/job_client_driver.hpp"
-#include "deploy/server/api/web_server_driver.hpp"
+#include "deploy/library/service/server_options.hpp"
 #include "messages/security/files/key_text.hpp"
 
 // What commands share that serve HTTP or ask for it. What is wrong is thrown as
@@ -15,7 +14,10 @@ void add_page_flags(CLI::App& command, web_options& into);
 /// --worker-token-file, after `add_page_flags`.
 void add_worker_token_flag(CLI::App& command, web_options& into);
 /// --token-file and --ca.
-void add_client_flags(CLI::App& command, job_server& into);
+void add_client_flags(CLI::App& command, std::string& token, std::string& authority);
+void add_client_flags(CLI::App& command, auto& server) {
+  add_client_flags(command, server.token, server.authority);
+}
 void add_log_flag(CLI::App& command);
 /// With its default shown.
 CLI::Option* add_count(CLI::App& command, const char* name, std::size_t& into, const char* what,
@@ -29,5 +31,8 @@ std::string bytes_of_file(const std::string& path, std::size_t mebibytes_max);
 messages::identity_seeds seeds_of_key(const std::string& path);
 messages::identity identity_of(const messages::identity_seeds& seeds);
 CLI::Validator a_peer_id();
+
+/// Adds `--key` and `--passphrase`, for `read_run_key`.
+void add_decryption_flags(CLI::App& command, std::string& key, std::string& passphrase);
 
 }  // namespace starling::deploy

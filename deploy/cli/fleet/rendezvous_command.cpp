@@ -12,6 +12,7 @@
 #include "actors/metrics/metrics_page_driver.hpp"
 #include "actors/metrics/rendezvous_metrics_driver.hpp"
 #include "actors/network/host/wire/address.hpp"
+#include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/process/end_signals.hpp"
@@ -119,6 +120,10 @@ void add_rendezvous(CLI::App& program, int& status) {
       "it. The server runs until Ctrl-C or SIGTERM and then prints its counters. It cannot read "
       "the traffic that it relays.");
   command->callback([a, &status] { status = serve_rendezvous(*a); });
+}
+
+void register_nat(command_registry& into) {
+  into.commands.add([](CLI::App& app, const auto&, int& status) { add_rendezvous(app, status); });
 }
 
 }  // namespace starling::deploy

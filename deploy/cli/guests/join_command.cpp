@@ -12,6 +12,7 @@
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/cli/run_command.hpp"
 #include "deploy/library/guest_seat_driver.hpp"
+#include "deploy/server/replication_driver.hpp"
 
 namespace starling::deploy {
 

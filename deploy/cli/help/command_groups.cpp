@@ -11,20 +11,21 @@ struct command_group_row {
   std::string_view group;
   std::string_view command;
   std::string_view page;  ///< Relative to docs/reference.
+  std::string_view module = "tools";
 };
 
 /// In the order of `starling --help`, the manual page and docs/reference/commands.md.
 constexpr auto command_group_rows = std::to_array<command_group_row>({
-    {"Training", "config", "swarm-file.md"},
-    {"Training", "run", "commands/running.md"},
+    {"Training", "config", "swarm-file.md", ""},
+    {"Training", "run", "commands/running.md", ""},
     {"Training", "describe", "commands/models.md#model-summary"},
     {"Training", "privacy", "privacy-accounting.md"},
-    {"Training", "report", "commands/run-directory.md"},
-    {"Training", "verify", "../guides/verifying-a-run.md"},
+    {"Training", "report", "commands/run-directory.md", ""},
+    {"Training", "verify", "../guides/verifying-a-run.md", ""},
     {"Training", "decrypt", "../guides/compliance.md#encryption"},
     {"Training", "expire", "../guides/compliance.md#retention"},
 
-    {"Federated statistics", "program", "../guides/statistics.md"},
+    {"Federated statistics", "program", "../guides/statistics.md", "programs"},
 
     {"Trained models", "predict", "commands/models.md#prediction"},
     {"Trained models", "evaluate", "commands/models.md#evaluation"},
@@ -36,13 +37,13 @@ constexpr auto command_group_rows = std::to_array<command_group_row>({
     {"Experiments", "attack", "attack-grid.md"},
     {"Experiments", "simulate", "../guides/fault-simulator.md"},
     {"Experiments", "aggregate", "commands/aggregate.md"},
-    {"Experiments", "bench", "commands/bench.md"},
+    {"Experiments", "bench", "commands/bench.md", "benchmarks"},
 
     {"Deployment", "provision", "commands/access.md#provisioning-hosts"},
     {"Deployment", "node", "commands/hosts.md#running-a-host"},
     {"Deployment", "up", "commands/hosts.md#starting-a-fleet"},
     {"Deployment", "status", "commands/hosts.md#checking-status"},
-    {"Deployment", "rendezvous", "commands/hosts.md#rendezvous-server"},
+    {"Deployment", "rendezvous", "commands/hosts.md#rendezvous-server", "nat"},
     {"Deployment", "standby", "../guides/services.md#standby-machines"},
     {"Deployment", "approve", "../guides/services.md#standby-machines"},
 
@@ -50,23 +51,23 @@ constexpr auto command_group_rows = std::to_array<command_group_row>({
     {"Keys and access control", "request", "commands/access.md#certificate-requests"},
     {"Keys and access control", "invite", "commands/access.md#inviting-guests"},
     {"Keys and access control", "join", "commands/access.md#inviting-guests"},
-    {"Keys and access control", "enroll", "../guides/firmware.md"},
+    {"Keys and access control", "enroll", "../guides/firmware.md", "radio"},
     {"Keys and access control", "ban", "commands/access.md#banning-hosts"},
     {"Keys and access control", "evidence", "commands/access.md#verifying-evidence"},
 
-    {"Job server", "serve", "../guides/jobs.md"},
-    {"Job server", "worker", "../guides/jobs.md"},
-    {"Job server", "job", "../guides/jobs.md"},
+    {"Job server", "serve", "../guides/jobs.md", "jobs"},
+    {"Job server", "worker", "../guides/jobs.md", "jobs"},
+    {"Job server", "job", "../guides/jobs.md", "jobs"},
 
-    {"Agents", "coordinator", "../guides/agents.md"},
-    {"Agents", "agent", "../guides/agents.md"},
+    {"Agents", "coordinator", "../guides/agents.md", "knowledge"},
+    {"Agents", "agent", "../guides/agents.md", "knowledge"},
 
-    {"Robots", "ros", "../guides/ros.md"},
+    {"Robots", "ros", "../guides/ros.md", "ros"},
 
-    {"Help and version", "help", ""},
+    {"Help and version", "help", "", ""},
     {"Help and version", "manual", ""},
     {"Help and version", "completion", ""},
-    {"Help and version", "version", ""},
+    {"Help and version", "version", "", ""},
 });
 
 auto group_row_of(const command_description& command) {
@@ -83,6 +84,14 @@ void assign_groups(std::vector<command_description>& commands) {
     command.group = row->group;
     command.page = row->page;
   }
+}
+
+std::vector<std::pair<std::string_view, std::string_view>> commands_of_modules() {
+  std::vector<std::pair<std::string_view, std::string_view>> all;
+  for (const auto& row : command_group_rows) {
+    if (!row.module.empty()) all.emplace_back(row.command, row.module);
+  }
+  return all;
 }
 
 }  // namespace starling::deploy

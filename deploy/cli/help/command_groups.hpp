@@ -10,4 +10,7 @@ namespace starling::deploy {
 /// A command that the table lacks comes last, without a group; a test fails on that.
 void assign_groups(std::vector<command_description>& commands);
 
+/// Each command outside the core, with its module.
+std::vector<std::pair<std::string_view, std::string_view>> commands_of_modules();
+
 }  // namespace starling::deploy

@@ -5,6 +5,7 @@
 
 #include "actors/core/plan/plug_ins.hpp"
 #include "actors/system/pending_file_driver.hpp"
+#include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/config/swarm_file.hpp"
@@ -76,6 +77,10 @@ void add_enroll(CLI::App& program, int& status) {
       ->type_name("FILE");
   command->add_flag("--force", a->force, "Overwrite the output file if it exists");
   command->callback([a, &status] { status = enroll(*a); });
+}
+
+void register_radio(command_registry& into) {
+  into.commands.add([](CLI::App& app, const auto&, int& status) { add_enroll(app, status); });
 }
 
 }  // namespace starling::deploy

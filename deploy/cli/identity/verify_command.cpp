@@ -7,9 +7,9 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
-#include "deploy/cli/privacy/compliance_commands.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/report/verify_run.hpp"
 
@@ -60,7 +60,11 @@ int verify_path(const verify_arguments& a) {
   if (!a.key.empty() || !a.passphrase.empty()) {
     return refuse(a.path + " is not a directory; --key and --passphrase need a run directory");
   }
-  verify_job_result(a.path, a.signer);
+  const auto& verify_job = module_commands().verify_job_result;
+  if (!verify_job)
+    return refuse(a.path + " is not a run directory; to verify a job result, " +
+                  verify_job.why_missing());
+  verify_job(a.path, a.signer);
   return exit_success;
 }
 

@@ -9,7 +9,7 @@
 #include "optimizers/datasets/array/idx_folder.hpp"
 #include "optimizers/inference/inputs/held_out_rows.hpp"
 #include "optimizers/networks/pretrained/transformers_folder.hpp"
-#include "optimizers/onnx/format/external_data.hpp"
+#include "optimizers/registry.hpp"
 
 namespace starling::deploy {
 
@@ -105,7 +105,9 @@ class input_file_list {
     const auto file = parameters_file(model);
     add_parameters(model);
     if (file.extension() == ".onnx") {
-      for (const auto& data : optimizers::external_data_files(file)) add_if_present(data);
+      if (const auto& beside = optimizers::modules().external_data_files) {
+        for (const auto& data : beside(file)) add_if_present(data);
+      }
       return;
     }
     add_if_present(file.parent_path() / optimizers::held_out_file_name);

@@ -6,11 +6,14 @@
 #include "actors/audit/verification_driver.hpp"
 #include "actors/jobs/format/job_json.hpp"
 #include "actors/jobs/format/result_check.hpp"
+#include "actors/jobs/sandbox/cell_driver.hpp"
+#include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/jobs/command_files.hpp"
 #include "deploy/cli/jobs/job_list_command.hpp"
 #include "deploy/cli/jobs/simulate_command.hpp"
 #include "deploy/cli/jobs/task_flags.hpp"
 #include "deploy/cli/jobs/worker_admission_commands.hpp"
+#include "deploy/jobs/job_client_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/server/api/stamps_driver.hpp"
@@ -210,6 +213,16 @@ void verify_job_result(const std::string& file, const std::string& trusted_signe
     for (const auto& document : shard["receipts"])
       std::cout << as_text(verified_json("receipt", document)) << '\n';
   }
+}
+
+void register_jobs(command_registry& into) {
+  into.commands.add([](CLI::App& app, const auto& tasks, int& status) {
+    add_serve(app, tasks, status);
+    add_worker(app, tasks);
+    add_job(app, status);
+  });
+  into.be_cell = actors::be_cell;
+  into.verify_job_result = verify_job_result;
 }
 
 }  // namespace starling::deploy

@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "actors/jobs/format/json_text.hpp"
+#include "deploy/jobs/job_client_driver.hpp"
 #include "deploy/report/figures/text_table.hpp"
 
 namespace starling::deploy {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "deploy/cli/flags/service_flags.hpp"
+#include "deploy/jobs/job_client_driver.hpp"
 
 namespace starling::deploy {
 

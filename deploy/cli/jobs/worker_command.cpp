@@ -7,6 +7,7 @@
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/cli/process/end_signals.hpp"
+#include "deploy/jobs/job_client_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 
 namespace starling::deploy {

@@ -16,6 +16,7 @@
 #include "actors/system/output_directory_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/report/verify_run.hpp"
 #include "messages/text/printable.hpp"
@@ -133,18 +134,6 @@ int expire_directories(const expire_arguments& a) {
 }
 
 }  // namespace
-
-void add_decryption_flags(CLI::App& command, std::string& key, std::string& passphrase) {
-  const auto named = [](const std::string& file) { return file.empty() ? "names no file" : ""; };
-  command.add_option("--key", key, "The key file of an encrypted run, as in `compliance.key`")
-      ->check(named)
-      ->type_name("FILE");
-  command
-      .add_option("--passphrase", passphrase,
-                  "Instead of `--key`: a file whose first line is the passphrase")
-      ->check(named)
-      ->type_name("FILE");
-}
 
 void add_decrypt(CLI::App& program, int& status) {
   auto* command =

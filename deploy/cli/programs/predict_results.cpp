@@ -5,6 +5,7 @@
 #include <stdexcept>
 #include <system_error>
 
+#include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
 #include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/programs/statistics/predict.hpp"
@@ -42,6 +43,12 @@ messages::result<std::string, std::string> predict_from_results(
   } catch (const std::invalid_argument& error) {
     return messages::failure{std::string(error.what())};
   }
+}
+
+void register_programs(command_registry& into) {
+  into.commands.add([](CLI::App& app, const auto&, int& status) { add_program(app, status); });
+  into.results_file_of = results_file_of;
+  into.predict_from_results = predict_from_results;
 }
 
 }  // namespace starling::deploy

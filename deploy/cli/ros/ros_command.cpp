@@ -5,6 +5,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 
 namespace starling::deploy {
@@ -83,6 +84,10 @@ void add_ros(CLI::App& program) {
   add_ros_drive(command);
   add_ros_simulate(command);
   add_ros_topics(command);
+}
+
+void register_ros(command_registry& into) {
+  into.commands.add([](CLI::App& app, const auto&, int&) { add_ros(app); });
 }
 
 }  // namespace starling::deploy

@@ -30,7 +30,7 @@ std::string line(const std::string& path, const std::string& rest, const std::st
          (sentence.empty() ? "" : " -d " + for_fish(sentence)) + '\n';
 }
 
-std::string lines(const std::string& path, const command_description& command) {
+std::string fish_lines(const std::string& path, const command_description& command) {
   std::string text;
   for (const auto& below : command.commands) {
     text += line(path, " -a " + below.name, below.sentence);
@@ -57,7 +57,7 @@ std::string fish_completion(const command_description& program) {
   std::string text;
   for (const auto& [path, command] : all_commands(program)) {
     if (!path.empty()) known += ' ' + for_fish(path);
-    text += lines(path, *command);
+    text += fish_lines(path, *command);
   }
   return "# Completion of " + program.name + " for fish: install this as " + program.name +
          ".fish\n# in ~/.config/fish/completions, or source it.\n\n"

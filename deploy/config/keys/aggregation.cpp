@@ -1,5 +1,5 @@
+#include "aggregation/catalogue/rule_description.hpp"
 #include "aggregation/catalogue/rules.hpp"
-#include "aggregation/secure/bucket_terms.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/keys/bounds.hpp"
 
@@ -30,20 +30,6 @@ value<std::vector<before>> steps_before() {
                               {"clipping", before::clipping},
                               {"arc", before::arc}}),
               0, 8);
-}
-
-/// A number, or a word that stands for none.
-template <class T>
-value<std::optional<T>> or_word(const value<T>& number, const std::string& word,
-                                std::string accepted) {
-  const auto read = [=](const node& from, const std::filesystem::path& folder,
-                        std::optional<T>& into) -> outcome {
-    into.reset();
-    if (from.what == node::kind::scalar && from.text == word) return std::nullopt;
-    return number.read(from, folder, into.emplace());
-  };
-  const auto write = [=](const std::optional<T>& x) { return x ? number.write(*x) : word; };
-  return {number.type, std::move(accepted), read, write};
 }
 
 value<std::optional<messages::node_id>> node_or_own() {
@@ -114,69 +100,20 @@ void add_rule_parameters(std::vector<key>& all) {
                member, [](auto& r) -> decltype(&r.filter) { return &r.filter; }));
 }
 
-key rule_choice() {
+template <class... Rules>
+key rule_choice(const std::variant<Rules...>& /*any*/) {
   return choice_key<rule::options>(
       "aggregation.rule", "The aggregation rule.",
       [](swarm_options& o) { return &o.aggregation.rule; },
-      kind<rule::mean>{
-          "mean", "the mean weighted by number of examples (FedAvg); tolerates no Byzantine node"},
-      kind<rule::median>{"median", "the coordinate-wise median"},
-      kind<rule::trimmed_mean>{
-          "trimmed_mean",
-          "the coordinate-wise mean without the `byzantine` largest and smallest values"},
-      kind<rule::meamed>{
-          "meamed", "the coordinate-wise mean of the n - byzantine values closest to the median"},
-      kind<rule::phocas>{
-          "phocas",
-          "the coordinate-wise mean of the n - byzantine values closest to the trimmed mean"},
-      kind<rule::krum>{"krum", "Krum: the single update that is closest to its nearest neighbours"},
-      kind<rule::multi_krum>{
-          "multi_krum", "Multi-Krum: the mean of the `chosen` updates with the best Krum scores"},
-      kind<rule::bulyan>{
-          "bulyan",
-          "Bulyan: repeated Krum selection, then the mean of the values closest to the median"},
-      kind<rule::geometric_median>{
-          "geometric_median", "the point that minimises the sum of distances to all updates (RFA)"},
-      kind<rule::centered_clipping>{
-          "centered_clipping",
-          "the previous aggregate plus the mean difference from it, each clipped to `radius`"},
-      kind<rule::mda>{
-          "mda",
-          "minimum-diameter averaging: the mean of the n - byzantine updates of smallest diameter"},
-      kind<rule::monna>{
-          "monna", "MoNNA: the mean of the n - byzantine updates closest to the trusted update"},
-      kind<rule::covariance_filter>{
-          "covariance_filter",
-          "the mean, with less weight for outliers along the direction of largest variance"},
-      kind<rule::smea>{"smea",
-                       "SMEA: the mean of the n - byzantine updates with the smallest covariance"},
-      kind<rule::dnc>{
-          "dnc",
-          "divide and conquer: the mean without spectral outliers, found on sampled coordinates"},
-      kind<rule::sign_guard>{
-          "sign_guard",
-          "SignGuard: the mean of the updates whose norms and signs match the majority"},
-      kind<rule::foolsgold>{
-          "foolsgold",
-          "FoolsGold: the mean, with less weight for updates that resemble each other"},
-      kind<rule::fltrust>{"fltrust",
-                          "FLTrust: the mean weighted by similarity to the trusted update, each "
-                          "rescaled to its norm"},
-      kind<rule::best>{"best",
-                       "the update with the lowest score; swarm optimizers need it and use it in "
-                       "place of `mean`"},
-      kind<rule::registered>{"registered",
-                             "a custom rule that the program has registered under `name`"},
-      kind<rule::automatic>{"auto",
-                            "a defence against `byzantine` nodes, chosen for this swarm; the "
-                            "default where only `byzantine` is set"});
+      kind<Rules>{aggregation::description_of(Rules()).name,
+                  aggregation::description_of(Rules()).sentence}...);
 }
 
 void add_belief(std::vector<key>& all) {
   constexpr auto member = [](auto& o) -> auto& {
     return o.aggregation.rule;
   };
-  all.push_back(rule_choice());
+  all.push_back(rule_choice(rule::options()));
   all.push_back(make_key("aggregation.byzantine", whole<std::size_t>(0, 1'000'000),
                          "The number of Byzantine nodes in the swarm to tolerate. Without `rule` "
                          "and `before`, it selects a defence. With `mean`, `centered_clipping`, "
@@ -286,33 +223,6 @@ std::vector<key> suspicion_keys() {
                "and to which it saves them at the end. If empty, they are not saved.",
                [](auto& o) { return &o.aggregation.reputation.path; }));
   return all;
-}
-
-std::vector<key> secure_aggregation_keys() {
-  const auto members = [](std::uint64_t smallest) {
-    constexpr std::uint64_t most = aggregation::bucket_size_max;
-    return or_word(whole<std::size_t>(smallest, most), "auto",
-                   "auto, or " + std::to_string(smallest) + " … " + std::to_string(most));
-  };
-  return {make_key("secure_aggregation.enabled", flag(),
-                   "Put the nodes in fixed buckets and mask their updates. The aggregation rule "
-                   "then gets one mean per bucket, in which all nodes weigh the same.",
-                   [](auto& o) { return &o.secure_aggregation.enabled; }),
-          make_key("secure_aggregation.bucket_size", members(2),
-                   "The most members s of a bucket. `auto` is 4.",
-                   [](auto& o) { return &o.secure_aggregation.bucket_size; }),
-          make_key("secure_aggregation.threshold", members(2),
-                   "The members t that a bucket needs until its sum is unmasked. `auto` is the "
-                   "smallest t with 2t > s + c and t − c ≥ 2.",
-                   [](auto& o) { return &o.secure_aggregation.threshold; }),
-          make_key("secure_aggregation.colluders", members(0),
-                   "The members c of a bucket that may collude with the aggregator. `auto` is 1.",
-                   [](auto& o) { return &o.secure_aggregation.colluders; }),
-          make_key("secure_aggregation.range",
-                   or_word(real<double>({1e-9, 1e9}), "auto", "auto, or a positive number"),
-                   "The change of each parameter in a round is clipped to plus or minus this "
-                   "value. A smaller range is rounded more finely. `auto` is 64.",
-                   [](auto& o) { return &o.secure_aggregation.range; })};
 }
 
 }  // namespace starling::deploy

@@ -1,9 +1,10 @@
 #include <limits>
 
 #include "deploy/config/key.hpp"
+#include "deploy/config/key_registry.hpp"
 #include "deploy/config/keys/bounds.hpp"
 #include "deploy/config/keys/table_column.hpp"
-#include "optimizers/networks/stack/layer_text.hpp"
+#include "optimizers/core/models/zoo.hpp"
 
 // The model, and the local optimizer that trains it.
 
@@ -264,8 +265,8 @@ std::vector<key> learning_keys() {
   add_work(all);
   add_schedule(all);
   for (auto& more : federated_strategy_keys()) all.push_back(std::move(more));
-  for (auto& more : swarm_strategy_keys()) all.push_back(std::move(more));
-  for (auto& more : reinforcement_strategy_keys()) all.push_back(std::move(more));
+  for (auto& more : if_present(module_keys().search)) all.push_back(std::move(more));
+  for (auto& more : if_present(module_keys().reinforcement)) all.push_back(std::move(more));
   for (auto& more : data_keys()) all.push_back(std::move(more));
   return all;
 }

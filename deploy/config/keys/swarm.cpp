@@ -1,6 +1,7 @@
 #include <limits>
 
 #include "deploy/config/key.hpp"
+#include "deploy/config/key_registry.hpp"
 #include "deploy/config/keys/bounds.hpp"
 
 // The swarm, its topology, its rounds and its links.
@@ -112,7 +113,7 @@ void add_round_closing(std::vector<key>& all) {
       make_key("rounds.until_accuracy", fraction<double>(),
                "The run stops when the accuracy reaches this value. 0 disables the check.",
                [](auto& o) { return &o.rounds.until_accuracy; }));
-  all.push_back(until_return_key());
+  for (auto& more : if_present(module_keys().until_return)) all.push_back(std::move(more));
   all.push_back(
       make_key("rounds.patience", whole<std::uint64_t>(0, count_max),
                "Early stopping: the run stops after this many evaluations without a lower loss, "

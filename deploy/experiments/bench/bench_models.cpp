@@ -23,6 +23,7 @@
 #include "optimizers/core/kernels/products/weight_products.hpp"
 #include "optimizers/core/machine/cores_driver.hpp"
 #include "optimizers/core/models/catalogue.hpp"
+#include "optimizers/networks/network.hpp"
 
 namespace starling::deploy {
 

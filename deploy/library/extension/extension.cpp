@@ -6,6 +6,8 @@
 #include <string_view>
 #include <utility>
 
+#include "deploy/config/key_registry.hpp"
+
 namespace starling::deploy {
 
 namespace {
@@ -28,6 +30,20 @@ key& chooser_of(std::vector<key>& all, const extension& kind) {
       all, [&](const key& one) { return one.chooses() && one.section == kind.section; });
   if (found == all.end()) refuse(kind, "no section of the swarm file takes it");
   return *found;
+}
+
+void add_section(std::vector<key>& all, const extension& kind) {
+  if (!is_word(kind.section) || std::ranges::count(all, kind.section, &key::section) > 0 ||
+      !why_keys_missing(kind.section + '.').empty()) {
+    throw std::invalid_argument("module '" + kind.section +
+                                "': the name is taken, or has characters besides a-z, 0-9 and _");
+  }
+  key made = described(kind.section + ".enabled", "word", "false", kind.sentence);
+  made.alternatives = {{"false", "the module is off"}};
+  made.read = [](const node&, const std::filesystem::path&, swarm_options&) { return outcome(); };
+  made.write = [](const swarm_options&) { return "false"; };
+  made.binds_hosts = true;
+  all.push_back(std::move(made));
 }
 
 void choose(const extension& kind, swarm_options& options) {
@@ -103,6 +119,7 @@ void add_key(std::vector<key>& all, const std::shared_ptr<const extension>& kind
   }
   key made = described(path, type, accepted, sentence);
   made.is_list = is_list;
+  made.binds_hosts = kind->own_section;
   take_over(made, kind, own);
   const auto last = std::find_if(all.rbegin(), all.rend(),
                                  [&](const key& one) { return one.section == kind->section; });
@@ -134,6 +151,7 @@ std::any* settings_of(const extension& kind, swarm_options& options) {
 void add_to_table(std::vector<key>& all, const extension_list& kinds) {
   for (const auto& kind : kinds) {
     if (!is_word(kind->name)) refuse(*kind, "a kind is named with a-z, 0-9 and _");
+    if (kind->own_section) add_section(all, *kind);
     add_choice(chooser_of(all, *kind), kind);
     for (key& one : all) {
       const bool all_have_it = one.path == "adversaries.count" || one.path == "adversaries.nodes" ||

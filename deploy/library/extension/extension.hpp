@@ -31,6 +31,7 @@ struct extension {
   std::function<void(const std::any& settings, const swarm_options&, actors::plug_ins&)> plug;
   /// Of a rule, instead: it goes into the catalogue, where it is there for later rounds as well.
   std::function<std::unique_ptr<aggregation::rule>(const std::any& settings)> make_rule{};
+  bool own_section = false;  ///< A module: `section` is new, and its key `enabled` chooses this.
 };
 using extension_list = std::vector<std::shared_ptr<const extension>>;
 

@@ -5,11 +5,10 @@
 #include <utility>
 #include <variant>
 
-#include "actors/workloads/process/process_member_driver.hpp"
+#include "actors/core/plan/registry.hpp"
 #include "aggregation/catalogue/rules.hpp"
-#include "optimizers/backends/devices/device_driver.hpp"
-#include "optimizers/backends/torch/torch_door_driver.hpp"
-#include "optimizers/onnx/onnx_embedder.hpp"
+#include "deploy/library/service/registry.hpp"
+#include "optimizers/registry.hpp"
 
 namespace starling {
 
@@ -24,6 +23,16 @@ deploy::extension_list& installed() {
 
 extensions& extensions::add(deploy::extension made) {
   all_.push_back(std::make_shared<const deploy::extension>(std::move(made)));
+  return *this;
+}
+
+extensions& extensions::component(const programs::component_type& type) {
+  registrations_.push_back(deploy::modules().add_component(type));
+  return *this;
+}
+
+extensions& extensions::program_operator(const programs::operator_type& type) {
+  registrations_.push_back(deploy::modules().add_operator(type));
   return *this;
 }
 
@@ -42,7 +51,7 @@ void extensions::install() const {
   const auto chain = std::ranges::find(table, "hosts.compression", &deploy::key::path);
   for (const auto& [codec, sentence] : codecs_) {
     messages::register_codec(codec);
-    chain->sentence += " " + codec.name + ": " + sentence + ".";
+    if (chain != table.end()) chain->sentence += " " + codec.name + ": " + sentence + ".";
   }
   for (const auto& registration : registrations_) registration();
   deploy::use_keys(std::move(table));
@@ -66,7 +75,8 @@ std::shared_ptr<optimizers::matrix_device> device_for(const strategy::options& o
   const auto device = how ? optimizers::work_of(*how).device : strategy::device::cpu;
   if (device == strategy::device::cpu) return nullptr;
   try {
-    return device == strategy::device::opencl ? optimizers::open_opencl() : optimizers::open_cuda();
+    return device == strategy::device::opencl ? optimizers::modules().open_opencl()
+                                              : optimizers::modules().open_cuda();
   } catch (const std::runtime_error& why) {
     throw invalid_swarm("strategy.device", why.what());
   }
@@ -77,23 +87,19 @@ std::shared_ptr<optimizers::matrix_device> device_for(const strategy::options& o
 actors::plug_ins plug_ins_for(const swarm_options& options, actors::plug_ins own) {
   const auto* program = std::get_if<strategy::process>(&options.strategy);
   if (program != nullptr && !options.own.contains("strategy") && !own.strategies) {
-    own.strategies = [how = *program, nodes = options.nodes, seed = options.seed](
-                         messages::node_id node) -> std::unique_ptr<optimizers::strategy> {
-      return std::make_unique<actors::process_member>(how,
-                                                      actors::process_place{node, nodes, seed});
-    };
+    own.strategies = actors::modules().process_members(options);
   }
   const auto* module = std::get_if<model::torchscript>(&options.model);
   if (module != nullptr && !options.own.contains("model") && !own.learned && !own.make_learned) {
     own.make_learned = [what = *module](const optimizers::dataset& train) {
-      const auto loaded = optimizers::load_torch_model(what, train);
+      const auto loaded = optimizers::modules().load_torch_model(what, train);
       if (!loaded) throw invalid_swarm(loaded.error().key, loaded.error().why);
       return *loaded;
     };
   }
   const auto* network = std::get_if<model::network>(&options.model);
   if (network != nullptr && !network->embedder.empty() && !own.embedder) {
-    own.embedder = optimizers::onnx_embedder(network->embedder);
+    own.embedder = optimizers::modules().onnx_embedder(network->embedder);
   }
   if (!own.device) own.device = device_for(options.strategy);
   std::size_t found = 0;

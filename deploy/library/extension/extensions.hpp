@@ -9,11 +9,10 @@
 #include <utility>
 #include <vector>
 
-#include "actors/jobs/sandbox/task_run.hpp"
+#include "actors/system/native_tasks.hpp"
 #include "deploy/library/extension/extension.hpp"
 #include "deploy/library/extension/setting.hpp"
 #include "messages/compression/own_codec.hpp"
-#include "optimizers/onnx/onnx_form.hpp"
 
 namespace starling::programs {
 struct component_type;
@@ -190,6 +189,16 @@ class extensions {
                              });
   }
 
+  /// A section of its own in swarm files, which `NAME: {enabled: true}` turns on. Before each such
+  /// run, `attach(settings, swarm_options, actors::plug_ins&)` checks the options, and adds round
+  /// stages and metrics. A resume and all hosts of a run need the same settings.
+  template <class Settings,
+            std::invocable<const Settings&, const swarm_options&, actors::plug_ins&> Attach>
+  extensions& module(std::string name, std::string sentence, keys<Settings> all, Attach attach) {
+    return add<Settings>(std::move(name), "true", std::move(sentence), std::move(all), attach,
+                         true);
+  }
+
   /// A compressor of bytes, without loss, as the last step of `hosts.compression`. All hosts of a
   /// swarm that names it have it.
   extensions& codec(messages::own_codec codec, std::string sentence) {
@@ -240,9 +249,10 @@ class extensions {
 
   template <class Settings, class Plug>
   extensions& add(std::string section, std::string name, std::string sentence, keys<Settings> all,
-                  Plug plug) {
+                  Plug plug, bool own_section = false) {
     auto made = described<Settings>(std::move(section), std::move(name), std::move(sentence),
                                     std::move(all));
+    made.own_section = own_section;
     made.plug = [plug](const std::any& with, const swarm_options& options, actors::plug_ins& own) {
       plug(std::any_cast<const Settings&>(with), options, own);
     };

@@ -6,7 +6,7 @@
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/swarm_identity.hpp"
 #include "deploy/library/whole_run.hpp"
-#include "optimizers/datasets/text/bpe_tokenizer.hpp"
+#include "optimizers/registry.hpp"
 
 namespace starling::deploy {
 
@@ -72,7 +72,9 @@ void whole_run::check_and_record_names(const data_names& recorded) {
     why = difference_in_experience(recorded, now);
   } else if (const auto& train = ready_.data.train) {
     now = {train->feature_names, train->class_names};
-    if (train->tokenizer) now.inputs = {"tokens of tokenizer " + train->tokenizer->fingerprint()};
+    if (train->tokenizer)
+      now.inputs = {"tokens of tokenizer " +
+                    optimizers::modules().fingerprint_of(*train->tokenizer)};
     why = difference_in_names(recorded, now);
   }
   if (!why.empty()) throw invalid_swarm("--resume", why);

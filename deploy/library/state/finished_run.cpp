@@ -7,7 +7,7 @@
 #include "actors/audit/encryption/file_cipher_driver.hpp"
 #include "actors/audit/manifest/manifest.hpp"
 #include "actors/core/plan/plug_ins.hpp"
-#include "actors/network/membership/attendance.hpp"
+#include "actors/core/reports/host_presence.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/state/checkpoint_store_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
@@ -52,7 +52,7 @@ std::optional<std::string> finished_by_report(const swarm_options& options,
   const auto result = from_json(*json, &diagnosis);
   if (!result) return std::nullopt;
   const bool others_finished = result->stopped_by == stop_reason::hosts_gone &&
-                               result->detail.ends_with(actors::attendance::finished_note);
+                               result->detail.ends_with(actors::finished_elsewhere_note);
   if (!result->succeeded() && !others_finished) return std::nullopt;
   const auto configuration = read_report_file(folder / "swarm.yaml", key);
   if (!configuration) return std::nullopt;

@@ -5,7 +5,7 @@
 #include <variant>
 
 #include "optimizers/core/data/load.hpp"
-#include "optimizers/datasets/schema/member_tables.hpp"
+#include "optimizers/core/data/member_paths.hpp"
 
 namespace starling::deploy {
 

@@ -9,8 +9,8 @@
 
 #include "actors/audit/audit_log_driver.hpp"
 #include "actors/audit/encryption/sealed_records.hpp"
+#include "actors/core/plan/registry.hpp"
 #include "actors/core/task/learning.hpp"
-#include "actors/network/host/settings/host_settings.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/earlier/earlier_run_driver.hpp"
@@ -103,9 +103,9 @@ run_recorder::run_recorder(recorder_options options, const report_input& describ
   if (!options_.directory && !settings.host) return;
   actors::audit_log_options log;
   if (settings.host) {
-    const auto& self = settings.host->self;
+    const auto self = actors::modules().identity_of(*settings.host);
     log.hosts = listed_host_names(ready.run);
-    options_.signer = {{self, &self->keys.signing()}, false, log.hosts[ready.run.home->here()]};
+    options_.signer = {{self, &self->signing()}, false, log.hosts[ready.run.home->here()]};
   }
   log.signer = options_.signer;
   log.directory = options_.directory.value_or("");
@@ -117,11 +117,7 @@ run_recorder::run_recorder(recorder_options options, const report_input& describ
     };
   }
   log_ = std::make_shared<actors::audit_log>(std::move(log));
-  if (settings.host) {
-    auto host = std::make_shared<actors::host_settings>(*settings.host);
-    host->audit = log_;
-    settings.host = std::move(host);
-  }
+  if (settings.host) actors::modules().cosign_log(settings, log_);
   if (!options_.directory) return;
   log_start(described, ready);
   if (ready.run.options.compliance.log_access) log_access(ready);

@@ -136,7 +136,9 @@ actors::setting_map binding_settings(const swarm_options& options) {
   auto settings = trajectory_settings(options);
   std::erase_if(settings, [&](const auto& entry) {
     const auto begins = [&](std::string_view start) { return entry.first.starts_with(start); };
-    return std::ranges::none_of(binding, begins) || !find_key(entry.first)->is_everywhere_alike();
+    const key* one = find_key(entry.first);
+    return one == nullptr || !(one->binds_hosts || std::ranges::any_of(binding, begins)) ||
+           !one->is_everywhere_alike();
   });
   if (!options.privacy.shared_noise)
     settings.erase("privacy.rows");  // each site may declare its own

@@ -1,4 +1,5 @@
 #include "deploy/config/key.hpp"
+#include "deploy/config/key_registry.hpp"
 #include "deploy/config/keys/bounds.hpp"
 #include "transports/radio/mqtt_format.hpp"
 
@@ -183,6 +184,10 @@ std::vector<key> radio_keys() {
       make_key("radio.mqtt.key_file", path(true),
                "The unencrypted private key of `cert_file`, as a PEM file.",
                [](auto& o) { return &o.radio.mqtt.key_file; })};
+}
+
+void register_edge(key_registry& into) {
+  into.radio = radio_keys;
 }
 
 }  // namespace starling::deploy

@@ -11,6 +11,7 @@
 
 #include "actors/core/plan/plan.hpp"
 #include "actors/core/reports/run_result.hpp"
+#include "deploy/report/members/node_labels.hpp"
 #include "optimizers/core/data/dataset.hpp"
 
 namespace starling::deploy {
@@ -45,8 +46,7 @@ class deployment_view {
   std::vector<host_options> hosts_;
   std::size_t here_ = 0;
   std::shared_ptr<const actors::host_counters> counters_;  ///< Null in one process.
-  std::vector<node_group> groups_;
-  std::vector<messages::node_id> lying_agents_;
+  node_labels labels_;
   std::uint64_t bytes_before_ = 0;
   std::map<std::uint64_t, round_totals> rounds_;
 };

@@ -1,4 +1,5 @@
 #include "deploy/config/key.hpp"
+#include "deploy/config/key_registry.hpp"
 #include "deploy/config/keys/bounds.hpp"
 #include "deploy/config/keys/table_column.hpp"
 
@@ -149,6 +150,10 @@ std::vector<key> host_keys() {
                "The maximum number of other hosts that are connected at a time. 0 means all.",
                [](auto& o) { return &o.hosts.peers_max; }));
   return all;
+}
+
+void register_network(key_registry& into) {
+  into.hosts = host_keys;
 }
 
 }  // namespace starling::deploy

@@ -2,6 +2,7 @@
 #include <set>
 
 #include "deploy/config/key.hpp"
+#include "deploy/config/key_registry.hpp"
 #include "deploy/config/keys/bounds.hpp"
 
 // Differential privacy.
@@ -130,6 +131,10 @@ std::vector<key> privacy_keys() {
     all.insert(all.end(), more.begin(), more.end());
   }
   return all;
+}
+
+void register_privacy(key_registry& into) {
+  into.privacy = privacy_keys;
 }
 
 }  // namespace starling::deploy

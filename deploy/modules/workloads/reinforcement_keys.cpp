@@ -1,6 +1,7 @@
 // The environment, and the learners that act in it.
 
 #include "deploy/config/key.hpp"
+#include "deploy/config/key_registry.hpp"
 #include "deploy/config/keys/bounds.hpp"
 #include "optimizers/reinforcement/policies/policy.hpp"
 
@@ -153,6 +154,14 @@ key until_return_key() {
       "rounds.until_return", number_or("never"),
       "Reinforcement learning stops when the mean return of an evaluation reaches this value.",
       [](auto& o) { return &o.rounds.until_return; });
+}
+
+void register_workloads(key_registry& into) {
+  into.objective = objective_keys;
+  into.environment = environment_keys;
+  into.search = swarm_strategy_keys;
+  into.reinforcement = reinforcement_strategy_keys;
+  into.until_return = [] { return std::vector{until_return_key()}; };
 }
 
 }  // namespace starling::deploy

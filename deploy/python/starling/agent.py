@@ -19,6 +19,11 @@ __all__ = ["Agent", "AgentStats", "Ban", "Best", "GraphNode", "KnownAgent", "Lin
            "MergeCounts", "Watch", "sea_decrypt", "sea_encrypt"]
 
 
+def _require_agents() -> None:
+    if not hasattr(_native, "agent_open"):
+        raise RuntimeError("agents need a build with -DSTARLING_KNOWLEDGE=ON")
+
+
 class Best(NamedTuple):
     """The action of greatest value in a state."""
 
@@ -202,6 +207,7 @@ class Agent:
                  authority: Path | None = None, max_agents: int = 100) -> None:
         if transport not in ("websocket", "shm"):
             raise ValueError(f"transport must be 'websocket' or 'shm', not {transport!r}")
+        _require_agents()
         self._handle, self.id, self.role = _native.agent_open({
             "coordinates": False, **vars(self).pop("_start", {}),
             "folder": _path(folder, "folder"), "ticket": _path(ticket, "ticket"), "name": name,
@@ -332,12 +338,14 @@ class Agent:
 
 def sea_encrypt(text: str, secret: str) -> str:
     """Encrypts a graph value, so that GUN's `SEA.decrypt` reads it too."""
+    _require_agents()
     return _native.agent_sea(True, "" if text == "" else _text(text, "text"),
                              _text(secret, "secret"))
 
 
 def sea_decrypt(value: str, secret: str) -> str:
     """Reads what `sea_encrypt` or GUN's `SEA.encrypt` has returned. Raises ValueError."""
+    _require_agents()
     return _native.agent_sea(False, _text(value, "value"), _text(secret, "secret"))
 
 

@@ -7,7 +7,7 @@
 #include "deploy/report/page/markup.hpp"
 #include "deploy/report/page/round_buckets.hpp"
 #include "deploy/report/page/round_plots.hpp"
-#include "optimizers/reinforcement/evaluation/fleet_evaluation.hpp"
+#include "optimizers/core/metrics/fleet_replay.hpp"
 
 namespace starling::deploy {
 

@@ -7,7 +7,7 @@
 #include <stdexcept>
 #include <string_view>
 
-#include "optimizers/reinforcement/evaluation/fleet_evaluation.hpp"
+#include "optimizers/core/metrics/fleet_replay.hpp"
 
 namespace starling::deploy {
 

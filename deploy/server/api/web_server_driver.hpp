@@ -2,21 +2,13 @@
 
 #include <mutex>
 
+#include "deploy/library/service/server_options.hpp"
 #include "transports/http/server_driver.hpp"
 
 namespace starling::deploy {
 
 using transports::http_guard;
 using transports::http_route;
-
-struct web_options {
-  std::string address{};  ///< HOST:PORT; port 0 picks a free one.
-  std::string token{};    ///< Is required beyond loopback.
-  std::string certificate{};
-  std::string tls_key{};
-  std::size_t requests_per_second = 5000;  ///< From one address.
-  std::string worker_token{};              ///< Opens only the routes for work and content.
-};
 
 /// A server of the REST API: its routes are guarded, and its errors are JSON and are counted.
 ///

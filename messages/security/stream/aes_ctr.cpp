@@ -95,4 +95,10 @@ void aes_ctr_portable(const aes_ctr_position& from, std::span<std::byte> out) {
   sodium_memzero(words.data(), sizeof words);
 }
 
+#ifdef STARLING_WITHOUT_OPENSSL
+bool aes_ctr_accelerated(const aes_ctr_position& /*from*/, std::span<std::byte> /*out*/) {
+  return false;
+}
+#endif
+
 }  // namespace starling::messages

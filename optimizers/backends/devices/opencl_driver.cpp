@@ -3,6 +3,7 @@
 
 #include "optimizers/backends/devices/device_driver.hpp"
 #include "optimizers/backends/devices/staged_device_driver.hpp"
+#include "optimizers/registry.hpp"
 
 namespace starling::optimizers {
 
@@ -78,6 +79,11 @@ class opencl_device final : public staged_device {
 
 std::shared_ptr<matrix_device> open_opencl() {
   return std::make_shared<opencl_device>();
+}
+
+void register_devices(registry& into) {
+  into.open_opencl = open_opencl;
+  into.open_cuda = open_cuda;
 }
 
 }  // namespace starling::optimizers

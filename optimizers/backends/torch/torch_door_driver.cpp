@@ -6,6 +6,8 @@
 
 #include <dlfcn.h>
 
+#include "optimizers/registry.hpp"
+
 namespace starling::optimizers {
 
 namespace {
@@ -39,6 +41,10 @@ messages::result<std::shared_ptr<const optimizers::model>, torch_error> load_tor
     return messages::failure{torch_error{"model.path", what.path.string() + ": " + why}};
   }
   return made;
+}
+
+void register_torch(registry& into) {
+  into.load_torch_model = load_torch_model;
 }
 
 }  // namespace starling::optimizers

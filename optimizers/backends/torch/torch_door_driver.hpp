@@ -6,13 +6,9 @@
 #include "messages/types/result.hpp"
 #include "optimizers/core/models/model.hpp"
 #include "optimizers/options.hpp"
+#include "optimizers/registry.hpp"
 
 namespace starling::optimizers {
-
-struct torch_error {
-  std::string key;  ///< The key of the swarm file that is at fault.
-  std::string why;
-};
 
 /// A TorchScript module as a model for data like `train`.
 ///

@@ -6,7 +6,7 @@
 
 #include "optimizers/core/imbalance/forwarding_model.hpp"
 #include "optimizers/core/models/mlp.hpp"
-#include "optimizers/networks/network.hpp"
+#include "optimizers/registry.hpp"
 
 namespace starling::optimizers {
 namespace {
@@ -123,7 +123,7 @@ messages::result<std::shared_ptr<const model>, std::string> with_class_weights(
     std::shared_ptr<const model> plain, std::vector<float> weights) {
   using made = std::shared_ptr<const model>;
   if (dynamic_cast<const mlp*>(plain.get()) != nullptr ||
-      dynamic_cast<const network*>(plain.get()) != nullptr) {
+      (modules().is_network && modules().is_network(*plain))) {
     return made(std::make_shared<const weighted_in_loss>(std::move(plain), std::move(weights)));
   }
   for (const auto& block : plain->layout()) {

@@ -2,11 +2,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "messages/types/random.hpp"
+#include "optimizers/core/kernels/halves.hpp"
 #include "optimizers/core/kernels/product_path.hpp"
 #include "optimizers/core/layers/arena.hpp"
 #include "optimizers/core/layers/parameter_block.hpp"
@@ -92,6 +94,18 @@ class layer {
   [[nodiscard]] virtual bool records_examples() const { return false; }
 
   [[nodiscard]] std::size_t dimension() const;
+};
+
+/// How a chain holds what its way back needs.
+struct activation_storage {
+  /// Of n layers it keeps what about √n of them say, and what each whole block says, and computes
+  /// the rest again (Chen et al., "Training deep nets with sublinear memory cost", 2016).
+  bool recompute = false;
+  /// While it learns, what each layer says and keeps is held in 16 bits, and so are the deltas
+  /// between layers. With `recompute` only what each says. None: float32.
+  std::optional<kernels::half_format> halves{};
+  /// How a network multiplies while it trains; evaluation is always in float32.
+  kernels::product_path products = kernels::product_path::float32;
 };
 
 }  // namespace starling::optimizers

@@ -3,8 +3,8 @@
 #include <memory>
 #include <string>
 
+#include "optimizers/core/model_files/model_metadata.hpp"
 #include "optimizers/core/models/model.hpp"
-#include "optimizers/inference/model/model_notes.hpp"
 
 namespace starling::optimizers {
 

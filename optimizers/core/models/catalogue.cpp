@@ -7,11 +7,7 @@
 #include <vector>
 
 #include "optimizers/core/models/mlp.hpp"
-#include "optimizers/core/models/picture_inputs.hpp"
 #include "optimizers/core/models/zoo.hpp"
-#include "optimizers/networks/layers/picture/planes.hpp"
-#include "optimizers/networks/network.hpp"
-#include "optimizers/networks/stack/layer_text.hpp"
 
 namespace starling::optimizers {
 
@@ -84,35 +80,7 @@ made make(starling::model::mlp m, const dataset& d) {
       m.layers, m.hidden, d.classes == 0 ? loss_kind::squared : loss_kind::cross_entropy));
 }
 
-made make_network(const std::vector<std::string>& text, const stack_options& options,
-                  const dataset& d) {
-  const std::size_t outputs = outputs_for(d);
-  auto built =
-      build_network(text, d.shape, d.features, outputs,
-                    d.classes == 0 ? loss_kind::squared : loss_kind::cross_entropy, options);
-  if (!built) return failure{built.error()};
-  const auto& last = (*built)->layers().outputs();
-  // A decoder may have words that no text here has.
-  if ((*built)->reads_text() && last.channels >= outputs) return made(*std::move(built));
-  const std::size_t says = (*built)->reads_text() ? last.channels : last.size();
-  if (says != outputs && says != outputs_from_zero(d)) {
-    return failure{"the last layer says " + std::to_string(says) + " numbers, but " + quoted(d) +
-                   " wants " + std::to_string(outputs) + ": end with 'dense auto'"};
-  }
-  return made(*std::move(built));
-}
-
 }  // namespace
-
-messages::result<std::shared_ptr<const network>, std::string> build_network(
-    std::span<const std::string> text, std::span<const std::size_t> shape, std::size_t features,
-    std::size_t outputs, loss_kind loss, const stack_options& options) {
-  const auto inputs = inputs_of(shape, features);
-  auto layers = read_layers(text, inputs.shape, outputs, options);
-  if (!layers) return failure{layers.error()};
-  if (inputs.planes) layers->insert(layers->begin(), std::make_unique<planes>(inputs.shape));
-  return std::make_shared<const network>(inputs.shape, *std::move(layers), loss, options.storage);
-}
 
 std::optional<std::string> fit_layers(starling::model::options& options, const dataset& train) {
   auto* network = std::get_if<starling::model::mlp>(&options);
@@ -142,15 +110,18 @@ made make_model(const starling::model::options& options, const dataset& train,
                    std::to_string(label) + ", but its " + std::to_string(train.classes) +
                    " classes are 0 to " + std::to_string(train.classes - 1)};
   }
-  if (const auto text = layers_of(options)) {
-    return make_network(*text, {storage_of(options), embedder}, train);
-  }
+  if (layers_of(options)) return modules().make_network(options, train, embedder);
   return std::visit(
       [&](const auto& o) {
         if constexpr (requires { make(o, train); }) return make(o, train);
         return made(failure{std::string("this model has no layers")});
       },
       options);
+}
+
+std::optional<std::string> misfit_of_outputs(std::size_t outputs, const dataset& train) {
+  if (outputs == outputs_for(train) || outputs == outputs_from_zero(train)) return std::nullopt;
+  return quoted(train) + " wants " + std::to_string(outputs_for(train));
 }
 
 }  // namespace starling::optimizers

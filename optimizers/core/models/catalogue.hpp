@@ -7,9 +7,8 @@
 
 #include "messages/types/result.hpp"
 #include "optimizers/core/models/model.hpp"
-#include "optimizers/networks/network.hpp"
-#include "optimizers/networks/stack/layer_text.hpp"
 #include "optimizers/options.hpp"
+#include "optimizers/registry.hpp"
 
 namespace starling::optimizers {
 
@@ -21,15 +20,11 @@ messages::result<std::shared_ptr<const model>, std::string> make_model(
     const starling::model::options& options, const dataset& train,
     const embedder_factory& embedder = {});
 
-/// A network of `text`, as read_layers has it, for examples of this shape; see `inputs_of`.
-///
-/// Errors: those of read_layers.
-messages::result<std::shared_ptr<const network>, std::string> build_network(
-    std::span<const std::string> text, std::span<const std::size_t> shape, std::size_t features,
-    std::size_t outputs, loss_kind loss, const stack_options& options = {});
-
 /// Lets the data decide on the first and the last layer, as a table does, whose columns nobody
 /// should have to count. Says what it changed; nothing where the layers fit.
 std::optional<std::string> fit_layers(starling::model::options& options, const dataset& train);
+
+/// Says what `train` needs, unless a last layer with so many `outputs` fits it.
+std::optional<std::string> misfit_of_outputs(std::size_t outputs, const dataset& train);
 
 }  // namespace starling::optimizers

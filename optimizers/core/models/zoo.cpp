@@ -2,6 +2,7 @@
 
 #include <variant>
 
+#include "optimizers/core/kernels/halves.hpp"
 #include "optimizers/core/kernels/products/weight_products.hpp"
 
 namespace starling::optimizers {
@@ -93,5 +94,12 @@ activation_storage storage_of(const starling::model::options& options) {
       },
       options);
 }
+
+const char* const layer_words =
+    "conv FILTERS [SIDE] [stride N] [padding N] [groups N], dense UNITS, relu, max_pool [SIDE], "
+    "mean_pool, group_norm [GROUPS], batch_norm, dropout SHARE, residual, end; for texts: embed "
+    "WIDTH, tied WIDTH [positions N] [vocabulary N], attention HEADS, linear UNITS [lora RANK], "
+    "layer_norm, gelu, silu, embed_text WIDTH or onnx; for graphs: graph_attention UNITS [HEADS], "
+    "graph_pool, graph_vertices";
 
 }  // namespace starling::optimizers

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "optimizers/networks/stack/chain.hpp"
+#include "optimizers/core/layers/layer.hpp"
 #include "optimizers/options.hpp"
 
 namespace starling::optimizers {
@@ -30,5 +30,8 @@ std::optional<std::vector<std::string>> layers_of(const starling::model::options
 
 /// How it holds what its way back needs.
 activation_storage storage_of(const starling::model::options& options);
+
+/// How layers are written, in one line for people.
+extern const char* const layer_words;
 
 }  // namespace starling::optimizers

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "optimizers/registry.hpp"
+
 namespace starling::optimizers {
 namespace {
 
@@ -64,6 +66,15 @@ std::vector<float> area_mean(const picture& from, std::size_t side, bool colour)
   std::vector<float> out(side * side);
   for (std::size_t i = 0; i < out.size(); ++i) out[i] = brightness(&sums[3 * i]);
   return out;
+}
+
+bool reads_pictures() {
+  return static_cast<bool>(modules().decode_picture);
+}
+
+messages::result<picture, std::string> unpack_picture(std::span<const unsigned char> file) {
+  if (!reads_pictures()) return messages::failure{modules().decode_picture.why_missing()};
+  return modules().decode_picture(file);
 }
 
 }  // namespace starling::optimizers

@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "optimizers/datasets/picture/picture.hpp"
+#include "optimizers/registry.hpp"
 
 namespace starling::optimizers {
 namespace {
@@ -84,13 +85,13 @@ unpacked unpack_jpeg(bytes file) {
 
 }  // namespace
 
-bool reads_pictures() {
-  return true;
-}
-
-unpacked unpack_picture(bytes file) {
+unpacked decode_picture(bytes file) {
   if (!is_picture(file)) return failure{std::string("neither PNG nor JPEG")};
   return file[0] == 0xFF ? unpack_jpeg(file) : unpack_png(file);
+}
+
+void register_pictures(registry& into) {
+  into.decode_picture = decode_picture;
 }
 
 }  // namespace starling::optimizers

@@ -9,26 +9,10 @@
 
 #include "messages/types/result.hpp"
 #include "optimizers/core/data/dataset.hpp"
+#include "optimizers/core/data/member_paths.hpp"
 #include "optimizers/options.hpp"
 
 namespace starling::optimizers {
-
-/// Where one member has its table.
-struct member_table {
-  std::string name;  ///< Of the member, for people.
-  std::filesystem::path path;
-  std::size_t nodes = 1;                             ///< Among which its examples are divided.
-  std::vector<starling::dataset::column> columns{};  ///< What is to be said of it alone.
-};
-
-/// Where members have a table each: `path` names a folder, which holds one for each in the order of
-/// their names, or has "{node}" in it, which stands for 0, 1, …. Empty: it is one table for all.
-std::vector<member_table> member_tables(const std::filesystem::path& path, std::size_t members);
-
-/// What stands in a path for the name of a host, each of which has data of its own.
-inline constexpr std::string_view host_mark = "{host}";
-/// The path of one host; unchanged where the mark is not in it.
-std::filesystem::path table_of_host(const std::filesystem::path& path, const std::string& host);
 
 /// Reads these tables as if no member saw another's rows: each tells its schema, they agree on one,
 /// and each makes its own examples. `members` of the result says whose they are; each holds out

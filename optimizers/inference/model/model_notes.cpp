@@ -9,8 +9,7 @@
 #include <vector>
 
 #include "messages/text/printable.hpp"
-#include "optimizers/core/models/zoo.hpp"
-#include "optimizers/datasets/text/tokenizer_export.hpp"
+#include "optimizers/datasets/text/tokenizer_files.hpp"
 
 namespace starling::optimizers {
 
@@ -211,8 +210,7 @@ model_metadata notes_on_inputs(const unit_factors& units, const input_range& ran
   note("unit_factors", units.common);
   note("site_factors", units.sites);
   if (units.by_default() != units.common) notes["site"] = units.own_site;
-  note("input_min", range.low);
-  note("input_max", range.high);
+  notes.merge(notes_on_range(range));
   return notes;
 }
 
@@ -235,24 +233,6 @@ model_metadata notes_on_table_format(const starling::dataset::options& data) {
   }
   note("table_encoding", table.encoding);
   note("table_sheet", table.sheet);
-  return notes;
-}
-
-model_metadata notes_on_model(const starling::model::options& model, const dataset& learned) {
-  model_metadata notes{{"output", learned.classes > 0 ? "softmax" : "linear"}};
-  if (const auto* layers = std::get_if<starling::model::mlp>(&model)) {
-    notes["activation"] = layers->hidden == activation::relu ? "relu" : "tanh";
-  }
-  if (const auto stack = layers_of(model)) {
-    notes["stack"] = json(*stack).dump();
-    notes["shape"] = json(learned.shape).dump();
-    notes["features"] = std::to_string(learned.features);
-    notes["outputs"] = std::to_string(std::max<std::size_t>(1, learned.classes));
-  }
-  if (!learned.token_pairs.empty()) {
-    notes["token_pairs"] = json(learned.token_pairs).dump();
-  }
-  if (learned.tokenizer) notes.merge(files_of(*learned.tokenizer));
   return notes;
 }
 

@@ -8,8 +8,10 @@
 #include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/core/model_files/safetensors_header.hpp"
 #include "optimizers/core/models/catalogue.hpp"
+#include "optimizers/core/models/loss.hpp"
 #include "optimizers/datasets/text/json_settings.hpp"
 #include "optimizers/datasets/text/tokenizer_files.hpp"
+#include "optimizers/networks/build_network.hpp"
 #include "optimizers/networks/pretrained/gpt2_config.hpp"
 #include "optimizers/networks/pretrained/gpt2_weights.hpp"
 

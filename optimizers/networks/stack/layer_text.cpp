@@ -29,13 +29,6 @@
 
 namespace starling::optimizers {
 
-const char* const layer_words =
-    "conv FILTERS [SIDE] [stride N] [padding N] [groups N], dense UNITS, relu, max_pool [SIDE], "
-    "mean_pool, group_norm [GROUPS], batch_norm, dropout SHARE, residual, end; for texts: embed "
-    "WIDTH, tied WIDTH [positions N] [vocabulary N], attention HEADS, linear UNITS [lora RANK], "
-    "layer_norm, gelu, silu, embed_text WIDTH or onnx; for graphs: graph_attention UNITS [HEADS], "
-    "graph_pool, graph_vertices";
-
 namespace {
 
 using layers = std::vector<std::unique_ptr<const layer>>;

@@ -7,20 +7,16 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
+#include "optimizers/core/models/zoo.hpp"
 #include "optimizers/networks/stack/chain.hpp"
+#include "optimizers/registry.hpp"
 
 namespace starling::optimizers {
-
-/// Makes the layer `embed_text onnx` for inputs of a shape. Throws: std::runtime_error.
-using embedder_factory = std::function<std::unique_ptr<const layer>(const layer_shape&)>;
 
 struct stack_options {
   activation_storage storage{};
   embedder_factory embedder{};  ///< None: there is no such layer.
 };
-
-/// How layers are written, in one line for people.
-extern const char* const layer_words;
 
 /// Layers as people write them, each made for what the one before it says; docs/guides/networks.md
 /// has the table. `outputs`: what `auto` stands for, and how many tokens there are.

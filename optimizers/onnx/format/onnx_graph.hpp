@@ -18,12 +18,12 @@ class onnx_graph {
   using attributes = std::map<std::string, attribute>;
 
   /// Returns the name of its output.
-  std::string add(const std::string& operation, const std::vector<std::string>& inputs,
-                  const attributes& with = {});
+  virtual std::string add(const std::string& operation, const std::vector<std::string>& inputs,
+                          const attributes& with = {});
   /// `values`: row-major.
-  std::string constant(const sizes& shape, std::span<const float> values);
-  std::string constant(const sizes& values);  ///< A shape, or places.
-  std::string constant(float value) { return constant({}, {&value, 1}); }
+  virtual std::string constant(const sizes& shape, std::span<const float> values);
+  virtual std::string constant(const sizes& values);  ///< A shape, or places.
+  virtual std::string constant(float value) { return constant({}, {&value, 1}); }
 
   /// The whole file, with `input` (a float32 or int64) and the output that `last` becomes. A size
   /// of -1 is any number of examples.
@@ -34,6 +34,9 @@ class onnx_graph {
   };
   [[nodiscard]] std::string file(const port& input, const std::string& last, const port& output,
                                  const std::map<std::string, std::string>& notes) const;
+
+  /// The functions that an `onnx_form` calls are virtual, so that it links without this module.
+  virtual ~onnx_graph() = default;
 
  private:
   std::string next_name() { return "n" + std::to_string(names_++); }

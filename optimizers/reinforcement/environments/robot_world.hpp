@@ -7,13 +7,13 @@
 #include <vector>
 
 #include "messages/types/random.hpp"
+#include "optimizers/core/metrics/fleet_replay.hpp"
 #include "optimizers/reinforcement_options.hpp"
 
 /// Disc-shaped robots in a square arena. Lengths are in metres, and angles in radians,
 /// counter-clockwise.
 namespace starling::optimizers::robot {
 
-inline constexpr double radius = 0.2;
 inline constexpr double sensor_range = 1.5;  ///< From the robot's edge.
 inline constexpr double goal_radius = 0.3;
 inline constexpr double goal_distance_min = 3;  ///< When a goal is drawn.
@@ -21,10 +21,6 @@ inline constexpr std::size_t sectors = 12;
 inline constexpr std::size_t observations = sectors + 3;
 inline constexpr std::size_t actions = 9;
 
-struct point {
-  double x = 0;
-  double y = 0;
-};
 struct pose {
   point position;
   double heading = 0;
@@ -48,8 +44,6 @@ using sector_ranges = std::array<double, sectors>;
 /// What a policy sees: for each sector 3 at contact, falling to 0 at `sensor_range`; then the
 /// cosine and sine of the goal's bearing, and its distance divided by 8 m, at most 1.
 std::array<float, observations> observe(const sector_ranges& ranges, const pose& self, point goal);
-
-enum class trip_state : unsigned char { under_way, arrived, collided, timed_out };
 
 struct body {
   pose at;

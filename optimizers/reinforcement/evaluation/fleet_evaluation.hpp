@@ -20,21 +20,6 @@ using fleet_control = std::function<std::vector<std::uint32_t>(std::span<const f
 policy_score evaluate_fleet(const fleet_control& choose, const starling::environment::robots& fleet,
                             std::uint64_t seed);
 
-struct recorded_trip {
-  std::size_t first_step = 0;
-  std::vector<robot::point> path;  ///< Where it began, and then the position after each step.
-  robot::trip_state outcome = robot::trip_state::under_way;
-};
-
-/// The same start under the first policy of a run and under its last.
-struct fleet_replay {
-  static constexpr std::size_t steps = 100;
-
-  double arena = 0;
-  std::vector<recorded_trip> before;
-  std::vector<recorded_trip> after;
-};
-
 /// The first `fleet_replay::steps` of what `evaluate_fleet` simulates.
 std::vector<recorded_trip> record_fleet(const policy& acting, std::span<const float> parameters,
                                         const starling::environment::robots& fleet,

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "optimizers/core/kernels/curves.hpp"
+#include "optimizers/networks/kernels/curves.hpp"
 
 namespace starling::optimizers {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "optimizers/core/kernels/curves.hpp"
+#include "optimizers/networks/kernels/curves.hpp"
 
 namespace starling::optimizers {
 

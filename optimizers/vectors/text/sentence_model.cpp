@@ -13,6 +13,7 @@
 #include "optimizers/datasets/text/json_settings.hpp"
 #include "optimizers/onnx/format/external_data.hpp"
 #include "optimizers/onnx/operators/onnx_runner.hpp"
+#include "optimizers/registry.hpp"
 #include "optimizers/vectors/text/word_piece.hpp"
 
 namespace starling::optimizers {
@@ -209,6 +210,10 @@ messages::result<std::shared_ptr<const text_embedder>, std::string> load_sentenc
   } catch (const std::runtime_error& why) {
     return messages::failure{path.string() + ": " + why.what()};
   }
+}
+
+void register_sentence_models(registry& into) {
+  into.load_sentence_model = load_sentence_model;
 }
 
 }  // namespace starling::optimizers

@@ -6,7 +6,7 @@
 #include <utf8proc.h>
 
 #include "optimizers/networks/layers/text/hashing_embedder.hpp"
-#include "optimizers/vectors/text/sentence_model.hpp"
+#include "optimizers/registry.hpp"
 #include "optimizers/vectors/vector_store.hpp"
 
 namespace starling::optimizers {
@@ -62,7 +62,9 @@ messages::result<std::shared_ptr<const text_embedder>, std::string> load_text_em
     return std::shared_ptr<const text_embedder>(std::make_shared<hashed_text_embedder>(
         options.dimension == 0 ? hashing_dimension_default : options.dimension));
   }
-  auto model = load_sentence_model(options.model);
+  const auto& load = modules().load_sentence_model;
+  if (!load) return messages::failure{load.why_missing()};
+  auto model = load(options.model);
   if (!model) return model;
   const std::size_t own = (*model)->dimension();
   if (own <= vector_dimension_max && (options.dimension == 0 || options.dimension == own)) {

@@ -6,6 +6,7 @@
 #include "deploy/library/described_swarm.hpp"
 #include "deploy/library/saved_model.hpp"
 #include "deploy/library/swarm_builder.hpp"
+#include "deploy/modules/inference/input_record.hpp"
 #include "messages/types/random.hpp"
 #include "optimizers/inference/metrics/judgement.hpp"
 #include "optimizers/inference/model_examples.hpp"

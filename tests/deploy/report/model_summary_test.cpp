@@ -2,8 +2,12 @@
 
 #include <doctest/doctest.h>
 
+#include "optimizers/core/kernels/halves.hpp"
+#include "optimizers/core/kernels/product_path.hpp"
+#include "optimizers/core/layers/layer.hpp"
 #include "optimizers/core/models/catalogue.hpp"
 #include "optimizers/core/models/mlp.hpp"
+#include "optimizers/networks/build_network.hpp"
 
 using namespace starling;
 

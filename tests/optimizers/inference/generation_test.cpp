@@ -5,6 +5,8 @@
 #include <doctest/doctest.h>
 
 #include "optimizers/core/models/catalogue.hpp"
+#include "optimizers/core/models/loss.hpp"
+#include "optimizers/networks/build_network.hpp"
 #include "tests/optimizers/inference/decoding/sample_decoders.hpp"
 #include "tests/optimizers/inference/sample_model.hpp"
 

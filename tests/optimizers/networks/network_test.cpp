@@ -10,6 +10,7 @@
 #include "optimizers/core/gradient/update_rule.hpp"
 #include "optimizers/core/models/catalogue.hpp"
 #include "optimizers/core/models/mlp.hpp"
+#include "optimizers/networks/build_network.hpp"
 
 using namespace starling::optimizers;
 using starling::messages::random_source;

@@ -69,7 +69,7 @@ class dial_attempt : public std::enable_shared_from_this<dial_attempt> {
   void upgrade() {
     const auto& url = dialer_->target.url;
     const auto self = shared_from_this();
-    request_upgrade(
+    modules().request_upgrade(
         client_->stream().release(), {url.address(), url.prefix + options().path, options().fields},
         options().channel, [self](const ws_link& link) { self->hand_over(link.open); },
         [self](const ws_refusal& refusal) { self->refused(refusal); });

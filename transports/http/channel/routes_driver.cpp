@@ -35,13 +35,12 @@ class channel_acceptor {
     const channel_origin origin{request.session->address, request.session->credential, false};
     return {.upgrade = [this, origin, &host = *request.session->channels,
                         fields = request.fields](http_upgrade taken) {
-      accept_upgrade(std::move(taken.stream), fields, options_,
-                     [this, origin, &host, slot = std::move(taken.slot)](const ws_link& link) {
-                       *link.on_end = [&host, slot, ended = link.open.get()] {
-                         host.forget(ended);
-                       };
-                       link.open->tell(accept_(host.adopt(link.open, link.end), origin));
-                     });
+      modules().accept_upgrade(
+          std::move(taken.stream), fields, options_,
+          [this, origin, &host, slot = std::move(taken.slot)](const ws_link& link) {
+            *link.on_end = [&host, slot, ended = link.open.get()] { host.forget(ended); };
+            link.open->tell(accept_(host.adopt(link.open, link.end), origin));
+          });
     }};
   }
 

@@ -5,7 +5,7 @@
 #include <limits>
 
 #include "actors/core/external/work_tracker.hpp"
-#include "actors/network/agreement/run_agreement.hpp"
+#include "actors/core/plan/registry.hpp"
 
 namespace starling::actors {
 
@@ -38,7 +38,7 @@ progress::progress(std::shared_ptr<const plan> shared, time_point now)
     if (plan_->lies(node_id{i})) result_.adversaries.push_back(node_id{i});
   }
   result_.warnings = plan_->warnings;
-  if (plan_->agreement && plan_->home) agreement_ = std::make_shared<run_agreement>(plan_);
+  if (plan_->agreement && plan_->home) agreement_ = modules().agree_on_result(plan_);
   if (plan_->live.earlier) {
     continue_after(*plan_->live.earlier);
   } else if (plan_->resumed) {
@@ -51,7 +51,7 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
   if (stopped()) return {};
   count_refusals(report);
   warn_of_shapes(report);
-  if (agreement_) agreement_->hosts().count_senders(report);
+  if (agreement_) agreement_->count_senders(report);
   if (report.what == member_report::kind::quorum_lost) {
     lose_quorum(report);
     return {};
@@ -326,7 +326,7 @@ void progress::close_front(time_point now, std::vector<round_report>& closed) {
   }
   judge(report, r);
   if (plan_->external) add_external_metrics(report, r);
-  if (plan_->privacy) add_privacy(report);
+  modules().round_closed(*plan_, report, stopped_by_);
   if (!r.verdicts.empty()) last_evaluated_ = report.round;
   if (report.round <= reported_before_) {
     check_goal(report);

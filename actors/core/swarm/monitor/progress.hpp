@@ -21,7 +21,7 @@
 
 namespace starling::actors {
 
-class run_agreement;
+class result_agreement;
 
 /// Where nothing was measured.
 inline constexpr double unknown_figure = std::numeric_limits<double>::quiet_NaN();
@@ -142,8 +142,6 @@ class progress {
   void judge_models(round_report& report, open_round& r);
   /// Takes over what Python clients or programs have measured.
   void add_external_metrics(round_report& report, const open_round& r);
-  /// Adds epsilon, and ends the run once a member was refused a step.
-  void add_privacy(round_report& report);
   void note_positions(round_report& report, const open_round& r);
   /// The best of them, where particles look for the least value.
   void judge_points(round_report& report, const open_round& r);
@@ -199,7 +197,7 @@ class progress {
   std::uint64_t last_evaluated_ = 0;
   mutable std::uint64_t examples_evaluated_ = 0;  ///< By the last evaluation of external members.
   std::set<messages::node_id> wrongly_shaped_;
-  std::shared_ptr<run_agreement> agreement_;  ///< Null in one process.
+  std::shared_ptr<result_agreement> agreement_;  ///< Null in one process.
   std::deque<judged_round> undecided_;
 
   static auto saved_fields(auto& self) {

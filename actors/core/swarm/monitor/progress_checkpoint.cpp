@@ -3,9 +3,8 @@
 #include "actors/core/checkpoint/archive.hpp"
 #include "actors/core/checkpoint/live_changes.hpp"
 #include "actors/core/checkpoint/resume.hpp"
+#include "actors/core/plan/registry.hpp"
 #include "actors/core/swarm/monitor/progress.hpp"
-#include "actors/network/agreement/run_agreement.hpp"
-#include "actors/privacy/privacy_account_driver.hpp"
 
 namespace starling::actors {
 
@@ -17,8 +16,8 @@ void progress::assemble_checkpoint(messages::round_number number) {
   saved_progress so_far{best_, in_vain_, {}};
   next.notes = plan_->checkpoint_notes;
   note_live_changes(*plan_, next);
-  if (plan_->privacy) plan_->privacy->save_into(next.notes);
-  if (agreement_) agreement_->hosts().save_into(next.notes);
+  modules().checkpoint_notes(*plan_, next.notes);
+  if (agreement_) agreement_->save_into(next.notes);
   // The model lets a run go on after its sites or rows have changed. A large one is not worth it.
   constexpr std::size_t spare_parameters_max = std::size_t{1} << 20U;
   const bool spare = plan_->agreement && result_.model.size() <= spare_parameters_max;

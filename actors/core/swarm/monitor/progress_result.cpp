@@ -4,11 +4,11 @@
 
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/external/metric_names.hpp"
+#include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/core/jury/defence.hpp"
+#include "actors/core/plan/registry.hpp"
 #include "actors/core/swarm/monitor/progress.hpp"
-#include "actors/exchange/buckets/bucket_summary.hpp"
-#include "actors/network/agreement/run_agreement.hpp"
 #include "messages/types/timer_table.hpp"
 
 namespace starling::actors {
@@ -169,7 +169,7 @@ std::vector<host_message> progress::settle(time_point now, std::vector<round_rep
       agreement_->step(now);
     }
   }
-  return agreement_->hosts().take_messages();
+  return agreement_->take_messages();
 }
 
 bool progress::over() const {
@@ -273,10 +273,7 @@ run_result progress::result(time_point now) const {
   if (plan_->agreement) r.run_id = run_id_of(plan_->agreement->settings, plan_->agreement->nonce);
   if (agreement_) agreement_->complete(r);
   if (!plan_->program) r.rule = rule_text(*plan_, {r.rounds});
-  if (plan_->buckets) {
-    r.secure_aggregation = summarise_buckets(*plan_);
-    for (auto& warning : bucket_warnings(*plan_)) r.warnings.push_back(std::move(warning));
-  }
+  modules().summarise(*plan_, r);
   if (c.defence_weakened && defence_warnings(*plan_).empty()) {
     r.warnings.emplace_back(
         "some rounds had too few updates to withstand aggregation.byzantine_ratio of the swarm");

@@ -19,7 +19,7 @@ using transports::member_datagram;
 namespace {
 
 constexpr messages::message_kind membership_kind{2};
-constexpr auto fresh_for = std::chrono::seconds(60);
+constexpr auto member_fresh_for = std::chrono::seconds(60);
 
 template <class To, class From>
 To copied(const From& from) {
@@ -169,7 +169,7 @@ messages::result<member_line::heard, member_refusal> member_line::meet(
   const auto& [said, who, search] = *heard_of;
   if (said.time <= 0) return refuse(datagram_refusal::old_introduction);
   const auto age = now.time_since_epoch().count() - said.time;
-  const auto limit = std::chrono::microseconds(fresh_for).count();
+  const auto limit = std::chrono::microseconds(member_fresh_for).count();
   if (age > limit || age < -limit) return refuse(datagram_refusal::old_introduction);
   const auto place = std::lower_bound(roster_.begin(), roster_.end(), who.id);
   if (place == roster_.end() || *place != who.id) {

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/core/swarm/prepare.hpp"
+#include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/experiments/bench/knowledge/knowledge_groups.hpp"
 
 namespace starling::deploy {
@@ -62,6 +63,10 @@ std::vector<measurement> bench_knowledge(const knowledge_case& c) {
     all.insert(all.end(), rows.begin(), rows.end());
   }
   return all;
+}
+
+void register_agent_benchmarks(command_registry& into) {
+  into.bench_knowledge = bench_knowledge;
 }
 
 }  // namespace starling::deploy

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "optimizers/core/kernels/max_pool.hpp"
 #include "optimizers/core/layers/layer.hpp"
+#include "optimizers/networks/kernels/max_pool.hpp"
 
 namespace starling::optimizers {
 

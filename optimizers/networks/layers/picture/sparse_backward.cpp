@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "optimizers/core/kernels/device.hpp"
-#include "optimizers/core/kernels/sparse_rows.hpp"
+#include "optimizers/networks/kernels/sparse_rows.hpp"
 #include "optimizers/networks/layers/picture/padded_image.hpp"
 
 namespace starling::optimizers {

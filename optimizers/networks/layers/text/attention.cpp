@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <cmath>
 
-#include "optimizers/core/kernels/curves.hpp"
 #include "optimizers/core/kernels/products/triangular_products.hpp"
 #include "optimizers/core/kernels/products/weight_products.hpp"
 #include "optimizers/core/kernels/row_products.hpp"
+#include "optimizers/networks/kernels/curves.hpp"
 
 namespace starling::optimizers {
 

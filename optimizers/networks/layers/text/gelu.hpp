@@ -1,7 +1,7 @@
 #pragma once
 
-#include "optimizers/core/kernels/curves.hpp"
 #include "optimizers/core/layers/layer.hpp"
+#include "optimizers/networks/kernels/curves.hpp"
 
 namespace starling::optimizers {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "optimizers/core/kernels/curves.hpp"
 #include "optimizers/core/layers/example_gradients.hpp"
+#include "optimizers/networks/kernels/curves.hpp"
 
 namespace starling::optimizers {
 

@@ -3,7 +3,9 @@
 #include <doctest/doctest.h>
 
 #include "optimizers/core/models/catalogue.hpp"
+#include "optimizers/core/models/loss.hpp"
 #include "optimizers/core/models/zoo.hpp"
+#include "optimizers/networks/build_network.hpp"
 
 using namespace starling;
 

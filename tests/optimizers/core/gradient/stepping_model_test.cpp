@@ -6,6 +6,7 @@
 
 #include "optimizers/core/models/catalogue.hpp"
 #include "optimizers/core/models/mlp.hpp"
+#include "optimizers/networks/build_network.hpp"
 
 using namespace starling::optimizers;
 

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "optimizers/core/model_files/safetensors.hpp"
+#include "optimizers/inference/model_loader.hpp"
 #include "optimizers/inference/predictions.hpp"
 #include "optimizers/onnx/onnx_export.hpp"
 #include "tests/optimizers/inference/nearest_mean.hpp"

@@ -13,9 +13,12 @@
 #include "optimizers/core/gradient/gradient_learner.hpp"
 #include "optimizers/core/imbalance/class_weights.hpp"
 #include "optimizers/core/imbalance/decision_threshold.hpp"
+#include "optimizers/core/kernels/halves.hpp"
+#include "optimizers/core/layers/layer.hpp"
 #include "optimizers/core/models/catalogue.hpp"
 #include "optimizers/core/models/mlp.hpp"
 #include "optimizers/core/models/partial_model.hpp"
+#include "optimizers/networks/build_network.hpp"
 #include "tests/optimizers/core/gradient/parabola.hpp"
 
 using namespace starling::optimizers;

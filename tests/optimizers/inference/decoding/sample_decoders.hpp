@@ -5,6 +5,8 @@
 #include <vector>
 
 #include "optimizers/core/models/catalogue.hpp"
+#include "optimizers/core/models/loss.hpp"
+#include "optimizers/networks/build_network.hpp"
 
 namespace starling::sample_decoders {
 

@@ -3,6 +3,8 @@
 #include <doctest/doctest.h>
 
 #include "optimizers/core/models/catalogue.hpp"
+#include "optimizers/core/models/loss.hpp"
+#include "optimizers/networks/build_network.hpp"
 
 using namespace starling::optimizers;
 

@@ -6,6 +6,8 @@
 #include <cmath>
 
 #include "optimizers/core/models/catalogue.hpp"
+#include "optimizers/core/models/loss.hpp"
+#include "optimizers/networks/build_network.hpp"
 #include "optimizers/networks/pretrained/transformers_folder.hpp"
 #include "tests/support/tiny_gpt2.hpp"
 

@@ -6,7 +6,9 @@
 
 #include "optimizers/core/model_files/safetensors.hpp"
 #include "optimizers/core/models/catalogue.hpp"
+#include "optimizers/core/models/loss.hpp"
 #include "optimizers/inference/model_loader.hpp"
+#include "optimizers/networks/build_network.hpp"
 #include "tests/support/tiny_gpt2.hpp"
 
 using namespace starling::optimizers;

@@ -4,7 +4,11 @@
 
 #include "optimizers/core/data/digits.hpp"
 #include "optimizers/core/gradient/gradient_learner.hpp"
+#include "optimizers/core/kernels/halves.hpp"
+#include "optimizers/core/layers/layer.hpp"
 #include "optimizers/core/models/catalogue.hpp"
+#include "optimizers/core/models/loss.hpp"
+#include "optimizers/networks/build_network.hpp"
 
 using namespace starling::optimizers;
 using kernels::half_format;

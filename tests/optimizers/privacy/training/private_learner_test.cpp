@@ -13,6 +13,7 @@
 #include "optimizers/core/federated/wrapping_strategy.hpp"
 #include "optimizers/core/gradient/integer_update.hpp"
 #include "optimizers/core/models/catalogue.hpp"
+#include "optimizers/networks/build_network.hpp"
 #include "tests/optimizers/privacy/training/private_task.hpp"
 
 using namespace starling::optimizers;

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "optimizers/core/kernels/curves.hpp"
+#include "optimizers/networks/kernels/curves.hpp"
 #include "optimizers/reinforcement/policies/network_pass.hpp"
 
 using namespace starling::optimizers;

@@ -7,9 +7,12 @@
 #include <string>
 
 #include "optimizers/core/gradient/gradient_learner.hpp"
+#include "optimizers/core/kernels/halves.hpp"
 #include "optimizers/core/kernels/products/bf16_tile.hpp"
 #include "optimizers/core/models/catalogue.hpp"
+#include "optimizers/core/models/loss.hpp"
 #include "optimizers/core/models/zoo.hpp"
+#include "optimizers/networks/build_network.hpp"
 #include "tests/optimizers/core/kernels/products/product_oracle.hpp"
 
 using namespace starling::optimizers;

@@ -1,0 +1,57 @@
+#pragma once
+
+#include <filesystem>
+#include <memory>
+#include <span>
+
+#include "actors/system/native_tasks.hpp"
+#include "deploy/cli/flags/commands.hpp"
+#include "messages/types/hook.hpp"
+#include "messages/types/result.hpp"
+#include "optimizers/data_options.hpp"
+
+namespace starling {
+struct round_report;
+struct run_result;
+struct swarm_options;
+}  // namespace starling
+
+namespace starling::deploy {
+
+struct knowledge_case;
+struct measurement;
+struct report_input;
+struct run_arguments;
+struct run_wishes;
+
+/// Follows the rounds of `starling run`, besides the terminal.
+class run_observer {
+ public:
+  virtual ~run_observer() = default;
+  virtual void begun(const swarm_options& options, const report_input& described) = 0;
+  virtual void closed(const round_report& round) = 0;
+  virtual void ended(const run_result& result) = 0;
+};
+
+/// What modules add to the command line.
+struct command_registry {
+  /// With the names of the program's own tasks, and the place for the exit status.
+  module_steps<CLI::App&, const std::vector<std::string>&, int&> commands;
+
+  module_hook<std::unique_ptr<run_observer>(const run_arguments&, run_wishes&)> observe_run{
+      "tools"};
+  module_hook<void(std::span<char*, 4>, const actors::native_tasks&)> be_cell{"jobs"};
+  module_hook<void(const std::string&, const std::string&)> verify_job_result{"jobs"};
+  module_hook<std::filesystem::path(const std::filesystem::path&)> results_file_of{"programs"};
+  module_hook<messages::result<std::string, std::string>(const std::filesystem::path&,
+                                                         const dataset::csv&, bool)>
+      predict_from_results{"programs"};
+  module_hook<std::vector<measurement>(const knowledge_case&)> bench_knowledge{"knowledge"};
+};
+
+void add_modules(command_registry& into);
+inline const command_registry& module_commands() {
+  return filled_registry<command_registry>();
+}
+
+}  // namespace starling::deploy

@@ -1,0 +1,65 @@
+#include "deploy/modules/inference/input_record.hpp"
+
+#include "actors/core/task/learning.hpp"
+#include "deploy/library/extension/start_model.hpp"
+#include "deploy/library/service/registry.hpp"
+#include "deploy/report/figures/report_input.hpp"
+#include "optimizers/inference/inputs/held_out_rows.hpp"
+#include "optimizers/inference/model/model_notes.hpp"
+#include "optimizers/inference/model_loader.hpp"
+#include "optimizers/reinforcement/policies/policy_metadata.hpp"
+
+namespace starling::deploy {
+
+optimizers::unit_factors unit_factors_of(const swarm_options& options,
+                                         const optimizers::dataset& train,
+                                         const std::string& host) {
+  const auto* table = std::get_if<dataset::csv>(&options.data);
+  if (table == nullptr) return {};
+  const auto of_hosts = actors::tables_of_hosts(options);
+  const auto members =
+      of_hosts.empty() ? optimizers::member_tables(table->path, options.nodes) : of_hosts;
+  auto first = *table;
+  if (!members.empty()) first.path = members.front().path;
+  optimizers::unit_factors units{optimizers::factors_of_table(first, train)};
+  if (of_hosts.empty()) return units;
+  for (const auto& site : options.hosts.list) {
+    auto own = *table;
+    own.path = actors::data_of(site, table->path);
+    own.columns.insert(own.columns.end(), site.columns.begin(), site.columns.end());
+    units.sites[site.name] = optimizers::factors_of_table(own, train);
+  }
+  units.own_site = host;
+  return units;
+}
+
+namespace {
+
+/// What it takes to read new inputs as the run has read its own.
+void record_inputs(const swarm_options& options, const actors::plug_ins& own,
+                   const actors::prepared& ready, const std::string& host, report_input& report) {
+  if (ready.run.reinforcement) {
+    const auto& trained = static_cast<const optimizers::policy&>(*ready.learned);
+    report.inputs.merge(optimizers::policy_metadata(trained.shape()));
+  }
+  const auto& data = ready.data;
+  if (!ready.learned || !data.train || own.data) return;
+  report.inputs.merge(optimizers::notes_on_inputs(unit_factors_of(options, *data.train, host), {}));
+  report.inputs.merge(optimizers::notes_on_table_format(options.data));
+  if (options.privacy.enabled()) return;  // the fingerprints are exact statistics of the rows
+  const auto splits = optimizers::held_out_splits(data, options.data, options.evaluation.samples);
+  if (!splits.empty()) report.beside_model[optimizers::held_out_file_name] = to_json(splits);
+}
+
+}  // namespace
+
+void register_inference(registry& into) {
+  into.record_model.add(record_inputs);
+  into.warnings_on_start = optimizers::warnings_on_start;
+  into.with_start_model = with_start_model;
+  into.start_from_model = start_from_model;
+  into.start_fingerprint = start_fingerprint;
+  into.notes_of_model = notes_of_model;
+}
+
+}  // namespace starling::deploy

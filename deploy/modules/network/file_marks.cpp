@@ -1,0 +1,53 @@
+#include <array>
+
+#include "actors/network/host/wire/file_marks.hpp"
+#include "deploy/config/lasting_keys.hpp"
+#include "deploy/config/swarm_file.hpp"
+#include "optimizers/networks/pretrained/pretrained_model.hpp"
+
+namespace starling::deploy {
+
+std::vector<std::string> file_marks(const swarm_options& options, std::string_view environment,
+                                    std::string_view start) {
+  constexpr std::array<std::string_view, 13> alike = {
+      "swarm",    "topology",    "rounds",      "coordination", "objective", "model",   "data",
+      "strategy", "aggregation", "adversaries", "population",   "server",    "exchange"};
+  const auto all = lasting_keys(options);
+  const key* scale = find_key("data.scale");
+  const key* shards = find_key("exchange.shards");  // hosts may differ in it
+  std::vector<std::string> marks;
+  const bool reinforcement = strategy::as<strategy::reinforcement>(options.strategy).has_value();
+  for (auto section : alike) {
+    // The starting model takes the place of a section that such a run does not use.
+    if (!start.empty() && section == (reinforcement ? "data" : "objective")) {
+      marks.push_back(actors::start_mark(start));
+      continue;
+    }
+    // No swarm has both sections, so they share one place in the registration.
+    if (reinforcement && section == "objective") section = "environment";
+    std::string values(section == "environment" ? environment : "");
+    for (const key* one : all) {
+      const bool counts = one->path.starts_with(std::string(section) + '.') && one != scale;
+      if (!counts || one == shards || !one->is_everywhere_alike()) continue;
+      values += one->path + ": " + one->write(options).value_or("") + '\n';
+    }
+    // The first release scaled nothing and says nothing of it, so whoever scales says so.
+    const std::string scaling = section == "data" ? scale->write(options).value_or("none") : "none";
+    if (scaling != "none") values += scale->path + ": " + scaling + '\n';
+    if (section == "exchange" && options.secure_aggregation.enabled) {
+      for (const key* one : all) {
+        if (one->section == "secure_aggregation") values += one->write(options).value_or("") + '\n';
+      }
+    }
+    for (const key* one : all) {  // a registration has no room for one more mark
+      if (section != "strategy" || one->section != "privacy" || one->is_place()) continue;
+      values += one->path + ": " + one->write(options).value_or("") + '\n';
+    }
+    if (section == "model")
+      values += optimizers::pretrained_fingerprint(options.model, options.data);
+    marks.push_back(actors::file_mark(section, values));
+  }
+  return marks;
+}
+
+}  // namespace starling::deploy

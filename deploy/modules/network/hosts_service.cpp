@@ -1,0 +1,74 @@
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/metrics/host_metrics_driver.hpp"
+#include "actors/network/host_data_driver.hpp"
+#include "deploy/library/own_host_driver.hpp"
+#include "deploy/library/service/registry.hpp"
+#include "deploy/modules/network/deployment_view.hpp"
+#include "deploy/report/figures/report_input.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+[[noreturn]] void throw_host_error(const host_error& wrong) {
+  if (wrong.flag.empty() && wrong.key.empty()) throw std::runtime_error(wrong.why);
+  throw invalid_swarm(wrong.flag.empty() ? wrong.key : wrong.flag, wrong.why);
+}
+
+void prepare_host(run_state& state, swarm_options to_run, actors::plug_ins own) {
+  const auto& wishes = state.wishes;
+  if (!wishes.host->data.empty() && strategy::as<strategy::reinforcement>(state.options.strategy)) {
+    throw invalid_swarm("--data", "a reinforcement learner reads no training data");
+  }
+  if (wishes.host->data.empty() && !actors::hosts_have_own_data(state.options)) {
+    state.ready = actors::prepare(std::move(to_run), std::move(own));
+    return;
+  }
+  static const std::atomic<bool> never{false};
+  auto agreed = agree_as_host(*wishes.host, state.options,
+                              wishes.interrupt ? *wishes.interrupt : never, wishes.on_news);
+  if (!agreed) throw_host_error(agreed.error());
+  own.data = std::move(agreed->examples);
+  state.ready = actors::prepare(std::move(to_run), std::move(own));
+  agreed->move_into(state.ready.run);
+  state.host = std::move(agreed->settings);
+}
+
+class hosts_service final : public run_service {
+ public:
+  explicit hosts_service(run_state& state) : view_(state.ready.run, state.ready.data.members) {
+    view_.describe(state.report.result);
+    state.metrics.push_back(std::make_shared<actors::host_metrics>(state.ready.run.between_hosts));
+  }
+  void start(actors::run_settings& settings) override {
+    settings.on_round = view_.completing(std::move(settings.on_round));
+  }
+  void finish(run_result& result) override { view_.complete(result); }
+
+ private:
+  deployment_view view_;
+};
+
+std::unique_ptr<run_service> join_hosts(run_state& state) {
+  if (!state.host) {
+    // Hosts compare the defence that was asked for, which they know before they have a plan.
+    auto& defence = state.ready.run.options.aggregation;
+    const auto chosen = defence;
+    if (std::holds_alternative<rule::automatic>(state.options.aggregation.rule))
+      defence = state.options.aggregation;
+    auto mine = own_host(*state.wishes.host, state.ready.run, state.wishes.on_news);
+    defence = chosen;
+    if (!mine) throw_host_error(mine.error());
+    state.host = *std::move(mine);
+  }
+  return make_service<hosts_service>(state);
+}
+
+}  // namespace
+
+void register_network(registry& into) {
+  into.prepare_host = prepare_host;
+  into.join_hosts = join_hosts;
+}
+
+}  // namespace starling::deploy

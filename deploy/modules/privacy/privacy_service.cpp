@@ -1,0 +1,89 @@
+#include "deploy/modules/privacy/privacy_service.hpp"
+
+#include "actors/core/task/learning.hpp"
+#include "actors/privacy/privacy_account_driver.hpp"
+#include "deploy/library/model_record.hpp"
+#include "deploy/library/service/registry.hpp"
+#include "deploy/modules/privacy/privacy_forecast.hpp"
+#include "optimizers/core/data/load.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+/// Empty where the options name no data.
+std::filesystem::path own_data_path(const swarm_options& options, const host_flags& host) {
+  const auto* path = optimizers::path_of(options.data);
+  const auto& hosts = options.hosts.list;
+  const auto here = std::ranges::find(hosts, host.name, &host_options::name);
+  if (!host.data.empty() || path == nullptr || here == hosts.end()) return host.data;
+  return actors::data_of(*here, *path);
+}
+
+void check_privacy_flags(const privacy_options& privacy, const host_flags& host) {
+  if (!host.ledger.empty() && (!privacy.enabled() || privacy.danger_seeded_noise)) {
+    throw invalid_swarm("--ledger",
+                        "a host with a ledger takes part in private runs only, and this swarm "
+                        "file has no privacy.epsilon, or has seeded noise");
+  }
+  if (!privacy.protects_members() || privacy.danger_seeded_noise) return;
+  if (!host.ledger.empty()) {
+    const auto ledger = actors::open_ledger_store(host.ledger)->read();
+    if (ledger && ledger->unit != optimizers::ledger_unit::member) {
+      throw invalid_swarm("--ledger",
+                          "with privacy.unit: member, this host's updates would leave without "
+                          "noise; to allow that, run: starling privacy ledger " +
+                              host.ledger + " --trust-root");
+    }
+  }
+  if (!host.evidence.empty() || !host.outgoing.empty()) {
+    throw invalid_swarm(host.evidence.empty() ? "--outgoing" : "--evidence",
+                        "with privacy.unit: member it would store updates that have no noise; "
+                        "leave it out, or use privacy.unit: row");
+  }
+}
+
+class privacy_service final : public run_service {
+ public:
+  explicit privacy_service(run_state& state) : state_(state) {
+    if (state.host) state.ready.run.privacy->follow_swarm();
+  }
+
+  void start(actors::run_settings& /*settings*/) override {
+    const auto forecast = forecast_privacy(state_.ready.run, state_.ready.run.starts_trained);
+    state_.wishes.tell(run_news::kind::remark, forecast.plan);
+    for (const auto& text : forecast.warnings) state_.wishes.tell(run_news::kind::warning, text);
+  }
+
+ private:
+  run_state& state_;
+};
+
+}  // namespace
+
+void choose_ledger(const swarm_options& options, const std::optional<host_flags>& host,
+                   actors::plug_ins& own) {
+  if (host) check_privacy_flags(options.privacy, *host);
+  if (!options.privacy.enabled() || own.ledger) return;
+  std::filesystem::path path = host ? host->ledger : "";
+  if (path.empty()) {
+    path = host ? actors::ledger_path(options, host->key, own_data_path(options, *host))
+                : actors::ledger_path(options, {}, {});
+  }
+  own.ledger = actors::open_ledger_store(path);
+}
+
+void register_privacy(registry& into) {
+  into.before_preparing.add(
+      [](const swarm_options& options, const run_wishes& wishes, actors::plug_ins& own) {
+        choose_ledger(options, wishes.host, own);
+      });
+  into.forecast_privacy = make_service<privacy_service>;
+  // A model that is served during the run has spent no more than this.
+  into.record_model.add(
+      [](auto&, auto&, const actors::prepared& ready, auto&, report_input& report) {
+        if (ready.run.privacy) record_privacy(ready.run.privacy->forecast(), report);
+      });
+}
+
+}  // namespace starling::deploy

@@ -1,0 +1,13 @@
+#pragma once
+
+#include "actors/core/plan/plug_ins.hpp"
+#include "deploy/library/run_wishes.hpp"
+
+namespace starling::deploy {
+
+/// Sets `own.ledger` for a private run, unless the program has. A host's `--ledger` comes before
+/// the swarm file's. Throws: invalid_swarm, where the host's flags do not fit the swarm's privacy.
+void choose_ledger(const swarm_options& options, const std::optional<host_flags>& host,
+                   actors::plug_ins& own);
+
+}  // namespace starling::deploy

@@ -1,0 +1,8 @@
+cmake_minimum_required(VERSION 3.25)
+project(step_limit LANGUAGES CXX)
+
+if(NOT TARGET Starling::starling)  # it is there where this folder is part of Starling's own build
+  find_package(Starling 0.1 REQUIRED)
+endif()
+add_executable(step_limit main.cpp)
+target_link_libraries(step_limit PRIVATE Starling::starling)

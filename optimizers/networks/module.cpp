@@ -1,0 +1,104 @@
+#include <algorithm>
+#include <cmath>
+
+#include "optimizers/core/models/catalogue.hpp"
+#include "optimizers/core/models/zoo.hpp"
+#include "optimizers/networks/build_network.hpp"
+#include "optimizers/networks/layers/picture/convolution.hpp"
+#include "optimizers/networks/layers/text/attention.hpp"
+#include "optimizers/networks/stack/residual.hpp"
+#include "optimizers/networks/stack/tied_embedding.hpp"
+#include "optimizers/registry.hpp"
+
+namespace starling::optimizers {
+
+namespace {
+
+// All amounts here count float32 numbers.
+
+double numbers_of(std::size_t each, double examples) {
+  return static_cast<double>(each) * examples;
+}
+
+double chain_scratch(const chain& layers, std::size_t inputs, double examples);
+
+double layer_scratch(const layer& one, std::size_t inputs, double examples) {
+  if (const auto* block = dynamic_cast<const residual*>(&one)) {
+    return chain_scratch(block->body(), inputs, examples);
+  }
+  if (const auto* tied = dynamic_cast<const tied_embedding*>(&one)) {
+    const std::size_t hidden = tied->words().outputs().size();
+    return numbers_of(2 * hidden, examples) + chain_scratch(tied->body(), hidden, examples);
+  }
+  if (dynamic_cast<const attention*>(&one) != nullptr) {
+    return numbers_of(4 * inputs, examples);
+  }
+  if (dynamic_cast<const convolution*>(&one) != nullptr) {
+    return numbers_of(inputs, examples);  // with padding
+  }
+  return 0;
+}
+
+/// Two buffers of deltas, what the most demanding layer needs, and what is recomputed or unpacked.
+double chain_scratch(const chain& layers, std::size_t inputs, double examples) {
+  const auto& storage = layers.storage();
+  const auto section_max =
+      static_cast<std::size_t>(std::ceil(std::sqrt(static_cast<double>(layers.size()))));
+  std::size_t widest = 0;
+  std::size_t recomputed = 0;
+  std::size_t section = 0;
+  double most = 0;
+  for (std::size_t i = 0; i < layers.size(); ++i) {
+    const auto& one = layers.at(i);
+    const std::size_t outputs = one.outputs().size();
+    const bool last = i + 1 == layers.size();
+    const bool ends_section = ++section == section_max || one.kept() > outputs;
+    std::size_t restored = 0;
+    if (storage.halves) {
+      restored = inputs + (last ? 0 : outputs + one.kept());
+    } else if (storage.recompute && !last) {
+      recomputed += one.kept() + (ends_section || one.in_place() ? 0 : outputs);
+      restored = recomputed;
+    }
+    most = std::max(most, numbers_of(restored, examples) + layer_scratch(one, inputs, examples));
+    if (ends_section) recomputed = section = 0;
+    if (!last) widest = std::max(widest, outputs);
+    inputs = outputs;
+  }
+  return numbers_of(2 * widest, examples) + most;
+}
+
+std::optional<std::pair<double, double>> network_activations(const model& of, double examples) {
+  const auto* net = dynamic_cast<const network*>(&of);
+  if (net == nullptr) return std::nullopt;
+  const auto& layers = net->layers();
+  return std::pair(numbers_of(layers.kept() + layers.outputs().size(), examples),
+                   chain_scratch(layers, of.features(), examples));
+}
+
+registry::or_error<std::shared_ptr<const model>> make_network(
+    const registry::model_options& options, const dataset& d, const embedder_factory& embedder) {
+  const auto outputs = std::max<std::size_t>(1, d.classes);
+  auto built = build_network(*layers_of(options), d.shape, d.features, outputs,
+                             d.classes == 0 ? loss_kind::squared : loss_kind::cross_entropy,
+                             {storage_of(options), embedder});
+  if (!built) return messages::failure{built.error()};
+  const auto& last = (*built)->layers().outputs();
+  // A decoder may have words that no text here has.
+  const std::size_t says = (*built)->reads_text() ? std::min(last.channels, outputs) : last.size();
+  if (const auto why = misfit_of_outputs(says, d)) {
+    return messages::failure{"the last layer says " + std::to_string(says) + " numbers, but " +
+                             *why + ": end with 'dense auto'"};
+  }
+  return std::shared_ptr<const model>(*std::move(built));
+}
+
+}  // namespace
+
+void register_networks(registry& into) {
+  into.make_network = make_network;
+  into.network_activations = network_activations;
+  into.is_network = [](const model& one) { return dynamic_cast<const network*>(&one) != nullptr; };
+}
+
+}  // namespace starling::optimizers
