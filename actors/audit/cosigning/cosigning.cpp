@@ -57,7 +57,12 @@ cosigning::response cosigning::receive(std::size_t host, const messages::verific
       from.as_author.will_ask = false;
       return {};
     case cosign_message::known:
-      if (!options_.origin.empty()) from.as_witness = {message.size, message.size == 0};
+      if (options_.origin.empty()) return {};
+      // On a slow link, a repeated hello is answered after later heads were offered. To go back to
+      // that size would look like a shortened log.
+      from.as_witness = {.known = message.size,
+                         .confirmed = message.size == 0,
+                         .offered = from.as_witness.offered};
       return {};
     case cosign_message::cosigned:
       take_cosignature(from.as_witness, key, message.text);
@@ -100,6 +105,9 @@ cosigning::response cosigning::answer_request(peer& from, const messages::verifi
   auto* last = last_witnessed(key, offered.note.origin);
   const auto older = last != nullptr ? last->note.head : messages::merkle_frontier().head();
   const auto forks = heads_.forks.size();
+  // A request that was made for an earlier answer may be shorter without any fault.
+  if (request.size < older.size && offered.note.head.size < older.size)
+    return {cosign_message{cosign_message::known, older.size}};
   auto fault = find_fault(from.as_author, offered, last);
   if (fault.empty() && request.size != older.size) {
     return {cosign_message{cosign_message::known, older.size}};
@@ -134,8 +142,9 @@ void cosigning::take_cosignature(witness& from, const messages::verification_key
       !is_signed_by(*note, key_.public_key()) || !cosigned_at(*note, key)) {
     return;
   }
-  from = {note->head.size, true, false, false,
-          from.confirmed ? from.asked_at : messages::time_point{}};
+  from = {
+      note->head.size, true, false, false, from.confirmed ? from.asked_at : messages::time_point{},
+      from.offered};
   std::erase_if(heads_.cosigned, [&](const keyed_note& one) { return one.key == key; });
   append_bounded(heads_.cosigned, {key, *std::move(note)});
 }
@@ -158,7 +167,7 @@ std::optional<cosign_message> cosigning::next_request(witness& to, messages::tim
   // After a reconnection the head that the witness already has comes first: if the log has been
   // rewritten meanwhile, the witness gets two heads of one size, which prove it to anyone.
   const auto from = std::min(*to.known, tree_.size());
-  const auto size = to.confirmed ? tree_.size() : from;
+  const auto size = to.offered = to.confirmed ? tree_.size() : std::max(from, to.offered);
   to.waiting = true;
   to.asked_at = now;
   return cosign_message{cosign_message::request, *to.known,

@@ -61,6 +61,7 @@ class cosigning {
     bool waiting = false;
     bool done = false;
     messages::time_point asked_at{};
+    std::uint64_t offered = 0;  ///< The size of the last head that it was asked to cosign.
   };
   /// The other host as the author of a log.
   struct author {

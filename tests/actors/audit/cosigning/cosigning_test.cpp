@@ -1,8 +1,11 @@
 #include "actors/audit/cosigning/cosigning.hpp"
 
+#include <deque>
+
 #include <doctest/doctest.h>
 
 #include "messages/text/base64.hpp"
+#include "messages/types/random.hpp"
 #include "tests/actors/audit/audit_keys.hpp"
 
 using namespace starling::actors;
@@ -157,4 +160,34 @@ TEST_CASE("a host that never answers gets one message, and nobody waits for it")
   author.core.finish();
   CHECK(author.core.take_messages(time_point(1h), true).empty());
   CHECK(author.core.settled(true));
+}
+
+TEST_CASE("no delay makes honest hosts accuse each other, and the last head is cosigned") {
+  for (std::uint64_t seed = 0; seed < 40; ++seed) {
+    CAPTURE(seed);
+    cosigning_host author(1, "log");
+    cosigning_host witness(2, "");
+    const std::array hosts{&author, &witness};
+    std::array<std::deque<cosign_message>, 2> inbox;
+    inbox[1].push_back(author.core.connected(0).value());
+    for (std::uint64_t second = 1; second < 150; ++second) {
+      if (second < 100) author.append("a");
+      if (second == 100) author.core.finish();
+      for (std::size_t i = 0; i < 2; ++i) {
+        // The link stalls most of the time, and keeps the order.
+        auto arriving = second >= 100 ? 9 : substream(seed, "link", second, i) % 8 / 6;
+        for (; arriving > 0 && !inbox[i].empty(); --arriving, inbox[i].pop_front()) {
+          const auto heard = hosts[i]->core.receive(0, hosts[1 - i]->key->public_key(),
+                                                    inbox[i].front(), wall_time(9s));
+          REQUIRE(heard.finding == "");
+          if (heard.reply) inbox[1 - i].push_back(*heard.reply);
+        }
+        for (const auto& one : hosts[i]->core.take_messages(time_point(second * 1s), true))
+          inbox[1 - i].push_back(one.second);
+      }
+    }
+    CHECK(author.heads.cosigned.at(0).note.head.size == 99);
+    CHECK(author.core.settled(true));
+    CHECK(witness.core.settled(true));
+  }
 }
