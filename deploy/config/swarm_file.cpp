@@ -153,7 +153,9 @@ class applier {
   problem apply_value(const setting& s) {
     if (!s.what->belongs(options_)) {
       const auto by = chosen_.find(s.what->chooser);
-      const bool overridden = by != chosen_.end() && by->second->rank > s.rank;
+      // The keys of a module may stay in the file while it is turned off.
+      const bool overridden =
+          by != chosen_.end() && (by->second->rank > s.rank || s.what->binds_hosts);
       return overridden ? std::nullopt : foreign(s, options_);
     }
     if (auto wrong = s.what->read(s.given, s.folder, options_)) return error_of(s, *wrong);

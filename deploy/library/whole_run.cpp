@@ -96,6 +96,8 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
       wishes_(std::move(wishes)),
       key_(checked_key_of(options_, wishes_.report.has_value())),
       checkpoints_(usable_store(options_)) {
+  if (wishes_.host && !modules().join_hosts)
+    throw invalid_swarm("--as", modules().join_hosts.why_missing());
   check_bounds(options_);
   if (wishes_.metrics || wishes_.collector) add_service(modules().open_metrics);
   recording_ = recorder_options_of(wishes_);

@@ -20,6 +20,7 @@ std::string how_to_build(std::string_view module) {
 
 missing_module::missing_module(std::string_view module)
     : std::runtime_error("the module '" + std::string(module) +
-                         "' is not in this build\nhint: build it with: " + how_to_build(module)) {}
+                         "' is not in this build\nhint: use the whole Starling, built by: " +
+                         how_to_build(module)) {}
 
 }  // namespace starling

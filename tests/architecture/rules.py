@@ -77,7 +77,6 @@ EXCEPTIONS = {
 
 # Units that are tables or parts, tested where their whole is: unit -> test.
 TESTED_AT = {
-    "actors/core/task/round_stages.cpp": "tests/simulation/pairs_test.cpp",
     "actors/exchange/buckets/module.cpp": "tests/simulation/pairs_test.cpp",
     "actors/workloads/module.cpp": "tests/simulation/pairs_test.cpp",
     "actors/workloads/search/searchers.cpp": "tests/simulation/pairs_test.cpp",

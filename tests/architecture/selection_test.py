@@ -43,7 +43,7 @@ class Selection(unittest.TestCase):
         for words in ([], ["nodes"], ["actors/none"]):
             done = run("tests/run.sh", "--module", *words)
             self.assertEqual(done.returncode, 2)
-            self.assertIn("actors/core/node", done.stderr.split())
+            self.assertIn("actors/core", done.stderr.split())
         self.assertEqual(run("tests/run.sh", "--module", "node", "--full").returncode, 2)
 
 

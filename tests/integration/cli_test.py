@@ -138,16 +138,13 @@ class Words(Cli):
 
     def test_wrong_words_are_refused_with_the_right_ones(self):
         for words, says in (
-                ([], "a subcommand is missing (accepted: run, node, invite, join, ban, up, status, "
-                     "serve, worker, job, coordinator, agent, "
-                     "ros, verify, decrypt, expire, standby, approve, rendezvous, "
-                     "keygen, provision, "
-                     "request, enroll, evidence, aggregate, program, predict, evaluate, "
-                     "generate, embed, export, describe, config, privacy, "
-                     "sweep, attack, simulate, bench, "
-                     "report, version, "
-                     "completion, manual, help)"),
-                (["frob"], "no subcommand frob (accepted: run, "),
+                ([], "a subcommand is missing (accepted: agent, aggregate, approve, attack, "
+                     "ban, bench, completion, config, coordinator, decrypt, describe, embed, "
+                     "enroll, evaluate, evidence, expire, export, generate, help, invite, job,"
+                     " join, keygen, manual, node, predict, privacy, program, provision, "
+                     "rendezvous, report, request, ros, run, serve, simulate, standby, status,"
+                     " sweep, up, verify, version, worker)"),
+                (["frob"], "no subcommand frob (accepted: agent, "),
                 (["rendezvous"], "--listen is required"),
                 (["rendezvous", "--listen", "here"], "--listen: "),
                 (["rendezvous", "--listen", "127.0.0.1:0", "--allow", "x"], "'x' is not a peer id"),

@@ -103,6 +103,7 @@ class OwnModule(InFolder):
                           self.call(EXTENDED, f"run on.yaml --set step_limit.{setting}", 2).stderr)
         self.assertIn("step_limit.enabled",
                       self.call(EXTENDED, "run plain.yaml --set step_limit.max=1", 2).stderr)
+        self.call(EXTENDED, "run plain.yaml --set step_limit.max=1 --set step_limit.enabled=false")
         self.assertIn("The largest change.", self.call(EXTENDED, "config --reference").stdout)
 
     def test_a_resume_needs_the_same_settings(self):

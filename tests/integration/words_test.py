@@ -94,7 +94,7 @@ class Completion(Cli):
 class Meaning(Cli):
     def test_mistyped_words_are_told_the_right_ones(self):
         for words, says in (
-                (["rnu"], "no subcommand rnu; did you mean run? (accepted: run, "),
+                (["rnu"], "no subcommand rnu; did you mean run? (accepted: agent, "),
                 (["bench", "trian"], "did you mean train?"),
                 (["run", "small.yaml", "--reprot", "out"], "no flag --reprot; did you mean --rep"),
                 (["run", "--reprot=out", "small.yaml"], "no flag --reprot; did you mean --rep"),

@@ -28,6 +28,17 @@ using messages::node_id;
 
 namespace {
 
+void check_sizes(const optimizers::data_split& data) {
+  if (!data.train) throw invalid_swarm("data", "there is no training set");
+  for (const auto& set : {data.train, data.test}) {
+    if (!set || set->inputs.size() >= set->size() * data.train->features) continue;
+    throw invalid_swarm("data", std::to_string(set->size()) + " examples of " +
+                                    std::to_string(data.train->features) +
+                                    " features do not fit in " +
+                                    std::to_string(set->inputs.size()) + " inputs");
+  }
+}
+
 /// What spoils an adversary's own data; empty where the attack leaves them alone. Also plans how a
 /// backdoor's success is measured. Throws: invalid_swarm.
 std::function<void(optimizers::shard&, node_id)> poisoner(prepared& out, const plug_ins& own,
@@ -79,7 +90,10 @@ std::vector<optimizers::member_table> tables_of_hosts(const swarm_options& o) {
 }
 
 optimizers::data_split load_data(const swarm_options& o, const plug_ins& own) try {
-  if (own.data) return *own.data;
+  if (own.data) {
+    check_sizes(*own.data);
+    return *own.data;
+  }
   const auto* table = std::get_if<starling::dataset::csv>(&o.data);
   auto tables = tables_of_hosts(o);
   if (tables.empty() && table != nullptr) tables = optimizers::member_tables(table->path, o.nodes);
@@ -90,6 +104,8 @@ optimizers::data_split load_data(const swarm_options& o, const plug_ins& own) tr
                     : load_sites(tables, data_options_of(o), o.seed, o.split_by_file_name);
   if (!loaded) throw invalid_swarm("data", optimizers::to_string(loaded.error()));
   return *std::move(loaded);
+} catch (const missing_module& absent) {
+  throw invalid_swarm("data.kind", absent.what());
 } catch (const std::bad_alloc&) {
   const auto* path = optimizers::path_of(o.data);
   const auto available = optimizers::memory_shortage{0, optimizers::measure_memory()};
@@ -99,7 +115,7 @@ optimizers::data_split load_data(const swarm_options& o, const plug_ins& own) tr
 }
 
 std::shared_ptr<const optimizers::model> model_for(const swarm_options& o, const plug_ins& own,
-                                                   optimizers::data_split& data) {
+                                                   optimizers::data_split& data) try {
   const auto& train = *data.train;
   auto learned = own.make_learned ? own.make_learned(train) : own.learned;
   if (!learned) {
@@ -130,6 +146,8 @@ std::shared_ptr<const optimizers::model> model_for(const swarm_options& o, const
                                      "' has " + std::to_string(train.features));
   }
   return for_rare_classes(std::move(learned), o, data);
+} catch (const missing_module& absent) {
+  throw invalid_swarm("model", absent.what());
 }
 
 /// Each member's own examples, which stand together, dealt out to its nodes.

@@ -16,8 +16,9 @@ model::options model_options_of(const swarm_options& o) {
 
 dataset::options data_options_of(const swarm_options& o) {
   model_options_of(o);  // another architecture is the first thing to report
-  if (!std::holds_alternative<dataset::text>(o.data)) return o.data;
-  auto data = optimizers::modules().with_model_tokenizer(o.data, o.model);
+  auto data = std::holds_alternative<model::pretrained>(o.model)
+                  ? optimizers::modules().with_model_tokenizer(o.data, o.model)
+                  : o.data;
   const auto* text = std::get_if<dataset::text>(&data);
   if (text == nullptr || text->tokenizer.empty()) return data;
   if (text->vocabulary != dataset::text().vocabulary) {

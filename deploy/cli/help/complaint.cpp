@@ -1,5 +1,6 @@
 #include "deploy/cli/help/complaint.hpp"
 
+#include <algorithm>
 #include <vector>
 
 #include "deploy/config/suggestions/nearest.hpp"
@@ -30,6 +31,7 @@ std::vector<std::string> names_below(const CLI::App& command) {
   for (const auto* one : command.get_subcommands([](const CLI::App*) { return true; })) {
     names.push_back(one->get_name());
   }
+  if (command.get_parent() == nullptr) std::ranges::sort(names);  // not in the order of modules
   return names;
 }
 

@@ -11,6 +11,7 @@
 #include "deploy/cli/help/complaint.hpp"
 #include "deploy/cli/help/program_tree.hpp"
 #include "deploy/cli/texts/help_text.hpp"
+#include "deploy/config/key_registry.hpp"
 #include "deploy/config/reference.hpp"
 
 namespace starling::deploy {
@@ -26,6 +27,7 @@ CLI::App* command_of(CLI::App& above, const std::string& name) {
 int help(CLI::App& program, const std::vector<std::string>& words) {
   if (words.size() == 1 && command_of(program, words.front()) == nullptr) {
     if (const auto text = explained_key(words.front()); !text.empty()) return print_text(text);
+    if (const auto why = why_keys_missing(words.front()); !why.empty()) return refuse(why);
   }
   CLI::App* command = &program;
   std::string above;

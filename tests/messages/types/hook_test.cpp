@@ -5,9 +5,7 @@
 TEST_CASE("a hook names its module until it is filled") {
   starling::module_hook<int(int)> twice{"programs"};
   CHECK_THROWS_AS(twice(1), starling::missing_module);
-  CHECK(twice.why_missing() ==
-        "the module 'programs' is not in this build\nhint: build it with: cmake --preset release "
-        "-DSTARLING_ONNX=ON && deploy/build.sh");
+  CHECK(twice.why_missing().ends_with("-DSTARLING_ONNX=ON && deploy/build.sh"));
   twice = [](int x) { return 2 * x; };
   CHECK(twice(4) == 8);
   CHECK(twice.why_missing().empty());

@@ -339,3 +339,14 @@ TEST_CASE("a vote needs a mesh, rounds, n ≥ 3 f + 1, and nodes that stay") {
   searching.strategy = strategy::pso{};
   CHECK(refusal_of(searching).key == "coordination.mode");
 }
+
+TEST_CASE("data in memory with too few inputs are rejected") {
+  const auto set = std::make_shared<starling::optimizers::dataset>();
+  set->features = 4;
+  set->inputs.resize(7);
+  set->targets.resize(2);
+  starling::actors::plug_ins own;
+  own.data = {set, set};
+  CHECK_THROWS_WITH(static_cast<void>(starling::actors::prepare({}, own)),
+                    "2 examples of 4 features do not fit in 7 inputs");
+}
