@@ -100,6 +100,8 @@ starling_library(actors
     network/host/wire/admission.cpp
     network/host/wire/file_marks.cpp
     network/host/wire/frame_queue.cpp
+    network/host/wire/transfer_progress.cpp
+    network/host/wire/link_meter.cpp
     network/host/evidence/signed_update.cpp
     network/host/evidence/witness.cpp
     network/host/guests/invitation.cpp
@@ -284,6 +286,7 @@ starling_library(actors
     network/host/caf/scribe_driver.cpp
     network/host/caf/tls_files_driver.cpp
     network/host/caf/tls_guard_driver.cpp
+    network/host/caf/tls_failures_driver.cpp
     core/jury/thread_workers_driver.cpp
     core/link/link_actor.cpp
     network/membership/membership_actor.cpp

@@ -31,6 +31,25 @@ const std::map<std::string_view, const char*> host_helps = {
     {"refused", "Messages from other hosts that were rejected, by reason."},
 };
 
+void add_connection_problems(const host_counters& counters,
+                             std::vector<prometheus::MetricFamily>& all) {
+  all.push_back({"starling_host_connection_failures_total",
+                 "Failed connections with other hosts, by reason.",
+                 prometheus::MetricType::Counter,
+                 {}});
+  for (std::size_t i = 0; i < counters.failures.size(); ++i) {
+    auto& metric = all.back().metric.emplace_back();
+    metric.label.push_back({"reason", std::string(connection_failure::names[i])});
+    metric.counter.value = static_cast<double>(counters.failures[i]);
+  }
+  if (counters.certificate_expiry == 0) return;
+  all.push_back({"starling_host_certificate_expiry_timestamp_seconds",
+                 "When the certificate that this host started with expires.",
+                 prometheus::MetricType::Gauge,
+                 {}});
+  all.back().metric.emplace_back().gauge.value = static_cast<double>(counters.certificate_expiry);
+}
+
 }  // namespace
 
 std::vector<prometheus::MetricFamily> host_metrics::Collect() const {
@@ -51,6 +70,7 @@ std::vector<prometheus::MetricFamily> host_metrics::Collect() const {
   }
   all.push_back(members());
   add_each(all);
+  add_connection_problems(*counters_, all);
   return all;
 }
 
@@ -82,6 +102,8 @@ void host_metrics::add_each(std::vector<prometheus::MetricFamily>& all) const {
       &one_host::bytes_sent, true);
   add("starling_peer_received_bytes_total", "Bytes received from the peer.",
       &one_host::bytes_received, true);
+  add("starling_peer_bandwidth_bytes_per_second",
+      "Measured bandwidth to the peer; 0 until a large message was sent.", &one_host::rate, false);
 }
 
 prometheus::MetricFamily host_metrics::members() const {

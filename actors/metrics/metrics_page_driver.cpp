@@ -63,7 +63,8 @@ struct metrics_page::state {
                 .limits = {std::chrono::seconds(10), true, 1 << 20},
                 .prefer_ipv4 = true}) {
     const auto handler = [this](const transports::http_request& request, const auto&) {
-      return metrics_site(request, [this] { return text(); });
+      return metrics_site(
+          request, [this] { return text(); }, ready);
     };
     transports::http_service service;
     service.routes = {
@@ -104,6 +105,7 @@ struct metrics_page::state {
   }
 
   metric_sources shown;
+  std::atomic<bool> ready{true};
   std::array<std::atomic<std::uint64_t>, rejection_reasons.size()> rejected{};
   transports::http_server server;  ///< Last, because its thread uses the other members.
 };
@@ -132,6 +134,10 @@ std::uint16_t metrics_page::port() const {
 
 std::string metrics_page::text() const {
   return state_->text();
+}
+
+void metrics_page::set_ready(bool ready) const {
+  state_->ready = ready;
 }
 
 }  // namespace starling::actors

@@ -28,6 +28,9 @@ class metrics_page {
 
   /// Also shows what this collects, from now on.
   void show(std::shared_ptr<prometheus::Collectable> what);
+  /// What `/readyz` answers; at first true.
+  void set_ready(bool ready) const;
+
   /// Where it listens.
   [[nodiscard]] std::uint16_t port() const;
   /// What a scrape sees now, in Prometheus' text format: each name once, with all its series.

@@ -29,7 +29,7 @@ transports::http_response status_page(int status) {
 }
 
 transports::http_response metrics_site(const transports::http_request& request,
-                                       const std::function<std::string()>& metrics) {
+                                       const std::function<std::string()>& metrics, bool ready) {
   if (!request.has_valid_host) return status_page(400);
   if (request.method != "GET" && request.method != "HEAD") {
     auto response = request.method == "OPTIONS" ? transports::http_response{204} : status_page(405);
@@ -40,6 +40,7 @@ transports::http_response metrics_site(const transports::http_request& request,
   while (path.size() > 1 && path.ends_with('/')) path.pop_back();
   if (path == "/") return {200, home_page, "text/html; charset=utf-8"};
   if (path == "/healthz") return {200, "ok\n", plain_text_type};
+  if (path == "/readyz") return status_page(ready ? 200 : 503);
   if (path != "/metrics")
     return {404, "404 Not Found: the metrics are at /metrics\n", plain_text_type};
   transports::http_response response{200, metrics(), "text/plain; version=0.0.4; charset=utf-8",

@@ -89,6 +89,11 @@ void register_network(registry& into) {
   into.cosign_log = [](run_settings& settings, std::shared_ptr<audit_log> log) {
     copy_host_settings(settings).audit = std::move(log);
   };
+  into.bytes_in_transit = [](const host_counters& all) {
+    std::size_t most = 0;
+    for (const auto& one : all.each) most = std::max<std::size_t>(most, one.in_transit);
+    return most;
+  };
   into.largest_message = [](host_counters& all) -> host_counters::counter& {
     return all.largest_message;
   };

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "actors/audit/encryption/sealed_records.hpp"
+#include "actors/audit/retention/retention_record.hpp"
 #include "actors/core/task/learning.hpp"
 #include "actors/network/host/bulk/protocol_version.hpp"
 #include "actors/network/host/caf/tls_files_driver.hpp"
@@ -171,6 +172,17 @@ std::shared_ptr<actors::host_counters> counters_by_host(const actors::plan& run)
   return counters;
 }
 
+void note_expiry(const fs::path& certificate, actors::host_counters& counters,
+                 const news_listener& on_news) {
+  const auto expiry = counters.certificate_expiry = actors::certificate_expiry(certificate);
+  const auto soon = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now() +
+                                                         std::chrono::days(14));
+  if (!on_news || expiry > static_cast<std::uint64_t>(soon)) return;
+  on_news({run_news::kind::warning, "the certificate " + certificate.string() + " expires at " +
+                                        actors::utc_text(expiry) +
+                                        ", and this host cannot reconnect after that"});
+}
+
 /// The connections over which the hosts agreed on their data are closed, and none of the run's.
 void forget_connections(actors::host_counters& counters) {
   counters.connections = 0;
@@ -259,6 +271,7 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
     return file_key("hosts.list", std::move(why));
   }
   run.between_hosts = counters_by_host(run);
+  if (settings->tls()) note_expiry(settings->certificate, *run.between_hosts, on_news);
   if (!hosts.list.front().membership.empty()) {
     if (run.options.name.size() > member_swarm_name_max || run.options.name.ends_with("/members")) {
       return file_key("name",
@@ -276,10 +289,9 @@ void agreed_host::move_into(actors::plan& run) const {
   run.between_hosts = between_hosts;
 }
 
-messages::result<agreed_host, host_error> agree_as_host(const host_flags& flags,
-                                                        const swarm_options& options,
-                                                        const std::atomic<bool>& interrupt,
-                                                        const news_listener& on_news) {
+messages::result<agreed_host, host_error> agree_as_host(
+    const host_flags& flags, const swarm_options& options, const std::atomic<bool>& interrupt,
+    const news_listener& on_news, const std::function<void(const actors::plan&)>& on_waiting) {
   if (!actors::hosts_have_own_data(options)) {
     return flag("--data",
                 "data.path names the same data for all hosts (accepted: a table or a folder of "
@@ -288,6 +300,7 @@ messages::result<agreed_host, host_error> agree_as_host(const host_flags& flags,
   auto place = actors::plan_without_data(options);
   auto settings = own_host(flags, place, on_news);
   if (!settings) return messages::failure{settings.error()};
+  on_waiting(place);
   agreed_host out;
   out.home = place.home;
   out.between_hosts = place.between_hosts;

@@ -38,9 +38,8 @@ struct agreed_host {
 };
 
 /// Blocks until all hosts have spoken. Throws: invalid_swarm, as `prepare` does.
-messages::result<agreed_host, host_error> agree_as_host(const host_flags& flags,
-                                                        const swarm_options& options,
-                                                        const std::atomic<bool>& interrupt,
-                                                        const news_listener& on_news);
+messages::result<agreed_host, host_error> agree_as_host(
+    const host_flags& flags, const swarm_options& options, const std::atomic<bool>& interrupt,
+    const news_listener& on_news, const std::function<void(const actors::plan&)>& on_waiting);
 
 }  // namespace starling::deploy

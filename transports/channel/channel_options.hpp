@@ -54,6 +54,8 @@ struct channel_options {
   /// udp: makes what delays and loses the datagrams that a channel sends, such as an emulated
   /// radio.
   std::function<std::shared_ptr<link>()> emulate{};
+  /// wss: told why a listener's TLS handshake has failed; on a thread of the driver.
+  std::function<void(const std::string&)> on_tls_failure{};
 };
 
 }  // namespace starling::transports

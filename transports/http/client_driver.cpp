@@ -82,14 +82,18 @@ struct http_client::state {
   }
 };
 
-http_target make_http_target(std::string_view url, const std::string& authority) {
+std::optional<http_proxy> proxy_from_environment(const http_url& url) {
   const auto variable = [](const char* name) {
     const char* value = std::getenv(name);
     return std::string(value != nullptr ? value : "");
   };
+  return proxy_for(url, variable);
+}
+
+http_target make_http_target(std::string_view url, const std::string& authority) {
   const bool has_scheme = url.find("://") != url.npos;
   http_target target{parse_http_url(url)};
-  if (has_scheme) target.proxy = proxy_for(target.url, variable);
+  if (has_scheme) target.proxy = proxy_from_environment(target.url);
   if (target.url.secure) target.tls = https_client_context(authority);
   return target;
 }

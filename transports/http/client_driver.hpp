@@ -11,6 +11,9 @@ namespace starling::transports {
 /// file; if it is empty, the system's authorities are trusted. Throws: std::runtime_error.
 http_target make_http_target(std::string_view url, const std::string& authority);
 
+/// `proxy_for` with the variables of this process.
+std::optional<http_proxy> proxy_from_environment(const http_url& url);
+
 /// A blocking client of one server, for one thread at a time. It keeps its connection, and opens
 /// another when the server has closed that.
 class http_client {

@@ -8,6 +8,8 @@
 #include <boost/beast/http/write.hpp>
 
 #include "transports/channel/traits.hpp"
+#include "transports/http/async/client_driver.hpp"
+#include "transports/http/client_driver.hpp"
 #include "transports/websocket/ws_session_driver.hpp"
 
 namespace starling::transports {
@@ -30,6 +32,11 @@ channel_traits traits_with(const shared_tls& tls, const channel_options& options
   return traits_of(tls ? channel_kind::wss : channel_kind::ws, options);
 }
 
+std::string host_and_port(const endpoint& at) {
+  const bool brackets = at.host.find(':') != std::string::npos;
+  return (brackets ? "[" + at.host + "]" : at.host) + ":" + std::to_string(at.port);
+}
+
 /// The handshakes of the side that connects.
 class connecting final : public std::enable_shared_from_this<connecting> {
  public:
@@ -39,11 +46,12 @@ class connecting final : public std::enable_shared_from_this<connecting> {
         resolver_(io_thread()),
         stream_(std::make_unique<ws_stream>(tcp::socket(io_thread()), tls)) {}
 
-  void begin() {
+  void begin(const http_target& target, messages::duration connect_max) {
     session_->expect_opening();
     session_->on_end = [weak = weak_from_this()] {
       if (const auto me = weak.lock(); me && me->stream_) me->stream_->next_layer().close();
     };
+    if (target.proxy) return tunnel(target, connect_max);
     resolver_.async_resolve(
         to_.host, std::to_string(to_.port),
         [me = shared_from_this()](error_code error, const tcp::resolver::results_type& found) {
@@ -55,21 +63,30 @@ class connecting final : public std::enable_shared_from_this<connecting> {
   }
 
  private:
+  void tunnel(const http_target& target, messages::duration connect_max) {
+    const auto client =
+        std::make_shared<async_http_client>(io_thread(), target, connect_max, http_limits{});
+    client->connect([me = shared_from_this(), client](const std::string& error) {
+      if (!error.empty()) return me->session_->end("through the proxy: " + error);
+      if (me->session_->gone()) return;
+      me->stream_ = std::make_unique<ws_stream>(client->stream().release());
+      me->shake();
+    });
+  }
+
   void connected() {
     stream_->next_layer().shake_hands_with(to_.host, [me = shared_from_this()](error_code error) {
       if (!me->failed(error)) me->shake();
     });
   }
   void shake() {
-    const bool brackets = to_.host.find(':') != std::string::npos;
-    const auto host = (brackets ? "[" + to_.host + "]" : to_.host) + ":" + std::to_string(to_.port);
     // With the handler's type erased, ws_upgrade_driver shares this instance of Beast's code.
     const byte_stream::callback done = [me = shared_from_this()](error_code error) {
       if (me->failed(error)) return;
       me->session_->on_end = {};
       me->session_->start(std::move(me->stream_));
     };
-    stream_->async_handshake(host, to_.path, done);
+    stream_->async_handshake(host_and_port(to_), to_.path, done);
   }
   bool failed(error_code error) {
     if (error) session_->end(error.message());
@@ -127,6 +144,7 @@ void ws_host::greet(tcp::socket peer) {
   g->stream = std::make_unique<ws_stream>(std::move(peer), tls_);
   g->stream->next_layer().expires_after(options_.connect_max);
   g->stream->next_layer().shake_hands_as_server([me = shared_from_this(), g](error_code error) {
+    if (error && me->options_.on_tls_failure) me->options_.on_tls_failure(error.message());
     if (error) return me->refuse();
     me->read_request(g);
   });
@@ -183,10 +201,19 @@ result<std::unique_ptr<channel>, std::string> open_ws(const endpoint& to, channe
     if (!read) return failure<std::string>{read.error()};
     tls = *std::move(read);
   }
+  http_target target;
+  try {
+    target.url = parse_http_url((tls ? "https://" : "http://") + host_and_port(to));
+    target.proxy = proxy_from_environment(target.url);
+    target.tls = tls;
+  } catch (const std::runtime_error& error) {
+    return failure<std::string>{error.what()};
+  }
   auto made = std::make_shared<ws_session>(traits_with(tls, options), options);
   made->tell(std::move(events));
-  asio::post(io_thread(),
-             [made, to, tls] { std::make_shared<connecting>(made, to, tls)->begin(); });
+  asio::post(io_thread(), [made, to, target, limit = options.connect_max] {
+    std::make_shared<connecting>(made, to, target.tls)->begin(target, limit);
+  });
   return make_channel(std::move(made));
 }
 

@@ -9,6 +9,7 @@
 
 #include "actors/core/aggregator/aggregator.hpp"
 #include "actors/core/external/work_tracker.hpp"
+#include "actors/core/plan/registry.hpp"
 #include "actors/exchange/ranges/range_source.hpp"
 
 namespace starling::actors {
@@ -60,9 +61,12 @@ void aggregator::begin_pull(messages::time_point now, effects& out) {
     if (listed != announced_->hashes.end()) members.back().hashes = listed->second;
   }
   const auto deadline = plan_->options.rounds.deadline;
+  const auto in_transit =
+      plan_->between_hosts ? modules().bytes_in_transit(*plan_->between_hosts) : 0;
   const range_pull::options how{
       .layout = {announced_->placeholder.size()},
-      .window = range_pull::window_for(announced_->hashes.size()),
+      .window = std::max(range_pull::window_for(announced_->hashes.size()),
+                         in_transit / messages::tensor::chunk_bytes),
       .wait_max = deadline,
       .lag_max = deadline * static_cast<std::int64_t>(plan_->deadlines_missed_max())};
   announced_->pull.emplace(how, std::move(members), now);

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/core/external/external_members_driver.hpp"
+#include "actors/core/external/work_tracker.hpp"
 
 namespace starling::actors {
 
@@ -134,6 +135,9 @@ void participant::work(effects& out) {
   if (proposed.withheld) return tell(out);
   if (plan_->options.faults.work.count() == 0) return deliver(out);
   timers_.set(timer::work, work_ends_);
+  if (const auto lasts = plan_->roster().work(id_);
+      plan_->work && plan_->home && lasts >= work_tracker::grace)
+    plan_->work->assume_working(id_, lasts);
 }
 
 /// Of a round whose proposal nobody was told, nobody is told later either.

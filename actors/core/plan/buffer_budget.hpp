@@ -23,6 +23,8 @@ struct memory_budget {
   std::size_t pool = 0;    ///< Freed tensors that are kept for reuse.
   std::size_t window = 0;  ///< The credit of each peer: what may be in transit to it.
   std::size_t cache = 0;   ///< Tensors remembered for each peer and direction.
+  /// What a window may grow to on a fast and long link, where most of it is in the network.
+  std::size_t long_window = 0;
 };
 
 inline memory_budget budget_for(const budget_terms& terms) {
@@ -38,6 +40,10 @@ inline memory_budget budget_for(const budget_terms& terms) {
   // CAF has two buffers for each connection, and each may grow to a window.
   budget.window =
       std::clamp(budget.total / 8 / peers, memory_budget::window_min, memory_budget::window_max);
+  constexpr std::size_t long_window_max = std::size_t{28} << 20U;  // a channel queues 32 MiB
+  budget.long_window = terms.buffer_max != 0
+                           ? budget.window
+                           : std::clamp(budget.total / 2 / peers, budget.window, long_window_max);
   budget.cache = budget.total / 16 / peers;
   return budget;
 }

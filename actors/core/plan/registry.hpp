@@ -94,6 +94,8 @@ struct registry {
   module_hook<std::shared_ptr<topics>(run_settings&)> open_topics{"network"};
   module_hook<void(run_settings&, std::shared_ptr<audit_log>)> cosign_log{"network"};
   module_hook<std::atomic<std::uint64_t>&(host_counters&)> largest_message{"network"};
+  /// The bytes that must be under way to fill the longest link.
+  module_hook<std::size_t(const host_counters&)> bytes_in_transit{"network"};
 };
 
 void add_modules(registry& into);

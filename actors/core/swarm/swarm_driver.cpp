@@ -48,8 +48,8 @@ std::size_t threads_of(const run_settings& settings) {
 std::size_t scheduler_threads(const run_settings& settings, const plan& run) {
   if (!settings.host) return threads_of(settings);
   if (run.program) return threads_of(settings) + 2;  // a site and the centre compute for long
-  if (!run.external) {  // a step of a large model blocks its thread, too
-    const bool all_busy = has_large_model(run) && run.nodes_here() >= threads_of(settings);
+  if (!run.external) {                               // a long step blocks its thread, too
+    const bool all_busy = run.nodes_here() >= threads_of(settings);
     return threads_of(settings) + (all_busy ? 1 : 0);
   }
   constexpr std::size_t blocked_nodes_max = 4096;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/exchange/ranges/range_source.hpp"
+
 namespace starling::actors {
 
 namespace {
@@ -49,7 +51,8 @@ std::vector<range_pull::request> range_pull::requests(messages::time_point now) 
     const auto to = one.update.sender;
     for (auto index = static_cast<std::uint32_t>(first); index < requested_; ++index) {
       if (one.received.contains(index)) continue;
-      if (!all.empty() && all.back().to == to && all.back().first + all.back().count == index) {
+      if (!all.empty() && all.back().to == to && all.back().first + all.back().count == index &&
+          all.back().count < ranges_per_request_max) {
         ++all.back().count;
       } else {
         all.push_back({to, index, 1});

@@ -80,8 +80,9 @@ void connector_driver::greet(const attempt& reached) {
             send(courier, ours ? reception_found{found, {}}
                                : reception_found{nullptr, "somebody else listens there"});
           },
-          [this, courier = reached.courier](const caf::error& why) {
-            send(courier, reception_found{nullptr, system().render(why)});
+          [this, courier = reached.courier](const caf::error&) {
+            send(courier,
+                 reception_found{nullptr, "its port is open, but the handshake has failed"});
           });
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "actors/audit/cosigning/cosign_message.hpp"
+#include "actors/core/external/work_tracker.hpp"
 #include "actors/network/host/bulk/bulk_tensor.hpp"
 #include "actors/network/host/bulk/protocol_version.hpp"
 #include "actors/network/host/connector_driver.hpp"
@@ -22,12 +24,19 @@ namespace {
 constexpr auto network_latency = std::chrono::milliseconds(1);  // nobody says how far it is
 /// So many bytes are taken in before the other host hears of it: no small letter causes a second
 /// one. A window must hold a step and a parcel.
-constexpr std::size_t credit_step = messages::parcel_max / 2;
+constexpr std::size_t credit_step = link_meter::parcel_min;
 constexpr std::size_t v1_credit_step = 2 * messages::parcel_max;
 static_assert(credit_step + messages::parcel_max <= memory_budget::window_min);
 
 messages::wall_time wall_clock() {
   return std::chrono::time_point_cast<std::chrono::microseconds>(std::chrono::system_clock::now());
+}
+
+/// What has its own timeouts, and does not depend on the updates before it.
+bool is_urgent(const messages::dispatch& what) {
+  const auto* posted = std::get_if<messages::posting>(&what);
+  return posted != nullptr && (posted->topic == cosign_topic || posted->topic == working_topic ||
+                               posted->topic == transferring_topic);
 }
 
 /// `listener`: the earlier of two hosts, to whom the other connects.
@@ -104,7 +113,10 @@ courier_actor::behavior_type courier_actor::make_behavior() {
       },
       [this](messages::parcel& piece) { take(piece); },
       [this](messages::credit more) {
+        if (current_sender() != caf::actor_cast<caf::strong_actor_ptr>(remote_)) return;
         queue_.give_credit(more.bytes);
+        if (meter_.credited(more.bytes.value, clock().now())) note_transfer(more.bytes.value);
+        fit_to_model();
         pump();
       },
       [this](messages::letter& what) { post(std::move(what)); },
@@ -134,21 +146,7 @@ courier_actor::behavior_type courier_actor::make_behavior() {
         found_ = std::move(at.address);
         connect();
       },
-      [this](const reception_found& found) {
-        connecting_ = false;
-        if (remote_) return dismiss(found.reception);
-        if (found.reception) {
-          if (is_here(found.reception)) {
-            pending_ = found.reception;
-            monitor(pending_->address());
-          }
-          offered_.emplace(fresh_agreement_seed());
-          send(caf::actor_cast<reception_handle>(found.reception), greeting(*offered_));
-          // A second greeting would replace the key that the answer to this one needs.
-          if (!pending_) return postpone_connecting();
-        }
-        try_later();
-      },
+      [this](const reception_found& found) { greet(found); },
       [this](const update_refused& what) {
         if (on_evidence_) {
           if (const auto shown = witness_.refuse(what.from, what.to, what.round)) {
@@ -213,7 +211,8 @@ void courier_actor::put_out(messages::dispatch what) {
   const auto* bare = bare_chunk(what);
   count(counters.frames_sent);
   count_sent(bare != nullptr ? bare->bytes.size() : messages::encoded_size(what));
-  const auto dropped = outbox_.push(std::move(what));
+  const bool urgent = is_urgent(what);
+  const auto dropped = outbox_.push(std::move(what), urgent);
   if (dropped == 0) return;
   cutter_.forget_bases();
   count(counters.frames_dropped, dropped);
@@ -250,19 +249,25 @@ void courier_actor::fit_to_model() {
   cutter_.limit_cache(cache);
   messages::tensor_pool().resize(budget.pool);
   // Within a machine there is no latency to bridge, and a short window stays in the CPU's cache.
-  const auto window = within_machine_ ? memory_budget::window_min : budget.window;
+  const auto limit = within_machine_                           ? memory_budget::window_min
+                     : meter_.in_transit() > budget.window / 3 ? budget.long_window
+                                                               : budget.window;
+  // Credit queues behind what the other host sends, and a short window would leave the link idle.
+  const auto window = clock().now() < receiving_until_ ? limit : std::min(meter_.window(), limit);
+  if (auto* own = counted()) {
+    own->in_transit = std::min(window, 3 * meter_.in_transit());
+    own->rate = static_cast<std::uint64_t>(meter_.rate());
+  }
   queue_.set_window(speaks_v2_ ? window : std::max(window, v1_credit_step + messages::parcel_max));
-}
-
-void courier_actor::report_once(bool& told, std::string_view news) const {
-  if (std::exchange(told, true) || !on_news_) return;
-  on_news_(wires_->shared->options.hosts.list[host_].name, news);
 }
 
 void courier_actor::pump() {
   if (!remote_) return;
   do {
-    while (auto piece = queue_.next()) send(remote_, std::move(*piece));
+    while (auto piece = queue_.next(speaks_v2_ ? meter_.parcel_size() : messages::parcel_max)) {
+      meter_.sent(piece->bytes.size(), clock().now());
+      send(remote_, std::move(*piece));
+    }
   } while (queue_.empty() && seal_next());
 }
 
@@ -274,11 +279,15 @@ void courier_actor::take(messages::parcel& piece) {
     return from && from->address() == gone_ ? void() : count(counters.strangers);
   }
   if (keep_out()) return;
+  if (piece.bytes.size() >= link_meter::parcel_min) {
+    note_transfer(piece.bytes.size());
+    receiving_until_ = clock().now() + std::chrono::milliseconds(300);
+  }
   fit_to_model();
-  if (piece.bytes.size() >= bulk_min) note_transfer();
   taken_ += piece.bytes.size();
   if (auto* own = counted()) count(own->bytes_received, piece.bytes.size());
   if (taken_ >= credit_step) send(remote_, messages::credit{{std::exchange(taken_, 0)}});
+  pump();
   auto whole = assembly_.add(std::move(piece));
   if (!whole) return count(counters.parcels_refused[static_cast<std::size_t>(whole.error())]);
   if (*whole) open(**std::move(whole));

@@ -18,7 +18,9 @@
 #include "actors/network/host/settings/host_handles_actor.hpp"
 #include "actors/network/host/settings/host_settings.hpp"
 #include "actors/network/host/wire/frame_queue.hpp"
+#include "actors/network/host/wire/link_meter.hpp"
 #include "actors/network/host/wire/sealed_line.hpp"
+#include "actors/network/host/wire/transfer_progress.hpp"
 
 namespace starling::actors {
 
@@ -37,6 +39,8 @@ class courier_actor : public courier_handle::base {
  private:
   void connect();
   void try_later();
+  void await_connection();
+  void greet(const reception_found& found);
   void knock();
   void answer(const messages::greeting& knock, std::size_t by);
   void open_way(std::size_t by);
@@ -91,8 +95,12 @@ class courier_actor : public courier_handle::base {
   /// Tells the user `news` about the other host, unless `told`, which it sets.
   void report_once(bool& told, std::string_view news) const;
   void take(messages::parcel& piece);
-  /// Keeps the default deadline from passing while a large model arrives.
-  void note_transfer() const;
+  /// Keeps the default deadline from passing while a tensor moves, in either direction.
+  void note_transfer(std::uint64_t bytes);
+  /// Counts it, and tells the user of the first of its kind since the last connection.
+  void note_failure(const connection_failure& what);
+  void note_unreached(const std::string& error);
+  void close_later(const caf::strong_actor_ptr& who);
   void open(frame came);
   void route(messages::dispatch what);
   void take(bulk_receiver::outcome put_together);
@@ -127,6 +135,11 @@ class courier_actor : public courier_handle::base {
   dispatch_queue outbox_{0};
   frame_queue queue_;  // the frame that is being sent
   frame_assembly assembly_;
+  link_meter meter_;
+  messages::time_point receiving_until_{};
+  transfer_progress progress_;
+  std::array<bool, connection_failure::names.size()> told_failure_{};
+  std::optional<messages::time_point> unreached_since_;
   bool within_machine_;    // nobody else can listen to the connection
   std::size_t taken_ = 0;  // bytes of parcels that the other host has no credit for yet
   bulk_sender cutter_;
@@ -142,7 +155,8 @@ class courier_actor : public courier_handle::base {
   std::string mismatch_;  ///< As it was last reported.
   bool admitted_ = false;
   bool connecting_ = false;
-  bool speaks_v2_ = false;  // of the other host, by its last greeting
+  bool unanswered_ = false;  // the last greeting has led to no connection
+  bool speaks_v2_ = false;   // of the other host, by its last greeting
   bool told_dropped_ = false;
   bool told_too_large_ = false;
 };

@@ -35,8 +35,17 @@ bool courier_actor::welcome(const caf::strong_actor_ptr& from, const messages::g
   auto& counters = *wires_->shared->between_hosts;
   const auto& other = wires_->shared->options.hosts.list[host_];
   const bool known = said.host == other.name && (!other.is_seat() || seat(said));
-  if (!from || !known || !line_->meet(said, own, admission_time())) {
-    dismiss(from);
+  connection_failure failure{connection_failure::key,
+                             "is rejected: it has another name, or no ticket for a free seat"};
+  if (!from || !known || !line_->meet(said, own, admission_time(), &failure)) {
+    note_failure(failure);
+    if (answer && !remote_ && failure.why == connection_failure::clock) {
+      send(caf::actor_cast<remote_courier_handle>(from),
+           line_->clock_notice(here().name, own, admission_time()));
+      close_later(from);
+    } else {
+      dismiss(from);
+    }
     count(counters.strangers);
     return false;
   }
@@ -87,6 +96,10 @@ void courier_actor::reject(const caf::strong_actor_ptr& who, const rejection& wh
   }
   gone_ = lingering_ = who->address();
   postpone_connecting();
+  close_later(who);
+}
+
+void courier_actor::close_later(const caf::strong_actor_ptr& who) {
   if (!is_here(who)) return;
   auto end = caf::make_mailbox_element(nullptr, caf::make_message_id(), {},
                                        caf::exit_msg{address(), caf::exit_reason::user_shutdown});
@@ -234,6 +247,11 @@ bool courier_actor::is_full() const {
   const auto& each = wires_->shared->between_hosts->each;
   return std::ranges::count_if(each, [](const auto& h) { return h.connected != 0; }) >=
          static_cast<std::ptrdiff_t>(most);
+}
+
+void courier_actor::report_once(bool& told, std::string_view news) const {
+  if (std::exchange(told, true) || !on_news_) return;
+  on_news_(wires_->shared->options.hosts.list[host_].name, news);
 }
 
 }  // namespace starling::actors

@@ -10,6 +10,7 @@
 #include "actors/network/host/guests/relay_actor.hpp"
 #include "actors/network/host/guests/seat.hpp"
 #include "actors/network/host/postings/posting_board.hpp"
+#include "actors/network/host/settings/queue_sizes.hpp"
 #include "actors/network/host/wire/address.hpp"
 #include "actors/network/host/wire/admission.hpp"
 #include "actors/network/host/wire/retry_delay.hpp"
@@ -23,7 +24,8 @@ void courier_actor::try_later() {
 }
 
 void courier_actor::connect() {
-  if (!connector_ || remote_ || pending_ || connecting_) return;
+  if (!connector_) return await_connection();
+  if (remote_ || pending_ || connecting_) return;
   if (clock().now() < retry_after_) return;  // a timer is set for then
   const auto& other = wires_->shared->options.hosts.list[host_];
   const auto at = parse_address(other.address.empty() ? found_ : other.address);
@@ -32,6 +34,25 @@ void courier_actor::connect() {
   if (is_full() || keep_out()) return try_later();
   connecting_ = true;
   send(connector_, connect_to{toward(*at, other.peer)});
+}
+
+void courier_actor::greet(const reception_found& found) {
+  connecting_ = false;
+  if (remote_) return dismiss(found.reception);
+  if (!found.reception) note_unreached(found.why);
+  if (found.reception) {
+    if (is_here(found.reception)) {
+      pending_ = found.reception;
+      monitor(pending_->address());
+    }
+    if (std::exchange(unanswered_, true) && !rejected_here_ && !rejected_there_)
+      note_unreached("it does not answer the handshake; its log has the reason");
+    offered_.emplace(fresh_agreement_seed());
+    send(caf::actor_cast<reception_handle>(found.reception), greeting(*offered_));
+    // A second greeting would replace the key that the answer to this one needs.
+    if (!pending_) return postpone_connecting();
+  }
+  try_later();
 }
 
 /// Who sits there, if anybody does, is not known: a greeting to nobody asks for one.
@@ -114,6 +135,9 @@ void courier_actor::begin() {
   lists_.restart(line_->greeted_at());
   fit_to_model();
   attempts_ = 0;
+  told_failure_ = {};
+  unanswered_ = false;
+  unreached_since_.reset();
   retry_after_ = {};
   const auto& shared = *wires_->shared;
   if (binding_ && speaks_v2_) {
@@ -151,6 +175,7 @@ bool courier_actor::compare_settings(const messages::dispatch& what) {
     if (!admitted_) admit();
     return has_settings;
   }
+  count(wires_->shared->between_hosts->failures[connection_failure::settings]);
   if (is_news) report("is rejected, its settings differ in " + keys);
   if (is_news && on_mismatch_) on_mismatch_(wires_->shared->options.hosts.list[host_].name, keys);
   // An earlier release knows only the first three kinds.
@@ -192,6 +217,7 @@ void courier_actor::lose() {
   remote_ = nullptr;
   admitted_ = false;
   cutter_.forget_bases();
+  meter_ = {};
   count(wires_->shared->between_hosts->frames_dropped, queue_.clear() + outbox_.clear());
   count(wires_->shared->between_hosts->connections_lost);
   send(muster_,
@@ -203,12 +229,47 @@ const host_options& courier_actor::here() const {
   return wires_->shared->options.hosts.list[wires_->shared->home->here()];
 }
 
-void courier_actor::note_transfer() const {
+void courier_actor::note_transfer(std::uint64_t bytes) {
+  constexpr std::size_t models_per_sender = 8;  // both ways, with results and repetitions
   const auto& shared = *wires_->shared;
+  const auto model =
+      shared.dimension > 0 ? model_bytes_of(shared) : queue_sizes_to(shared, host_).cache;
+  const auto seen =
+      progress_.note(bytes, shared.between_hosts->rounds_closed,
+                     models_per_sender * model * senders_to(shared, host_), clock().now());
+  if (!seen.news.empty()) report(seen.news);
   if (!shared.work) return;
+  if (seen.slow) shared.work->note_slow_transfer();
   std::size_t first = 0;
   for (std::size_t before = 0; before < host_; ++before) first += shared.home->nodes_of(before);
-  shared.work->note_transfer({static_cast<std::uint32_t>(first)}, shared.home->nodes_of(host_));
+  shared.work->note_transfer({static_cast<std::uint32_t>(first)}, shared.home->nodes_of(host_),
+                             seen.wait);
+}
+
+void courier_actor::note_failure(const connection_failure& what) {
+  count(wires_->shared->between_hosts->failures[what.why]);
+  if (!std::exchange(told_failure_[what.why], true)) report(what.text);
+}
+
+void courier_actor::note_unreached(const std::string& error) {
+  constexpr auto starting_for = std::chrono::seconds(3);  // hosts never start at the same moment
+  if (!unreached_since_) unreached_since_ = clock().now();
+  const auto failure = connection_failure::of_attempt(error);
+  if (failure.why != connection_failure::unreachable ||
+      clock().now() - *unreached_since_ >= starting_for)
+    note_failure(failure);
+}
+
+/// The other host is the one that dials, so only its absence shows here.
+void courier_actor::await_connection() {
+  if (remote_ || gone_ || wires_->shared->options.hosts.list[host_].is_seat()) return;
+  constexpr auto patience = std::chrono::seconds(5);
+  if (!unreached_since_) {
+    unreached_since_ = clock().now();
+    delayed_send(courier_handle(this), patience, wake_up{});
+  } else if (clock().now() - *unreached_since_ >= patience) {
+    note_failure({connection_failure::unreachable, "has not connected yet"});
+  }
 }
 
 }  // namespace starling::actors

@@ -17,6 +17,7 @@
 
 #include "actors/audit/audit_log_driver.hpp"
 #include "actors/network/host/caf/caf_port_driver.hpp"
+#include "actors/network/host/caf/tls_failures_driver.hpp"
 #include "actors/network/host/caf/tls_guard_driver.hpp"
 #include "actors/network/host/channel_actor.hpp"
 #include "actors/network/host/connector_driver.hpp"
@@ -64,6 +65,10 @@ transports::channel_options channel_options_of(const std::shared_ptr<const host_
     for (const auto& host : list) {
       if (to.path.ends_with(host.peer)) alive->on_news(host.name, to_string(path));
     }
+  };
+  o.on_tls_failure = [log = tls_failure_log(owner, shared)](const std::string& why) {
+    if (connection_failure::of_attempt(why).why == connection_failure::certificate)
+      log("", "a TLS certificate is rejected: " + why);
   };
   o.silence_max = hosts.silence_max;
   o.policy = hosts.policy;
@@ -157,7 +162,7 @@ host_actors::host_actors(caf::actor_system& system, const std::shared_ptr<wiring
                          const muster_maker& make_muster)
     : system_(system), wires_(wires), settings_(std::move(settings)) {
   const auto& shared = *wires->shared;
-  if (settings_->tls()) guard_tls(shared.between_hosts);
+  if (settings_->tls()) guard_tls(shared.between_hosts, tls_failure_log(settings_, shared));
   const auto here = shared.home->here();
   if (shared.presence) shared.presence->set_protocol(here, host_protocol::v2);
   messages::tensor_pool().advise(huge_page_advice());
@@ -273,6 +278,7 @@ void host_actors::listen(const transports::endpoint& at) {
 
 void host_actors::closed(messages::round_number round) {
   if (listener_) wires_->shared->between_hosts->turned_away = listener_->refused();
+  count(wires_->shared->between_hosts->rounds_closed);
   caf::anon_send(muster_, round_passed{round});
 }
 

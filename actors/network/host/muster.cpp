@@ -12,6 +12,20 @@ using messages::host_phase;
 using messages::host_status;
 using messages::time_point;
 
+namespace {
+
+std::optional<std::size_t> only_parent(const plan& shared) {
+  std::set<std::size_t> parents;
+  for (std::uint32_t i = 0; shared.graph->aggregators() > 0 && i < shared.graph->members(); ++i) {
+    if (!shared.lives_here({i})) continue;
+    if (i >= shared.graph->nodes()) return std::nullopt;
+    parents.insert(shared.home->host_of(*shared.graph->parent({i})));
+  }
+  return parents.size() == 1 ? std::optional(*parents.begin()) : std::nullopt;
+}
+
+}  // namespace
+
 muster_options muster_of(const plan& shared, std::vector<std::size_t> absent) {
   const auto& hosts = shared.options.hosts;
   muster_options o;
@@ -39,6 +53,7 @@ muster_options muster_of(const plan& shared, std::vector<std::size_t> absent) {
   o.sites_min = hosts.minimum;
   o.start_within = hosts.start_within;
   o.finish_within = hosts.finish_within;
+  o.parent = only_parent(shared);
   return o;
 }
 
@@ -106,6 +121,7 @@ muster::effects muster::heard(std::size_t host, const host_status& what, time_po
   auto& from = peers_[host];
   const bool waited = !leaves_ready();
   from.phase = what.phase;
+  met_.insert(host);
   if (waited && leaves_ready()) tell_all(out);
   const bool begun = state_ == state::running || state_ == state::finishing;
   if (what.phase == host_phase::ready && begun && !from.counted) {
@@ -156,6 +172,10 @@ muster::effects muster::wake(time_point now) {
   } else if (state_ == state::gathering) {
     if (enough()) {
       begin(false, out);
+    } else if (options_.parent && peers_[*options_.parent].connected &&
+               peers_[*options_.parent].phase <= host_phase::running) {
+      deadline_ = now + options_.start_within;  // it calls the nodes here, or leaves
+      return out;
     } else {
       state_ = state::failed;
     }
@@ -193,13 +213,15 @@ std::optional<time_point> muster::next_deadline() const {
 }
 
 std::string muster::missing() const {
-  std::string names;
+  std::string never_met;
+  std::string left;  // they may have given up on the others first
   for (std::size_t i = 0; i < peers_.size(); ++i) {
     const bool there = peers_[i].connected && peers_[i].phase;
     if (!options_.speaks_with[i] || is_seat(i) || there) continue;
+    auto& names = met_.contains(i) ? left : never_met;
     names += (names.empty() ? "" : ", ") + options_.hosts[i];
   }
-  return names;
+  return never_met.empty() ? left : never_met;
 }
 
 /// Whether it is time to begin, or to end.

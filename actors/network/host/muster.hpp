@@ -26,6 +26,8 @@ struct muster_options {
   std::vector<std::size_t> absent{};
   std::vector<std::size_t> sites{};  ///< By number: how many sites train there, or behind it.
   std::size_t sites_min = 0;
+  /// The only host that this one needs: it has no aggregator, and its nodes' parent lives there.
+  std::optional<std::size_t> parent{};
 };
 
 struct plan;
@@ -99,6 +101,7 @@ class muster {
   muster_options options_;
   std::vector<peer> peers_;
   std::set<std::size_t> rejected_;
+  std::set<std::size_t> met_;
   state state_ = state::gathering;
   bool leaving_ = false;
   messages::round_number round_;

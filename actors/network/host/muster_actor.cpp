@@ -75,6 +75,7 @@ muster_actor::behavior_type muster_actor::make_behavior() {
       [this](host_proposed what) { note(others_.proposed(what.host, what.round, clock().now())); },
       [this](round_passed r) {
         others_.closed(r.round);
+        report_work_at_.clear();
         carry_out(core_->closed(r.round));
       },
       [this](swarm_done& how) {
@@ -155,6 +156,7 @@ void muster_actor::hear(host_posted said) {
   } else if (said_) {
     said_->hear(options_.hosts[what.host], what.topic, std::as_bytes(std::span(what.content)));
   }
+  if (what.topic == working_topic) note_working(what.host);
   if (what.hops == 0) return;
   --what.hops;
   pass_on(what, said.host, what.host);
@@ -230,6 +232,15 @@ void muster_actor::arm(std::optional<messages::time_point> next) {
   armed_ = next;
   delayed_send(muster_handle(this), std::max(*next - clock().now(), messages::duration{}),
                wake_up{});
+}
+
+void muster_actor::note_working(std::size_t host) {
+  const auto now = clock().now();
+  auto& due = report_work_at_.try_emplace(host, now + std::chrono::seconds(10)).first->second;
+  if (now < due || !on_news_ || !wires_->shared->work) return;
+  due = now + std::chrono::minutes(1);
+  on_news_(options_.hosts[host],
+           "is still working on this round; set rounds.deadline to limit the wait");
 }
 
 }  // namespace starling::actors

@@ -42,6 +42,8 @@ class muster_actor : public muster_handle::base {
   void pass_on(const messages::posting& what, std::size_t from, std::size_t author);
   void tell_result(std::vector<std::uint8_t> result);
   void wake();
+  /// Tells the user, now and then, of a host that holds a round by working.
+  void note_working(std::size_t host);
   void arm(std::optional<messages::time_point> next);
 
   muster_options options_;
@@ -54,6 +56,7 @@ class muster_actor : public muster_handle::base {
   std::shared_ptr<audit_log> audit_;
   posting_board board_;
   std::optional<messages::time_point> armed_;
+  std::map<std::size_t, messages::time_point> report_work_at_;  ///< By host, in this round.
   std::shared_ptr<const wiring> wires_;
   supervisor_handle supervisor_;
   std::shared_ptr<std::promise<farewell>> over_;

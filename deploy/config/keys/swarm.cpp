@@ -95,7 +95,7 @@ void add_round_closing(std::vector<key>& all) {
       "rounds.deadline", duration(std::chrono::microseconds(0)),
       "How long a round waits for its quorum; `0s` waits indefinitely. Unless this key is set, the "
       "deadline does not expire while a Python client or a `process` program is working, or while "
-      "a host trains or transfers a model of 16 MiB or more.",
+      "a host trains or transfers a model.",
       [](auto& o) { return &o.rounds.deadline; }));
   all.push_back(make_key(
       "rounds.deadlines_missed_max", whole<std::uint64_t>(1, count_max),

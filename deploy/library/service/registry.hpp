@@ -25,8 +25,8 @@ struct run_state {
   const run_wishes& wishes;
   actors::prepared& ready;
   report_input& report;
-  std::shared_ptr<const actors::host_settings> host{};              ///< Null in one process.
-  std::vector<std::shared_ptr<prometheus::Collectable>> metrics{};  ///< Shown from the start.
+  std::shared_ptr<const actors::host_settings> host{};  ///< Null in one process.
+  std::function<void(const std::shared_ptr<prometheus::Collectable>&)> show_metrics = [](auto&) {};
 };
 
 /// A module's part in one run. It is made while the run is prepared.

@@ -31,22 +31,29 @@ std::shared_ptr<actors::swarm_metrics> open_metrics(const std::string& swarm,
 class metrics_service final : public run_service {
  public:
   explicit metrics_service(run_state& state)
-      : state_(state), metrics_(open_metrics(state.options.name, state.wishes)) {}
+      : state_(state), metrics_(open_metrics(state.options.name, state.wishes)) {
+    state.show_metrics = [this](const auto& more) { metrics_->show(more); };
+    set_ready(false);
+  }
 
   void start(actors::run_settings& settings) override {
-    for (const auto& more : state_.metrics) metrics_->show(more);
     if (settings.on_checkpoint) metrics_->show(checkpoints_);
     settings.on_round = [this, next = std::move(settings.on_round),
                          counters = state_.ready.run.counters](const round_report& r) {
       const bool hidden = state_.options.privacy.hides_test_set();
       metrics_->show_totals(*counters);
       metrics_->closed(hidden ? actors::without_local_figures(r) : r, counters->restarts.load());
+      set_ready(true);
       if (next) next(r);
     };
   }
   void checkpoint_tried(bool written) override { checkpoints_->tried(written); }
 
  private:
+  void set_ready(bool ready) const {
+    if (state_.wishes.metrics) metrics_->page().set_ready(ready);
+  }
+
   run_state& state_;
   std::shared_ptr<actors::swarm_metrics> metrics_;
   std::shared_ptr<actors::checkpoint_metrics> checkpoints_ =

@@ -15,6 +15,10 @@ namespace {
   throw invalid_swarm(wrong.flag.empty() ? wrong.key : wrong.flag, wrong.why);
 }
 
+void show_connections(run_state& state, const actors::plan& run) {
+  state.show_metrics(std::make_shared<actors::host_metrics>(run.between_hosts));
+}
+
 void prepare_host(run_state& state, swarm_options to_run, actors::plug_ins own) {
   const auto& wishes = state.wishes;
   if (!wishes.host->data.empty() && strategy::as<strategy::reinforcement>(state.options.strategy)) {
@@ -26,7 +30,8 @@ void prepare_host(run_state& state, swarm_options to_run, actors::plug_ins own) 
   }
   static const std::atomic<bool> never{false};
   auto agreed = agree_as_host(*wishes.host, state.options,
-                              wishes.interrupt ? *wishes.interrupt : never, wishes.on_news);
+                              wishes.interrupt ? *wishes.interrupt : never, wishes.on_news,
+                              [&](const actors::plan& place) { show_connections(state, place); });
   if (!agreed) throw_host_error(agreed.error());
   own.data = std::move(agreed->examples);
   state.ready = actors::prepare(std::move(to_run), std::move(own));
@@ -38,7 +43,6 @@ class hosts_service final : public run_service {
  public:
   explicit hosts_service(run_state& state) : view_(state.ready.run, state.ready.data.members) {
     view_.describe(state.report.result);
-    state.metrics.push_back(std::make_shared<actors::host_metrics>(state.ready.run.between_hosts));
   }
   void start(actors::run_settings& settings) override {
     settings.on_round = view_.completing(std::move(settings.on_round));
@@ -60,6 +64,7 @@ std::unique_ptr<run_service> join_hosts(run_state& state) {
     defence = chosen;
     if (!mine) throw_host_error(mine.error());
     state.host = *std::move(mine);
+    show_connections(state, state.ready.run);
   }
   return make_service<hosts_service>(state);
 }

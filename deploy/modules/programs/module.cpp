@@ -19,7 +19,7 @@ void register_programs(registry& into) {
       context.key_file = state.wishes.host->key;
       context.table = state.wishes.host->data;
     }
-    state.metrics.push_back(install_program(state.ready.run, own, std::move(context)));
+    state.show_metrics(install_program(state.ready.run, own, std::move(context)));
   };
   into.add_component = [](const programs::component_type& type) -> std::function<void()> {
     return [type] { programs::register_component(type); };

@@ -12,7 +12,7 @@ class agents_service final : public run_service {
     const auto tell = [&wishes = state.wishes](const std::string& text, bool problem) {
       wishes.tell(problem ? run_news::kind::problem : run_news::kind::remark, text);
     };
-    state.metrics.push_back(agents_ = attach_agents(state.ready.run, tell));
+    state.show_metrics(agents_ = attach_agents(state.ready.run, tell));
   }
   void finish(run_result& result) override { result.agents = agents_->by_agent(); }
 

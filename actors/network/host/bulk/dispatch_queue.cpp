@@ -10,12 +10,16 @@
 
 namespace starling::actors {
 
-std::size_t dispatch_queue::push(messages::dispatch what) {
+std::size_t dispatch_queue::push(messages::dispatch what, bool urgent) {
   const std::size_t size = messages::encoded_size(what);
   std::size_t dropped = 0;
   while (bytes_ + size > bytes_max_ && pop()) ++dropped;
   bytes_ += size;
-  entries_.push_back({std::move(what), size});
+  const auto stays_ahead = [urgent](const entry& one) {
+    return !urgent || std::holds_alternative<messages::posting>(one.what);
+  };
+  entries_.insert(std::find_if(entries_.rbegin(), entries_.rend(), stays_ahead).base(),
+                  {std::move(what), size});
   return dropped;
 }
 

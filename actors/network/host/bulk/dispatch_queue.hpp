@@ -15,7 +15,8 @@ class dispatch_queue {
   explicit dispatch_queue(std::size_t bytes_max) : bytes_max_(bytes_max) {}
 
   /// Drops the oldest messages where there is no room, and returns how many.
-  std::size_t push(messages::dispatch what);
+  /// An `urgent` one overtakes all but postings, whose receiver needs them in order.
+  std::size_t push(messages::dispatch what, bool urgent = false);
   std::optional<messages::dispatch> pop();
   /// Whether the outline of exactly this message waits, so that sending it again would add nothing.
   /// A compressed tensor is not recognised.

@@ -182,4 +182,14 @@ std::optional<tls_fault> find_tls_fault(const tls_paths& files, const tls_duties
   return std::nullopt;
 }
 
+std::uint64_t certificate_expiry(const std::filesystem::path& file) {
+  const context made(SSL_CTX_new(TLS_method()), &SSL_CTX_free);
+  std::tm parts{};
+  const bool read =
+      made && SSL_CTX_use_certificate_chain_file(made.get(), file.c_str()) == 1 &&
+      ASN1_TIME_to_tm(X509_get0_notAfter(SSL_CTX_get0_certificate(made.get())), &parts) == 1;
+  ERR_clear_error();
+  return read ? static_cast<std::uint64_t>(::timegm(&parts)) : 0;
+}
+
 }  // namespace starling::actors

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -37,5 +38,8 @@ std::optional<tls_fault> find_tls_fault(const tls_paths& files, const tls_duties
 /// The same for what a host of this swarm has been given and is to do; none without TLS.
 std::optional<tls_fault> find_tls_fault(const host_settings& settings, const hosts_options& hosts,
                                         const residence& home);
+
+/// When the first certificate of a PEM file expires, in Unix time; 0 if it cannot be read.
+std::uint64_t certificate_expiry(const std::filesystem::path& file);
 
 }  // namespace starling::actors

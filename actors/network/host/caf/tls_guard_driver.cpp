@@ -1,5 +1,6 @@
 #include "actors/network/host/caf/tls_guard_driver.hpp"
 
+#include <array>
 #include <atomic>
 #include <chrono>
 #include <list>
@@ -32,6 +33,7 @@ struct handshake {
 std::mutex guard;
 std::list<handshake*> under_way;  // the oldest first
 std::weak_ptr<host_counters> counted_in;
+std::function<void(const std::string&, const std::string&)> report_to;
 thread_local bool is_guarding = false;
 thread_local SSL* last_guarded = nullptr;
 int own_index = -1;
@@ -82,13 +84,43 @@ long around_io(BIO* bio, int operation, const char* /*data*/, std::size_t /*size
   return result;
 }
 
-void on_state(const SSL* connection, int where, int /*result*/) {
+void report_certificate(const X509* theirs, const std::string& why) {
+  std::array<char, 65> name{};
+  if (theirs != nullptr)
+    X509_NAME_get_text_by_NID(X509_get_subject_name(theirs), NID_commonName, name.data(),
+                              name.size());
+  std::unique_lock lock(guard);
+  const auto report = report_to;
+  lock.unlock();
+  if (report) report(name.data(), why);
+}
+
+int on_verified(int valid, X509_STORE_CTX* check) {
+  if (valid == 0) {
+    const int error = X509_STORE_CTX_get_error(check);
+    const bool by_time =
+        error == X509_V_ERR_CERT_HAS_EXPIRED || error == X509_V_ERR_CERT_NOT_YET_VALID;
+    report_certificate(X509_STORE_CTX_get0_cert(check),
+                       std::string("its certificate is rejected: ") +
+                           X509_verify_cert_error_string(error) +
+                           (by_time ? "" : "; both hosts need certificates of one CA"));
+  }
+  return valid;
+}
+
+void on_state(const SSL* connection, int where, int result) {
+  if (where == SSL_CB_READ_ALERT && result >> 8 == SSL3_AL_FATAL) {
+    report_certificate(SSL_get0_peer_certificate(connection),
+                       std::string("it rejects this host's TLS certificate: ") +
+                           SSL_alert_desc_string_long(result));
+  }
   auto* self = const_cast<SSL*>(connection);  // as OpenSSL's callback has it
   if ((where & SSL_CB_HANDSHAKE_DONE) != 0 && of(connection) != nullptr) {
     end(of(connection), true);
     SSL_set_ex_data(self, own_index, nullptr);
   }
   if ((where & SSL_CB_HANDSHAKE_START) == 0) return;
+  SSL_set_verify(self, SSL_get_verify_mode(connection), on_verified);
   // A handshake begins when the connection has its socket.
   for (BIO* bio : {SSL_get_rbio(connection), SSL_get_wbio(connection)}) {
     if (bio == nullptr) continue;
@@ -116,13 +148,15 @@ void on_free(void* /*connection*/, void* value, CRYPTO_EX_DATA* /*values*/, int 
 
 }  // namespace
 
-void guard_tls(const std::shared_ptr<host_counters>& counters) {
+void guard_tls(const std::shared_ptr<host_counters>& counters,
+               std::function<void(const std::string&, const std::string&)> on_failure) {
   static const int index =
       CRYPTO_get_ex_new_index(CRYPTO_EX_INDEX_SSL, 0, nullptr, on_connection, nullptr, on_free);
   if (index < 0) throw std::runtime_error("OpenSSL takes no callback for its connections");
   own_index = index;
   const std::lock_guard lock(guard);
   counted_in = counters;
+  report_to = std::move(on_failure);
 }
 
 void end_handshakes() {

@@ -1,6 +1,8 @@
 #pragma once
 
+#include <functional>
 #include <memory>
+#include <string>
 
 #include <openssl/types.h>
 
@@ -19,7 +21,11 @@ namespace starling::actors {
 ///
 /// Connections that end before their handshake is done are counted. Called again, the new counters
 /// take the place of the old. Throws: std::runtime_error where OpenSSL refuses.
-void guard_tls(const std::shared_ptr<host_counters>& counters);
+///
+/// `on_failure` hears of each rejected certificate, with the name in the other side's certificate.
+void guard_tls(
+    const std::shared_ptr<host_counters>& counters,
+    std::function<void(const std::string& name, const std::string& why)> on_failure = {});
 
 /// No guarded handshake that is under way goes on: a host is about to end.
 void end_handshakes();

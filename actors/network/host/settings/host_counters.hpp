@@ -11,6 +11,7 @@
 
 #include "actors/network/host/bulk/bulk_refusal.hpp"
 #include "actors/network/host/postings/posting_board.hpp"
+#include "actors/network/host/wire/connection_failure.hpp"
 #include "actors/network/host/wire/frame_queue.hpp"
 #include "actors/network/host/wire/notice_board.hpp"
 #include "actors/network/membership/rumours/membership_refusal.hpp"
@@ -66,10 +67,15 @@ struct host_counters {
     counter bans_this_host{0};  ///< 1 while it reports that it has banned this one.
     bool direct = true;         ///< False for this host itself and for those behind a gateway.
     bool seat = false;
+    counter in_transit{0};  ///< Bytes that must be under way to fill the link to it.
+    counter rate{0};        ///< Bytes per second to it, as measured.
   };
   std::deque<one_host> each{};  ///< By number; empty, or filled before the hosts begin.
   /// Bytes of the largest message of a member here; kept where the plan has no dimension.
   counter largest_message{0};
+  counter rounds_closed{0};
+  std::array<counter, connection_failure::names.size()> failures{};
+  counter certificate_expiry{0};  ///< Unix time; 0 without TLS.
 };
 
 /// One of the totals, as metrics and results name it.

@@ -24,10 +24,10 @@ std::size_t frame_queue::push(frame next) {
   return dropped;
 }
 
-std::optional<parcel> frame_queue::next() {
+std::optional<parcel> frame_queue::next(std::size_t bytes_max) {
   if (frames_.empty()) return std::nullopt;
   auto& [bytes, bare] = frames_.front();
-  const auto size = std::min(parcel_max, bytes.size() - sent_);
+  const auto size = std::min({bytes_max, parcel_max, bytes.size() - sent_});
   if (under_way_ + size > limits_.credit) return std::nullopt;
   parcel piece{
       static_cast<std::uint32_t>(bytes.size()), static_cast<std::uint32_t>(sent_), {}, bare};

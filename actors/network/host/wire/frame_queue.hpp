@@ -35,7 +35,7 @@ class frame_queue {
   /// Returns how many were dropped, the new one included where it is too long.
   std::size_t push(frame next);
   /// The next parcel, if the receiver has room for it.
-  std::optional<messages::parcel> next();
+  std::optional<messages::parcel> next(std::size_t bytes_max = messages::parcel_max);
   /// The receiver has taken in so much; more than is under way counts as all of it.
   void give_credit(messages::byte_count bytes);
   /// The connection is over: returns how many frames are lost, one that was cut off included.

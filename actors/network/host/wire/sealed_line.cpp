@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cmath>
 #include <cstring>
 
 #include "actors/network/host/bulk/protocol_version.hpp"
@@ -139,19 +140,43 @@ messages::greeting sealed_line::greeting(std::string host, const messages::agree
   return out;
 }
 
+messages::greeting sealed_line::clock_notice(std::string host, const messages::agreement_pair& own,
+                                             messages::wall_time now) const {
+  auto out = greeting(std::move(host), own, now);
+  out.to = {};
+  sign(greeting_tag, out, self_->keys);
+  return out;
+}
+
 bool sealed_line::meet(const messages::greeting& said, const messages::agreement_pair& own,
-                       messages::wall_time now) {
+                       messages::wall_time now, connection_failure* why) {
+  using failure = connection_failure;
+  const auto fail = [why](failure::kind kind, const std::string& text) {
+    if (why != nullptr) *why = {kind, "is rejected: " + text};
+    return false;
+  };
   const auto who = messages::decode_registration(std::as_bytes(std::span(said.registration)));
-  if (!who || who->id != other_ || who->roles != terms_.roles) return false;
+  if (!who || who->id != other_ || !is_signed(greeting_tag, said, who->verification))
+    return fail(failure::key, "its key is not the one in hosts.list");
+  if (who->roles != terms_.roles) return fail(failure::settings, "its role in hosts.list differs");
+  const double ahead =
+      (static_cast<double>(said.time) - static_cast<double>(now.time_since_epoch().count())) / 1e6;
+  if (std::abs(ahead) > std::chrono::duration<double>(fresh_for).count()) {
+    return fail(failure::clock, "its clock is " + std::to_string(std::llround(std::abs(ahead))) +
+                                    (ahead > 0 ? " s ahead of" : " s behind") +
+                                    " this host's (accepted: 60 s)");
+  }
   // Whoever has captured a greeting shall not end the connection that it began, nor another's.
-  if (said.time <= greeted_at_) return false;
-  const auto age = now.time_since_epoch().count() - said.time;
-  const bool fresh = age <= fresh_for.count() && age >= -fresh_for.count();
-  const bool for_me = said.to.value == self_->registration.id.value;
-  if (!fresh || !for_me || !is_signed(greeting_tag, said, who->verification)) return false;
+  if (said.time <= greeted_at_)
+    return fail(failure::clock, "its clock has gone back, or its handshake is replayed");
+  if (said.to.value != self_->registration.id.value)
+    return fail(failure::key, "it expects this host to have another key");
+  if (who->swarm != self_->registration.swarm)
+    return fail(failure::settings, "its swarm.name differs");
   const messages::agreement_key theirs{said.session.value};
-  if (!messages::usable(theirs) || !registry_.admit(*who)) return false;
-  if (endpoint_.upgrade(other_, own, theirs, now)) return false;
+  if (!messages::usable(theirs) || !registry_.admit(*who) ||
+      endpoint_.upgrade(other_, own, theirs, now))
+    return fail(failure::key, "its registration or session key is invalid");
   greeted_at_ = said.time;
   return true;
 }

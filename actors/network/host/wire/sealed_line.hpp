@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/network/host/evidence/signed_update.hpp"
+#include "actors/network/host/wire/connection_failure.hpp"
 #include "messages/codec/codec_refusal.hpp"
 #include "messages/security/envelope/envelope_endpoint.hpp"
 #include "messages/vocabulary/host_messages.hpp"
@@ -47,7 +48,12 @@ class sealed_line {
   /// Takes the other host's greeting; false: it is not that host, or has said so before, and
   /// nothing has changed.
   bool meet(const messages::greeting& said, const messages::agreement_pair& own,
-            messages::wall_time now);
+            messages::wall_time now, connection_failure* why = nullptr);
+
+  /// A greeting to nobody. It opens no connection, but shows the other host this one's clock.
+  [[nodiscard]] messages::greeting clock_notice(std::string host,
+                                                const messages::agreement_pair& own,
+                                                messages::wall_time now) const;
 
   /// The sections in which the other host, that was met, has another swarm file: see `file_marks`.
   [[nodiscard]] std::string differing_sections() const;

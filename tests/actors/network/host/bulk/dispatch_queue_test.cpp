@@ -37,3 +37,19 @@ TEST_CASE("waiting chunks are views, and a message is recognised until it has le
 }
 
 }  // namespace
+
+TEST_CASE("an urgent message overtakes chunks, but no posting") {
+  starling::actors::dispatch_queue queue(1 << 20);
+  for (const std::string topic : {"urgent 1", "plain", "urgent 2"}) {
+    queue.push(starling::messages::chunk{});
+    starling::messages::posting one;
+    one.topic = topic;
+    queue.push(one, topic != "plain");
+  }
+  std::string order;
+  while (const auto next = queue.pop()) {
+    const auto* one = std::get_if<starling::messages::posting>(&*next);
+    order += one != nullptr ? one->topic : "-";
+  }
+  CHECK(order == "urgent 1--plainurgent 2-");
+}

@@ -60,6 +60,24 @@ dispatch proposal() {
                 messages::model_update{{7}, {}, {}, {}, tensor(std::span<const float>(values))}};
 }
 
+TEST_CASE("a rejected greeting has a reason, and a notice of the clock opens no connection") {
+  const auto a = who(1);
+  const auto b = who(100);
+  const auto reason = [&](const messages::greeting& said) {
+    actors::connection_failure why;
+    CHECK(!line(a, b).meet(said, pair_of(0), noon, &why));
+    return std::string(actors::connection_failure::names[why.why]) + ' ' + why.text;
+  };
+  const std::chrono::seconds offset(90);
+  CHECK(reason(line(b, a).greeting("b", pair_of(1), noon + offset)) ==
+        "clock is rejected: its clock is 90 s ahead of this host's (accepted: 60 s)");
+  CHECK(reason(line(b, a).clock_notice("b", pair_of(1), noon - offset)) ==
+        "clock is rejected: its clock is 90 s behind this host's (accepted: 60 s)");
+  CHECK(reason(line(who(7), a).greeting("b", pair_of(1), noon + offset)) ==
+        "key is rejected: its key is not the one in hosts.list");
+  CHECK(reason(line(b, a).clock_notice("b", pair_of(1), noon)).starts_with("key"));
+}
+
 TEST_CASE("what one host seals the other opens, of every kind, as it was") {
   pair_of_hosts p;
   auto frame = p.to_b.seal(proposal(), noon);

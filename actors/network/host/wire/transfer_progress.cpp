@@ -1,0 +1,29 @@
+#include "actors/network/host/wire/transfer_progress.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace starling::actors {
+
+transfer_progress::verdict transfer_progress::note(std::uint64_t bytes, std::uint64_t round,
+                                                   std::uint64_t bytes_max,
+                                                   messages::time_point now) {
+  if (std::exchange(round_, round) != round) {
+    bytes_ = 0;
+    began_ = last_ = reported_ = now;
+  }
+  if (bytes_ > bytes_max) return {};
+  bytes_ += std::min(bytes, bytes_max);
+  const auto gap = now - std::exchange(last_, now);
+  if (gap > wait_max) reported_ = now;  // the time went into something else
+  verdict out{std::clamp<messages::duration>(2 * gap, wait_min, wait_max),
+              now - began_ >= wait_min};
+  if (now - reported_ >= std::chrono::seconds(10)) {
+    reported_ = now;
+    out.news = "still transferring: " + std::to_string(bytes_ >> 10U) + " KiB in " +
+               std::to_string((now - began_) / std::chrono::seconds(1)) + " s of this round";
+  }
+  return out;
+}
+
+}  // namespace starling::actors

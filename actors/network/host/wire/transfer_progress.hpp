@@ -1,0 +1,38 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "messages/types/time.hpp"
+
+namespace starling::actors {
+
+/// Decides for how long tensors that move on one connection keep the default deadline from passing.
+/// A round has a limited number of such bytes and each part buys little time, so no peer can hold
+/// a round for ever by sending.
+class transfer_progress {
+ public:
+  static constexpr messages::duration wait_min = std::chrono::seconds(1);
+  static constexpr messages::duration wait_max = std::chrono::seconds(5);
+
+  struct verdict {
+    messages::duration wait{};
+    bool slow = false;   ///< Other hosts should wait too.
+    std::string news{};  ///< For the user, every ten seconds.
+  };
+
+  /// `bytes` of a tensor have arrived, here or there. `round` changes when a round closes.
+  verdict note(std::uint64_t bytes, std::uint64_t round, std::uint64_t bytes_max,
+               messages::time_point now);
+
+ private:
+  std::optional<std::uint64_t> round_;
+  std::uint64_t bytes_ = 0;
+  messages::time_point began_;
+  messages::time_point last_;
+  messages::time_point reported_;
+};
+
+}  // namespace starling::actors

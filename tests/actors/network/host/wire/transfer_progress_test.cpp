@@ -1,0 +1,23 @@
+#include "actors/network/host/wire/transfer_progress.hpp"
+
+#include <doctest/doctest.h>
+
+using namespace starling;
+using namespace std::chrono_literals;
+
+TEST_CASE("a transfer is waited for and shown, until the round's bytes are used up") {
+  actors::transfer_progress progress;
+  const auto at = [&](int second, std::uint64_t round) {
+    return progress.note(1024, round, 12 << 10, messages::time_point(second * 1s));
+  };
+  CHECK(!at(0, 1).slow);
+  for (int second = 1; second <= 12; ++second) {
+    const auto seen = at(second, 1);
+    CHECK(seen.wait == 2s);
+    CHECK(seen.slow);
+    CHECK(seen.news == (second == 10 ? "still transferring: 11 KiB in 10 s of this round" : ""));
+  }
+  CHECK(at(13, 1).wait == 0s);
+  CHECK(at(14, 2).wait == 1s);
+  CHECK(at(1000, 2).wait == actors::transfer_progress::wait_max);
+}
