@@ -8,6 +8,7 @@
 #include "actors/core/reports/host_presence.hpp"
 #include "actors/core/reports/member_report.hpp"
 #include "actors/core/reports/run_result.hpp"
+#include "messages/types/time.hpp"
 
 namespace starling::actors {
 
