@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/core/plan/plug_ins.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 #include "deploy/library/run_wishes.hpp"
 
 namespace starling::deploy {
