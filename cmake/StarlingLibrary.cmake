@@ -1,15 +1,40 @@
 include(StarlingModules)
 include(StarlingUnits)
 
-# starling_library(NAME CORES a.cpp… SHELLS b.cpp… DEPENDS t… SHELL_DEPENDS t…)
-# One top-level folder, one static library starling::NAME. Cores build everywhere; shells need CAF,
-# sockets or the operating system and are skipped with STARLING_SHELLS=OFF.
+# starling_sources(RESULT [ONLY pattern…] [EXCEPT pattern…] [SHELLS pattern…]): the sources in this
+# folder and below, without those of modules that are switched off. A pattern matches the start of a
+# path. Shells need CAF or the operating system, and are left out with STARLING_SHELLS=OFF; all
+# actors and drivers are shells.
+function(starling_sources result)
+  cmake_parse_arguments(arg "" "" "ONLY;EXCEPT;SHELLS" ${ARGN})
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} [a-z]*.cpp)
+  if(NOT STARLING_SHELLS)
+    list(APPEND arg_EXCEPT ${arg_SHELLS} ".*_(actor|driver).cpp")
+  endif()
+  list(JOIN arg_ONLY "|" only)
+  list(FILTER sources INCLUDE REGEX "^(${only})")
+  foreach(pattern IN LISTS arg_EXCEPT)
+    list(FILTER sources EXCLUDE REGEX "^${pattern}")
+  endforeach()
+  foreach(source IN LISTS sources)
+    starling_module_of(${source} module)
+    set(option "${module_option_${module}}")
+    if(NOT option STREQUAL "" AND NOT "${${option}}")
+      list(REMOVE_ITEM sources ${source})
+    endif()
+  endforeach()
+  set(${result} ${sources} PARENT_SCOPE)
+endfunction()
+
+# starling_library(NAME [as starling_sources] [ALSO a.cpp…] DEPENDS t… SHELL_DEPENDS t…)
+# One top-level folder, one static library starling::NAME.
 function(starling_library name)
-  cmake_parse_arguments(arg "" "" "CORES;SHELLS;DEPENDS;SHELL_DEPENDS" ${ARGN})
-  set(sources ${arg_CORES})
+  cmake_parse_arguments(arg "" "" "ALSO;DEPENDS;SHELL_DEPENDS" ${ARGN})
+  starling_sources(sources ${arg_UNPARSED_ARGUMENTS})
+  list(APPEND sources ${arg_ALSO})
+  list(REMOVE_DUPLICATES sources)
   set(depends ${arg_DEPENDS})
   if(STARLING_SHELLS)
-    list(APPEND sources ${arg_SHELLS})
     list(APPEND depends ${arg_SHELL_DEPENDS})
   endif()
   add_library(starling_${name} STATIC ${sources})
@@ -21,20 +46,6 @@ function(starling_library name)
   target_compile_features(starling_${name} PUBLIC cxx_std_20)
   target_link_libraries(starling_${name}
     PUBLIC ${depends} PRIVATE $<BUILD_INTERFACE:starling_build>)
-endfunction()
-
-# starling_optional_part(TARGET OPTION [CORES a.cpp…] [SHELLS b.cpp…] [DEPENDS t…]
-#   [SHELL_DEPENDS t…]): adds sources and what they need to a library, if OPTION is on.
-function(starling_optional_part target option)
-  cmake_parse_arguments(arg "" "" "CORES;SHELLS;DEPENDS;SHELL_DEPENDS" ${ARGN})
-  if(STARLING_SHELLS)
-    list(APPEND arg_CORES ${arg_SHELLS})
-    list(APPEND arg_DEPENDS ${arg_SHELL_DEPENDS})
-  endif()
-  if(${option})
-    set_property(TARGET ${target} APPEND PROPERTY SOURCES ${arg_CORES})
-    target_link_libraries(${target} PUBLIC ${arg_DEPENDS})
-  endif()
 endfunction()
 
 # starling_embed(TARGET FILE…): compiles text files into a target. The file a/page.css becomes the
