@@ -80,6 +80,7 @@ class gathering {
   [[nodiscard]] kernels::rows rows(std::span<const std::size_t> chosen) const;
   /// D[i m + j] = |row i - row j|².
   const std::vector<double>& squared_distances();
+  [[nodiscard]] bool has_distances() const { return !distances_.empty(); }
   /// |row i - origin|².
   const std::vector<double>& squared_norms();
   /// |row i - point|²; `point` of shape d.

@@ -19,6 +19,8 @@ namespace starling::aggregation::kernels {
 constexpr std::size_t block_columns = 512;  // in double, 50 rows of them stay in L2
 constexpr std::size_t tile_rows = 4;        // 4 × 2 pairs have their sums in registers
 constexpr std::size_t tile_columns = 2;
+template <class Number>
+constexpr std::size_t columns_of = block_columns * sizeof(double) / sizeof(Number);
 constexpr std::size_t columns_ahead = 512;  // fetched while a row streams by: rows are not in one
                                             // piece, as a processor's own foresight expects
 }  // namespace starling::aggregation::kernels
@@ -48,19 +50,22 @@ void widen(const float* from, std::size_t columns, double* to) {
 
 /// distances[i n + j] += |row i - row j|² for the `tile_rows` rows from `i` and the `tile_columns`
 /// from `j` on, where j is the larger one and less than n.
-void add_tile(const double* block, std::size_t n, std::size_t i, std::size_t j, double* distances) {
-  const wide d;
-  HWY_ALIGN double partial[tile_rows * tile_columns][sums];
-  const double* a = block + i * block_columns;
-  const double* b = block + j * block_columns;
-  for (std::size_t part = 0; part < sums; part += hn::Lanes(d)) {
-    hn::Vec<wide> sum[tile_rows * tile_columns];
+template <class Number>
+void add_tile(const Number* block, std::size_t n, std::size_t i, std::size_t j, double* distances) {
+  constexpr std::size_t columns = columns_of<Number>;
+  constexpr std::size_t lanes = sums * sizeof(double) / sizeof(Number);
+  const hn::CappedTag<Number, lanes> d;
+  HWY_ALIGN Number partial[tile_rows * tile_columns][lanes];
+  const Number* a = block + i * columns;
+  const Number* b = block + j * columns;
+  for (std::size_t part = 0; part < lanes; part += hn::Lanes(d)) {
+    hn::Vec<decltype(d)> sum[tile_rows * tile_columns];
     for (auto& s : sum) s = hn::Zero(d);
-    for (std::size_t k = part; k < block_columns; k += sums) {
+    for (std::size_t k = part; k < columns; k += lanes) {
       for (std::size_t q = 0; q < tile_columns; ++q) {
-        const auto right = hn::Load(d, b + q * block_columns + k);
+        const auto right = hn::Load(d, b + q * columns + k);
         for (std::size_t p = 0; p < tile_rows; ++p) {
-          const auto apart = hn::Sub(hn::Load(d, a + p * block_columns + k), right);
+          const auto apart = hn::Sub(hn::Load(d, a + p * columns + k), right);
           auto& s = sum[p * tile_columns + q];
           s = hn::Add(s, hn::Mul(apart, apart));
         }
@@ -73,14 +78,23 @@ void add_tile(const double* block, std::size_t n, std::size_t i, std::size_t j, 
   for (std::size_t p = 0; p < tile_rows; ++p) {
     for (std::size_t q = 0; q < tile_columns && j + q < n; ++q) {
       if (i + p >= j + q) continue;
+      Number* parts = partial[p * tile_columns + q];
+      constexpr std::size_t kept = lanes == sums ? sums : 4;
+      for (std::size_t k = kept; k < lanes; ++k) parts[k % kept] += parts[k];
       double total = 0;
-      for (const double x : partial[p * tile_columns + q]) total += x;
+      for (std::size_t k = 0; k < kept; ++k) total += static_cast<double>(parts[k]);
       distances[(i + p) * n + j + q] += total;
     }
   }
 }
 
 void add_upper_triangle(const double* block, std::size_t n, double* distances) {
+  for (std::size_t i = 0; i < n; i += tile_rows) {
+    for (std::size_t j = i; j < n; j += tile_columns) add_tile(block, n, i, j, distances);
+  }
+}
+
+void add_narrow_triangle(const float* block, std::size_t n, double* distances) {
   for (std::size_t i = 0; i < n; i += tile_rows) {
     for (std::size_t j = i; j < n; j += tile_columns) add_tile(block, n, i, j, distances);
   }
@@ -157,6 +171,7 @@ namespace starling::aggregation::kernels {
 
 HWY_EXPORT(widen);
 HWY_EXPORT(add_upper_triangle);
+HWY_EXPORT(add_narrow_triangle);
 HWY_EXPORT(add_distances_to);
 
 namespace {
@@ -191,6 +206,18 @@ void add_columns(const rows& all, std::size_t begin, std::size_t end, double* di
   }
 }
 
+void estimate_columns(const rows& all, std::size_t begin, std::size_t end, double* distances) {
+  constexpr std::size_t width = columns_of<float>;
+  const std::size_t size = (all.count() + tile_rows) * width;
+  const auto block = hwy::AllocateAligned<float>(size);
+  column_reader reader(all);
+  for (std::size_t at = begin; at < end; at += width) {
+    if (at == begin || end - at < width) std::fill_n(block.get(), size, 0.0F);
+    reader.load(at, std::min(width, end - at), block.get(), width);
+    HWY_DYNAMIC_DISPATCH(add_narrow_triangle)(block.get(), all.count(), distances);
+  }
+}
+
 /// Adds what columns begin … begin + columns - 1 contribute to |row i - point|².
 void add_columns_to(const rows& all, const float* point, std::size_t begin, std::size_t columns,
                     double* distances) {
@@ -219,9 +246,8 @@ std::vector<double> total(const std::vector<double>& parts, std::size_t size) {
   return sums;
 }
 
-}  // namespace
-
-std::vector<double> squared_distances(const rows& all, const workers& threads) {
+std::vector<double> distances_by(decltype(add_columns) add, const rows& all,
+                                 const workers& threads) {
   const std::size_t n = all.count();
   if (n == 0 || all.size == 0) return std::vector<double>(n * n);
   const std::size_t parts = triangles(n, all.size);
@@ -230,13 +256,23 @@ std::vector<double> squared_distances(const rows& all, const workers& threads) {
   threads.each(parts, [&](std::size_t part) {
     const std::size_t begin = part * blocks / parts * block_columns;
     const std::size_t end = std::min((part + 1) * blocks / parts * block_columns, all.size);
-    add_columns(all, begin, end, triangle.data() + part * n * n);
+    add(all, begin, end, triangle.data() + part * n * n);
   });
   std::vector<double> distances = total(triangle, n * n);
   for (std::size_t i = 0; i < n; ++i) {
     for (std::size_t j = 0; j < i; ++j) distances[i * n + j] = distances[j * n + i];
   }
   return distances;
+}
+
+}  // namespace
+
+std::vector<double> squared_distances(const rows& all, const workers& threads) {
+  return distances_by(add_columns, all, threads);
+}
+
+std::vector<double> estimated_squared_distances(const rows& all, const workers& threads) {
+  return distances_by(estimate_columns, all, threads);
 }
 
 std::vector<double> squared_distances_to(const rows& all, std::span<const float> point,

@@ -17,6 +17,11 @@ namespace starling::aggregation::kernels {
 /// instruction set. Cost:   O(n² d) time, O(n²) memory.
 std::vector<double> squared_distances(const rows& all, const workers& threads);
 
+/// The same in float32, at half the cost, and also with the same bits on every instruction set.
+/// Unless squares over- or underflow, the relative error is below `estimate_error_max`.
+std::vector<double> estimated_squared_distances(const rows& all, const workers& threads);
+inline constexpr double estimate_error_max = 5e-6;  // 71 roundings
+
 /// |row i - point|² for each row; a point of no elements is the origin.
 ///
 /// Accumulated in double as above. Cost: O(n d) time, O(n) memory.

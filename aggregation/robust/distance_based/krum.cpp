@@ -8,7 +8,7 @@
 namespace starling::aggregation {
 
 messages::result<messages::combination, rule_error> krum::decide(gathering& heard) {
-  const std::vector<double> scores = krum_scores(heard);
+  const std::vector<double> scores = krum_scores_for(heard, 1);
   const std::vector<std::size_t> ranked = ranking(scores);
   const std::size_t best = ranked.front();
   judge_outvoted(heard, scores, ranked, 1);

@@ -1,13 +1,17 @@
 #include "aggregation/robust/distance_based/krum_scores.hpp"
+#include "aggregation/kernels/squared_distances.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <numeric>
 
 namespace starling::aggregation {
 
-std::vector<double> krum_scores(gathering& heard) {
+namespace {
+
+std::vector<double> scores_from(const gathering& heard, const std::vector<double>& distances) {
   const std::size_t n = heard.size();
-  const std::vector<double>& distances = heard.squared_distances();
+
   const auto neighbours = static_cast<std::ptrdiff_t>(n - heard.byzantine() - 2);
   std::vector<double> scores(n);
   std::vector<double> others;
@@ -21,6 +25,39 @@ std::vector<double> krum_scores(gathering& heard) {
     scores[i] = std::accumulate(others.begin(), others.begin() + neighbours, 0.0);
   }
   return scores;
+}
+
+/// Equal rows have equal scores in either precision, so their order needs no proof.
+bool proves_choice(const gathering& heard, const std::vector<double>& scores, std::size_t chosen) {
+  constexpr double above_underflow = 1e-20;
+  constexpr double below_overflow = 1e38;
+  const auto ranked = ranking(scores);
+  if (scores[ranked.front()] < above_underflow || scores[ranked.back()] > below_overflow)
+    return false;
+  const auto last = ranked[chosen - 1];
+  const auto is_close = [&](std::size_t i) {
+    return std::abs(scores[i] - scores[last]) <= 2 * kernels::estimate_error_max * scores[last];
+  };
+  return !is_close(ranked[chosen]) || std::ranges::all_of(ranked, [&](std::size_t i) {
+    return !is_close(i) || heard.row(i) == heard.row(last);
+  });
+}
+
+}  // namespace
+
+std::vector<double> krum_scores(gathering& heard) {
+  return scores_from(heard, heard.squared_distances());
+}
+
+std::vector<double> krum_scores_for(gathering& heard, std::size_t chosen) {
+  constexpr std::size_t estimated_from = std::size_t{1} << 16U;
+  // With one neighbour, the two best always tie.
+  if (heard.has_distances() || heard.dimension() < estimated_from ||
+      heard.size() == heard.byzantine() + 3)
+    return krum_scores(heard);
+  auto scores =
+      scores_from(heard, kernels::estimated_squared_distances(heard.rows(), heard.threads()));
+  return proves_choice(heard, scores, chosen) ? scores : krum_scores(heard);
 }
 
 std::vector<std::size_t> ranking(std::span<const double> scores) {

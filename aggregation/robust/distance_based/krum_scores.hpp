@@ -13,6 +13,10 @@ namespace starling::aggregation {
 /// Requires n >= f + 3. Cost: O(n² d) time, O(n²) memory.
 std::vector<double> krum_scores(gathering& heard);
 
+/// Scores with the same `chosen` best rows. For large rows they are float32 estimates, if the
+/// bound on their error proves that choice.
+std::vector<double> krum_scores_for(gathering& heard, std::size_t chosen);
+
 /// The indices by score, the best first; equal scores by index.
 std::vector<std::size_t> ranking(std::span<const double> scores);
 

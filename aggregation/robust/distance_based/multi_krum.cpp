@@ -19,7 +19,7 @@ std::string multi_krum::precondition() const {
 
 messages::result<messages::combination, rule_error> multi_krum::decide(gathering& heard) {
   const std::size_t m = chosen_ != 0 ? chosen_ : heard.size() - heard.byzantine() - 2;
-  const std::vector<double> scores = krum_scores(heard);
+  const std::vector<double> scores = krum_scores_for(heard, m);
   const std::vector<std::size_t> ranked = ranking(scores);
   std::vector<double> weights(heard.size());
   for (const std::size_t i : std::span(ranked).first(m)) weights[i] = 1;

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "aggregation/kernels/squared_distances.hpp"
+#include "messages/types/random.hpp"
 #include "tests/aggregation/oracle.hpp"
 
 namespace {
@@ -14,6 +16,28 @@ TEST_CASE("a krum score is the sum of the n - f - 2 smallest squared distances t
   context.byzantine = 1;
   gathering heard(all, context);
   CHECK(krum_scores(heard) == std::vector<double>{1 + 9, 1 + 4, 4 + 9, 16 + 36, 169 + 289});
+}
+
+TEST_CASE("estimated scores choose what exact ones do, also with near ties and extreme values") {
+  for (const double scale : {1.0, 1e-25, 1e25}) {
+    for (const double apart : {0.0, 1e-7, 0.1}) {
+      starling::messages::random_source random(7);
+      std::vector rows(9, std::vector<double>(66'001));
+      for (auto& row : rows) {
+        for (auto& value : row) value = scale * random.uniform(-1, 1);
+      }
+      for (std::size_t k = 0; k < rows[0].size(); ++k) rows[5][k] = rows[2][k] * (1 - apart);
+      const auto all = cases::contributions_of(rows);
+      const round_context context{.byzantine = 2};
+      gathering heard(all, context);
+      const auto estimated = krum_scores_for(heard, 1);
+      CHECK(heard.has_distances() == (scale != 1 || apart == 1e-7));
+      const auto exact = krum_scores(heard);
+      CHECK(ranking(estimated)[0] == ranking(exact)[0]);
+      for (std::size_t i = 0; i < exact.size(); ++i)
+        CHECK(std::abs(estimated[i] / exact[i] - 1) < kernels::estimate_error_max);
+    }
+  }
 }
 
 TEST_CASE("a ranking puts equal scores in order of index") {
