@@ -44,7 +44,8 @@ std::string origin_start(const directory_signer& signer) {
 audit_log::audit_log(audit_log_options options)
     : options_(std::move(options)),
       period_(signing_period(options_.hosts.size())),
-      file_(options_.directory) {
+      file_(options_.simulated ? options_.simulated
+                               : std::make_shared<log_file>(options_.directory)) {
   if (sodium_init() < 0) throw std::runtime_error("libsodium cannot be used here");
   if (!options_.directory.empty()) {
     origin_ = origin_start(options_.signer) + messages::to_hex(fresh_log_salt());
@@ -54,7 +55,7 @@ audit_log::audit_log(audit_log_options options)
     cosigning_.emplace(cosigning::options{options_.hosts.size(), origin_, period_},
                        *options_.signer.key, tree_, heads_);
   }
-  worker_ = std::thread([this] { work(); });
+  if (!options_.simulated) worker_ = std::thread([this] { work(); });
 }
 
 audit_log::~audit_log() {
@@ -67,9 +68,8 @@ void audit_log::report(const std::string& text) const {
 
 void audit_log::continue_earlier_log() {
   const auto path = options_.directory / audit_log_file;
-  std::error_code absent;
-  if (std::filesystem::file_size(path, absent) == 0 || absent) return;
-  auto earlier = read_earlier_log(options_.directory, [this](const auto& leaf) { add_leaf(leaf); });
+  if (file_->empty()) return;
+  auto earlier = read_earlier_log(*file_, [this](const auto& leaf) { add_leaf(leaf); });
   const auto& signer = options_.signer;
   const bool same_author = earlier &&
                            earlier->heads.own.note.origin.starts_with(origin_start(signer)) &&
@@ -108,7 +108,7 @@ void audit_log::append_locked(const log_record& record) {
 void audit_log::write_locked() {
   if (!opened_ || !problem_.empty()) return;
   constexpr std::size_t delayed_bytes_max = std::size_t{256} << 20U;
-  delay_ = file_.append(unwritten_);
+  delay_ = file_->append(unwritten_);
   if (delay_.empty()) unwritten_.clear();
   if (unwritten_.size() > delayed_bytes_max) problem_ = delay_;
 }
@@ -122,7 +122,7 @@ void audit_log::flush() {
   const lock held(mutex_);
   if (!opened_ && !origin_.empty()) {
     opened_ = true;
-    problem_ = file_.open(kept_bytes_, backup_id_);
+    problem_ = file_->open(kept_bytes_, backup_id_);
     due_ = true;
     changed_.notify_all();
   }
@@ -147,9 +147,9 @@ std::string audit_log::close() {
   if (std::exchange(closing_, true)) return problem_;
   changed_.notify_all();
   held.unlock();
-  worker_.join();
+  if (worker_.joinable()) worker_.join();
   held.lock();
-  file_.close();
+  file_->close();
   if (problem_.empty()) problem_ = delay_;
   return problem_;
 }
@@ -162,7 +162,7 @@ void audit_log::work() {
     changed_.wait_for(held, period_, [this] { return due_ || closing_; });
     last = closing_;
     due_ = false;
-    publish(held);
+    publish(held, std::chrono::steady_clock::now());
     changed_.notify_all();
     // At the end `close` returns it.
     if ((problem_.empty() && delay_.empty()) || finished_) continue;
@@ -176,7 +176,7 @@ void audit_log::work() {
   }
 }
 
-void audit_log::publish(lock& held) {
+void audit_log::publish(lock& held, messages::time_point now) {
   write_locked();
   const auto& key = *options_.signer.key;
   const bool signed_already =
@@ -185,18 +185,17 @@ void audit_log::publish(lock& held) {
     heads_.own = {key.public_key(), sign_head(origin_, frontier_.head(), key)};
   }
   cosigning::outbox outbox;
-  if (cosigning_) outbox = cosigning_->take_messages(std::chrono::steady_clock::now(), writable());
+  if (cosigning_) outbox = cosigning_->take_messages(now, writable());
   publishing_ = true;
   if (writable() && heads_ != stored_) {
     stored_ = heads_;
     held.unlock();
-    auto problem = file_.sync(to_json(stored_));
+    auto problem = file_->sync(to_json(stored_));
     held.lock();
     if (!problem.empty()) {
       delay_ = std::move(problem);
       stored_ = {};
-      outbox = cosigning_ ? cosigning_->take_messages(std::chrono::steady_clock::now(), false)
-                          : cosigning::outbox();
+      outbox = cosigning_ ? cosigning_->take_messages(now, false) : cosigning::outbox();
     }
   }
   for (const auto& [host, message] : outbox) {
@@ -241,6 +240,12 @@ void audit_log::settle(messages::duration patience, bool others_too) {
   changed_.wait_for(held, patience,
                     [&] { return !publishing_ && cosigning_->settled(others_too); });
   send_ = nullptr;
+}
+
+bool audit_log::step(messages::time_point now, bool others_too) {
+  lock held(mutex_);
+  publish(held, now);
+  return cosigning_->settled(others_too);
 }
 
 }  // namespace starling::actors

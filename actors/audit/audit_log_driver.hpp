@@ -26,6 +26,8 @@ struct audit_log_options {
   bool resumes = false;
   std::function<void(const std::string&)> on_problem{};  ///< On any thread.
   std::function<log_record(const log_record&)> seal{};   ///< Encrypts a record; empty: nothing.
+  /// In place of the files. The log then has no thread, and its owner calls `step`.
+  std::shared_ptr<log_storage> simulated{};
 };
 
 /// The audit log of one process. Safe to use from any thread. Appending never waits for the disk
@@ -66,6 +68,9 @@ class audit_log {
   /// Waits, at most for `patience`, until `cosigning::settled`. Nothing is sent afterwards.
   void settle(messages::duration patience, bool others_too);
 
+  /// For a simulated log: does what is due, and returns whether `settle` would.
+  bool step(messages::time_point now, bool others_too);
+
  private:
   using lock = std::unique_lock<std::mutex>;
 
@@ -75,7 +80,7 @@ class audit_log {
   void write_locked();
   void work();
   /// Signs, stores and sends what is due. Releases the lock meanwhile.
-  void publish(lock& held);
+  void publish(lock& held, messages::time_point now);
   [[nodiscard]] bool writable() const { return opened_ && problem_.empty() && delay_.empty(); }
   void report(const std::string& text) const;
 
@@ -87,7 +92,7 @@ class audit_log {
 
   std::mutex mutex_;  ///< Guards all below.
   std::condition_variable changed_;
-  log_file file_;
+  std::shared_ptr<log_storage> file_;
   std::string unwritten_;
   messages::merkle_frontier frontier_;
   messages::merkle_tree tree_;  ///< Only on a host, which needs proofs.

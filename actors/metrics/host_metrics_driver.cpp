@@ -23,6 +23,7 @@ const std::map<std::string_view, const char*> host_helps = {
     {"frames_received", "Frames from other hosts that were decrypted."},
     {"frames_dropped", "Frames not sent: too long, queue full, or no connection."},
     {"chunks_spared", "Tensor chunks not sent because the other host already had them."},
+    {"chunks_bare", "Tensor chunks sent without an envelope, as the connection is proven private."},
     {"bytes_saved", "Bytes saved by tensor compression."},
     {"bytes_sent", "Bytes of encrypted frames sent to other hosts."},
     {"died", "Times that this host declared another host dead."},

@@ -42,9 +42,10 @@ class connected_hosts final : public host_connections {
     }
     const auto own = result.held_out;
     const bool tells = own && !own->members.empty() && !plan_->options.privacy.hides_test_set();
-    auto left =
-        actors_.wait_for_others(!result.succeeded(), tells ? to_msgpack(own->members.front())
-                                                           : std::vector<std::uint8_t>());
+    // A host that has stopped early has figures of another model.
+    auto left = actors_.wait_for_others(!result.succeeded(), tells && result.succeeded()
+                                                                 ? to_msgpack(own->members.front())
+                                                                 : std::vector<std::uint8_t>());
     if (tells) result.held_out = with_hosts(*own, left.results, plan_->options.hosts.list);
     if (left.why.empty() || result.succeeded()) return;
     result.stopped_by = result.rounds > 0 ? stop_reason::hosts_gone : stop_reason::quorum_lost;

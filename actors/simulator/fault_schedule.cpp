@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <span>
 
 #include "actors/simulator/drawn_swarms.hpp"
 
@@ -91,6 +92,51 @@ void draw_fault_schedule(scenario& drawn, messages::random_source& random) {
     o.checkpoint.path = "simulated.checkpoint";  // the simulator keeps checkpoints in memory
   }
   if ((drawn.on_hosts() || !resumes) && random.below(3) == 0) add_message_crashes(drawn, random);
+}
+
+void draw_deployment(scenario& drawn, messages::random_source& random) {
+  auto& o = drawn.options;
+  auto& hosts = o.hosts.list;
+  const auto sometimes = [&](std::uint64_t once_in) { return random.below(once_in) == 0; };
+  const auto add_if = [&](bool wanted, const char* feature) {
+    if (wanted) drawn.features.emplace_back(feature);
+    return wanted;
+  };
+  // The cost of cosigning grows with the square of the hosts.
+  drawn.audit_logs = add_if(sometimes(hosts.size() > 4 ? 8 : 2), "audit_logs");
+  if (o.adversaries.count == 0 || sometimes(2)) o.hosts.ban_after = 1;
+  const bool tree = drawn.topology == "star" || drawn.topology == "hierarchy";
+  if (add_if(tree && hosts.size() > 2 && !sometimes(3), "backup_roots")) {
+    o.hosts.backup_roots = {"b"};
+    if (sometimes(2)) o.hosts.backup_roots.emplace_back("c");
+    if (!drawn.host_faults.empty()) drawn.host_faults.front().host = 0;
+  }
+  if (add_if(hosts.size() > 3 && sometimes(4), "guests")) {
+    for (auto& seat : std::span(hosts).last(1 + random.below(2)))
+      seat = {seat.name, "", seat.nodes, "invited by a"};
+  }
+  for (const auto kind :
+       {host_fault::kind::full_disk, host_fault::kind::ban, host_fault::kind::clock_jump}) {
+    if (sometimes(6))
+      drawn.host_faults.push_back(
+          {kind, random.below(hosts.size()), draw_span(random, 2000), draw_span(random, 16'000)});
+  }
+  if (sometimes(3)) {  // with faults of hosts alone, more is promised
+    o.emulate = {};
+    o.faults = {.work = o.faults.work};
+    drawn.message_crashes.clear();
+  }
+  if (!sometimes(3)) return;
+  for (std::size_t i = 0; i < hosts.size(); ++i)
+    drawn.sites.push_back({std::uint64_t{16'000} << random.below(12), draw_span(random, 300),
+                           std::chrono::seconds(static_cast<int>(random.below(51)) - 25)});
+  for (auto& fault : drawn.host_faults) fault.at *= 5;
+  if (!sometimes(4)) o.rounds.deadline = round_options{}.deadline;
+  o.rounds.deadline_given = o.rounds.deadline != round_options{}.deadline;
+  auto* dense = std::get_if<model::mlp>(&o.model);
+  if (add_if(dense != nullptr && dense->layers.size() == 3 && hosts.size() <= 4 && sometimes(2),
+             "large_model"))
+    dense->layers[1] = 640;  // enough for bulk transfer
 }
 
 }  // namespace starling::actors

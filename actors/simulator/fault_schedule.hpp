@@ -11,4 +11,7 @@ namespace starling::actors {
 /// No node crashes more often than `supervision.restarts_max` allows.
 void draw_fault_schedule(scenario& drawn, messages::random_source& random);
 
+/// Adds links, clocks, audit logs, bans, guests and backup roots to a scenario on hosts.
+void draw_deployment(scenario& drawn, messages::random_source& random);
+
 }  // namespace starling::actors

@@ -7,7 +7,8 @@ namespace starling::actors {
 
 std::string_view to_string(host_fault::kind what) {
   constexpr auto names = std::to_array<std::string_view>(
-      {"host_restart", "host_resume", "host_kill", "host_leave", "host_suspend", "host_partition"});
+      {"host_restart", "host_resume", "host_kill", "host_leave", "host_suspend", "host_partition",
+       "full_disk", "ban", "clock_jump"});
   return names[static_cast<std::size_t>(what)];
 }
 
@@ -29,6 +30,7 @@ std::vector<std::string> faults_of(const scenario& drawn) {
   add_if(o.adversaries.count > 0, "byzantine");
   add_if(o.checkpoint.every > 0 && !drawn.on_hosts(), "resume");
   add_if(drawn.replay_rate > 0, "replay");
+  add_if(!drawn.sites.empty(), "slow_links");
   for (const auto& fault : drawn.host_faults) names.emplace(to_string(fault.what));
   return {names.begin(), names.end()};
 }
@@ -45,6 +47,13 @@ std::vector<std::string> faults_outside_file(const scenario& drawn) {
     line.append(" at ").append(std::to_string(fault.at.count())).append("ms");
     if (fault.what == host_fault::kind::kill) continue;
     line.append(" for ").append(std::to_string(fault.length.count())).append("ms");
+  }
+  for (std::size_t i = 0; i < drawn.sites.size(); ++i) {
+    const auto& site = drawn.sites[i];
+    lines.push_back("slow_links: host " + drawn.options.hosts.list[i].name + " has " +
+                    std::to_string(site.bytes_per_second) + " B/s, " +
+                    std::to_string(site.delay.count()) + "ms and a clock offset of " +
+                    std::to_string(site.clock_offset.count()) + "s");
   }
   if (drawn.replay_rate > 0) {
     lines.push_back("replay: " + std::to_string(static_cast<int>(100 * drawn.replay_rate)) +

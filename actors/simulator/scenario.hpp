@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "actors/core/plan/swarm_options.hpp"
+#include "actors/simulator/hosts/simulated_machine.hpp"
 #include "actors/simulator/invariants/history_recorder.hpp"
 
 namespace starling::actors {
@@ -17,12 +18,15 @@ namespace starling::actors {
 /// Something that happens to a whole host, and ends after `length`.
 struct host_fault {
   enum class kind : unsigned char {
-    restart,    ///< It is killed, and starts again without its state.
-    resume,     ///< It is killed, and starts again from its last checkpoint.
-    kill,       ///< It is killed for good.
-    leave,      ///< It is stopped, tells the others, and starts again without its state.
-    suspend,    ///< It stops running, as a laptop does that sleeps.
-    partition,  ///< Nothing passes between it and the others.
+    restart,     ///< It is killed, and starts again without its state.
+    resume,      ///< It is killed, and starts again from its last checkpoint.
+    kill,        ///< It is killed for good.
+    leave,       ///< It is stopped, tells the others, and starts again without its state.
+    suspend,     ///< It stops running, as a laptop does that sleeps.
+    partition,   ///< Nothing passes between it and the others.
+    full_disk,   ///< It can write neither its audit log nor a checkpoint.
+    ban,         ///< The operators of all other hosts ban it.
+    clock_jump,  ///< Its clock is 90 s ahead.
   };
   kind what = kind::restart;
   std::size_t host = 0;
@@ -41,8 +45,10 @@ struct scenario {
   // The faults that no swarm file can express.
   std::vector<message_crash> message_crashes{};
   std::vector<host_fault> host_faults{};
-  /// See `simulated_hosts::network_options`. With 0, hosts do without envelopes.
+  /// See `simulated_hosts::network_options`.
   double replay_rate = 0;
+  std::vector<host_site> sites{};
+  bool audit_logs = false;
   /// How many earlier draws of this seed were rejected, by reason.
   std::map<std::string, std::uint64_t> redraws{};
   /// Changes the plan of each process, as a test does to remove a guard. No seed draws one.

@@ -8,7 +8,7 @@
 #include "actors/core/compatibility/table.hpp"
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/simulator/fault_schedule.hpp"
-#include "actors/simulator/hosts/simulated_envelopes.hpp"
+#include "actors/simulator/hosts/simulated_machine.hpp"
 #include "actors/simulator/swarm_features.hpp"
 
 namespace starling::actors {
@@ -197,6 +197,7 @@ std::string draw_once(scenario& drawn, const scenario_theme& theme, const settin
   draw_adversaries(drawn.options, random);
   if (theme.on_hosts) draw_hosts(drawn.options, random);
   draw_fault_schedule(drawn, random);
+  if (theme.on_hosts) draw_deployment(drawn, random);
   // A round of an asynchronous star has one update, and the task needs as many as in other swarms.
   auto& rounds = drawn.options.rounds;
   if (theme.protocol == &easy_task_feature && drawn.topology == "star" &&

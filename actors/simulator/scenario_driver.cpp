@@ -66,6 +66,25 @@ bool is_budget_spent(const invalid_swarm& problem) {
   return problem.key() == "privacy.epsilon";
 }
 
+/// Returns whether it is a fault that leaves the process and its links alone.
+bool switch_condition(simulated_hosts& hosts, const swarm_options& options, const host_fault& fault,
+                      bool begins) {
+  auto& machine = hosts.machine(fault.host);
+  if (fault.what == host_fault::kind::full_disk) machine.disk->full = begins;
+  if (fault.what == host_fault::kind::clock_jump)
+    machine.site.clock_offset += std::chrono::seconds(begins ? 90 : -90);
+  for (std::size_t i = 0; fault.what == host_fault::kind::ban && i < options.hosts.list.size();
+       ++i) {
+    const auto peer = simulated_identity(options.seed, fault.host).id();
+    if (begins) {
+      hosts.machine(i).bans->add(peer, "");
+    } else {
+      hosts.machine(i).bans->remove(peer);
+    }
+  }
+  return fault.what > host_fault::kind::partition;
+}
+
 void begin_host_fault(simulated_hosts& hosts, const host_fault& fault) {
   switch (fault.what) {
     case host_fault::kind::suspend:
@@ -104,8 +123,12 @@ void end_host_fault(simulated_hosts& hosts, const host_fault& fault) {
 bool run_with_faults(simulated_hosts& hosts, const scenario& drawn, history_recorder& recorder) {
   std::multimap<messages::duration, std::function<void()>> schedule;
   for (const auto& fault : drawn.host_faults) {
-    schedule.emplace(fault.at, [&] { begin_host_fault(hosts, fault); });
-    schedule.emplace(fault.at + fault.length, [&] { end_host_fault(hosts, fault); });
+    schedule.emplace(fault.at, [&] {
+      if (!switch_condition(hosts, drawn.options, fault, true)) begin_host_fault(hosts, fault);
+    });
+    schedule.emplace(fault.at + fault.length, [&] {
+      if (!switch_condition(hosts, drawn.options, fault, false)) end_host_fault(hosts, fault);
+    });
   }
   const auto over = [&] { return !hosts.any_running() || recorder.exhausted(); };
   for (const auto& [when, happen] : schedule) {
@@ -144,7 +167,7 @@ run_history run_on_simulated_hosts(const scenario& drawn) {
     return run;
   };
   try {
-    simulated_hosts hosts(plans, {drawn.replay_rate > 0, drawn.replay_rate}, recorder);
+    simulated_hosts hosts(plans, {drawn.sites, drawn.audit_logs, drawn.replay_rate}, recorder);
     recorder.history().ended = run_with_faults(hosts, drawn, recorder);
   } catch (const std::exception& e) {
     recorder.history().exceptions.emplace_back(e.what());
@@ -197,9 +220,8 @@ seed_report simulate_scenario(const scenario& drawn) {
   report.trace = trace_of(history);
   check_history(history, report.checks);
   check_promises(history, promises_of(drawn), report.checks);
-  auto without_envelopes = drawn;
-  without_envelopes.replay_rate = 0;
-  check_repeated(history, run_scenario(without_envelopes), report.checks);
+
+  check_repeated(history, run_scenario(drawn), report.checks);
   check_resuming(drawn, history, std::move(written), report.checks);
   return report;
 }

@@ -7,7 +7,10 @@ namespace starling::actors {
 namespace {
 
 /// Whether every message of a running host arrives well before its deadline.
-bool has_timely_links(const swarm_options& o) {
+bool has_timely_links(const scenario& drawn) {
+  const auto& o = drawn.options;
+  if (!drawn.sites.empty() && o.rounds.deadline_given) return false;  // the default one waits
+
   const auto& links = o.emulate;
   const auto work = o.faults.work * (o.faults.slow > 0 ? o.faults.slow_factor : 1.0);
   return links.loss == 0 && links.partitions.empty() && o.faults.absent == 0 &&
@@ -22,15 +25,22 @@ std::set<std::string> hosts_that_finish(const scenario& drawn) {
   std::set<std::string> names;
   std::size_t nodes = 0;
   for (std::size_t i = 0; i < o.hosts.list.size(); ++i) {
-    if (std::ranges::count(drawn.host_faults, i, &host_fault::host) > 0) continue;
+    const auto stops_it = [i](const host_fault& one) {
+      return one.host == i && one.what != host_fault::kind::full_disk;
+    };
+    if (o.hosts.list[i].is_seat() || std::ranges::any_of(drawn.host_faults, stops_it)) continue;
     names.insert(o.hosts.list[i].name);
     nodes += o.hosts.list[i].nodes;
   }
   const bool crashes = !o.faults.crashes.empty() || !drawn.message_crashes.empty();
   if (nodes == o.nodes && !crashes) return names;
+  const auto& backups = o.hosts.backup_roots;
+  if (!backups.empty() && 2 * names.size() <= o.hosts.list.size()) return {};
+  const bool has_root =
+      names.contains(o.hosts.list.front().name) ||
+      std::ranges::any_of(backups, [&](const auto& name) { return names.contains(name); });
   const bool flat = std::holds_alternative<starling::topology::mesh>(o.topology) ||
-                    (std::holds_alternative<starling::topology::star>(o.topology) &&
-                     names.contains(o.hosts.list.front().name));
+                    (std::holds_alternative<starling::topology::star>(o.topology) && has_root);
   // Secure sums, votes and samples have quorums of their own.
   const bool one_quorum = !o.secure_aggregation.enabled &&
                           o.coordination.mode == coordination_mode::gossip &&
@@ -58,10 +68,16 @@ run_promises promises_of(const scenario& drawn) {
                                              std::holds_alternative<objective::none>(o.objective),
                         .learns = withstood &&
                                   std::ranges::count(drawn.features, "easy_task") > 0 &&
-                                  keeps_neighbours && has_timely_links(o),
+                                  keeps_neighbours && has_timely_links(drawn),
                         .one_result = drawn.on_hosts() && !parts_go_on};
-  if (drawn.on_hosts() && liars == 0 && has_timely_links(o))
+  if (drawn.on_hosts() && liars == 0 && has_timely_links(drawn))
     promised.finishing_hosts = hosts_that_finish(drawn);
+  const auto restarts = std::ranges::count_if(
+      drawn.host_faults, [](const auto& one) { return one.what <= host_fault::kind::leave; });
+  promised.remembers_terms =
+      !o.hosts.backup_roots.empty() &&
+      2 * restarts < std::ranges::count_if(
+                         o.hosts.list, [](const auto& one) { return !one.is_seat(); });
   return promised;
 }
 

@@ -1,14 +1,52 @@
+#include <iostream>
 #include <memory>
 
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/core/compatibility/swarm_facts.hpp"
+#include "actors/core/swarm/prepare.hpp"
 #include "actors/network/host/bans/ban_text.hpp"
+#include "actors/network/host/connection_check_driver.hpp"
+#include "actors/network/host_data_driver.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/cli/run_command.hpp"
 #include "deploy/config/document.hpp"
+#include "deploy/config/swarm_file.hpp"
+#include "deploy/library/own_host_driver.hpp"
 
 namespace starling::deploy {
+
+namespace {
+
+int check_connections(const run_arguments& a) {
+  const auto overrides = collect_overrides(a.overrides);
+  if (!overrides) return refuse(overrides.error());
+  const auto file = read_swarm_file(a.file, *overrides);
+  if (!file) return refuse(file.error());
+  try {
+    if (!file->options.program.enabled())
+      actors::plan_swarm(file->options, {}, {.known = actors::run_context::stage::swarm});
+  } catch (const invalid_swarm& e) {
+    return refuse(error_at(*file, e.key(), e.what()));
+  }
+  auto flags = *a.host;
+  flags.on_mismatch = [](std::string_view, std::string_view) {};  // so that settings are compared
+  const auto run = std::make_shared<actors::plan>(actors::plan_without_data(file->options));
+  const auto settings =
+      own_host(flags, *run, [](const run_news& news) { std::cerr << news.text + '\n'; });
+  if (!settings) {
+    const auto& wrong = settings.error();
+    return refuse(error_at(*file, wrong.flag + wrong.key, wrong.why));
+  }
+  const auto missing = actors::unreachable_hosts(run, *settings);
+  for (const auto host : missing)
+    std::cout << "no connection with " << run->options.hosts.list[host].name << '\n';
+  if (missing.empty()) std::cout << "connected with all hosts\n";
+  return missing.empty() ? exit_success : exit_failed;
+}
+
+}  // namespace
 
 void add_node(CLI::App& program, int& status) {
   auto* command =
@@ -70,10 +108,12 @@ void add_node(CLI::App& program, int& status) {
   add_count(*command, "--replicate-above", a->replicate.above,
             "Start replicating when more than `N` nodes take part in a round", 0, 1023)
       ->needs("--replicate");
-  command->callback([a, &status] {
+  const auto* check = command->add_flag("--check")->description(
+      "Only test the connections to the other hosts, which must be running or checking too");
+  command->callback([a, check, &status] {
     if (a->host->key.empty()) a->host->key = a->host->name + ".key";
     if (a->file != standard_input) a->host->bans = actors::default_ban_file(a->file);
-    status = run(*a);
+    status = *check ? check_connections(*a) : run(*a);
   });
 }
 

@@ -38,7 +38,7 @@ namespace fs = std::filesystem;
 
 using own_settings = messages::result<std::shared_ptr<const actors::host_settings>, host_error>;
 
-messages::failure<host_error> flag(const char* name, std::string why) {
+messages::failure<host_error> flag_error(const char* name, std::string why) {
   return {{name, {}, std::move(why)}};
 }
 messages::failure<host_error> file_key(const char* name, std::string why) {
@@ -218,9 +218,9 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
   const auto& hosts = run.options.hosts;
   if (auto wrong = refuse_place(flags, run)) return messages::failure{*std::move(wrong)};
   const auto mine = std::ranges::find(hosts.list, flags.name, &host_options::name);
-  if (flags.key.empty()) return flag("--key", "a host needs its key file");
+  if (flags.key.empty()) return flag_error("--key", "a host needs its key file");
   const auto seeds = read_key_file(flags.key);
-  if (!seeds) return flag("--key", seeds.error());
+  if (!seeds) return flag_error("--key", seeds.error());
   messages::identity self(seeds->signing, seeds->agreement);
   auto introduced = introduction(self, *mine, run, flags);
   auto settings = std::make_shared<actors::host_settings>();
@@ -249,7 +249,7 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
                                    {"--tls-key", &settings->key},
                                    {"--ca", &settings->authority}}) {
     if (path->empty()) continue;
-    if (const auto there = read_whole(*path); !there) return flag(name, there.error());
+    if (const auto there = read_whole(*path); !there) return flag_error(name, there.error());
   }
   if (auto wrong = keep_letters(flags, run.options.compliance, *settings, on_news))
     return messages::failure{*std::move(wrong)};
@@ -265,7 +265,7 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
   }
   if (auto wrong = actors::find_tls_fault(*settings, hosts, *run.home)) {
     constexpr std::array by_file = {"--certificate", "--tls-key", "--ca"};
-    return flag(by_file[static_cast<std::size_t>(wrong->which)], std::move(wrong->why));
+    return flag_error(by_file[static_cast<std::size_t>(wrong->which)], std::move(wrong->why));
   }
   if (auto why = actors::refuse_leaves(run.options, *run.home, *run.graph); !why.empty()) {
     return file_key("hosts.list", std::move(why));
@@ -293,9 +293,10 @@ messages::result<agreed_host, host_error> agree_as_host(
     const host_flags& flags, const swarm_options& options, const std::atomic<bool>& interrupt,
     const news_listener& on_news, const std::function<void(const actors::plan&)>& on_waiting) {
   if (!actors::hosts_have_own_data(options)) {
-    return flag("--data",
-                "data.path names the same data for all hosts (accepted: a table or a folder of "
-                "pictures with {host} in its path, of which each host has its own)");
+    return flag_error(
+        "--data",
+        "data.path names the same data for all hosts (accepted: a table or a folder of "
+        "pictures with {host} in its path, of which each host has its own)");
   }
   auto place = actors::plan_without_data(options);
   auto settings = own_host(flags, place, on_news);

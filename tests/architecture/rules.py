@@ -147,7 +147,12 @@ TESTED_AT = {
     **{f"actors/simulator/{unit}.cpp": "tests/simulation/fault_simulator_test.cpp"
        for unit in ("scenario", "scenario_draw", "scenario_promises", "fault_schedule")},
     **{f"actors/simulator/hosts/simulated_{unit}.cpp": "tests/simulation/hosts_test.cpp"
-       for unit in ("envelopes", "hosts", "members", "process")},
+       for unit in ("machine", "hosts", "members", "process")},
+    **{f"actors/network/host/{unit}.cpp": "tests/simulation/host_links_test.cpp" for unit in (
+        "host_session", "courier/courier", "courier/evidence_keeper", "courier/guest_relay",
+        "courier/host_dialer", "courier/host_stream", "courier/peer_gate")},
+    **{f"actors/network/failover/root_{unit}.cpp": "tests/simulation/failover_test.cpp"
+       for unit in ("failover", "message")},
     "actors/simulator/drawn_swarms.cpp": "tests/simulation/chaos_test.cpp",
     "deploy/experiments/simulate/small_swarm_reader.cpp":
         "tests/simulation/fault_simulator_test.cpp",

@@ -16,6 +16,9 @@ GUARDS = {
         "QUORUM": "QuorumToClose", "ROUND_ORDER": "RoundsIncrease"},
     "replay": dict.fromkeys(
         ("SESSION_CHECK", "AGE_CHECK", "SEEN_CHECK", "SAVED_WINDOW", "FRESH_KEY"), "NoReplay"),
+    "failover": {
+        **dict.fromkeys(("MAJORITY", "STATE_CHECK", "TERM_CHECK", "RECOVERY"), "NoFork"),
+        **dict.fromkeys(("SKIP", "WINDOW"), "NoRepeatedSecureRound")},
     "unmasking": {
         "SECURE_TERMS": "InputStaysHidden", "MASK_THRESHOLD": "InputStaysHidden",
         "ONE_SIGNATURE": "NeverBothShares", "SURVIVOR_THRESHOLD": "ThresholdToUnmask",

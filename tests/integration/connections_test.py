@@ -7,6 +7,8 @@ import contextlib
 import select
 import socket
 import socketserver
+import ssl
+import subprocess
 import sys
 import tempfile
 import threading
@@ -41,6 +43,30 @@ class Tunnel(socketserver.StreamRequestHandler):
             other = {self.connection: far, far: self.connection}
             while data := (ready := select.select(list(other), [], [])[0][0]).recv(1 << 16):
                 other[ready].sendall(data)
+
+
+class Interceptor(socketserver.BaseRequestHandler):
+    """Ends TLS and begins it again, with a certificate that both hosts accept."""
+
+    def handle(self):
+        contexts = list(map(ssl.SSLContext, (ssl.PROTOCOL_TLS_SERVER, ssl.PROTOCOL_TLS_CLIENT)))
+        for context in contexts:
+            context.load_cert_chain(self.server.folder / "ca-x.pem",
+                                    self.server.folder / "ca-x.key.pem")
+            context.load_verify_locations(self.server.folder / "ca.pem")
+        with (contextlib.suppress(OSError),
+              contexts[0].wrap_socket(self.request, server_side=True) as near,
+              contexts[1].wrap_socket(socket.create_connection(("127.0.0.1", self.server.target)),
+                                      server_hostname="localhost") as far):
+            other = {near: far, far: near}
+            while True:
+                ready = select.select(list(other), [], [])[0][0]
+                ready.setblocking(False)
+                other[ready].setblocking(True)
+                with contextlib.suppress(ssl.SSLWantReadError):
+                    if not (data := ready.recv(1 << 16)):
+                        return
+                    other[ready].sendall(data)
 
 
 class Connections(unittest.TestCase):
@@ -104,17 +130,68 @@ class Connections(unittest.TestCase):
                     urllib.request.urlopen(f"http://{page}/readyz")
                 fleet.close()
 
+    def test_chunks_leave_their_envelope_only_where_nobody_else_can_read_them(self):
+        for tls, way, bare in ((False, "direct", True), (False, "tunnel", False),
+                               (True, "tunnel", True), (True, "interceptor", False)):
+            with self.subTest(tls=tls, way=way):
+                fleet = self.make()
+                authority = hosts.Authority(fleet.folder, "ca")
+                for name in "abx" if tls else "":
+                    fleet.flags[name] = authority.vouch(name)
+                fleet.flags["a"] += ["--listen", fleet.addresses[0]]
+                if way == "tunnel":
+                    relay = hosts.Relay(self.ports[0], 0)
+                    self.addCleanup(relay.close)
+                    fleet.addresses[0] = f"127.0.0.1:{relay.port}"
+                elif way == "interceptor":
+                    proxy = self.serve(Interceptor)
+                    proxy.folder, proxy.target = fleet.folder, self.ports[0]
+                    fleet.addresses[0] = f"127.0.0.1:{proxy.server_address[1]}"
+                fleet.write(SWARM % 2)
+                self.finishes()
+                for name in fleet.names:
+                    self.assertEqual("chunks_bare" in fleet.result(name)["between_hosts"], bare)
+
+    def test_a_backup_takes_over_and_the_old_root_follows_it(self):
+        fleet = self.make(3)
+        for name in fleet.names:
+            fleet.flags[name] = ["--report", name, "--set", "hosts.backup_roots=[b]",
+                                 "--set", "rounds.max=40", "--set", "faults.work=200ms"]
+        fleet.start()
+        self.assertTrue(fleet.wait_for_round("b", 3))
+        fleet.kill("a")
+        self.logs("c", "host b: has taken over the root")
+        fleet.start("a")
+        self.assertEqual(set(fleet.wait().values()), {0}, [fleet.log(n) for n in fleet.names])
+        self.assertEqual(len({fleet.result(name)["model_hash"] for name in fleet.names}), 1)
+        for name in fleet.names:
+            subprocess.run([PROGRAM, "verify", name], cwd=fleet.folder, check=True)
+
+    def test_a_check_connects_without_training(self):
+        fleet = self.make()
+        fleet.start(more=["--check"])
+        self.assertEqual(fleet.wait(), {"a": 0, "b": 0})
+        self.assertEqual(fleet.rounds("a"), 0)
+        fleet.flags["b"] = ["--seed", "8"]
+        fleet.start(more=["--check", "--set", "hosts.start_within=5s"])
+        self.assertEqual(fleet.wait(), {"a": 1, "b": 1})
+        self.assertIn("its settings differ in swarm.seed", fleet.log("a"))
+
     def test_a_closed_port_is_named(self):
         self.make().start("b")
         self.logs("b", "host a: cannot connect")
         self.make().start("a")
         self.logs("a", "host b: has not connected yet")
 
-    def test_wss_goes_through_the_proxy(self):
-        proxy = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), Tunnel))
+    def serve(self, handler):
+        proxy = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), handler))
         proxy.daemon_threads = True
         threading.Thread(target=proxy.serve_forever, daemon=True).start()
         self.addCleanup(proxy.shutdown)
+        return proxy
+
+    def test_wss_goes_through_the_proxy(self):
+        proxy = self.serve(Tunnel)
         fleet = self.make(pattern="wss://site.invalid:%d")
         authority = hosts.Authority(fleet.folder, "ca")
         for name, port in zip(fleet.names, self.ports):

@@ -157,7 +157,7 @@ class Fleet:
     def __init__(self, starling, folder, addresses, nodes_each=2, inside=lambda host: [],
                  memberships=()):
         self.starling, self.folder, self.inside = starling, pathlib.Path(folder), inside
-        self.names = [chr(ord("a") + i) for i in range(len(addresses))]
+        self.names = [chr(ord("a") + i) if i < 26 else f"h{i}" for i in range(len(addresses))]
         self.addresses, self.nodes_each, self.memberships = addresses, nodes_each, memberships
         self.peers = [self._keygen(f"{name}.key") for name in self.names]
         self.running = {}

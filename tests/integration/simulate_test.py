@@ -15,7 +15,8 @@ import unittest
 SEEDS = 300
 FAULTS = {"absence", "byzantine", "crash_in_round", "crash_on_message", "delay", "duplication",
           "host_kill", "host_leave", "host_partition", "host_restart", "host_resume",
-          "host_suspend", "loss", "partition", "reordering", "replay", "resume", "slow_node"}
+          "host_suspend", "loss", "partition", "reordering", "replay", "resume", "slow_node",
+          "ban", "clock_jump", "full_disk", "slow_links"}
 
 
 def catches_interrupts(pid):

@@ -18,7 +18,7 @@ using namespace std::chrono_literals;
 class three_hosts {
  public:
   explicit three_hosts(topology::options who = topology::mesh{}, std::uint64_t rounds = 100'000,
-                       actors::simulated_hosts::network_options network = {.envelopes = false})
+                       actors::simulated_hosts::network_options network = {})
       : who_(std::move(who)),
         rounds_(rounds),
         recorder_(plan_for(0)),
@@ -48,7 +48,7 @@ class three_hosts {
     o.evaluation.every = 0;
     for (const char* name : {"a", "b", "c"}) {
       const auto keys = actors::simulated_identity(o.seed, o.hosts.list.size());
-      o.hosts.list.push_back({name, "", 2, messages::to_hex(keys.id().bytes())});
+      o.hosts.list.push_back({name, "127.0.0.1:7600", 2, messages::to_hex(keys.id().bytes())});
     }
     run.home =
         std::make_shared<const actors::residence>(o.hosts.list, host, 6, run.graph->aggregators());

@@ -194,7 +194,7 @@ inline const std::vector<other_keys> keys_not_tried{
      "hosts.list hosts.start_within hosts.finish_within hosts.return_within hosts.heartbeat "
      "hosts.silence_max hosts.queue_max hosts.compression hosts.bandwidth hosts.beacon "
      "hosts.policy hosts.ask_gateway hosts.keep_majority hosts.bans hosts.ban_after "
-     "hosts.peers_max hosts.buffer_max hosts.minimum"},
+     "hosts.peers_max hosts.buffer_max hosts.minimum hosts.backup_roots"},
 };
 
 }  // namespace pair_matrix

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/simulator/hosts/simulated_envelopes.hpp"
+#include "actors/simulator/hosts/simulated_machine.hpp"
 #include "actors/simulator/scenario_driver.hpp"
 #include "deploy/experiments/simulate/small_swarm_reader.hpp"
 #include "messages/text/hexadecimal.hpp"

@@ -24,9 +24,8 @@ std::string replace_file(const std::filesystem::path& path, std::string_view con
 }  // namespace
 
 messages::result<earlier_log, std::string> read_earlier_log(
-    const std::filesystem::path& directory,
-    const std::function<void(const messages::merkle_hash&)>& on_leaf) {
-  const auto text = read_bounded(directory / tree_heads_file, tree_heads_bytes_max);
+    const log_storage& storage, const std::function<void(const messages::merkle_hash&)>& on_leaf) {
+  const auto text = storage.read_heads();
   if (!text) return messages::failure{std::string(tree_heads_file) + ": " + text.error()};
   auto heads = parse_tree_heads(*text);
   if (!heads) return messages::failure{std::string(tree_heads_file) + ": " + heads.error()};
@@ -36,14 +35,26 @@ messages::result<earlier_log, std::string> read_earlier_log(
     if (prefix.size() < signed_head.size) prefix.append(leaf);
     on_leaf(leaf);
   });
-  auto problem =
-      read_pieces(directory / audit_log_file, [&](std::string_view piece) { reader.read(piece); });
+  auto problem = storage.read_log([&](std::string_view piece) { reader.read(piece); });
   if (!problem.empty()) return messages::failure{std::move(problem)};
   if (reader.too_long() || prefix.head() != signed_head) {
     return messages::failure{"it does not match its signed tree head"};
   }
   const auto result = parse_result_line(reader.last_record());
   return earlier_log{*std::move(heads), reader.bytes(), result && result->succeeded};
+}
+
+bool log_file::empty() const {
+  std::error_code absent;
+  return std::filesystem::file_size(directory_ / audit_log_file, absent) == 0 || absent;
+}
+
+messages::result<std::string, std::string> log_file::read_heads() const {
+  return read_bounded(directory_ / tree_heads_file, tree_heads_bytes_max);
+}
+
+std::string log_file::read_log(const piece_reader& take) const {
+  return read_pieces(directory_ / audit_log_file, take);
 }
 
 std::string log_file::mark_unfinished() const {
@@ -90,7 +101,7 @@ std::string log_file::append(std::string_view lines) {
   return {};
 }
 
-std::string log_file::sync(std::string_view heads) const {
+std::string log_file::sync(std::string_view heads) {
   if (!flush_file(log_.number())) {
     return why(directory_ / audit_log_file, "cannot be written");
   }

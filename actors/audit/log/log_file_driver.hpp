@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -20,23 +19,40 @@ struct earlier_log {
   bool succeeded = false;   ///< It ends with the result of a successful run.
 };
 
-/// Passes each leaf of the log in `directory` to `on_leaf`. Errors: why it cannot be continued.
-messages::result<earlier_log, std::string> read_earlier_log(
-    const std::filesystem::path& directory,
-    const std::function<void(const messages::merkle_hash&)>& on_leaf);
+/// Where a log and its tree heads are kept. Errors: a sentence with the path; else empty.
+class log_storage {
+ public:
+  using piece_reader = std::function<void(std::string_view)>;
+  virtual ~log_storage() = default;
 
-/// The log and the tree heads of a run directory. Errors: a sentence with the path; else empty.
-class log_file {
+  [[nodiscard]] virtual bool empty() const = 0;
+  [[nodiscard]] virtual messages::result<std::string, std::string> read_heads() const = 0;
+  [[nodiscard]] virtual std::string read_log(const piece_reader& take) const = 0;
+  /// Locks the log, marks the directory as unfinished, and cuts the log to `kept_bytes`.
+  /// `backup_id`: unless empty, the earlier files are first copied to names that contain it.
+  virtual std::string open(std::uint64_t kept_bytes, const std::string& backup_id) = 0;
+  virtual std::string append(std::string_view lines) = 0;
+  /// Puts the log on disk, and then the heads. May run while another thread appends.
+  [[nodiscard]] virtual std::string sync(std::string_view heads) = 0;
+  virtual void close() = 0;
+};
+
+/// Passes each leaf of the log to `on_leaf`. Errors: why it cannot be continued.
+messages::result<earlier_log, std::string> read_earlier_log(
+    const log_storage& storage, const std::function<void(const messages::merkle_hash&)>& on_leaf);
+
+/// In a run directory.
+class log_file final : public log_storage {
  public:
   explicit log_file(std::filesystem::path directory) : directory_(std::move(directory)) {}
 
-  /// Locks the log, marks the directory as unfinished, and cuts the log to `kept_bytes`.
-  /// `backup_id`: unless empty, the earlier files are first copied to names that contain it.
-  std::string open(std::uint64_t kept_bytes, const std::string& backup_id);
-  std::string append(std::string_view lines);
-  /// Puts the log on disk, and then the heads. May run while another thread appends.
-  [[nodiscard]] std::string sync(std::string_view heads) const;
-  void close();
+  [[nodiscard]] bool empty() const override;
+  [[nodiscard]] messages::result<std::string, std::string> read_heads() const override;
+  [[nodiscard]] std::string read_log(const piece_reader& take) const override;
+  std::string open(std::uint64_t kept_bytes, const std::string& backup_id) override;
+  std::string append(std::string_view lines) override;
+  [[nodiscard]] std::string sync(std::string_view heads) override;
+  void close() override;
 
  private:
   [[nodiscard]] std::string mark_unfinished() const;

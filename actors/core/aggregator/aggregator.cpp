@@ -44,6 +44,7 @@ aggregator::aggregator(node_id id, std::shared_ptr<const plan> shared)
   plan_->graph->sources(id_, round_number{1}, children_);
   std::erase_if(children_, [this](node_id m) { return parent_ && m == *parent_; });
   if (asynchronous()) calls_.resize(children_.size());
+  if (plan_->has_backup_roots() && plan_->home->moves_with_root(id_)) term_ = plan_->presence->term;
   const auto roster = plan_->roster();
   workers_ = children_.size() - static_cast<std::size_t>(std::ranges::count_if(
                                     children_, [&](node_id m) { return roster.observes(m); }));
@@ -58,6 +59,7 @@ aggregator::aggregator(node_id id, std::shared_ptr<const plan> shared)
 }
 
 void aggregator::start(time_point now, effects& out) {
+  if (plan_->has_backup_roots() && plan_->home->moves_with_root(id_)) return take_over(out);
   if (plan_->resumed) resume();
   if (parent_) return;
   if (plan_->buckets) model_ = origin();  // masks are bound to it, so even round 1 names it
@@ -129,7 +131,7 @@ void aggregator::hear_order(const messages::start_round& order, time_point now, 
 }
 
 void aggregator::wake(time_point now, effects& out) {
-  if (ready_) {
+  if (ready_ && (!term_ || number_.value < term_->opens_until)) {
     ready_ = false;
     begin(round_number{number_.value + 1}, now, out);
   }
@@ -177,11 +179,6 @@ void aggregator::begin(round_number r, time_point now, effects& out) {
   if (collecting_ || parent_) return;
   report(0, 0, out);  // nobody works in this round
   ready_ = out.again = true;
-}
-
-/// Until the first combination, what the nodes start from.
-const messages::tensor& aggregator::origin() const {
-  return model_.empty() ? plan_->initial : model_;
 }
 
 void aggregator::call(node_id child, time_point now, effects& out) {

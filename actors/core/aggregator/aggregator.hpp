@@ -15,6 +15,7 @@
 #include "actors/core/plan/plan.hpp"
 #include "actors/core/plan/round_roster.hpp"
 #include "actors/core/reports/effects.hpp"
+#include "actors/core/reports/root_state.hpp"
 #include "actors/core/round/round.hpp"
 #include "actors/exchange/ranges/range_pull.hpp"
 #include "actors/exchange/ranges/range_result.hpp"
@@ -137,6 +138,7 @@ class aggregator {
   void drop_stalled(messages::time_point now);
   void drop(messages::node_id member, messages::time_point now);
   void end_pull(jury::verdict decided, effects& out);
+  void send_ahead(std::size_t index, const messages::tensor& range, effects& out) const;
   [[nodiscard]] bool pulling() const { return announced_ && announced_->pull; }
   // Secure sums: aggregator_buckets.cpp.
   /// False: the letter is not about the updates of nodes.
@@ -148,6 +150,9 @@ class aggregator {
   void exchange_extras(archive& a);
   void save_into(member_report& report);
   void resume();
+  /// With backup roots, in place of `start`.
+  void take_over(effects& out);
+  void replicate_into(member_report& report);
   [[nodiscard]] std::size_t dimension() const;
   [[nodiscard]] const messages::tensor& origin() const;
   [[nodiscard]] bool asynchronous() const {
@@ -180,6 +185,7 @@ class aggregator {
   std::optional<messages::time_point> held_until_;  ///< While finished sums wait for hosts.
   /// By size and sender, the updates of a round whose right size is not known yet.
   std::map<std::size_t, std::map<messages::node_id, messages::model_update>> unsettled_;
+  std::shared_ptr<const root_term> term_;  ///< Null unless it has moved with an elected root.
 };
 
 }  // namespace starling::actors

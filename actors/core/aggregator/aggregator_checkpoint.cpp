@@ -39,11 +39,38 @@ messages::tensor model_in_root_state(const std::vector<std::byte>& state) {
 
 /// The root closes the rounds, so it is never behind.
 void aggregator::save_into(member_report& report) {
+  replicate_into(report);
   if (!(parent_ ? saves_after(*plan_, number_) : plan_->checkpointed(number_))) return;
   if (!parent_) report.state = root_state_of(model_);
   report.memory = jury_.memory();
   report.extras =
       write_extras({number_, jury_.rule_round()}, [this](archive& a) { exchange_extras(a); });
+}
+
+void aggregator::replicate_into(member_report& report) {
+  if (!term_) return;
+  report.replica = std::make_shared<const root_state>(root_state{
+      term_->number, number_.value, model_, {{id_, {jury_.rule_round(), jury_.memory()}}}});
+}
+
+/// The root begins a round only once the hosts have agreed on the state that it starts from.
+void aggregator::take_over(effects& out) {
+  if (!term_) return;
+  const auto& from = term_->from;
+  if (!from && plan_->resumed) resume();
+  if (from && from->memories.contains(id_))
+    jury_.recall(from->memories.at(id_).second, from->memories.at(id_).first);
+  if (parent_ || (from && from->stopped_by)) return;
+  if (from) model_ = from->model;
+  if (from || plan_->buckets) model_ = origin();
+  if (downlink_) downlink_->replace(origin());
+  number_ = {from ? from->round : plan_->rounds_before()};
+  ready_ = true;
+  auto& report = out.reports.emplace_back();
+  report.member = id_;
+  report.round = number_;
+  report.what = member_report::kind::written;
+  replicate_into(report);
 }
 
 void aggregator::resume() {

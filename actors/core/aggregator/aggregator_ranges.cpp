@@ -94,11 +94,24 @@ void aggregator::continue_pull(messages::time_point now, effects& out) {
     auto part = jury_.decide(*ranges, number_, layout.of(announced_->placeholder, index),
                              announced_->spoilt);
     if (!part.combined) return end_pull(std::move(part), out);
+    send_ahead(index, part.combined->parameters, out);
     announced_->result.add(layout, index, std::move(part));
   }
   if (pull.complete()) return end_pull(announced_->result.take(), out);
   for (const auto& request : pull.requests(now)) {
     send(request.to, messages::range_request{number_, request.first, request.count}, out);
+  }
+}
+
+/// Only where the range is final, and every member of this round gets the next model as it is.
+void aggregator::send_ahead(std::size_t index, const messages::tensor& range, effects& out) const {
+  if (plan_->server || downlink_ || plan_->options.exchange.fragments > 1 ||
+      plan_->leaves_take_turns() || announced_->pull->layout().count() == 1)
+    return;
+  for (const auto member : announced_->pull->senders()) {
+    if (plan_->lives_here(member)) continue;
+    out.sent_ahead.push_back(
+        {id_, member, messages::update_range{number_, static_cast<std::uint32_t>(index), range}});
   }
 }
 
@@ -129,7 +142,8 @@ void aggregator::end_pull(jury::verdict decided, effects& out) {
     if (std::ranges::binary_search(senders, update.sender)) continue;
     refused_.push_back({update.sender, messages::refusal::late});
   }
-  conclude(std::move(decided), std::move(senders), out);
+  conclude(std::move(decided), senders, out);
+  if (plan_->home) out.reports.back().senders = std::move(senders);
 }
 
 }  // namespace starling::actors

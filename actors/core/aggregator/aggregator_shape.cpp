@@ -35,4 +35,9 @@ void aggregator::settle_shape(messages::node_id from, const messages::model_upda
   }
 }
 
+/// Until the first combination, what the nodes start from.
+const messages::tensor& aggregator::origin() const {
+  return model_.empty() ? plan_->initial : model_;
+}
+
 }  // namespace starling::actors

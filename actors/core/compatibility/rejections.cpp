@@ -342,6 +342,14 @@ void reject_operation(rejection_rows& rows) {
   constexpr feature majority{"hosts.keep_majority", [](facts f) {
                                return f.options.hosts.keep_majority && !f.context.host.empty();
                              }};
+  constexpr feature backups{"hosts.backup_roots",
+                            [](facts f) { return !f.options.hosts.backup_roots.empty(); }};
+  exclude(rows, backups, {peers}, "there is no root");
+  exclude(rows, backups, {asynchronous, searching, personal},
+          "a backup continues from one model of a common round");
+  exclude(rows, backups,
+          {{"privacy.unit: member", [](facts f) { return f.options.privacy.protects_members(); }}},
+          "the privacy ledger stays on the root's host");
   exclude(rows, majority, {asynchronous}, "asynchronous rounds never wait");
   rows.push_back(
       {majority,

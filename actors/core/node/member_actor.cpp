@@ -162,6 +162,10 @@ void member_actor<Core>::carry_out(effects& todo) {
     report.bytes = std::exchange(sent_bytes_, 0);
     send_report(std::move(report));
   }
+  for (auto& range : todo.sent_ahead) {
+    const auto& courier = wires_->hosts[wires_->shared->home->host_of(range.to)];
+    send(courier, std::move(range));
+  }
   for (auto& letter : todo.letters) send_letter(std::move(letter));
   for (auto& whisper : todo.whispers) send(wires_->conspiracy, std::move(whisper));
   todo.clear();

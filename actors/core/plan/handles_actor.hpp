@@ -51,7 +51,8 @@ struct interrupt_run {};
 struct spawn_swarm {};
 /// To the supervisor, then: let them begin.
 struct start_swarm {
-  bool late = false;  ///< The run is under way elsewhere: they listen first.
+  bool late = false;      ///< The run is under way elsewhere: they listen first.
+  bool new_term = false;  ///< The aggregators that move with the root begin anew, or end here.
 };
 
 using link_handle = caf::typed_actor<caf::reacts_to<messages::letter>>;

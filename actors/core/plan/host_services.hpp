@@ -7,6 +7,7 @@
 
 #include "actors/core/reports/host_presence.hpp"
 #include "actors/core/reports/member_report.hpp"
+#include "actors/core/reports/root_state.hpp"
 #include "actors/core/reports/run_result.hpp"
 #include "messages/types/time.hpp"
 
@@ -53,6 +54,11 @@ class result_agreement {
   [[nodiscard]] virtual std::optional<stop_reason> decided_elsewhere() const = 0;
   [[nodiscard]] virtual bool must_stop() const = 0;
   virtual void finish(const run_result& own, bool behind, messages::time_point now) = 0;
+  /// With backup roots: the root has closed `round`, and the run goes on.
+  virtual void replicate(std::uint64_t round, const evaluated_round& best,
+                         std::uint64_t without_improvement) = 0;
+  /// This host begins a term as the root, or with null ends one. False: its result is settled.
+  virtual bool change_term(std::shared_ptr<const root_term> term) = 0;
   virtual void abort() = 0;
   [[nodiscard]] virtual bool running() const = 0;
   [[nodiscard]] virtual bool done() const = 0;

@@ -260,6 +260,9 @@ struct plan {
     return graph->aggregators() > 0 &&
            !lives_here(messages::node_id{static_cast<std::uint32_t>(graph->members() - 1)});
   }
+  [[nodiscard]] bool has_backup_roots() const {
+    return presence && !options.hosts.backup_roots.empty();
+  }
   /// Whether the nodes agree on one model per round.
   [[nodiscard]] bool votes() const { return options.coordination.mode == coordination_mode::vote; }
   /// f of the vote.

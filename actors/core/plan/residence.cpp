@@ -26,6 +26,7 @@ residence::residence(const std::vector<host_options>& hosts, std::size_t here, s
                            reaches(hosts[here], host));
   }
   settle_aggregators(hosts);
+  present_root_ = std::make_shared<std::atomic<std::size_t>>(root_);
 }
 
 void residence::settle_aggregators(const std::vector<host_options>& hosts) {
@@ -52,7 +53,41 @@ void residence::settle_aggregators(const std::vector<host_options>& hosts) {
   if (below_root_.empty()) below_root_.push_back(root_);
 }
 
+std::vector<std::size_t> residence::root_candidates(const hosts_options& hosts) const {
+  std::vector<std::size_t> all{root_};
+  if (hosts.backup_roots.empty()) return all;
+  const auto votes = [](const host_options& host) {
+    return !host.is_seat() && host.gateway.empty();
+  };
+  for (const auto& name : hosts.backup_roots) {
+    const auto host = std::ranges::find(hosts.list, name, &host_options::name);
+    const auto number = static_cast<std::size_t>(host - hosts.list.begin());
+    if (host == hosts.list.end() || !votes(*host) || host->role == host_role::observer ||
+        std::ranges::count(all, number) > 0) {
+      throw std::invalid_argument("'" + name +
+                                  "' cannot be a backup root (accepted: hosts of hosts.list, each "
+                                  "once, but not the root's host " +
+                                  hosts.list[root_].name +
+                                  ", an observer, a guest or a host behind a gateway)");
+    }
+    all.push_back(number);
+  }
+  if (hosts.list[root_].role == host_role::gateway)
+    throw std::invalid_argument(
+        "the root is on a gateway, whose leaves cannot follow it\nhint: give another host the role "
+        "coordinator");
+  if (std::ranges::count_if(hosts.list, votes) < 3)
+    throw std::invalid_argument(
+        "a takeover needs a majority, so at least three hosts\nhint: add a host, which may have no "
+        "nodes");
+  return all;
+}
+
 std::size_t residence::host_of(messages::node_id member) const {
+  return moves_with_root(member) ? root() : first_host_of(member);
+}
+
+std::size_t residence::first_host_of(messages::node_id member) const {
   if (member.value >= ends_.back()) {
     const auto number = member.value - ends_.back();
     if (number + 1 >= aggregators_) return root_;

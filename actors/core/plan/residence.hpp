@@ -1,6 +1,8 @@
 #pragma once
 
+#include <atomic>
 #include <cstddef>
+#include <memory>
 #include <vector>
 
 #include "actors/core/plan/swarm_options.hpp"
@@ -28,7 +30,20 @@ class residence {
     return ends_[host] - (host == 0 ? 0 : ends_[host - 1]);
   }
 
+  /// The host that has the root now.
+  [[nodiscard]] std::size_t root() const { return *present_root_; }
+  /// The hosts that may have the root: the first one, and then the backups. Throws:
+  /// invalid_argument.
+  [[nodiscard]] std::vector<std::size_t> root_candidates(const hosts_options& hosts) const;
+  /// From now on, all aggregators of the root's first host live with `host`. Any thread may call
+  /// it.
+  void move_root(std::size_t host) const { *present_root_ = host; }
+  [[nodiscard]] bool moves_with_root(messages::node_id member) const {
+    return member.value >= ends_.back() && first_host_of(member) == root_;
+  }
+
  private:
+  [[nodiscard]] std::size_t first_host_of(messages::node_id member) const;
   void settle_aggregators(const std::vector<host_options>& hosts);
 
   std::vector<std::size_t> ends_;  // by host: one past its last node
@@ -37,6 +52,7 @@ class residence {
   std::size_t aggregators_;
   std::vector<std::size_t> below_root_;  // the hosts of the aggregators but the root
   std::size_t root_ = 0;
+  std::shared_ptr<std::atomic<std::size_t>> present_root_;
 };
 
 }  // namespace starling::actors

@@ -240,6 +240,8 @@ struct hosts_options {
   /// Bytes that a host spends on moving tensors, besides those in use; 0: by the model's size.
   std::size_t buffer_max = 0;
   std::size_t minimum = 0;  ///< The fewest hosts with training nodes that a round needs.
+  /// The hosts that take over the root of a tree if its host fails, by name.
+  std::vector<std::string> backup_roots{};
 };
 
 /// What differential privacy hides.

@@ -20,7 +20,11 @@ struct effects {
   std::vector<whisper> whispers;  ///< To the conspiracy; only where there is one.
   bool again = false;  ///< Step once more soon, with nothing new: another round can begin.
 
+  /// Ranges of the next model, which other hosts keep until the message with that model comes.
+  std::vector<messages::letter> sent_ahead{};
+
   void clear() {
+    sent_ahead.clear();
     letters.clear();
     reports.clear();
     whispers.clear();

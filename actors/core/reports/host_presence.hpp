@@ -4,11 +4,15 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string_view>
 #include <vector>
 
 namespace starling::actors {
+
+struct root_state;
+struct root_term;
 
 /// Who looks whether a host is there.
 enum class lookout : unsigned char { membership, connections };
@@ -23,7 +27,7 @@ enum class host_protocol : unsigned char {
 
 /// To the monitor: news of another host, for the agreement on the result.
 struct host_event {
-  enum class kind : unsigned char { connected, lost, message };
+  enum class kind : unsigned char { connected, lost, message, root };
   std::size_t host = 0;
   kind what = kind::message;
   std::vector<std::uint8_t> bytes{};
@@ -36,6 +40,7 @@ inline constexpr std::string_view agreement_topic = "starling/agreement/1";
 struct host_message {
   std::optional<std::size_t> to;  ///< None: to all hosts, which pass it on.
   std::vector<std::uint8_t> bytes;
+  std::shared_ptr<const root_state> state{};  ///< Instead of the above, for the backup roots.
 };
 
 /// Which hosts of a run are gone, as this process sees it: those who look out write it, all members
@@ -66,6 +71,11 @@ class host_presence {
   [[nodiscard]] bool all_speak(host_protocol version) const {
     return std::ranges::all_of(protocols_, [version](const auto& one) { return one >= version; });
   }
+
+  /// With backup roots: null unless this host has been elected.
+  std::atomic<std::shared_ptr<const root_term>> term;
+  /// On a backup root: the latest state that it has received.
+  std::atomic<std::shared_ptr<const root_state>> replica;
 
  private:
   using opinions = std::atomic<unsigned>;  // a bit of each lookout

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <optional>
 #include <string>
 #include <tuple>
@@ -11,6 +12,8 @@
 #include "messages/vocabulary/vote_messages.hpp"
 
 namespace starling::actors {
+
+struct root_state;
 
 /// One refused proposal.
 struct refused_proposal {
@@ -78,7 +81,8 @@ struct member_report {
   /// Members whose shard lists of this round may differ between hosts. Only of use between hosts,
   /// so no snapshot holds it.
   std::vector<messages::node_id> disputed{};
-  std::vector<messages::node_id> senders{};  ///< Of the accepted updates; only on a host.
+  std::vector<messages::node_id> senders{};     ///< Of the accepted updates; only on a host.
+  std::shared_ptr<const root_state> replica{};  ///< An aggregator's part, with backup roots.
 
   static auto saved_fields(auto& self) {
     return std::tie(self.member, self.round, self.what, self.accepted, self.bytes, self.worked,

@@ -39,7 +39,10 @@ supervisor_actor::behavior_type supervisor_actor::make_behavior() {
         spawn_all(0);
         if (on_spawned_) on_spawned_();
       },
-      [this](start_swarm how) { start(how.late); },
+      [this](start_swarm how) {
+        if (how.new_term) replace_root();
+        start(how.late);
+      },
   };
 }
 
@@ -53,6 +56,16 @@ void supervisor_actor::spawn_all(std::size_t incarnation) {
     }
     extend_heap_before(i);
     wires_->members->replace(id, spawn_member(id, incarnation));
+  }
+}
+
+void supervisor_actor::replace_root() {
+  const auto& shared = *wires_->shared;
+  for (std::uint32_t i = 0; i < shared.graph->members(); ++i) {
+    if (!shared.home->moves_with_root({i})) continue;
+    if (const auto before = wires_->members->find({i}))
+      send_exit(before, caf::exit_reason::user_shutdown);
+    wires_->members->replace({i}, shared.lives_here({i}) ? spawn_member({i}, 0) : member_handle());
   }
 }
 

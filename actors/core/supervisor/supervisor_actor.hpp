@@ -28,6 +28,7 @@ class supervisor_actor : public supervisor_handle::base {
  private:
   void spawn_all(std::size_t incarnation);
   void start(bool late);
+  void replace_root();
   member_handle spawn_member(messages::node_id id, std::size_t incarnation);
   void crashed(const caf::down_msg& what);
 

@@ -89,6 +89,15 @@ void check_minimum(const hosts_options& hosts) {
                       "only " + std::to_string(sites) + " listed hosts have nodes that train");
 }
 
+void check_backup_roots(const swarm_options& o, const topology& graph) try {
+  if (o.hosts.backup_roots.empty() || graph.aggregators() == 0) return;
+  if (o.hosts.list.empty()) throw std::invalid_argument("there is no hosts.list");
+  static_cast<void>(
+      residence(o.hosts.list, 0, graph.nodes(), graph.aggregators()).root_candidates(o.hosts));
+} catch (const std::invalid_argument& problem) {
+  throw invalid_swarm("hosts.backup_roots", problem.what());
+}
+
 void check_observers(const swarm_options& o) {
   const round_roster roster(o);
   if (roster.observers() >= o.nodes) {
@@ -119,6 +128,7 @@ void check_options(const swarm_options& o, const topology& graph) {
   }
   check_observers(o);
   check_minimum(o.hosts);
+  check_backup_roots(o, graph);
   const auto check_node = [&](node_id id, const char* key) {
     if (id.value >= o.nodes) {
       throw invalid_swarm(key, "the node number must be from 0 to " + std::to_string(o.nodes - 1));

@@ -39,7 +39,9 @@ std::unique_ptr<sharded_exchange> sharded_exchange::make(
 }
 
 sharded_exchange::sharded_exchange(node_id self, std::shared_ptr<const plan> shared)
-    : self_(self), plan_(std::move(shared)), aggregator_(self, plan_) {}
+    : self_(self), plan_(std::move(shared)), aggregator_(self, plan_) {
+  if (plan_->home) first_listed_ = plan_->live.gate->between_rounds([](auto next) { return next; });
+}
 
 void sharded_exchange::open(round_number round, std::size_t elements, effects& out) {
   abandon(out);

@@ -97,6 +97,9 @@ class sharded_exchange {
 
   messages::node_id self_;
   std::shared_ptr<const plan> plan_;
+  /// Before a crash, this node may have signed lists for earlier rounds. A second one would look
+  /// like a lie, so there it sends whole updates.
+  messages::round_number first_listed_;
   early_shards early_;
   shard_aggregator aggregator_;
   messages::round_number result_round_;

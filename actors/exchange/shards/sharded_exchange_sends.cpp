@@ -23,7 +23,8 @@ bool can_be_sharded(const messages::tensor& parameters) {
 
 void sharded_exchange::send_update(const model_update& own, effects& out) const {
   shard_outbox box;
-  if (own.parameters.size() != layout_.elements || !can_be_sharded(own.parameters)) {
+  if (own.parameters.size() != layout_.elements || !can_be_sharded(own.parameters) ||
+      own.round < first_listed_) {
     box.to_all.emplace_back(own);
     return send_to_others(box, out);
   }
@@ -47,7 +48,7 @@ void sharded_exchange::send_part(node_id to, const model_update& own, const shar
                                  effects& out) const {
   const shard_layout layout{own.parameters.size(), plan_->shards->nodes.size()};
   shard_outbox box;
-  if (!can_be_sharded(own.parameters) || lacks_support(to)) {
+  if (!can_be_sharded(own.parameters) || own.round < first_listed_ || lacks_support(to)) {
     box.send(to, own);
   } else if (wanted.part == shard_part::list) {
     box.send(to, list_of(own, layout));

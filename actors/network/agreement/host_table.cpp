@@ -37,10 +37,24 @@ host_table::host_table(std::shared_ptr<const plan> shared)
   if (!plan_->resumed) return;
   established_ = messages::is_lowercase_hex(plan_->resumed->note("nonce"), 32);
   if (established_) nonce_ = plan_->resumed->note("nonce");
+  load(plan_->resumed->notes);
+}
+
+void host_table::load(const std::map<std::string, std::string>& notes) {
   for (std::size_t i = 0; i < size(); ++i) {
-    std::istringstream(plan_->resumed->note("rounds of " + plan_->options.hosts.list[i].name)) >>
-        entries_[i].rounds >> entries_[i].last_round;
+    const auto found = notes.find("rounds of " + plan_->options.hosts.list[i].name);
+    std::uint64_t rounds = 0;
+    std::uint64_t last = 0;
+    if (found != notes.end()) std::istringstream(found->second) >> rounds >> last;
+    if (last < entries_[i].last_round) continue;
+    entries_[i].rounds = rounds;
+    entries_[i].last_round = last;
   }
+}
+
+void host_table::replicate(root_state state) {
+  save_into(state.notes);
+  outbox_.push_back({{}, {}, std::make_shared<const root_state>(std::move(state))});
 }
 
 void host_table::save_into(std::map<std::string, std::string>& notes) const {

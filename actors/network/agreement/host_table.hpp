@@ -8,6 +8,7 @@
 #include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/plan/plan.hpp"
 #include "actors/core/reports/member_report.hpp"
+#include "actors/core/reports/root_state.hpp"
 #include "actors/core/reports/run_result.hpp"
 #include "actors/network/agreement/record_choice.hpp"
 
@@ -60,6 +61,11 @@ class host_table {
   [[nodiscard]] std::string run_id() const;
   /// Adds what a resumed run needs to `checkpoint::notes`.
   void save_into(std::map<std::string, std::string>& notes) const;
+
+  /// Takes the counts of rounds from what `save_into` has written, where these are newer.
+  void load(const std::map<std::string, std::string>& notes);
+  /// Adds the notes, and sends it to the backup roots.
+  void replicate(root_state state);
 
  private:
   void note(std::size_t host, const agreement_message& message);

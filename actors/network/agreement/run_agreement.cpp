@@ -26,8 +26,51 @@ run_agreement::run_agreement(std::shared_ptr<const plan> shared)
       hosts_(plan_),
       evaluations_(hosts_.size()),
       models_(plan_) {
-  if (one_model_ && plan_->graph->aggregators() > 0)
-    root_ = plan_->home->host_of({static_cast<std::uint32_t>(plan_->graph->members() - 1)});
+  if (one_model_ && plan_->graph->aggregators() > 0) root_ = plan_->home->root();
+  if (plan_->has_backup_roots())
+    root_candidates_ = plan_->home->root_candidates(plan_->options.hosts);
+}
+
+bool run_agreement::change_term(std::shared_ptr<const root_term> term) {
+  if (phase_ > phase::reporting) return false;
+  term_ = std::move(term);
+  find_root();
+  if (!term_ || !term_->from) return true;
+  journal_ = root_journal(*term_);
+  hosts_.load(term_->from->notes);
+  phase_ = phase::training;
+  due_.reset();
+  return true;
+}
+
+void run_agreement::replicate(std::uint64_t round, const evaluated_round& best,
+                              std::uint64_t without_improvement) {
+  auto state = journal_.take(round);
+  state.best = best;
+  state.without_improvement = without_improvement;
+  hosts_.replicate(std::move(state));
+}
+
+/// A candidate reports and signs only once the result is agreed, so any of them can confirm it.
+void run_agreement::find_root() {
+  if (root_candidates_.empty() || phase_ > phase::reporting) return;
+  root_ = plan_->home->root();
+  for (const auto other : root_candidates_) {
+    const bool is_distant = other != here_ && !plan_->home->speaks_with(other);
+    if (!hosts_[*root_].signature &&
+        (hosts_[other].signature || (is_distant && hosts_[other].report)))
+      root_ = other;
+  }
+}
+
+/// With backup roots, waits until `ready`, however long a takeover needs.
+bool run_agreement::await_root(bool ready) {
+  if (root_candidates_.empty() || phase_ != phase::reporting || ready) return false;
+  due_.reset();
+  if (!aborted_) return true;
+  failure_ = "no root has confirmed the result with a majority of the hosts";
+  withdraw();
+  return true;
 }
 
 void run_agreement::hear(const host_event& event, time_point now) {
@@ -45,13 +88,15 @@ void run_agreement::hear(const host_event& event, time_point now) {
 void run_agreement::share_evaluation(std::uint64_t round,
                                      const evaluation_pool::figures& measured) {
   evaluations_.add(here_, round, measured);
-  if (root_ == here_) return;
-  hosts_.send({.what = agreement_message::evaluation,
-               .number = round,
-               .size = measured.examples,
-               .loss = measured.loss,
-               .accuracy = measured.accuracy},
-              follows_root() ? root_ : std::nullopt);
+  const agreement_message message{.what = agreement_message::evaluation,
+                                  .number = round,
+                                  .size = measured.examples,
+                                  .loss = measured.loss,
+                                  .accuracy = measured.accuracy};
+  for (const auto backup : root_candidates_) {
+    if (backup != root_ && hosts_[backup].connected) hosts_.send(message, backup);
+  }
+  if (root_ != here_) hosts_.send(message, follows_root() ? root_ : std::nullopt);
 }
 
 bool run_agreement::has_evaluations(std::uint64_t round) const {
@@ -97,7 +142,7 @@ bool run_agreement::has_majority() const {
 }
 
 std::optional<stop_reason> run_agreement::decided_elsewhere() const {
-  if (root_ && hosts_.is_upgraded(*root_)) {
+  if (root_ == here_ || follows_root()) {
     const auto& report = hosts_[*root_].report;
     return report ? std::optional(static_cast<stop_reason>(report->record.stopped_by))
                   : std::nullopt;
@@ -114,7 +159,8 @@ void run_agreement::watch_others(time_point now) {
   if (!decided) return due_.reset();
   if (!due_ || (now >= *due_ && any_working(*plan_) && decided == stop_reason::rounds_done))
     due_ = now + plan_->options.hosts.finish_within / 2;
-  if (now >= *due_ || (follows_root() && decided != stop_reason::rounds_done))
+  const bool only_votes = !root_candidates_.empty() && plan_->nodes_here() == 0;
+  if (now >= *due_ || (follows_root() && (only_votes || decided != stop_reason::rounds_done)))
     phase_ = phase::overtaken;
 }
 
@@ -127,7 +173,13 @@ void run_agreement::finish(const run_result& own, bool behind, time_point now) {
   if (!behind || !one_model_) own_.model_hash = hash;
   due_ = now + plan_->options.hosts.finish_within;
   phase_ = phase::reporting;
-  if (!own.succeeded()) withdraw();
+  if (!own.succeeded()) return withdraw();
+  if (!term_ || root_ != here_) return;
+  hosts_.replicate({.term = term_->number,
+                    .round = own.rounds,
+                    .model = own.model,
+                    .best = {own.best_round},
+                    .stopped_by = static_cast<std::uint8_t>(own.stopped_by)});
 }
 
 void run_agreement::withdraw() {
@@ -139,6 +191,7 @@ void run_agreement::withdraw() {
 }
 
 void run_agreement::abort() {
+  aborted_ = true;
   for (std::size_t i = 0; i < hosts_.size(); ++i) hosts_.give_up_on(i);
 }
 
@@ -175,9 +228,12 @@ bool run_agreement::await_hosts(bool (*has_spoken)(const run_agreement&, const h
 
 void run_agreement::step(time_point now) {
   models_.wake(now);
+  find_root();
   if (phase_ == phase::training) watch_others(now);
+  const bool undecided = root_ && await_root(root_ == here_ ? term_ && term_->result_agreed
+                                                            : hosts_[*root_].report.has_value());
   // A leaf reports after the root, so that its epsilon covers all that the root has used.
-  if (phase_ == phase::reporting && !hosts_[here_].report &&
+  if (!undecided && phase_ == phase::reporting && !hosts_[here_].report &&
       !(follows_root() && await_decision(now))) {
     auto report = hosts_.own_report(own_);
     report.record.model_hash = own_.model_hash;
@@ -189,7 +245,9 @@ void run_agreement::step(time_point now) {
     if (!self.root_ || !self.follows_root()) return other.report.has_value();
     return &other != &self.hosts_[*self.root_] || other.signature.has_value();
   };
-  if (phase_ == phase::reporting && !await_decision(now) && !await_hosts(has_reported, now))
+  const bool unconfirmed = undecided || await_root(!follows_root() || hosts_[*root_].signature);
+  if (!unconfirmed && phase_ == phase::reporting && !await_decision(now) &&
+      !await_hosts(has_reported, now))
     choose(now);
   for (bool again = true; again;) {
     if (phase_ == phase::fetching && !models_.busy()) sign(now);
@@ -207,6 +265,8 @@ std::optional<time_point> run_agreement::next_deadline() const {
 void run_agreement::choose(time_point now) {
   phase_ = phase::fetching;
   const auto all = candidates();
+  if (const auto replica = plan_->presence->replica.load(); replica && replica->stopped_by)
+    models_.hold(replica->model);
   const auto own = hosts_.own_report(own_).record;
   record_ = own;
   record_.model_hash = own_.model_hash;
@@ -311,6 +371,13 @@ void run_agreement::complete(run_result& result) const {
     std::erase_if(result.per_round, [&](const auto& one) { return one.round > result.rounds; });
   }
   add_record(*plan_, hosts_, record_, result);
+  if (root_candidates_.empty() ||
+      (plan_->home->root() == root_candidates_.front() && !(term_ && term_->from)))
+    return;
+  result.warnings.push_back(
+      "host " + plan_->options.hosts.list[plan_->home->root()].name +
+      " has taken over the root; each root reports the shares and rejections of its own rounds" +
+      (plan_->buckets ? ", and a takeover skips two secure rounds" : ""));
 }
 
 }  // namespace starling::actors

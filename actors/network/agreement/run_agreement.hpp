@@ -6,6 +6,7 @@
 #include "actors/network/agreement/evaluation_pool.hpp"
 #include "actors/network/agreement/host_table.hpp"
 #include "actors/network/agreement/model_transfer.hpp"
+#include "actors/network/failover/root_journal.hpp"
 
 namespace starling::actors {
 
@@ -15,7 +16,10 @@ class run_agreement final : public result_agreement {
  public:
   explicit run_agreement(std::shared_ptr<const plan> shared);
 
-  void count_senders(const member_report& report) override { hosts_.count_senders(report); }
+  void count_senders(const member_report& report) override {
+    hosts_.count_senders(report);
+    journal_.add(report, report.member.value + 1 == plan_->graph->members());
+  }
   [[nodiscard]] std::vector<host_message> take_messages() override {
     return hosts_.take_messages();
   }
@@ -29,7 +33,7 @@ class run_agreement final : public result_agreement {
 
   /// Whether this host leaves early stopping to the root's.
   [[nodiscard]] bool follows_root() const override {
-    return root_ && *root_ != here_ && hosts_.is_upgraded(*root_);
+    return root_ && *root_ != here_ && (!root_candidates_.empty() || hosts_.is_upgraded(*root_));
   }
   void share_evaluation(std::uint64_t round, const evaluation_pool::figures& measured) override;
   /// Whether all hosts that are there have evaluated the round.
@@ -45,6 +49,9 @@ class run_agreement final : public result_agreement {
 
   /// The run has ended here. `behind`: only because the others have ended it.
   void finish(const run_result& own, bool behind, messages::time_point now) override;
+  void replicate(std::uint64_t round, const evaluated_round& best,
+                 std::uint64_t without_improvement) override;
+  bool change_term(std::shared_ptr<const root_term> term) override;
   /// Waits for nobody any more.
   void abort() override;
   [[nodiscard]] bool running() const override { return phase_ <= phase::overtaken; }
@@ -55,6 +62,8 @@ class run_agreement final : public result_agreement {
  private:
   enum class phase : unsigned char { training, overtaken, reporting, fetching, signing, done };
 
+  void find_root();
+  bool await_root(bool ready);
   void watch_others(messages::time_point now);
   bool await_decision(messages::time_point now);
   bool await_hosts(bool (*has_spoken)(const run_agreement&, const host_table::entry&),
@@ -80,6 +89,11 @@ class run_agreement final : public result_agreement {
   agreed_record record_;
   std::uint64_t attempt_ = 0;
   std::string failure_;
+
+  std::vector<std::size_t> root_candidates_;  ///< Empty without backup roots.
+  std::shared_ptr<const root_term> term_;
+  root_journal journal_;
+  bool aborted_ = false;
 };
 
 }  // namespace starling::actors

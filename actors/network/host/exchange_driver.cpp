@@ -1,5 +1,6 @@
 #include "actors/network/host/exchange_driver.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <future>
 #include <stdexcept>
@@ -25,7 +26,7 @@ notice_terms terms_of(const swarm_options& o) {
     terms.speaks.push_back(host.is_site());
     terms.nodes.push_back(host.nodes);
   }
-  terms.quorum = o.rounds.quorum;
+  terms.quorum = std::min(o.rounds.quorum, o.hosts.backup_roots.empty() ? 1 : 0.5);
   terms.sites_min = o.hosts.minimum;
   return terms;
 }

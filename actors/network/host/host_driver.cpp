@@ -80,36 +80,6 @@ transports::channel_options channel_options_of(const std::shared_ptr<const host_
   return o;
 }
 
-/// Whether a proposal was refused for what it says, not for when or by whom.
-bool judged(messages::refusal why) {
-  switch (why) {
-    case messages::refusal::wrong_shape:
-    case messages::refusal::non_finite:
-    case messages::refusal::outvoted:
-    case messages::refusal::clipped:
-    case messages::refusal::suspected:
-    case messages::refusal::quarantined:
-    case messages::refusal::false_claim:
-    case messages::refusal::not_credible:
-      return true;
-    default:
-      return false;
-  }
-}
-
-/// What no honest member tells, whatever the others say; empty for what was only not believed.
-std::string_view proven(messages::refusal why) {
-  switch (why) {
-    case messages::refusal::wrong_shape:
-    case messages::refusal::non_finite:
-    case messages::refusal::false_claim:
-    case messages::refusal::double_vote:
-      return to_string(why);
-    default:
-      return {};
-  }
-}
-
 constexpr int listen_again_max = 40;
 constexpr auto listen_again_after = std::chrono::milliseconds(50);
 
@@ -287,28 +257,13 @@ void host_actors::publish(std::string topic, std::vector<std::uint8_t> content) 
 }
 
 void host_actors::send(host_message message) {
-  caf::anon_send(
-      muster_, posting_wanted{std::string(agreement_topic), std::move(message.bytes), message.to});
+  caf::anon_send(muster_, posting_wanted{std::string(agreement_topic), std::move(message.bytes),
+                                         message.to, std::move(message.state)});
 }
 
 void host_actors::refused(const member_report& by) {
-  const auto& shared = *wires_->shared;
-  const bool bans = shared.options.hosts.ban_after > 0;
-  for (const auto& one : by.refused) {
-    const bool shown = settings_->on_evidence && judged(one.why);
-    const bool counts = shown || (bans && !proven(one.why).empty());
-    if (!counts || one.peer.value >= shared.graph->members() || shared.lives_here(one.peer))
-      continue;
-    if (const auto& courier = wires_->hosts[shared.home->host_of(one.peer)]) {
-      caf::anon_send(caf::actor_cast<courier_handle>(courier),
-                     update_refused{one.peer, by.member, by.round, proven(one.why)});
-    }
-  }
-  for (const auto node : by.disputed) {
-    if (const auto& courier = wires_->hosts[shared.home->host_of(node)]) {
-      caf::anon_send(caf::actor_cast<courier_handle>(courier), list_disputed{node, by.round});
-    }
-  }
+  for (auto& [host, order] : orders_about(by, *wires_->shared, *settings_))
+    send_order(*wires_, host, std::move(order));
 }
 
 farewell host_actors::finish(bool leaving, std::vector<std::uint8_t> result) {

@@ -49,11 +49,13 @@ muster_options muster_of(const plan& shared, std::vector<std::size_t> absent) {
     }
   }
   o.quorum = shared.options.rounds.quorum;
+  if (!hosts.backup_roots.empty()) o.quorum = std::min(o.quorum, 0.5);  // the root may stay away
   o.absent = std::move(absent);
   o.sites_min = hosts.minimum;
   o.start_within = hosts.start_within;
   o.finish_within = hosts.finish_within;
   o.parent = only_parent(shared);
+  o.resumed_from = {shared.rounds_before()};
   return o;
 }
 
@@ -77,6 +79,12 @@ attendance_options attendance_of(const muster_options& muster, const plan& share
     if (!parent || !shared.lives_here({i}) || shared.lives_here(*parent)) continue;
     o.above[shared.home->host_of(*parent)] = true;
   }
+  o.catches_up = shared.graph->aggregators() == 0 && !shared.votes() && !shared.buckets;
+  o.has_backup_roots = shared.has_backup_roots();
+  const bool idle = std::ranges::count(o.above, true) == 0 && shared.root_elsewhere();
+  if (o.has_backup_roots && (idle || o.above[shared.home->root()])) {
+    for (const auto candidate : shared.home->root_candidates(hosts)) o.above[candidate] = true;
+  }
   o.quorum = shared.options.rounds.quorum;
   if (shared.votes()) o.voters_min = (shared.roster().voters() + shared.voting_liars()) / 2 + 1;
   o.waits = shared.options.rounds.mode != round_mode::asynchronous;
@@ -96,6 +104,7 @@ std::optional<messages::round_number> proposed_round(const messages::content& wh
 muster::muster(muster_options options, time_point now)
     : options_(std::move(options)),
       peers_(options_.hosts.size()),
+      round_(options_.resumed_from),
       deadline_(now + options_.start_within) {}
 
 muster::effects muster::connected(std::size_t host, time_point /*now*/) {

@@ -28,6 +28,7 @@ struct muster_options {
   std::size_t sites_min = 0;
   /// The only host that this one needs: it has no aggregator, and its nodes' parent lives there.
   std::optional<std::size_t> parent{};
+  messages::round_number resumed_from{};
 };
 
 struct plan;

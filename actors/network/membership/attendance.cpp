@@ -86,7 +86,8 @@ attendance::notices attendance::heard(std::size_t host, const host_status& what,
   p.done = what.phase == host_phase::finished || what.phase == host_phase::leaving;
   p.finished = p.finished || what.phase == host_phase::finished;
   const bool above = host < options_.above.size() && options_.above[host];
-  if (above && running_ && round_.value > 0 && what.phase == host_phase::ready) {
+  if (above && running_ && !options_.has_backup_roots && round_.value > 0 &&
+      what.phase == host_phase::ready) {
     out.push_back({options_.hosts[host], "has restarted after round " +
                                              std::to_string(round_.value) +
                                              "; if it is behind, its rounds are repeated here"});
@@ -94,6 +95,9 @@ attendance::notices attendance::heard(std::size_t host, const host_status& what,
   if (what.phase == host_phase::leaving) {
     p.left = true;
     if (running_ && !p.gone) lose(host, "has left", out);
+  } else if (options_.catches_up && running_ && !p.gone && what.phase == host_phase::ready &&
+             what.round.value + 1 < round_.value) {
+    lose(host, "has restarted", out);
   } else if (p.gone && what.phase != host_phase::ready) {
     const bool level = what.round.value + 1 >= round_.value;
     if (level || options_.nodes[host] == 0) welcome(host, out);
@@ -206,11 +210,12 @@ bool attendance::enough(bool hopeful) const {
   std::optional<bool> first;  // whether the first that has not left is there
   for (std::size_t i = 0; i < peers_.size(); ++i) {
     if (i != options_.here && (!options_.speaks_with[i] || is_seat(i))) continue;
-    if (options_.voters_min > 0 && is_seat(i)) continue;  // a guest has no vote
-    if (options_.nodes[i] == 0 || peers_[i].left) continue;
-    all += options_.nodes[i];
+    if (options_.voters_min > 0 && is_seat(i)) continue;                    // a guest has no vote
+    const auto weight = options_.has_backup_roots ? 1 : options_.nodes[i];  // as in the election
+    if (weight == 0 || peers_[i].left) continue;
+    all += weight;
     if (!first) first = counts(i);
-    if (counts(i)) there += options_.nodes[i];
+    if (counts(i)) there += weight;
   }
   if (options_.voters_min > 0) return there >= options_.voters_min;
   if (2 * there > all || (2 * there == all && first.value_or(true))) return true;

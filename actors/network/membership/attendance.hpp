@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "actors/core/reports/host_presence.hpp"
@@ -27,6 +28,8 @@ struct attendance_options {
   messages::duration return_within{};  ///< How long to wait where too few are left.
   std::vector<std::size_t> sites{};    ///< By number: how many sites train there, or behind it.
   std::size_t sites_min = 0;
+  bool has_backup_roots = false;
+  bool catches_up = false;  ///< Restarted nodes join a later round by themselves.
 };
 
 /// Finds out from the connections of a host for which others its nodes wait, and when too few are
@@ -60,6 +63,12 @@ class attendance {
   notices heard(std::size_t host, const messages::host_status& what, messages::time_point now);
   /// A node there has told what it proposes in `round`.
   notices proposed(std::size_t host, messages::round_number round, messages::time_point now);
+  /// The root lives elsewhere now; `above` is as in the options.
+  notices move_root(std::vector<bool> above, messages::time_point now) {
+    options_.above = std::move(above);
+    return wake(now);
+  }
+  void give_up(std::string why) { given_up_ = std::move(why); }
   /// A round has closed here.
   void closed(messages::round_number round) { round_ = round; }
   /// The nodes here are done: nobody is waited for any more.

@@ -23,6 +23,8 @@ void require_only_factors(const std::vector<dataset::column>& columns, const cha
 }
 
 std::vector<planned_site> sites_of_hosts(const swarm_options& options, const dataset::csv& table) {
+  if (!options.hosts.backup_roots.empty())
+    throw invalid_swarm("hosts.backup_roots", "the centre of a federated program cannot move");
   std::vector<planned_site> sites;
   for (const auto& host : options.hosts.list) {
     const bool plain_role =

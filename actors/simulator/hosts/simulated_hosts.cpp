@@ -1,6 +1,8 @@
 #include "actors/simulator/hosts/simulated_hosts.hpp"
+#include "messages/codec/encode.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <stdexcept>
 
 namespace starling::actors {
@@ -8,12 +10,18 @@ namespace starling::actors {
 simulated_hosts::simulated_hosts(plan_factory plans, network_options network,
                                  history_recorder& recorder)
     : plans_(std::move(plans)),
-      network_(network),
+      network_(std::move(network)),
       recorder_(&recorder),
       random_(messages::substream(recorder.history().options.seed, "replays")),
       hosts_(recorder.history().options.hosts.list.size()) {
-  if (network_.envelopes) envelopes_.emplace(recorder.history().options);
-  for (std::size_t host = 0; host < hosts_.size(); ++host) start(host, nullptr);
+  network_.sites.resize(hosts_.size());
+  for (std::size_t host = 0; host < hosts_.size(); ++host) {
+    machine(host) = {.site = network_.sites[host], .keeps_log = network_.audit_logs};
+    start(host, nullptr);
+  }
+  // A run begins without its guests.
+  if (recorder.history().options.hosts.list.back().is_seat())
+    recorder.record(run_history::connection_lost{});
 }
 
 bool simulated_hosts::run_until(const std::function<bool()>& done, messages::duration limit) {
@@ -39,8 +47,7 @@ void simulated_hosts::start(std::size_t host, std::shared_ptr<const checkpoint> 
   auto& self = hosts_[host];
   ++self.starts;
   self.running = true;
-  self.sockets.assign(hosts_.size(), {});
-  if (envelopes_) envelopes_->start(host, now_);
+
   self.process = std::make_unique<simulated_process>(std::move(run), *this, *recorder_);
   schedule(host, now_, [this, host] { tick(host); });
 }
@@ -54,7 +61,10 @@ void simulated_hosts::kill(std::size_t host) {
   auto& self = hosts_[host];
   if (!std::exchange(self.running, false)) return;
   self.deferred.clear();
-  for (std::size_t other = 0; other < hosts_.size(); ++other) close(host, other);
+  for (auto next = sockets_.begin(); next != sockets_.end();) {
+    const auto& [id, end] = *next++;
+    if (end.host == host) close(id);
+  }
 }
 
 void simulated_hosts::restart(std::size_t host, bool resume) {
@@ -63,18 +73,21 @@ void simulated_hosts::restart(std::size_t host, bool resume) {
   const residence home(history.options.hosts.list, host, history.graph->nodes(),
                        history.graph->aggregators());
   for (std::uint32_t i = 0; i < history.graph->members(); ++i) {
-    if (home.lives_here({i})) recorder_->record(run_history::restarted{{i}});
+    const bool may_have_moved =
+        !history.options.hosts.backup_roots.empty() && home.moves_with_root({i});
+    if (home.lives_here({i}) && !may_have_moved) recorder_->record(run_history::restarted{{i}});
   }
   start(host, resume ? hosts_[host].process->last_checkpoint() : nullptr);
 }
 
 void simulated_hosts::heal(std::size_t host) {
   hosts_[host].cut = false;
-  for (auto& next : std::exchange(held_back_, {})) forward(std::move(next));
+  for (const auto& one : sockets_)
+    schedule(one.second.host, now_, [this, id = one.first] { drain(id); });
 }
 
 bool simulated_hosts::any_running() const {
-  return std::ranges::any_of(hosts_, &machine::running);
+  return std::ranges::any_of(hosts_, &host_state::running);
 }
 
 void simulated_hosts::at(messages::time_point when, action what) {
@@ -90,79 +103,107 @@ void simulated_hosts::schedule(std::size_t host, messages::time_point when, acti
   });
 }
 
+bool simulated_hosts::reaches(std::size_t from, std::size_t to) const {
+  return !hosts_[from].cut && !hosts_[to].cut && !hosts_[to].asleep && running(to);
+}
+
+/// Stands for the heartbeats of the transport.
 void simulated_hosts::tick(std::size_t host) {
-  const auto silence_max = recorder_->history().options.hosts.silence_max;
-  for (std::size_t other = 0; other < hosts_.size() && running(host); ++other) {
-    if (other == host) continue;
-    const auto& own = hosts_[host].sockets[other];
-    if (own.connection == 0) {
-      connect(host, other);
-    } else if (now_ - own.heard > silence_max) {
-      close(host, other);
+  for (auto next = sockets_.begin(); next != sockets_.end();) {
+    auto& [id, end] = *next++;
+    if (end.host != host) continue;
+    if (reaches(host, end.other)) end.heard = now_;
+    if (now_ - end.heard > recorder_->history().options.hosts.silence_max) close(id);
+  }
+  schedule(host, now_ + std::chrono::milliseconds(500), [this, host] { tick(host); });
+}
+
+void simulated_hosts::dial(std::size_t from, std::size_t to) {
+  schedule(from, now_ + 2 * std::max(machine(from).site.delay, machine(to).site.delay),
+           [this, from, to] {
+             if (!reaches(from, to))
+               return process(from).courier_to(to).dialled(0, true, "no answer");
+             const connection_id id = connections_ += 2;
+             sockets_[id] = {from, to, now_};
+             sockets_[id + 1] = {to, from, now_};
+             process(from).courier_to(to).dialled(id, true, {});
+           });
+}
+
+void simulated_hosts::close(connection_id which) {
+  transmit(which, std::nullopt);
+  const auto end = sockets_.extract(which);
+  if (!end) return;
+  if (running(end.mapped().host))
+    process(end.mapped().host).courier_to(end.mapped().other).closed(which);
+}
+
+void simulated_hosts::transmit(connection_id on, std::optional<messages::host_frame> what) {
+  if (!sockets_.contains(on) || !sockets_.contains(on ^ 1U)) return;
+  auto& end = sockets_[on ^ 1U];
+  const auto& a = machine(end.host).site;
+  const auto& b = machine(end.other).site;
+  const std::uint64_t bytes = what ? messages::encoded_size(*what) : 0;
+  end.busy_until = std::max(end.busy_until, now_) +
+                   std::chrono::microseconds(bytes * 1'000'000 /
+                                             std::min(a.bytes_per_second, b.bytes_per_second));
+  const auto due = end.busy_until + std::max(a.delay, b.delay);
+  end.arriving.emplace_back(due, std::move(what));
+  schedule(end.host, due, [this, on] { drain(on ^ 1U); });
+}
+
+void simulated_hosts::drain(connection_id which) {
+  if (!sockets_.contains(which)) return;
+  auto& end = sockets_[which];
+  auto& receiver = process(end.host).courier_to(end.other);
+  while (!hosts_[end.host].cut && !hosts_[end.other].cut && !end.arriving.empty() &&
+         end.arriving.front().first <= now_) {
+    auto what = std::move(end.arriving.front().second);
+    end.arriving.pop_front();
+    end.heard = now_;
+    if (!what) return close(which);
+    if (const auto* piece = std::get_if<messages::parcel>(&*what)) {
+      take_parcel(which, *piece);
+    } else if (const auto* said = std::get_if<messages::greeting>(&*what);
+               said != nullptr && end.host < end.other) {
+      receiver.visited(which, *said);
     } else {
-      transmit(host, other, [] {});
+      receiver.receive(which, *std::move(what));
     }
   }
-  schedule(host, now_ + tick_interval, [this, host] { tick(host); });
 }
 
-/// `b` may not have noticed yet that the last connection has ended.
-void simulated_hosts::connect(std::size_t a, std::size_t b) {
-  if (hosts_[a].cut || hosts_[b].cut || hosts_[b].asleep) return;
-  close(b, a);
-  if (!running(b)) return;
-  if (envelopes_) envelopes_->connect(a, b, now_);
-  hosts_[a].sockets[b] = hosts_[b].sockets[a] = {++connections_, now_};
-  process(a).connected(b);
-  if (running(b)) process(b).connected(a);
+void simulated_hosts::take_parcel(connection_id on, const messages::parcel& piece) {
+  auto& end = sockets_[on];
+  end.between_frames = piece.offset + piece.bytes.size() == piece.frame_size;
+  const auto rejected = [&] {
+    const auto& all = process(end.host).counters().envelopes_refused;
+    return std::accumulate(all.begin(), all.end(), std::uint64_t{0});
+  };
+  const auto before = rejected();
+  open(on, piece, {++frames_});
+  if (rejected() != before) throw std::logic_error("a host rejects an intact envelope");
+  if (piece.bare || piece.bytes.size() != piece.frame_size ||
+      random_.uniform() >= network_.replay_rate)
+    return;
+  // From 1 ms to 16 s. The copy outlives the process that it is meant for.
+  at(now_ + std::chrono::milliseconds(1U << random_.below(15)),
+     [this, on, piece, number = frames_, host = end.host, other = end.other] {
+       for (const auto& [id, later] : sockets_) {
+         if (later.host == host && later.other == other && later.between_frames &&
+             !hosts_[host].asleep)
+           open(id, piece, {number, id == on});
+       }
+     });
 }
 
-void simulated_hosts::close(std::size_t host, std::size_t other) {
-  if (hosts_[host].sockets[other].connection == 0) return;
-  transmit(host, other, [this, host, other] { close(other, host); });
-  hosts_[host].sockets[other].connection = 0;
-  recorder_->record(run_history::connection_lost{});
-  if (running(host)) process(host).disconnected(other);
-}
-
-void simulated_hosts::transmit(std::size_t from, std::size_t to, action on_arrival) {
-  forward({from, to, hosts_[from].sockets[to].connection, std::move(on_arrival)});
-}
-
-void simulated_hosts::forward(segment next) {
-  if (hosts_[next.from].cut || hosts_[next.to].cut) return held_back_.push_back(std::move(next));
-  const auto to = next.to;
-  schedule(to, now_ + latency, [this, next = std::move(next)] {
-    auto& own = hosts_[next.to].sockets[next.from];
-    if (own.connection != next.connection) return;
-    own.heard = now_;
-    next.on_arrival();
-  });
-}
-
-void simulated_hosts::send(std::size_t from, std::size_t to, const messages::dispatch& what) {
-  const auto connection = hosts_[from].sockets[to].connection;
-  if (connection == 0) return;
-  if (!envelopes_) {
-    return transmit(from, to, [this, from, to, what] { process(to).receive(from, what); });
-  }
-  const frame sealed{from, to, connection, ++frames_, envelopes_->seal(from, to, what, now_)};
-  transmit(from, to, [this, sealed] { open(sealed, true); });
-}
-
-void simulated_hosts::open(const frame& arrived, bool original) {
-  const auto connection = hosts_[arrived.to].sockets[arrived.from].connection;
-  if (connection == 0) return;
-  const auto what = envelopes_->open(arrived.from, arrived.to, arrived.bytes, now_);
-  recorder_->record(
-      run_history::envelope{arrived.number, connection == arrived.connection, what.has_value()});
-  if (original && !what) throw std::logic_error("a host rejects an intact envelope");
-  if (original && random_.uniform() < network_.replay_rate) {
-    // From 1 ms to 16 s. The copy outlives the process that it is meant for.
-    at(now_ + latency * (1U << random_.below(15)),
-       [this, arrived] { schedule(arrived.to, now_, [this, arrived] { open(arrived, false); }); });
-  }
-  if (what) process(arrived.to).receive(arrived.from, *what);
+void simulated_hosts::open(connection_id on, const messages::parcel& whole,
+                           run_history::envelope what) {
+  auto& receiver = process(sockets_[on].host);
+  const std::uint64_t before = receiver.counters().frames_received;
+  receiver.courier_to(sockets_[on].other).receive(on, whole);
+  what.accepted = receiver.counters().frames_received != before;
+  if (network_.replay_rate > 0) recorder_->record(what);
 }
 
 }  // namespace starling::actors

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -10,24 +11,20 @@
 #include <utility>
 #include <vector>
 
-#include "actors/simulator/hosts/simulated_envelopes.hpp"
 #include "actors/simulator/hosts/simulated_process.hpp"
 
 namespace starling::actors {
 
 /// The hosts of a swarm on virtual time, and the connections between them. As with TCP, a
 /// connection delivers in order, holds back what cannot pass, and is given up after a silence.
-class simulated_hosts final : public process_environment {
+class simulated_hosts {
  public:
-  static constexpr auto latency = std::chrono::milliseconds(1);
-  /// How often a process sends heartbeats, and tries to make the connections that it lacks.
-  static constexpr auto tick_interval = std::chrono::milliseconds(500);
-
   /// Makes the plan of one process, with its `home`. `resumed` is null for a fresh start.
   using plan_factory =
       std::function<plan(std::size_t host, std::shared_ptr<const checkpoint> resumed)>;
   struct network_options {
-    bool envelopes = true;  ///< False: messages are neither encoded nor encrypted, which is faster.
+    std::vector<host_site> sites{};  ///< By host; those that are missing have the defaults.
+    bool audit_logs = false;
     double replay_rate = 0;  ///< The probability that a copy of an envelope arrives again later.
   };
 
@@ -40,7 +37,7 @@ class simulated_hosts final : public process_environment {
 
   void suspend(std::size_t host) { hosts_[host].asleep = true; }
   void wake(std::size_t host);
-  void kill(std::size_t host) override;
+  void kill(std::size_t host);
   /// Starts a new process for a host that has none, from its last checkpoint if `resume` is set.
   /// Throws: what the plan factory throws; the host then stays down.
   void restart(std::size_t host, bool resume);
@@ -53,57 +50,58 @@ class simulated_hosts final : public process_environment {
   /// Its present process, or its last.
   [[nodiscard]] simulated_process& process(std::size_t host) { return *hosts_[host].process; }
 
-  [[nodiscard]] messages::time_point now() const override { return now_; }
-  void schedule(std::size_t host, messages::time_point when, std::function<void()> what) override;
-  void send(std::size_t from, std::size_t to, const messages::dispatch& what) override;
+  [[nodiscard]] messages::time_point now() const { return now_; }
+  /// Calls `what` later, unless the present process of `host` has ended by then.
+  void schedule(std::size_t host, messages::time_point when, std::function<void()> what);
+  [[nodiscard]] simulated_machine& machine(std::size_t host) { return hosts_[host].machine; }
+
+  // For the couriers.
+  messages::agreement_seed fresh_seed() {
+    return drawn_key_seed<messages::agreement_seed>(random_);
+  }
+  void dial(std::size_t from, std::size_t to);
+  /// None: the end of the connection.
+  void transmit(connection_id on, std::optional<messages::host_frame> what);
+  void close(connection_id which);
 
  private:
   using action = std::function<void()>;
-  /// One end of a connection.
+  /// One end of a connection. The id of the other end differs in the lowest bit.
   struct socket {
-    std::uint64_t connection = 0;  ///< Its number; 0: closed.
+    std::size_t host = 0;
+    std::size_t other = 0;
     messages::time_point heard{};
+    messages::time_point busy_until{};
+    std::deque<std::pair<messages::time_point, std::optional<messages::host_frame>>> arriving{};
+    bool between_frames = false;
   };
-  struct machine {
+  struct host_state {
+    simulated_machine machine;
     std::unique_ptr<simulated_process> process;
     std::uint64_t starts = 0;
     bool running = false;
     bool asleep = false;
     bool cut = false;
-    std::vector<socket> sockets;   ///< By the other host.
+
     std::vector<action> deferred;  ///< While it sleeps.
-  };
-  struct segment {
-    std::size_t from = 0;
-    std::size_t to = 0;
-    std::uint64_t connection = 0;
-    action on_arrival;
-  };
-  struct frame {
-    std::size_t from = 0;
-    std::size_t to = 0;
-    std::uint64_t connection = 0;
-    std::uint64_t number = 0;
-    messages::shared_bytes bytes;
   };
 
   void start(std::size_t host, std::shared_ptr<const checkpoint> resumed);
   void at(messages::time_point when, action what);
   void tick(std::size_t host);
-  void connect(std::size_t a, std::size_t b);
-  void close(std::size_t host, std::size_t other);
-  void transmit(std::size_t from, std::size_t to, action on_arrival);
-  void forward(segment next);
-  void open(const frame& arrived, bool original);
+  [[nodiscard]] bool reaches(std::size_t from, std::size_t to) const;
+  void drain(connection_id which);
+  void take_parcel(connection_id on, const messages::parcel& piece);
+  void open(connection_id on, const messages::parcel& whole, run_history::envelope what);
 
   plan_factory plans_;
   network_options network_;
   history_recorder* recorder_;
-  std::optional<simulated_envelopes> envelopes_;
+
   messages::random_source random_;
-  std::vector<machine> hosts_;
+  std::vector<host_state> hosts_;
   std::multimap<messages::time_point, action> events_;  ///< Equal times keep their order.
-  std::vector<segment> held_back_;
+  std::map<connection_id, socket> sockets_;
   messages::time_point now_{};
   std::uint64_t connections_ = 0;
   std::uint64_t frames_ = 0;

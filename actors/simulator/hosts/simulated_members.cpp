@@ -1,8 +1,8 @@
-// The members of a simulated process: what `member_actor`, `link_actor` and `supervisor_actor` do.
 
 #include <algorithm>
 #include <utility>
 
+#include "actors/simulator/hosts/simulated_members.hpp"
 #include "actors/simulator/hosts/simulated_process.hpp"
 #include "messages/codec/encoded_size.hpp"
 
@@ -11,8 +11,8 @@ namespace starling::actors {
 using messages::node_id;
 
 template <class Step>
-void simulated_process::step(node_id id, const Step& run) {
-  auto& member = members_.at(id);
+void simulated_members::step(node_id id, const Step& run) {
+  auto& member = members_[id];
   if (!member.core) return;
   effects todo;
   try {
@@ -20,25 +20,33 @@ void simulated_process::step(node_id id, const Step& run) {
   } catch (const std::exception& problem) {
     return crashed(id, problem);
   }
-  recorder_->on_step(id, todo, now().time_since_epoch());
+  recorder_->on_step(id, todo, process_->now().time_since_epoch());
   for (auto& report : todo.reports) {
-    schedule(now(), [this, report = std::move(report)] { publish(progress_.add(report, now())); });
+    process_->schedule(process_->now(),
+                       [this, report = std::move(report)] { process_->report(report); });
   }
+  for (const auto& range : todo.sent_ahead)
+    process_->to_courier(plan_->home->host_of(range.to), range);
   for (const auto& outgoing : todo.letters) send(outgoing);
-  if (todo.again) schedule(now(), [this, id] { wake(id); });
+  if (todo.again) process_->schedule(process_->now(), [this, id] { wake(id); });
   const auto next = std::visit([](const auto& core) { return core.next_deadline(); }, *member.core);
   if (!next || (member.armed && *member.armed <= *next)) return;
   member.armed = next;
-  schedule(*next, [this, id] { wake(id); });
+  process_->schedule(*next, [this, id] { wake(id); });
 }
 
-void simulated_process::spawn_all(std::size_t incarnation) {
+simulated_members::simulated_members(std::shared_ptr<const plan> shared, simulated_process& process,
+                                     history_recorder& recorder)
+    : plan_(std::move(shared)),
+      process_(&process),
+      recorder_(&recorder),
+      restarts_(plan_->options.supervision) {
   for (std::uint32_t i = 0; i < plan_->graph->members(); ++i) {
-    if (plan_->lives_here({i})) spawn({i}, incarnation);
+    if (plan_->lives_here({i})) spawn({i}, 0);
   }
 }
 
-void simulated_process::spawn(node_id id, std::size_t incarnation) {
+void simulated_members::spawn(node_id id, std::size_t incarnation) {
   auto& member = members_[id] = {};
   if (id.value >= plan_->graph->nodes()) {
     member.core = std::make_unique<member_core>(aggregator(id, plan_));
@@ -49,43 +57,51 @@ void simulated_process::spawn(node_id id, std::size_t incarnation) {
   }
 }
 
-void simulated_process::wake_all() {
-  for (const auto& entry : members_) schedule(now(), [this, id = entry.first] { wake(id); });
+void simulated_members::wake_all(bool late, bool new_term) {
+  for (std::uint32_t i = 0; i < plan_->graph->members(); ++i) {
+    if (!(late && !plan_->resumed) && !(new_term && plan_->home->moves_with_root({i}))) continue;
+    members_.erase({i});
+    if (!plan_->lives_here({i})) continue;
+    spawn({i}, 1);
+    recorder_->record(run_history::restarted{{i}});
+  }
+  for (const auto& entry : members_)
+    process_->schedule(process_->now(), [this, id = entry.first] { wake(id); });
 }
 
-void simulated_process::wake(node_id id) {
+void simulated_members::wake(node_id id) {
   step(id, [this](auto& core, local_member& member, effects& out) {
-    if (member.armed && *member.armed <= now()) member.armed.reset();
+    if (member.armed && *member.armed <= process_->now()) member.armed.reset();
     if (std::exchange(member.started, true)) {
-      core.wake(now(), out);
+      core.wake(process_->now(), out);
     } else {
-      core.start(now(), out);
+      core.start(process_->now(), out);
     }
   });
 }
 
-void simulated_process::deliver(const messages::letter& message) {
+void simulated_members::deliver(const messages::letter& message) {
   step(message.to, [&](auto& core, local_member& member, effects& out) {
     recorder_->on_receive(message);
     if (!member.started && plan_->graph->parent(message.to) == message.from) {
       member.started = true;
-      core.start(now(), out);
+      core.start(process_->now(), out);
     }
-    core.hear(message, now(), out);
+    core.hear(message, process_->now(), out);
   });
 }
 
-void simulated_process::crashed(node_id id, const std::exception& problem) {
+void simulated_members::crashed(node_id id, const std::exception& problem) {
   recorder_->on_crash(id, problem);
-  if (!restarts_.crashed(id, now())) {
+  if (!restarts_.crashed(id, process_->now())) {
     members_[id] = {};
-    return publish(progress_.gone(id, problem.what(), now()));
+    return process_->report_gone(id, problem.what());
   }
   spawn(id, restarts_.crashes(id));
-  schedule(now(), [this, id] { wake(id); });
+  process_->schedule(process_->now(), [this, id] { wake(id); });
 }
 
-void simulated_process::send(const effects::outgoing& outgoing) {
+void simulated_members::send(const effects::outgoing& outgoing) {
   const auto& message = outgoing.what;
   const auto& options = plan_->options;
   std::vector<messages::duration> delays(1);
@@ -94,13 +110,13 @@ void simulated_process::send(const effects::outgoing& outgoing) {
     const auto seed = messages::substream(options.seed, "link", message.from.value, slot);
     auto& link =
         members_[message.from].links.try_emplace(slot, options.emulate, seed).first->second;
-    link.carry({message.from, message.to, {messages::encoded_size(message)}}, now() - plan_->start,
-               delays);
+    link.carry({message.from, message.to, {messages::encoded_size(message)}},
+               process_->now() - plan_->start, delays);
   }
   for (const auto delay : delays) {
-    schedule(now() + delay, [this, message] {
+    process_->schedule(process_->now() + delay, [this, message] {
       if (plan_->lives_here(message.to)) return deliver(message);
-      environment_->send(host_, plan_->home->host_of(message.to), message);
+      process_->to_courier(plan_->home->host_of(message.to), message);
     });
   }
 }

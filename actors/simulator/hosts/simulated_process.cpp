@@ -1,182 +1,249 @@
-// A simulated process as a whole: what `monitor_actor` and `muster_actor` do.
-
 #include "actors/simulator/hosts/simulated_process.hpp"
 
 #include <utility>
 
+#include "actors/audit/audit_log_driver.hpp"
+#include "actors/core/external/topics_driver.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "actors/privacy/private_training.hpp"
-#include "messages/types/timer_table.hpp"
+#include "actors/simulator/hosts/simulated_hosts.hpp"
 
 namespace starling::actors {
 
-namespace {
+class simulated_process::courier_shell final : public courier_environment {
+ public:
+  courier_shell(simulated_process& owner, std::size_t other)
+      : owner_(owner),
+        other_(other),
+        core({owner.plan_, owner.settings_, other, this}, other < owner.host_) {
+    wake_after({}, timer::connect);
+    wake_after({}, timer::tick);
+  }
 
-std::shared_ptr<const plan> started_on_host(plan run, messages::time_point now) {
-  run.start = now;
+  [[nodiscard]] messages::time_point now() const override { return owner_.now(); }
+  [[nodiscard]] messages::wall_time wall_clock() const override { return owner_.wall_clock(); }
+  void to_courier(std::size_t host, courier_order order) override {
+    owner_.to_courier(host, std::move(order));
+  }
+  void wake_after(messages::duration delay, timer which) override {
+    owner_.schedule(now() + delay, [this, which] { core.wake(which); });
+  }
+  messages::agreement_seed fresh_seed() override { return owner_.world_->fresh_seed(); }
+  void dial(const address& /*to*/) override { owner_.world_->dial(owner_.host_, other_); }
+  void transmit(connection_id on, messages::host_frame what) override {
+    owner_.world_->transmit(on, std::move(what));
+  }
+  void close(connection_id which, messages::duration after) override {
+    owner_.schedule(now() + after, [this, which] { owner_.world_->close(which); });
+  }
+  /// Every other pair has a proxy between them.
+  std::string channel_binding(connection_id of) override {
+    return std::to_string((owner_.host_ + other_) % 2 == 0 ? of : of / 2);
+  }
+  void to_muster(courier_note note) override {
+    if (const auto* line = std::get_if<host_line>(&note); line != nullptr && !line->connected)
+      owner_.recorder_->record(run_history::connection_lost{});
+    owner_.schedule(now(), [this, note = std::move(note)] {
+      std::visit([this](const auto& what) { owner_.session_.hear(what); }, note);
+      const auto* posted = std::get_if<host_posted>(&note);
+      if (posted != nullptr && posted->what.topic == cosign_topic) owner_.settle();
+    });
+  }
+  void deliver(messages::letter what) override {
+    owner_.schedule(now(), [this, what = std::move(what)] { owner_.members_.deliver(what); });
+  }
+
+ private:
+  simulated_process& owner_;
+  std::size_t other_;
+
+ public:
+  courier core;
+};
+
+simulated_process::simulated_process(plan run, simulated_hosts& world, history_recorder& recorder)
+    : world_(&world),
+      recorder_(&recorder),
+      host_(run.home->here()),
+      plan_(start(std::move(run))),
+      session_(muster_of(*plan_, {}), plan_, settings_, *this),
+      progress_(plan_, plan_->start),
+      members_(plan_, *this, recorder),
+      round_(plan_->rounds_before()),
+      checkpoint_(plan_->resumed) {
+  for (std::size_t other = 0; other < plan_->home->hosts(); ++other) {
+    if (plan_->home->speaks_with(other))
+      couriers_[other] = std::make_unique<courier_shell>(*this, other);
+  }
+  wake_at(now());
+  tick();
+}
+
+simulated_process::~simulated_process() = default;
+
+std::shared_ptr<const plan> simulated_process::start(plan run) {
+  run.start = now();
   if (run.privacy) {
     run.privacy->follow_swarm();
     run.options.rounds.max = run.privacy->last_round();
   }
   run.presence = std::make_shared<host_presence>(run.home->hosts());
-  run.presence->set_protocol(run.home->here(), host_protocol::v2);
+  run.presence->set_protocol(host_, host_protocol::v2);
+  run.between_hosts = std::make_shared<host_counters>();
+  for (const auto& host : run.options.hosts.list) run.between_hosts->each.emplace_back(host.name);
+
+  settings_.self = simulated_self(run, wall_clock());
+  settings_.bans = world_->machine(host_).bans;
+  if (run.agreement) settings_.binding.emplace();
+  settings_.on_news = [this](std::string_view host, std::string_view news) {
+    notices_.push_back(std::string(host) + ": " + std::string(news));
+    if (news.ends_with("no longer awaited")) recorder_->record(run_history::connection_lost{});
+    if (news.starts_with("is banned: ") || news.starts_with("has signed two"))
+      recorder_->history().accusations.push_back(notices_.back());
+  };
+  settings_.said = std::make_shared<topics>();
+  settings_.said->attach(run.options.hosts.list[host_].name,
+                         [this](std::string topic, std::vector<std::uint8_t> content) {
+                           post({std::move(topic), std::move(content)});
+                         });
+  if (world_->machine(host_).keeps_log) open_log(run);
+  run_settings how;
+  how.host = std::make_shared<const host_settings>(settings_);
+  work_.emplace(run, how, false);
   return std::make_shared<const plan>(std::move(run));
 }
 
-}  // namespace
-
-simulated_process::simulated_process(plan run, process_environment& environment,
-                                     history_recorder& recorder)
-    : environment_(&environment),
-      recorder_(&recorder),
-      plan_(started_on_host(std::move(run), environment.now())),
-      host_(plan_->home->here()),
-      muster_(muster_of(*plan_, {}), plan_->start),
-      others_(attendance_of(muster_of(*plan_, {}), *plan_)),
-      progress_(plan_, plan_->start),
-      restarts_(plan_->options.supervision),
-      round_(plan_->rounds_before()),
-      checkpoint_(plan_->resumed) {
-  spawn_all(0);
-  arm();
+void simulated_process::open_log(const plan& run) {
+  audit_log_options how{.signer = {{settings_.self, &settings_.self->keys.signing()}},
+                        .directory = "simulated",
+                        .resumes = run.resumed != nullptr,
+                        .simulated = world_->machine(host_).disk};
+  for (const auto& host : run.options.hosts.list) how.hosts.push_back(host.name);
+  how.on_problem = [this](const std::string& text) {
+    constexpr std::string_view finding = "host ";
+    if (text.starts_with(finding))
+      recorder_->history().accusations.push_back(text.substr(finding.size()));
+  };
+  settings_.audit = std::make_shared<audit_log>(std::move(how));
+  settings_.audit->attach([this](std::size_t host, std::vector<std::uint8_t> message) {
+    post({std::string(cosign_topic), std::move(message), host});
+  });
+  settings_.audit->append(start_record({}));
+  settings_.audit->flush();
 }
 
-void simulated_process::connected(std::size_t host) {
-  plan_->presence->set_protocol(host, plan_->agreement ? host_protocol::v3 : host_protocol::v2);
-  tell_monitor({host, host_event::kind::connected});
-  note(others_.connected(host, now()));
-  carry_out(muster_.connected(host, now()));
+courier& simulated_process::courier_to(std::size_t host) {
+  return couriers_.at(host)->core;
 }
 
-void simulated_process::disconnected(std::size_t host) {
-  tell_monitor({host, host_event::kind::lost});
-  note(others_.lost(host, now()));
-  carry_out(muster_.lost(host, now()));
+messages::time_point simulated_process::now() const {
+  return world_->now();
 }
 
-void simulated_process::receive(std::size_t host, const messages::dispatch& what) {
-  if (const auto* status = std::get_if<messages::host_status>(&what)) {
-    note(others_.heard(host, *status, now()));
-    return carry_out(muster_.heard(host, *status, now()));
-  }
-  if (const auto* posted = std::get_if<messages::posting>(&what)) {
-    if (posted->hops > 0 && !pass_on(*posted)) return;
-    return tell_monitor({posted->host, host_event::kind::message, posted->content});
-  }
-  const auto& message = std::get<messages::letter>(what);
-  const auto round = proposed_round(message.what);
-  if (round && others_.gone(host)) note(others_.proposed(host, *round, now()));
-  deliver(message);
+messages::wall_time simulated_process::wall_clock() const {
+  return world_->machine(host_).wall_clock(now());
 }
 
-void simulated_process::interrupt() {
-  progress_.interrupt();
-  publish({});
+void simulated_process::schedule(messages::time_point when, std::function<void()> action) {
+  world_->schedule(host_, when, std::move(action));
 }
 
-void simulated_process::tell_monitor(host_event event) {
+void simulated_process::to_courier(std::size_t host, courier_order order) {
+  if (couriers_.contains(host))
+    schedule(now(), [this, host, order = std::move(order)] { courier_to(host).carry_out(order); });
+}
+
+void simulated_process::post(posting_wanted what) {
+  schedule(now(), [this, what = std::move(what)] { session_.publish(what); });
+}
+
+void simulated_process::wake_at(messages::time_point when) {
+  schedule(when, [this] { session_.wake(); });
+}
+
+void simulated_process::to_monitor(host_event event) {
   schedule(now(), [this, event = std::move(event)] {
     progress_.hear(event, now());
     publish({});
   });
 }
 
-bool simulated_process::pass_on(const messages::posting& posted) {
-  auto& last = last_postings_[posted.host];
-  if (posted.number <= last) return false;
-  last = posted.number;
-  for (std::size_t other = 0; other < plan_->home->hosts(); ++other) {
-    if (other != host_ && other != posted.host) environment_->send(host_, other, posted);
-  }
-  return true;
+void simulated_process::interrupt() {
+  schedule(now(), [this] {
+    progress_.interrupt();
+    publish({});
+  });
 }
 
-void simulated_process::post(host_message message) {
-  messages::posting posted{};
-  posted.host = static_cast<std::uint32_t>(host_);
-  posted.topic = agreement_topic;
-  posted.content = std::move(message.bytes);
-  if (message.to) return environment_->send(host_, *message.to, posted);
-  posted.hops = 1;
-  posted.number = std::max(last_postings_[host_] + 1,
-                           static_cast<std::uint64_t>(now().time_since_epoch().count()));
-  pass_on(posted);
+void simulated_process::wake_members(bool late, bool new_term) {
+  schedule(now(), [this, late, new_term] { members_.wake_all(late, new_term); });
+}
+
+void simulated_process::depart(farewell how) {
+  departure_ = std::move(how);
+  schedule(now(), [this] { settle(); });
+}
+
+void simulated_process::tick() {
+  if (plan_->work) work_->tick(now() - plan_->start);
+  settle();
+  schedule(now() + (plan_->work ? work_signal::tick_period : std::chrono::seconds(1)),
+           [this] { tick(); });
+}
+
+void simulated_process::report(const member_report& what) {
+  for (auto& [host, order] : orders_about(what, *plan_, settings_))
+    to_courier(host, std::move(order));
+  publish(progress_.add(what, now()));
 }
 
 void simulated_process::publish(std::vector<round_report> closed) {
-  for (auto& message : progress_.settle(now(), closed)) post(std::move(message));
-  for (const auto& report : closed) {
-    round_ = report.round;
-    recorder_->history().rounds.push_back({host_, report});
-    others_.closed({report.round});
-    carry_out(muster_.closed({report.round}));
+  for (auto& message : progress_.settle(now(), closed))
+    session_.publish({std::string(agreement_topic), std::move(message.bytes), message.to,
+                      std::move(message.state)});
+  for (const auto& one : closed) {
+    round_ = one.round;
+    recorder_->history().rounds.push_back({host_, one});
+    if (settings_.audit) settings_.audit->append(round_record(one, {}, {}));
+    count(plan_->between_hosts->rounds_closed);
+    session_.closed({one.round});
   }
-  while (auto due = progress_.take_checkpoint()) checkpoint_ = std::move(due);
+  while (auto due = progress_.take_checkpoint()) {
+    if (!world_->machine(host_).disk->full) checkpoint_ = std::move(due);
+  }
   if (progress_.over() && !result_) {
     result_ = progress_.result(now());
     result_->host = plan_->options.hosts.list[host_].name;
     if (plan_->privacy) complete_private_result(*plan_->privacy, *result_);
-    others_.finish();
-    carry_out(muster_.finish(!result_->succeeded(), now()));
+    session_.finish({!result_->succeeded()});
   }
-  arm();
-}
-
-void simulated_process::carry_out(const muster::effects& todo) {
-  for (const auto& [host, status] : todo.tell) environment_->send(host_, host, status);
-  if (todo.begin) {
-    if (todo.late && !plan_->resumed) {
-      spawn_all(1);
-      for (const auto& entry : members_) recorder_->record(run_history::restarted{entry.first});
-    }
-    wake_all();
-    note(others_.begin(now()));
-  }
-  if (muster_.now() == muster::state::failed && !result_) schedule(now(), [this] { interrupt(); });
-  exit_if_over();
-  arm();
-}
-
-void simulated_process::note(const attendance::notices& news) {
-  auto& presence = *plan_->presence;
-  bool changed = presence.held() != others_.held();
-  presence.hold(others_.held(), lookout::connections);
-  for (std::size_t host = 0; host < plan_->home->hosts(); ++host) {
-    changed = changed || presence.gone(host) != others_.gone(host);
-    presence.set_gone(host, others_.gone(host), lookout::connections);
-  }
-  for (const auto& notice : news) notices_.push_back(notice.hosts + ": " + notice.what);
-  if (!others_.given_up().empty()) return schedule(now(), [this] { interrupt(); });
-  if (changed) wake_all();
-  arm();
-}
-
-void simulated_process::arm() {
-  auto next = messages::earlier(muster_.next_deadline(), others_.next_deadline());
-  if (!progress_.over()) next = messages::earlier(next, progress_.next_deadline());
-  if (!next || (armed_ && *armed_ <= *next)) return;
+  const auto next = progress_.next_deadline();
+  if (result_ || !next || (armed_ && *armed_ <= *next)) return;
   armed_ = next;
   schedule(*next, [this] {
-    if (armed_ && *armed_ <= now()) armed_.reset();
-    note(others_.wake(now()));
-    carry_out(muster_.wake(now()));
+    if (armed_ <= now()) armed_.reset();
     publish(progress_.wake(now()));
   });
 }
 
-void simulated_process::exit_if_over() {
-  const auto state = muster_.now();
-  const bool may_go = state == muster::state::over || state == muster::state::failed;
-  if (!result_ || !may_go || std::exchange(exited_, true)) return;
-  if (result_->stopped_by == stop_reason::interrupted) {
-    result_->stopped_by = result_->rounds > 0 ? stop_reason::hosts_gone : stop_reason::quorum_lost;
+void simulated_process::settle() {
+  if (result_ && departure_ && !exit_by_) {
+    if (result_->stopped_by == stop_reason::interrupted) {
+      result_->stopped_by =
+          result_->rounds > 0 ? stop_reason::hosts_gone : stop_reason::quorum_lost;
+      result_->detail = departure_->why;
+    }
+    for (const auto& one : figures(counters()))
+      result_->between_hosts[std::string(one.name)] += one.value;
+    recorder_->history().results.push_back(*result_);
+    if (settings_.audit) settings_.audit->finish(result_record(*result_, {}));
+    exit_by_ = now() + (result_->succeeded() ? plan_->options.hosts.finish_within
+                                             : std::chrono::seconds(1));
   }
-  recorder_->history().results.push_back(*result_);
-  environment_->kill(host_);
-}
-
-void simulated_process::schedule(messages::time_point when, std::function<void()> action) {
-  environment_->schedule(host_, when, std::move(action));
+  const bool settled = !settings_.audit || settings_.audit->step(now(), has_succeeded());
+  // After what it has still handed to its couriers.
+  if (exit_by_ && (settled || now() >= *exit_by_))
+    schedule(now() + std::chrono::microseconds(1), [this] { world_->kill(host_); });
 }
 
 }  // namespace starling::actors

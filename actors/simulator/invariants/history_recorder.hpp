@@ -55,7 +55,7 @@ class history_recorder final : public member_observer {
 };
 
 /// A hash of the events, their times, all updates and the final models: 64 hexadecimal digits.
-/// Envelopes are left out: neither they nor their replays may change a run.
+/// Envelopes are left out.
 [[nodiscard]] std::string trace_of(const run_history& history);
 
 }  // namespace starling::actors

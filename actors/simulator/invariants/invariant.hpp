@@ -39,6 +39,8 @@ enum class invariant : unsigned char {
   nothing_unmasked,
   update_counts_once,
   enough_hosts_finish,
+  no_false_accusation,
+  no_repeated_secure_round,
 };
 
 inline constexpr auto invariant_names = std::to_array<std::string_view>(
@@ -48,9 +50,9 @@ inline constexpr auto invariant_names = std::to_array<std::string_view>(
      "FiniteModels",      "EpsilonNeverFalls",  "EpsilonWithinBudget",  "Termination",
      "NoCrash",           "Determinism",        "ResumeIsExact",        "BoundedInfluence",
      "EasyTaskIsLearned", "OneResult",          "EpsilonCoversRecount", "NothingUnmasked",
-     "UpdateCountsOnce",  "EnoughHostsFinish"});
+     "UpdateCountsOnce",  "EnoughHostsFinish",  "NoFalseAccusation",    "NoRepeatedSecureRound"});
 static_assert(invariant_names.size() ==
-              static_cast<std::size_t>(invariant::enough_hosts_finish) + 1);
+              static_cast<std::size_t>(invariant::no_repeated_secure_round) + 1);
 
 constexpr std::string_view to_string(invariant which) {
   return invariant_names[static_cast<std::size_t>(which)];

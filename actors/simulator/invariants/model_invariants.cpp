@@ -30,8 +30,13 @@ class agreement_checker {
       if (part != nullptr) {
         auto& peer = peers_[out->message.from];
         peer.requested = part->round;
-        if (part->part == messages::shard_part::result) peer.requested_result = part->round;
+        // To replace a lost owner itself, it requests the updates and not the result.
+        if (part->part == messages::shard_part::result ||
+            (lost_host_ && part->part == messages::shard_part::update))
+          peer.requested_result = part->round;
       }
+    } else if (std::holds_alternative<run_history::connection_lost>(event.what)) {
+      lost_host_ = true;
     } else if (const auto* restart = std::get_if<run_history::restarted>(&event.what)) {
       restarted_.insert(restart->member);
     } else if (const auto* report = std::get_if<member_report>(&event.what)) {
@@ -105,6 +110,7 @@ class agreement_checker {
   invariant_checks* checks_;
   std::map<node_id, peer_state> peers_;
   std::set<node_id> restarted_;
+  bool lost_host_ = false;
   std::map<round_number, first_model> first_;
 };
 

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <map>
 
+#include "actors/core/reports/root_state.hpp"
 #include "optimizers/core/gradient/update_rule.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
 
@@ -39,8 +40,7 @@ void check_influence(const run_history& history, invariant_checks& checks) {
   for (const auto& result : history.results) check(result.model, result.rounds);
 }
 
-/// The results of the processes without an adversary.
-std::vector<const run_result*> honest_results(const run_history& history) {
+std::set<std::string> lying_hosts(const run_history& history) {
   std::set<std::string> lying;
   std::uint32_t node = 0;
   for (const auto& host : history.options.hosts.list) {
@@ -48,6 +48,37 @@ std::vector<const run_result*> honest_results(const run_history& history) {
       if (!history.is_honest({node++})) lying.insert(host.name);
     }
   }
+  return lying;
+}
+
+void check_accusations(const run_history& history, invariant_checks& checks) {
+  const auto lying = lying_hosts(history);
+  for (const auto& host : history.options.hosts.list) {
+    if (lying.contains(host.name)) continue;
+    const auto found = std::ranges::find_if(
+        history.accusations, [&](const auto& one) { return one.starts_with(host.name + ": "); });
+    checks.check(invariant::no_false_accusation, found == history.accusations.end(),
+                 [&] { return *found; });
+  }
+}
+
+/// Each root begins beyond the rounds of all before it.
+void check_secure_takeovers(const run_history& history, invariant_checks& checks) {
+  std::map<std::uint64_t, std::uint64_t> terms;  // by round
+  for (const auto& event : history.events) {
+    const auto* report = std::get_if<member_report>(&event.what);
+    if (report == nullptr || !report->replica || history.graph->parent(report->member)) continue;
+    if (report->what != member_report::kind::closed) continue;
+    const auto first = terms.emplace(report->round.value, report->replica->term).first->second;
+    checks.check(invariant::no_repeated_secure_round, first == report->replica->term, [&] {
+      return "two roots have summed round " + std::to_string(report->round.value);
+    });
+  }
+}
+
+/// The results of the processes without an adversary.
+std::vector<const run_result*> honest_results(const run_history& history) {
+  const auto lying = lying_hosts(history);
   std::vector<const run_result*> honest;
   for (const auto& result : history.results) {
     if (!lying.contains(result.host)) honest.push_back(&result);
@@ -132,6 +163,8 @@ void check_promises(const run_history& history, const run_promises& promised,
   if (promised.one_result && history.one_model) check_one_result(honest, checks);
 
   check_recount(history, checks);
+  check_accusations(history, checks);
+  if (promised.remembers_terms && history.buckets) check_secure_takeovers(history, checks);
   for (const auto* result : honest) {
     if (!promised.learns || !result->succeeded()) continue;
     constexpr double thrice_guessing = 0.3;

@@ -14,9 +14,10 @@ struct run_promises {
   bool learns = false;             ///< The task is easy, and nothing slows learning down.
   bool one_result = false;         ///< No part of the swarm is asked to go on by itself.
   std::set<std::string> finishing_hosts{};  ///< They have enough others to finish with.
+  bool remembers_terms = false;  ///< There are backup roots, and only a minority ever restarts.
 };
 
-/// BoundedInfluence, EasyTaskIsLearned, OneResult, EpsilonCoversRecount and  EnoughHostsFinish.
+/// The invariants that hold under conditions, or for honest hosts.
 void check_promises(const run_history& history, const run_promises& promised,
                     invariant_checks& checks);
 

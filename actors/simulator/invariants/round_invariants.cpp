@@ -98,6 +98,11 @@ class round_checker {
     checks_->check(invariant::rounds_increase, report.round > state.closed, [&] {
       return closing(report) + " after round " + std::to_string(state.closed.value);
     });
+    // With the default deadline, a host spares a peer that is transferring the request that was
+    // due.
+    if (!history_->options.hosts.list.empty() && !rounds_->deadline_given &&
+        at - state.last_report_at >= rounds_->deadline / 4)
+      state.requested = std::max(state.requested, report.round);
     // A secure sum has other members than senders, and its quorum counts buckets.
     if (report.accepted > 0 && !history_->buckets) {
       const auto expected = expected_senders(report.member, report.round);

@@ -64,6 +64,8 @@ struct run_history {
   bool ended = true;                      ///< False: the run had to be stopped.
 
   bool one_model = false;  ///< See `has_one_model`.
+  /// "HOST: why", for each automatic ban, proof of equivocation, or finding about an audit log.
+  std::vector<std::string> accusations{};
 
   [[nodiscard]] bool is_honest(messages::node_id id) const { return !is_adversary(options, id); }
 };

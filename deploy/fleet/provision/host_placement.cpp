@@ -2,7 +2,9 @@
 
 #include <stdexcept>
 
+#include "actors/core/compatibility/swarm_facts.hpp"
 #include "actors/core/plan/residence.hpp"
+#include "actors/core/swarm/prepare.hpp"
 #include "actors/core/topology/edge_limit.hpp"
 
 namespace starling::deploy {
@@ -20,6 +22,8 @@ std::string placement_error(const swarm_options& swarm) {
   if (!graph) return {};  // its file may exist only on the hosts
   try {
     const actors::residence placed(swarm.hosts.list, 0, nodes, (*graph)->aggregators());
+    if (!swarm.hosts.backup_roots.empty())
+      actors::plan_swarm(swarm, {}, {.known = actors::run_context::stage::swarm});
   } catch (const std::invalid_argument& error) {
     return error.what();
   }

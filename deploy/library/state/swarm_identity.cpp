@@ -143,6 +143,7 @@ actors::setting_map binding_settings(const swarm_options& options) {
   if (!options.privacy.shared_noise)
     settings.erase("privacy.rows");  // each site may declare its own
   if (options.hosts.minimum > 0) settings["hosts.minimum"] = std::to_string(options.hosts.minimum);
+  for (const auto& name : options.hosts.backup_roots) settings["hosts.backup_roots"] += name + ',';
   return settings;
 }
 

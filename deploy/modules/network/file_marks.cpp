@@ -43,6 +43,9 @@ std::vector<std::string> file_marks(const swarm_options& options, std::string_vi
       if (section != "strategy" || one->section != "privacy" || one->is_place()) continue;
       values += one->path + ": " + one->write(options).value_or("") + '\n';
     }
+    for (const auto& name : options.hosts.backup_roots) {
+      if (section == "topology") values += name + '\n';  // earlier releases cannot follow a backup
+    }
     if (section == "model")
       values += optimizers::pretrained_fingerprint(options.model, options.data);
     marks.push_back(actors::file_mark(section, values));

@@ -130,6 +130,11 @@ std::vector<key> host_keys() {
                          "The fewest sites (hosts with nodes that train) that may train. With "
                          "fewer, the run waits for `return_within`, and then fails.",
                          [](auto& o) { return &o.hosts.minimum; }));
+  all.push_back(
+      make_key("hosts.backup_roots", list(text(64, false), 0, 8),
+               "The hosts that may take over the root of a star or hierarchy if its host fails. "
+               "They are trusted like the root. Every round then needs a majority of the hosts.",
+               [](auto& o) { return &o.hosts.backup_roots; }));
   add_host_timeouts(all);
   add_host_transport(all);
   all.push_back(

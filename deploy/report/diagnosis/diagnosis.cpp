@@ -281,7 +281,8 @@ diagnosis diagnose(const run_result& result, const swarm_options& options, const
               std::move(preferences)};
     }
   }
-  if (chance < 1 && result.accuracy > chance && chance + spread >= 1) {
+  if (chance < 1 && result.accuracy > chance &&
+      (chance + spread >= 1 || result.accuracy > chance + 0.1)) {
     return {"the test set is too small to tell " + describe(measure::fraction, result.accuracy) +
                 " from guessing, with " + grouped(blind.examples) + " examples",
             {"add rows, or raise " + with_value("data.test_fraction", options)}};

@@ -11,7 +11,7 @@ sys.path.append(str(pathlib.Path(__file__).parents[2] / "integration"))
 import hosts  # noqa: E402
 
 MIB = 1 << 20
-# A documentation address (RFC 5737). Hosts treat it as another machine's, and encrypt every chunk.
+# A documentation address (RFC 5737). Hosts treat it as another machine's.
 REMOTE_ADDRESS = "198.51.100.1"
 ISOLATED = "BENCHMARK_NETWORK_NAMESPACE"
 SWARM = """\

@@ -1,6 +1,7 @@
 """Times an all-reduce of PyTorch's gloo between processes on loopback: a plain sum, unsigned.
 
-Usage: python gloo.py PROCESSES BYTES ROUNDS
+Usage: python gloo.py PROCESSES BYTES ROUNDS [RANK STORE]
+With RANK, this is one of the processes, which meet at the file STORE.
 Prints a JSON list with the seconds of each round, after two rounds of warm-up.
 """
 import json
@@ -32,6 +33,8 @@ def reduce(rank, processes, size_bytes, rounds, store):
 
 def main():
     processes, size_bytes, rounds = map(int, sys.argv[1:4])
+    if sys.argv[4:]:
+        return reduce(int(sys.argv[4]), processes, size_bytes, rounds, sys.argv[5])
     os.environ["GLOO_SOCKET_IFNAME"] = "lo"
     with tempfile.TemporaryDirectory(prefix="starling-gloo-") as folder:
         multiprocessing.start_processes(reduce, (processes, size_bytes, rounds, f"{folder}/store"),

@@ -3,8 +3,7 @@
 
 Cases:
   mesh       6 hosts, mean, 35 MiB: time of a round, memory and traffic of a host
-  encrypted  the same at an address that is not loopback, so that chunks are encrypted twice, as
-             between machines
+  encrypted  the same at an address that is not loopback, as between machines
   floor      what the training step, hashing and TLS alone take of such a round
   robust     16 hosts, trimmed_mean with f = 1, 8 MiB: traffic of a host
   star       memory of the root with 4 and 16 leaves, 35 MiB

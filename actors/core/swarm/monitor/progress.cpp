@@ -47,6 +47,8 @@ progress::progress(std::shared_ptr<const plan> shared, time_point now)
 }
 
 std::vector<round_report> progress::add(const member_report& report, time_point now) {
+  follow_term();
+  if (report.replica && (!term_ || report.replica->term != term_->number)) return {};
   if (!std::exchange(begun_, true) && !stopped()) begin(now);
   if (stopped()) return {};
   count_refusals(report);
@@ -70,7 +72,10 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
   auto* r = find(number);
   saved_.add(report);
   if (r != nullptr) r->bytes += report.bytes;
-  if (report.what == member_report::kind::written) return {};
+  if (report.what == member_report::kind::written) {
+    if (report.replica) agreement_->replicate(number, best_, in_vain_);
+    return {};
+  }
   if (r != nullptr) {
     r->worked += report.worked;
     if (!plan_->lies(report.member)) r->shares.add(report, *plan_->graph);

@@ -146,6 +146,8 @@ class progress {
   /// The best of them, where particles look for the least value.
   void judge_points(round_report& report, const open_round& r);
   void resume(const checkpoint& from);
+  /// With backup roots: notices that this host has gained or lost the root.
+  void follow_term();
   void continue_after(const progress& earlier);
   void assemble_checkpoint(messages::round_number number);
   void check_goal(const round_report& report);
@@ -163,6 +165,7 @@ class progress {
   [[nodiscard]] bool decided() const;
   /// Whether a root closes the rounds, not the nodes.
   [[nodiscard]] bool tree() const {
+    if (plan_->has_backup_roots()) return term_ != nullptr;
     return plan_->graph->aggregators() > 0 && !plan_->root_elsewhere();
   }
   [[nodiscard]] bool is_root(messages::node_id member) const;
@@ -199,6 +202,7 @@ class progress {
   std::set<messages::node_id> wrongly_shaped_;
   std::shared_ptr<result_agreement> agreement_;  ///< Null in one process.
   std::deque<judged_round> undecided_;
+  std::shared_ptr<const root_term> term_;
 
   static auto saved_fields(auto& self) {
     return std::tie(self.last_closed_, self.first_open_, self.open_, self.committed_until_,

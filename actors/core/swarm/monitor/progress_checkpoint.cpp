@@ -57,6 +57,29 @@ void progress::resume(const checkpoint& from) {
   result_.accuracy_min = so_far.best_point.accuracy_min;
 }
 
+void progress::follow_term() {
+  if (!plan_->has_backup_roots()) return;
+  const auto term = plan_->presence->term.load();
+  if (std::exchange(term_, term) == term || !agreement_->change_term(term) || !term || !term->from)
+    return;
+  const auto& from = *term->from;
+  open_.clear();
+  undecided_.clear();
+  give_up_at_.reset();
+  stopped_by_.reset();
+  first_open_ = from.round + 1;
+  begun_ = from.round > 0;
+  bytes_before_ = plan_->counters->bytes_sent;
+  result_.rounds = from.round;
+  std::erase_if(result_.per_round, [&](const auto& one) { return one.round > from.round; });
+  best_ = from.best;
+  in_vain_ = from.without_improvement;
+  if (!from.stopped_by) return;
+  stopped_by_ = static_cast<stop_reason>(*from.stopped_by);
+  if (best_.model.empty() && !from.model.empty()) best_ = evaluate_model(from.model, from.round);
+  best_.round = from.best.round;
+}
+
 std::shared_ptr<const progress> progress::unfinished() const {
   if (stopped_by_ != stop_reason::rounds_done || plan_->live.gate->successor() == nullptr)
     return nullptr;

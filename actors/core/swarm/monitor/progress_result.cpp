@@ -95,6 +95,7 @@ void progress::conclude(judged_round judged, std::vector<round_report>& closed) 
   shares_.add(report.counted);
   if (!stopped()) check_failures(r);
   if (!stopped() && report.round == plan_->last_round()) stopped_by_ = stop_reason::rounds_done;
+  if (term_ && !stopped()) agreement_->replicate(report.round, best_, in_vain_);
   if (plan_->checkpointed({report.round})) assemble_checkpoint({report.round});
   closed.push_back(std::move(report));
 }
@@ -133,11 +134,12 @@ void progress::decide_on_pooled(round_report& report) {
 }
 
 void progress::hear(const host_event& event, time_point now) {
-  if (agreement_) agreement_->hear(event, now);
+  if (agreement_ && event.what != host_event::kind::root) agreement_->hear(event, now);
 }
 
 std::vector<host_message> progress::settle(time_point now, std::vector<round_report>& closed) {
   if (!agreement_) return {};
+  follow_term();
   constexpr std::size_t undecided_bytes_max = std::size_t{256} << 20U;
   // A round that is still undecided may have ended the run before whatever has stopped it since.
   const auto later_stop = std::exchange(stopped_by_, std::nullopt);
@@ -209,12 +211,13 @@ run_result progress::own_result() const {
   r.stopped_by = stopped_by_.value_or(stop_reason::interrupted);
   take_best(r);
   const bool sees_nodes = !plan_->program && !plan_->root_elsewhere() && (tree() || !plan_->home);
-  const bool sees_all = sees_nodes && !r.per_round.empty() && r.per_round.front().round == 1;
+  const bool sees_all = sees_nodes && !(term_ && term_->from) && !r.per_round.empty() &&
+                        r.per_round.front().round == 1;
   // Of the rounds before a checkpoint, only the failures and the model are known.
   const auto none_before = [&] {
     return sees_all || (r.rounds > 0 && failed_in_a_row_ >= r.rounds) ||
            (!r.model.empty() && !plan_->initial.empty() &&
-            result_.model == plan_->model_in(plan_->initial));
+            (term_ && term_->from ? r.model : result_.model) == plan_->model_in(plan_->initial));
   };
   const bool accepted_none =
       sees_nodes && std::ranges::none_of(r.per_round, &round_report::accepted) && none_before();

@@ -22,7 +22,10 @@ bulk_receiver::outcome bulk_receiver::expect(messages::tensor_announcement next)
   }
   cache_.make_room(next.elements * width_of(next.wide));
   incoming_ = std::make_unique<incoming_tensor>(std::move(next));
-  for (const auto& [name, bytes] : known) incoming_->fill(name, bytes.bytes());
+  for (auto& [name, bytes] : known) {
+    if (incoming_->fill(name, std::exchange(bytes, {}).bytes()) && waiting_.empty())
+      loose_.erase(name);
+  }
   return out;
 }
 

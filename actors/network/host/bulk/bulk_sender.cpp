@@ -75,12 +75,13 @@ void bulk_sender::add_new_chunks(const sent& now, std::vector<messages::dispatch
         now.what.precision() == messages::precision::float64, now.what.size(), now.names});
   }
   for (std::size_t i = 0; i < now.names.size(); ++i) {
-    if (had_[now.names[i]]++ == 0) {
+    if (had_[now.names[i]]++ == 0 && !ahead_.contains(now.names[i])) {
       out.emplace_back(messages::chunk{now.chunk(i)});
     } else {
       ++spared_;
     }
   }
+  if (now.names.size() > 1) ahead_.clear();
 }
 
 void bulk_sender::forget(const std::deque<sent>::iterator& which) {
@@ -103,6 +104,11 @@ std::vector<messages::dispatch> bulk_sender::answer(const messages::chunk_reques
     }
   }
   return out;
+}
+
+bool bulk_sender::send_ahead(const messages::tensor& chunk) {
+  const auto name = chunk_names(chunk).at(0);
+  return !had_.contains(name) && ahead_.insert(name).second;
 }
 
 }  // namespace starling::actors

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -33,6 +34,8 @@ class bulk_sender {
   /// What carries a letter, in order: itself where its tensor is small, else the chunks that the
   /// other host has not had and an outline.
   std::vector<messages::dispatch> cut(messages::letter what);
+  /// The caller sends this chunk of the next tensor of several chunks now, unless this is false.
+  bool send_ahead(const messages::tensor& chunk);
   /// Those chunks that were asked for and are still here. Where none is, what was told before is
   /// not built upon.
   std::vector<messages::dispatch> answer(const messages::chunk_request& wanted);
@@ -67,6 +70,7 @@ class bulk_sender {
   std::size_t bytes_ = 0;
   std::deque<sent> recent_;                          // the least recently sent first
   std::map<messages::chunk_name, std::size_t> had_;  // how many of the recent tensors have it
+  std::set<messages::chunk_name> ahead_;
   std::uint64_t spared_ = 0;
   std::uint64_t bytes_saved_ = 0;
   packer packer_;

@@ -24,6 +24,7 @@
 #include <caf/policy/tcp.hpp>
 
 #include "actors/network/host/caf/batched_tls_driver.hpp"
+#include "actors/network/host/caf/channel_binding_driver.hpp"
 #include "actors/network/host/caf/tls_guard_driver.hpp"
 #include "messages/vocabulary/host_messages.hpp"
 
@@ -36,7 +37,7 @@ namespace network = caf::io::network;
 /// What hosts say to each other is shorter: a parcel and what CAF puts around it.
 constexpr std::size_t message_max = 2 * messages::parcel_max;
 /// A closed connection over which nothing more is taken for so long is cut.
-constexpr auto farewell = std::chrono::milliseconds(5000);
+constexpr auto closing_patience = std::chrono::milliseconds(5000);
 
 /// The number of a socket, for as long as it is that socket's.
 struct open_socket {
@@ -48,17 +49,18 @@ struct open_socket {
     tcp_info about{};
     socklen_t size = sizeof about;
     const bool told = ::getsockopt(number, IPPROTO_TCP, TCP_INFO, &about, &size) == 0;
-    return told ? std::chrono::milliseconds(about.tcpi_last_ack_recv) : farewell;
+    return told ? std::chrono::milliseconds(about.tcpi_last_ack_recv) : closing_patience;
   }
 };
 
 /// CAF says farewell and waits for the other side to do so, which may never come.
 void cut_when_idle(const std::shared_ptr<open_socket>& one) {
-  auto timer = std::make_shared<boost::asio::steady_timer>(transports::io_thread(), farewell);
+  auto timer =
+      std::make_shared<boost::asio::steady_timer>(transports::io_thread(), closing_patience);
   timer->async_wait([timer, one](boost::system::error_code) {
     const std::scoped_lock lock(one->guard);
     if (one->number < 0) return;
-    if (one->idle() < farewell / 2) return cut_when_idle(one);
+    if (one->idle() < closing_patience / 2) return cut_when_idle(one);
     ::shutdown(one->number, SHUT_RDWR);
   });
 }
@@ -122,6 +124,7 @@ class tls_line {
  private:
   bool batches(int socket) {
     if (!batched_ && connection_ != nullptr && SSL_is_init_finished(connection_) == 1) {
+      set_channel_binding(socket, tls_channel_binding(connection_));
       batched_ = batched_tls::take_over(connection_, socket);
     }
     return batched_ != nullptr;
@@ -172,6 +175,7 @@ class scribe final : public attentive {
   }
   ~scribe() override {
     const std::scoped_lock lock(socket_->guard);
+    set_channel_binding(socket_->number, {});
     socket_->number = -1;  // the stream closes it next
   }
 
@@ -231,6 +235,7 @@ caf::openssl::session_ptr begin_tls(caf::actor_system& system, int socket, socke
 
 caf::io::scribe_ptr make_scribe(caf::actor_system& system, int socket, socket_end end, bool tls,
                                 std::shared_ptr<void> held) {
+  set_channel_binding(socket, tls ? std::string() : local_channel_binding(socket));
   if (!tls) return make(system, socket, plain_line(), false, std::move(held));
   if (auto session = begin_tls(system, socket, end)) {
     tls_line line(std::move(session), tls_guard_scope::connection());

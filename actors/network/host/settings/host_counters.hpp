@@ -76,6 +76,7 @@ struct host_counters {
   counter rounds_closed{0};
   std::array<counter, connection_failure::names.size()> failures{};
   counter certificate_expiry{0};  ///< Unix time; 0 without TLS.
+  counter chunks_bare{0};         ///< Sent without an envelope, on a private connection.
 };
 
 /// One of the totals, as metrics and results name it.

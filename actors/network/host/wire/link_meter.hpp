@@ -24,6 +24,10 @@ class link_meter {
 
   /// Bytes per second; 0 before the first measurement.
   [[nodiscard]] double rate() const;
+  /// The shortest round trip; 0 before the first measurement.
+  [[nodiscard]] messages::duration delay() const {
+    return samples_ > 0 ? delay_ : messages::duration();
+  }
   /// Bandwidth times delay.
   [[nodiscard]] std::size_t in_transit() const;
   /// What the link carries in a tenth of a second, so that progress shows on any link.

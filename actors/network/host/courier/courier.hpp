@@ -1,0 +1,87 @@
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "actors/network/host/courier/evidence_keeper.hpp"
+#include "actors/network/host/courier/guest_relay.hpp"
+#include "actors/network/host/courier/host_dialer.hpp"
+#include "actors/network/host/courier/host_stream.hpp"
+#include "actors/network/host/courier/peer_gate.hpp"
+
+namespace starling::actors {
+
+/// Carries all that this host and one other say to each other: connects, shakes hands, admits or
+/// rejects, and routes what arrives. It has no clock, socket or actor of its own.
+class courier {
+ public:
+  /// `dials`: this host is the one that connects.
+  courier(courier_context peer, bool dials);
+  courier(const courier&) = delete;
+  courier& operator=(const courier&) = delete;
+  ~courier() = default;
+
+  /// The owner calls it once for each timer to begin with.
+  void wake(courier_environment::timer which);
+  void carry_out(courier_order order);
+
+  /// `to` is 0 if the attempt has failed. `is_channel`: the answer will come on `to`, or `to`
+  /// closes.
+  void dialled(connection_id to, bool is_channel, const std::string& why);
+  /// The other host has connected, and greets first.
+  void visited(connection_id from, const messages::greeting& said);
+  void receive(connection_id from, messages::host_frame what);
+  void closed(connection_id which);
+  /// Whether the owner must still know this connection.
+  [[nodiscard]] bool uses(connection_id which) const {
+    return which == remote_ || which == pending_ || which == gone_ || which == lingering_;
+  }
+
+ private:
+  void transmit(connection_id on, messages::host_frame what);
+  void close(connection_id which, messages::duration after = {});
+  void connect();
+  void tick();
+  void relay(errand_under_way what);
+  void welcome(connection_id from, const messages::greeting& said,
+               const messages::agreement_pair& own, bool answer);
+  void begin();
+  void announce(std::string_view topic, const std::string& content);
+  /// Tells the muster of the connection, and lets updates pass.
+  void admit();
+  /// Sends the reason, and closes the connection once that has had time to arrive.
+  void reject(connection_id who);
+  void lose();
+  /// Whether the other host is banned; then it is disconnected.
+  bool keep_out();
+  void offend(std::string_view how);
+  void open(frame came);
+  /// Returns whether the message belongs to the handshake, or ends the connection.
+  bool negotiate(const messages::dispatch& what);
+  void route(messages::dispatch what);
+  [[nodiscard]] bool is_sound(const messages::letter& what) const;
+  void deliver(messages::letter what);
+  [[nodiscard]] messages::greeting greeting(const messages::agreement_pair& own) {
+    return gate_.line().greeting(peer_.here().name, own, peer_.io->wall_clock());
+  }
+
+  courier_context peer_;
+  peer_gate gate_{peer_};
+  host_dialer dialer_{peer_};
+  evidence_keeper evidence_{peer_};
+  host_stream stream_;
+  guest_relay relay_{.closing = true};
+  std::optional<messages::agreement_pair> offered_;  ///< For the greeting that was sent last.
+  std::string found_;    ///< Where the host says that it listens, if the file does not.
+  std::string binding_;  ///< Of `remote_`.
+  connection_id remote_ = 0;
+  connection_id pending_ = 0;  ///< A channel on which nobody has answered the greeting yet.
+  connection_id gone_ = 0;
+  connection_id lingering_ = 0;  ///< Carries a rejection, and is closed later.
+  bool dials_;
+  bool connecting_ = false;
+  bool unanswered_ = false;  ///< The last greeting has led to no connection.
+  bool admitted_ = false;
+};
+
+}  // namespace starling::actors

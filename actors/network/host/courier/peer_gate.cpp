@@ -1,0 +1,139 @@
+#include "actors/network/host/courier/peer_gate.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "actors/network/host/bans/guest_log_driver.hpp"
+#include "actors/network/host/guests/seat.hpp"
+#include "actors/network/host/wire/admission.hpp"
+
+namespace starling::actors {
+
+peer_gate::peer_gate(const courier_context& peer)
+    : peer_(peer), terms_{peer.listed().peer, roles_of(peer.listed())} {
+  line_.emplace(peer_.settings.self, terms_);
+}
+
+bool peer_gate::seat(const messages::greeting& said, bool connected) {
+  const auto& o = peer_.run->options;
+  const auto who = messages::decode_registration(std::as_bytes(std::span(said.registration)));
+  if (!who) return false;
+  const auto seconds =
+      std::chrono::duration_cast<std::chrono::seconds>(peer_.io->wall_clock().time_since_epoch());
+  auto guest = guest_for(o, o.hosts.list[peer_.host], *who, seconds.count());
+  if (!guest || (connected && *guest != terms_.peer)) return false;
+  if (*guest == terms_.peer) return true;
+  terms_.peer = *std::move(guest);
+  line_.emplace(peer_.settings.self, terms_);
+  rejected_here_.reset();
+  rejected_there_.reset();
+  return true;
+}
+
+bool peer_gate::record_guest() {
+  const auto& other = peer_.listed();
+  if (!other.is_seat() || std::exchange(last_guest_, terms_.peer) == terms_.peer) return false;
+  const auto id = messages::octets_from_hex<messages::peer_id>(terms_.peer);
+  if (id && peer_.settings.bans && !peer_.settings.bans->file().empty() &&
+      !guest_log(peer_.settings.bans->file()).add(guest_log::event::joined, other.name, *id)) {
+    peer_.report("its peer id, for starling ban: " + terms_.peer);
+  }
+  return true;
+}
+
+std::optional<rejection> peer_gate::judge(const messages::greeting& said, bool connected) {
+  auto& counters = peer_.totals();
+
+  std::optional<rejection> why;
+  const auto who = messages::decode_registration(std::as_bytes(std::span(said.registration)));
+  if (auto veto = peer_.settings.attest && who ? peer_.settings.attest(*who) : std::nullopt) {
+    count(counters.strangers);
+    why = rejection{rejection::kind::not_attested, *std::move(veto)};
+    if (why != rejected_here_) peer_.report("is rejected, its attestation failed: " + why->detail);
+  } else if (!connected && is_full()) {
+    count(counters.turned_away);
+    why = rejection{rejection::kind::too_many_peers};
+    if (why != rejected_here_) peer_.report("is rejected: hosts.peers_max hosts are connected");
+  }
+  if (why && !connected) peer_.io->to_muster(host_line{peer_.host, false, true});
+  rejected_here_ = why;
+  return why;
+}
+
+bool peer_gate::is_full() const {
+  const auto most = peer_.run->options.hosts.peers_max;
+  if (most == 0) return false;
+  const auto& each = peer_.totals().each;
+  return std::ranges::count_if(each, [](const auto& h) { return h.connected != 0; }) >=
+         static_cast<std::ptrdiff_t>(most);
+}
+
+bool peer_gate::refresh_ban() {
+  const auto id = messages::octets_from_hex<messages::peer_id>(terms_.peer);
+  const bool banned = peer_.settings.bans && id && peer_.settings.bans->holds(*id);
+  if (auto* own = peer_.counted()) own->banned = banned ? 1 : 0;
+  if (banned == is_banned()) return false;
+  if (!banned) {
+    rejected_here_.reset();
+    peer_.report("is no longer banned");
+    return false;
+  }
+  auto reason = peer_.settings.bans->reason(*id);
+  const auto prefix = peer_.listed().name + ": ";
+  if (reason.starts_with(prefix)) reason.erase(0, prefix.size());
+  peer_.report(reason.empty() ? "is banned" : "is banned: " + reason);
+  rejected_here_ = rejection{rejection::kind::banned};  // the reason stays on this host
+
+  return true;
+}
+
+void peer_gate::offend(std::string_view how) {
+  const auto most = peer_.run->options.hosts.ban_after;
+  if (most == 0 || ++offences_ < most) return;
+  const auto id = messages::octets_from_hex<messages::peer_id>(terms_.peer);
+  if (!peer_.settings.bans || !id || peer_.settings.bans->holds(*id)) return;
+  const auto why = std::string(how) + ", " + std::to_string(offences_) + " times";
+  const auto problem = peer_.settings.bans->add(*id, peer_.listed().name + ": " + why);
+
+  if (!problem.empty()) peer_.report("its ban ends with this run: " + problem);
+}
+
+bool peer_gate::take_rejection(const messages::dispatch& what) {
+  const auto* posted = std::get_if<messages::posting>(&what);
+  const auto why = posted == nullptr ? std::nullopt : rejection_in(*posted);
+  if (!why && !rejected_there_) return false;
+  if (auto* own = peer_.counted()) {
+    own->connected = why ? 0 : 1;
+    own->bans_this_host = why && why->why == rejection::kind::banned ? 1 : 0;
+  }
+  if (!why) peer_.report("admits this host now");
+  if (why && (!rejected_there_ || rejected_there_->why != why->why)) peer_.report(to_string(*why));
+  rejected_there_ = why;
+  return why.has_value();
+}
+
+bool peer_gate::has_same_marks() const {
+  return !peer_.here().is_seat() && !peer_.listed().is_seat() && mismatch_.empty() &&
+         line_->differing_sections().empty() && !line_->start_models_differ();
+}
+
+bool peer_gate::accept_settings(const messages::posting* theirs) {
+  const auto& own = *peer_.settings.binding;
+  const auto keys =
+      theirs != nullptr
+          ? binding_differences(own, std::string(theirs->content.begin(), theirs->content.end()))
+          : binding_sections(own, line_->differing_sections(), line_->start_models_differ());
+  const bool is_news = std::exchange(mismatch_, keys) != keys;
+  if (keys.empty()) return true;
+  count(peer_.totals().failures[connection_failure::settings]);
+  if (is_news) peer_.report("is rejected, its settings differ in " + keys);
+  if (is_news && peer_.settings.on_mismatch) peer_.settings.on_mismatch(peer_.listed().name, keys);
+  // An earlier release knows only the first three kinds.
+  rejected_here_ = theirs != nullptr ? rejection{rejection::kind::other_settings}
+                                     : rejection{rejection::kind::not_attested,
+                                                 "its swarm file differs in " + keys};
+  return false;
+}
+
+}  // namespace starling::actors

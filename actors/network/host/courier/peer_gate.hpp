@@ -1,0 +1,57 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "actors/network/host/bans/rejection.hpp"
+#include "actors/network/host/courier/courier_context.hpp"
+#include "actors/network/host/wire/sealed_line.hpp"
+
+namespace starling::actors {
+
+/// Who the other host is, and whether either of the two rejects the other.
+class peer_gate {
+ public:
+  explicit peer_gate(const courier_context& peer);
+
+  /// A seat gets a new one with each guest.
+  sealed_line& line() { return *line_; }
+  /// Whether who greets may take the seat that is the other host. Nobody is put out of it.
+  bool seat(const messages::greeting& said, bool connected);
+  /// Whether the other host is a guest who was not the last on its seat.
+  bool record_guest();
+  /// Why a peer that has proved its key and is not banned is rejected; none: it is admitted.
+  std::optional<rejection> judge(const messages::greeting& said, bool connected);
+  /// Whether as many hosts are connected as may be.
+  [[nodiscard]] bool is_full() const;
+  /// Looks at the ban list. Returns whether the peer has been banned since the last look.
+  bool refresh_ban();
+  [[nodiscard]] bool is_banned() const {
+    return rejected_here_ && rejected_here_->why == rejection::kind::banned;
+  }
+  /// The other host has done what no honest one does.
+  void offend(std::string_view how);
+  /// Whether the other host rejects this one with it; any other message shows that it does not.
+  bool take_rejection(const messages::dispatch& what);
+  /// Whether the greetings alone show that the hosts have the same settings.
+  [[nodiscard]] bool has_same_marks() const;
+  /// `theirs`: null for an earlier release, which sends none.
+  bool accept_settings(const messages::posting* theirs);
+
+  [[nodiscard]] const std::optional<rejection>& rejected_here() const { return rejected_here_; }
+  [[nodiscard]] bool rejected_there() const { return rejected_there_.has_value(); }
+  [[nodiscard]] bool has_other_settings() const { return !mismatch_.empty(); }
+
+ private:
+  const courier_context& peer_;
+  line_terms terms_;
+  std::optional<sealed_line> line_;
+  std::optional<rejection> rejected_here_;
+  std::optional<rejection> rejected_there_;
+  std::string last_guest_;  ///< Its peer id.
+  std::string mismatch_;    ///< As it was last reported.
+  std::uint64_t offences_ = 0;
+};
+
+}  // namespace starling::actors

@@ -1,0 +1,265 @@
+#include "actors/network/host/host_session.hpp"
+
+#include <algorithm>
+#include <bit>
+#include <utility>
+
+#include "actors/audit/audit_log_driver.hpp"
+#include "actors/core/external/topics_driver.hpp"
+#include "actors/core/external/work_tracker.hpp"
+#include "actors/core/reports/program_run.hpp"
+#include "actors/network/host/settings/host_counters.hpp"
+#include "actors/network/host/wire/announcement.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+posting_terms posting_terms_of(const swarm_options& options) {
+  posting_terms terms{options.name, {}};
+  for (const auto& host : options.hosts.list) terms.peers.push_back(host.peer);
+  return terms;
+}
+
+}  // namespace
+
+host_session::host_session(muster_options options, std::shared_ptr<const plan> shared,
+                           host_settings settings, session_environment& io)
+    : options_(std::move(options)),
+      plan_(std::move(shared)),
+      settings_(std::move(settings)),
+      io_(&io),
+      muster_(options_, io.now()),
+      others_(attendance_of(options_, *plan_)),
+      board_(posting_terms_of(plan_->options)) {
+  if (plan_->has_backup_roots()) failover_.emplace(plan_, io, settings_.on_news);
+  arm(muster_.next_deadline());
+}
+
+void host_session::hear(const host_line& line) {
+  const auto now = io_->now();
+  io_->to_monitor(
+      {line.host, line.connected ? host_event::kind::connected : host_event::kind::lost});
+  if (settings_.audit) settings_.audit->lost(line.host);
+  if (line.connected && cosigns_with(line.host))
+    send_cosign(line.host, settings_.audit->connected(line.host));
+  if (failover_) line.connected ? failover_->connected(line.host) : failover_->lost(line.host);
+  follow_root();
+  if (line.new_guest) others_.replace_guest(line.host);
+  if (line.other_settings) muster_.reject(line.host);
+  if (line.rejected) note(others_.rejected(line.host, now));
+  note(line.connected ? others_.connected(line.host, now) : others_.lost(line.host, now));
+  carry_out(line.connected ? muster_.connected(line.host, now) : muster_.lost(line.host, now));
+}
+
+void host_session::hear(const host_said& said) {
+  if (plan_->program && said.what.phase == messages::host_phase::leaving)
+    plan_->program->host_left(said.host);
+  note(others_.heard(said.host, said.what, io_->now()));
+  carry_out(muster_.heard(said.host, said.what, io_->now()));
+}
+
+void host_session::hear(host_proposed what) {
+  note(others_.proposed(what.host, what.round, io_->now()));
+}
+
+void host_session::hear(const host_called& /*what*/) {
+  count(plan_->between_hosts->misaddressed);
+}
+
+void host_session::closed(messages::round_number round) {
+  others_.closed(round);
+  report_work_at_.clear();
+  carry_out(muster_.closed(round));
+}
+
+void host_session::finish(swarm_done how) {
+  others_.finish();
+  tell_result(std::move(how.result));
+  carry_out(muster_.finish(how.leaving, io_->now()));
+}
+
+void host_session::follow_root() {
+  if (!failover_ || departed_) return;
+  auto news = failover_->step(muster_.now() == muster::state::running);
+  if (news.new_term) note(others_.move_root(attendance_of(options_, *plan_).above, io_->now()));
+  if (news.new_term || news.agreed) {
+    io_->to_monitor({plan_->home->root(), host_event::kind::root});
+    io_->wake_members(false, news.new_term);
+  }
+  if (!news.given_up.empty() && others_.given_up().empty()) {
+    others_.give_up(std::move(news.given_up));
+    io_->interrupt();
+  }
+  arm(failover_->next_deadline());
+}
+
+/// Before a run a host passes on what all have said of their data; by that it goes. After it, it
+/// says what came of it.
+void host_session::hear(host_told_notices said) {
+  if (!said.what.settled) {
+    if (said.what.all.size() != 1 || said.what.all[0].host != said.host) return;
+    if (!departed_) results_[said.host] = std::move(said.what.all[0].content);
+    return;
+  }
+  const auto content = [](const messages::notice& n) { return std::tie(n.host, n.content); };
+  const bool same = settings_.notices &&
+                    std::ranges::equal(settings_.notices->all, said.what.all, {}, content, content);
+  if (same || said.what.all.empty() || !settings_.on_news) return;
+  settings_.on_news(options_.hosts[said.host],
+                    "it has another description of the hosts' data than this one");
+}
+
+void host_session::publish(posting_wanted what) {
+  if (what.state) {
+    failover_->replicate(std::move(what.state));
+    return follow_root();
+  }
+  const auto now = io_->wall_clock();
+  auto posting = board_.publish(options_.here, std::move(what.topic), std::move(what.content),
+                                settings_.self->keys, now);
+  if (!what.only_to) return pass_on(posting, options_.here, options_.here);
+  posting.hops = 0;
+  io_->to_courier(*what.only_to, std::move(posting));
+}
+
+/// Guests cannot sign postings, and hosts of the first protocol version may not know them.
+bool host_session::cosigns_with(std::size_t host) const {
+  const auto& shared = *plan_;
+  const auto& list = shared.options.hosts.list;
+  return settings_.audit && !list[host].is_seat() && !list[options_.here].is_seat() &&
+         shared.presence->protocol(host) >= host_protocol::v2;
+}
+
+void host_session::send_cosign(std::size_t host, std::vector<std::uint8_t> message) {
+  if (!message.empty()) publish({std::string(cosign_topic), std::move(message), host});
+}
+
+void host_session::hear(host_posted said) {
+  auto& what = said.what;
+  if (what.topic == root_topic || !said.root_part.empty()) {
+    if (failover_) failover_->hear(said);
+    return follow_root();
+  }
+  if (const auto activity = activity_in(what)) {
+    if (activity == host_activity::run) return;
+    return io_->to_courier(said.host, announcement_of(host_activity::run));
+  }
+  // The connection vouches for a direct message, also for a guest's.
+  if (what.topic == agreement_topic && what.host == said.host && what.hops == 0) {
+    return io_->to_monitor(
+        host_event{said.host, host_event::kind::message, std::move(what.content)});
+  }
+  if (const auto why = board_.hear(what)) {
+    // The runtime's own postings arrive once from each host that passes them on.
+    if (*why == posting_refusal::repeated && what.topic.starts_with("starling/")) return;
+    return count(plan_->between_hosts->postings_refused[static_cast<std::size_t>(*why)]);
+  }
+  if (what.topic == cosign_topic) {
+    if (what.host != said.host || !cosigns_with(said.host)) return;
+    const auto key = std::bit_cast<messages::verification_key>(what.key);
+    return send_cosign(said.host, settings_.audit->receive(said.host, key, what.content));
+  }
+  if (what.topic == agreement_topic) {
+    io_->to_monitor(host_event{what.host, host_event::kind::message, what.content});
+  } else if (settings_.said) {
+    settings_.said->hear(options_.hosts[what.host], what.topic,
+                         std::as_bytes(std::span(what.content)));
+  }
+  if (what.topic == working_topic) note_working(what.host);
+  // Hosts hear each other's activity directly, or by way of the hosts above them. If all passed it
+  // on,
+  // the messages would grow with the cube of the hosts.
+  const auto& hosts = plan_->options.hosts;
+  const bool is_hub = hosts.peers_max > 0 ||
+                      (plan_->graph->aggregators() > 0 && !options_.parent) ||
+                      plan_->home->root() == options_.here;
+  if (what.hops == 0 ||
+      (!is_hub && (what.topic == working_topic || what.topic == transferring_topic)))
+    return;
+  --what.hops;
+  pass_on(what, said.host, what.host);
+}
+
+void host_session::pass_on(const messages::posting& what, std::size_t from, std::size_t author) {
+  for (std::size_t i = 0; i < options_.hosts.size(); ++i) {
+    if (!options_.speaks_with[i] || i == from || i == author) continue;
+    io_->to_courier(i, what);
+  }
+}
+
+/// The line vouches for who says it: nobody passes it on.
+void host_session::tell_result(std::vector<std::uint8_t> result) {
+  if (result.empty()) return;
+  messages::notices what;
+  what.all.emplace_back().host = static_cast<std::uint32_t>(options_.here);
+  what.all.back().content = std::move(result);
+  for (std::size_t i = 0; i < options_.hosts.size(); ++i) {
+    if (options_.speaks_with[i]) io_->to_courier(i, what);
+  }
+}
+
+void host_session::wake() {
+  const auto now = io_->now();
+  if (armed_ && now >= *armed_) armed_.reset();
+  note(others_.wake(now));
+  // A host that is done keeps answering while a member of another is still working.
+  const bool due = muster_.now() == muster::state::finishing && now >= *muster_.next_deadline();
+  if (due && any_working(*plan_)) carry_out(muster_.finish(false, now));
+  carry_out(muster_.wake(now));
+}
+
+void host_session::carry_out(const muster::effects& todo) {
+  for (const auto& [host, what] : todo.tell) {
+    io_->to_courier(host, tell_host{what});
+  }
+  if (todo.begin) {
+    io_->wake_members(todo.late, false);
+    note(others_.begin(io_->now()));
+  }
+  follow_root();
+  using state = muster::state;
+  const auto now = muster_.now();
+  if ((now == state::over || now == state::failed) && !std::exchange(departed_, true)) {
+    io_->depart(
+        {now == state::over ? others_.given_up() : "the others did not come: " + muster_.missing(),
+         std::move(results_)});
+
+    if (now == state::failed) io_->interrupt();
+  }
+  arm(muster_.next_deadline());
+}
+
+/// Those who wait for somebody look again at once where nobody has to be waited for any more.
+void host_session::note(const attendance::notices& news) {
+  auto& presence = *plan_->presence;
+  bool changed = presence.held() != others_.held();
+  presence.hold(others_.held(), lookout::connections);
+  for (std::size_t i = 0; i < options_.hosts.size(); ++i) {
+    changed = changed || presence.gone(i) != others_.gone(i);
+    presence.set_gone(i, others_.gone(i), lookout::connections);
+  }
+  for (const auto& [hosts, what] : news) {
+    if (settings_.on_news) settings_.on_news(hosts, what);
+  }
+  if (!others_.given_up().empty()) return io_->interrupt();
+  if (changed) io_->wake_members(false, false);  // wakes those who have begun
+  arm(others_.next_deadline());
+}
+
+void host_session::arm(std::optional<messages::time_point> next) {
+  if (!next || (armed_ && *armed_ <= *next)) return;
+  armed_ = next;
+  io_->wake_at(*next);
+}
+
+void host_session::note_working(std::size_t host) {
+  const auto now = io_->now();
+  auto& due = report_work_at_.try_emplace(host, now + std::chrono::seconds(10)).first->second;
+  if (now < due || !settings_.on_news || !plan_->work) return;
+  due = now + std::chrono::minutes(1);
+  settings_.on_news(options_.hosts[host],
+                    "is still working on this round; set rounds.deadline to limit the wait");
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,75 @@
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/network/failover/root_failover.hpp"
+#include "actors/network/host/muster.hpp"
+#include "actors/network/host/postings/posting_board.hpp"
+#include "actors/network/host/settings/host_notes.hpp"
+#include "actors/network/membership/attendance.hpp"
+
+namespace starling::actors {
+
+/// The run in this process, as its `host_session` reaches it.
+class session_environment : public host_environment {
+ public:
+  virtual void wake_at(messages::time_point when) = 0;
+  virtual void to_monitor(host_event event) = 0;
+  virtual void interrupt() = 0;
+  /// As `start_swarm`.
+  virtual void wake_members(bool late, bool new_term) = 0;
+  /// Called once, when this host may go.
+  virtual void depart(farewell how) = 0;
+};
+
+/// All that concerns a host as a whole during a run: when it begins and ends, who is there, where
+/// the root is, postings and cosignatures. The couriers report to it.
+class host_session {
+ public:
+  host_session(muster_options options, std::shared_ptr<const plan> shared, host_settings settings,
+               session_environment& io);
+
+  void hear(const host_line& line);
+  void hear(const host_said& said);
+  void hear(host_proposed what);
+  void hear(host_told_notices said);
+  void hear(host_posted said);
+  void hear(const host_called& what);
+  void publish(posting_wanted what);
+  void closed(messages::round_number round);
+  void finish(swarm_done how);
+  void wake();
+  [[nodiscard]] const attendance& others() const { return others_; }
+
+ private:
+  void carry_out(const muster::effects& todo);
+  void note(const attendance::notices& news);
+  void follow_root();
+  [[nodiscard]] bool cosigns_with(std::size_t host) const;
+  void send_cosign(std::size_t host, std::vector<std::uint8_t> message);
+  /// To all hosts that are connected, but those two.
+  void pass_on(const messages::posting& what, std::size_t from, std::size_t author);
+  void tell_result(std::vector<std::uint8_t> result);
+  /// Tells the user, now and then, of a host that holds a round by working.
+  void note_working(std::size_t host);
+  void arm(std::optional<messages::time_point> next);
+
+  muster_options options_;
+  std::shared_ptr<const plan> plan_;
+  host_settings settings_;
+  session_environment* io_;
+  muster muster_;
+  attendance others_;
+  posting_board board_;
+  std::optional<root_failover> failover_;
+  std::optional<messages::time_point> armed_;
+  std::map<std::size_t, messages::time_point> report_work_at_;  ///< By host, in this round.
+  std::map<std::size_t, std::vector<std::uint8_t>> results_;    ///< By host.
+  bool departed_ = false;
+};
+
+}  // namespace starling::actors

@@ -1,0 +1,118 @@
+#include <doctest/doctest.h>
+
+#include "actors/simulator/invariants/promise_invariants.hpp"
+#include "actors/simulator/scenario_driver.hpp"
+#include "tests/simulation/written_scenario.hpp"
+
+namespace {
+
+using namespace starling;
+using namespace std::chrono_literals;
+using fault = actors::host_fault::kind;
+
+constexpr double large_bytes = 4 * (1500.0 * 1500 + 28 * 1500 + 10);
+
+/// A model of 8.7 MiB, default timing, and 1 MB/s.
+actors::scenario over_slow_links(const std::string& settings,
+                                 const std::vector<std::size_t>& hosts = {1, 1}) {
+  auto drawn = written_scenario(
+      "swarm.nodes=2; model.layers=[16, 1500, 1500, 10]; strategy.local_steps=1; "
+      "evaluation.every=0; rounds.max=2; " +
+          settings,
+      hosts);
+  drawn.options.rounds.deadline = round_options{}.deadline;
+  drawn.options.rounds.deadline_given = false;
+  drawn.sites.assign(hosts.size(), {1'000'000, 25ms});
+  drawn.audit_logs = true;
+  for (auto& host : drawn.options.hosts.list) host.address = "192.0.2.1:7600";
+  return drawn;
+}
+
+run_result result_of_a(const actors::scenario& drawn) {
+  const auto history = actors::run_scenario(drawn);
+  REQUIRE(history.results.size() == drawn.options.hosts.list.size());
+  CHECK(history.accusations.empty());
+  for (const auto& one : history.results) CHECK_MESSAGE(one.succeeded(), one.detail);
+  return *std::ranges::find(history.results, "a", &run_result::host);
+}
+
+double models_sent(const run_result& result) {
+  return static_cast<double>(result.between_hosts.at("bytes_sent")) / large_bytes;
+}
+
+TEST_CASE("a star returns the mean while the updates still arrive") {
+  const auto whole = result_of_a(over_slow_links("topology.kind=star; exchange.shards=off"));
+  const auto overlapped = result_of_a(over_slow_links("topology.kind=star"));
+  CHECK(overlapped.model_hash == whole.model_hash);
+  CHECK(whole.per_round.at(1).seconds < 1.05 * 2 * large_bytes / 1e6);
+  CHECK(overlapped.per_round.at(1).seconds < 0.65 * whole.per_round.at(1).seconds);
+  CHECK(models_sent(overlapped) < 2.05);
+}
+
+TEST_CASE("a backup root with nodes gets each model once") {
+  auto drawn = over_slow_links("topology.kind=star", {0, 1, 1});
+  drawn.options.hosts.backup_roots = {"b"};
+  CHECK(models_sent(result_of_a(drawn)) < 4.1);
+}
+
+TEST_CASE("a transfer continues after a reconnection") {
+  for (const std::string how :
+       {"topology.kind=star", "topology.kind=star; exchange.shards=off", "topology.kind=mesh"}) {
+    CAPTURE(how);
+    auto drawn = over_slow_links(how);
+    const auto undisturbed = result_of_a(drawn);
+    drawn.host_faults = {{fault::partition, 1, 8s, 6s}};
+    const auto cut = result_of_a(drawn);
+    CHECK(cut.between_hosts.at("connections") == 2);
+    CHECK(cut.model_hash == undisturbed.model_hash);
+    CHECK(cut.seconds < undisturbed.seconds + 6 + 5);  // starting again would cost 8 s
+  }
+}
+
+TEST_CASE("a deadline of the user's passes while a transfer makes progress") {
+  auto drawn = over_slow_links("topology.kind=star; exchange.shards=off");
+  drawn.sites[1].bytes_per_second = 100'000;
+  drawn.options.rounds.deadline_given = true;
+  CHECK(actors::run_scenario(drawn).results.at(0).stopped_by == stop_reason::quorum_lost);
+}
+
+TEST_CASE("a host that restarts at once costs the others less than two rounds") {
+  for (const std::string kind : {"mesh", "star"}) {
+    for (const auto at : {4100ms, 4500ms, 4900ms}) {
+      INFO(kind, " ", at.count());
+      auto drawn =
+          written_scenario("swarm.nodes=4; rounds.max=12; topology.kind=" + kind, {1, 1, 1, 1});
+      drawn.options.rounds = {.max = 12};
+      drawn.options.faults.work = 1s;
+      drawn.host_faults = {{fault::restart, 1, at, 100ms}};
+      const auto result = result_of_a(drawn);
+      CHECK(result.seconds < 14);
+      CHECK(result.per_round.back().accepted == 4);
+    }
+  }
+}
+
+TEST_CASE("guests reach each other through a permanent host") {
+  auto drawn = written_scenario("topology.kind=mesh; swarm.nodes=4; rounds.max=40", {2, 1, 1});
+  for (auto& seat : std::span(drawn.options.hosts.list).last(2))
+    seat = {seat.name, "", 1, "invited by a"};
+  const auto results = actors::run_scenario(drawn).results;
+  REQUIRE(results.size() == 3);
+  for (const auto& one : results) CHECK(one.between_hosts.at("connections") == 2);
+}
+
+TEST_CASE("a liar is banned, and the same ban of an honest host violates NoFalseAccusation") {
+  auto drawn = written_scenario("topology.kind=star; adversaries.count=1; adversaries.attack=nan",
+                                {3, 3, 1});
+  drawn.options.hosts.ban_after = 1;
+  auto history = actors::run_scenario(drawn);
+  CHECK(history.accusations == std::vector<std::string>{"c: is banned: non_finite, 1 times"});
+  for (const bool honest : {false, true}) {
+    if (honest) history.options.adversaries = {};
+    actors::invariant_checks checks;
+    actors::check_promises(history, {}, checks);
+    CHECK(checks.violated(actors::invariant::no_false_accusation) == honest);
+  }
+}
+
+}  // namespace
