@@ -205,6 +205,7 @@ nav:
       - docs/protocols/vote.md
       - docs/protocols/cosigning.md
       - docs/protocols/agreement.md
+      - docs/protocols/failover.md
       - docs/protocols/shards.md
       - docs/protocols/buckets.md
       - docs/protocols/ranges.md
@@ -260,5 +261,6 @@ nav:
           - docs/decisions/0037-hosts-agree-on-one-result.md
           - docs/decisions/0038-a-swarm-grows-between-rounds.md
           - docs/decisions/0039-core-and-modules.md
+          - docs/decisions/0040-backup-roots.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md
