@@ -67,7 +67,10 @@ void aggregator::begin_pull(messages::time_point now, effects& out) {
       .layout = {announced_->placeholder.size()},
       .window = std::max(range_pull::window_for(announced_->hashes.size()),
                          in_transit / messages::tensor::chunk_bytes),
-      .wait_max = deadline,
+      // By default, a pull outlasts an outage for which hosts wait.
+      .wait_max = plan_->work && plan_->home
+                      ? std::max(deadline, 2 * plan_->options.hosts.silence_max)
+                      : deadline,
       .lag_max = deadline * static_cast<std::int64_t>(plan_->deadlines_missed_max())};
   announced_->pull.emplace(how, std::move(members), now);
   announced_->spoilt = round_.spoilt();

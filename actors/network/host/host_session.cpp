@@ -45,6 +45,7 @@ void host_session::hear(const host_line& line) {
     send_cosign(line.host, settings_.audit->connected(line.host));
   if (failover_) line.connected ? failover_->connected(line.host) : failover_->lost(line.host);
   follow_root();
+  if (muster_.now() != muster::state::gathering) begin_repair(line.host);
   if (line.new_guest) others_.replace_guest(line.host);
   if (line.other_settings) muster_.reject(line.host);
   if (line.rejected) note(others_.rejected(line.host, now));
@@ -77,6 +78,13 @@ void host_session::finish(swarm_done how) {
   others_.finish();
   tell_result(std::move(how.result));
   carry_out(muster_.finish(how.leaving, io_->now()));
+}
+
+void host_session::begin_repair(std::size_t host) {
+  repair_until_[host] = io_->now() + plan_->options.hosts.silence_max;
+  for (std::uint32_t i = 0; plan_->work && i < plan_->graph->nodes(); ++i) {
+    if (plan_->home->host_of({i}) == host) plan_->work->forget({i});
+  }
 }
 
 void host_session::follow_root() {
@@ -163,7 +171,9 @@ void host_session::hear(host_posted said) {
   if (what.topic == agreement_topic) {
     io_->to_monitor(host_event{what.host, host_event::kind::message, what.content});
   } else if (settings_.said) {
-    settings_.said->hear(options_.hosts[what.host], what.topic,
+    // As a transfer, a report still postpones deadlines, but no request.
+    const bool repairs = what.topic == working_topic && io_->now() < repair_until_[what.host];
+    settings_.said->hear(options_.hosts[what.host], repairs ? transferring_topic : what.topic,
                          std::as_bytes(std::span(what.content)));
   }
   if (what.topic == working_topic) note_working(what.host);
@@ -214,6 +224,8 @@ void host_session::carry_out(const muster::effects& todo) {
     io_->to_courier(host, tell_host{what});
   }
   if (todo.begin) {
+    for (std::size_t host = 0; todo.late && host < options_.hosts.size(); ++host)
+      begin_repair(host);
     io_->wake_members(todo.late, false);
     note(others_.begin(io_->now()));
   }

@@ -49,6 +49,7 @@ class host_session {
   void carry_out(const muster::effects& todo);
   void note(const attendance::notices& news);
   void follow_root();
+  void begin_repair(std::size_t host);
   [[nodiscard]] bool cosigns_with(std::size_t host) const;
   void send_cosign(std::size_t host, std::vector<std::uint8_t> message);
   /// To all hosts that are connected, but those two.
@@ -69,6 +70,9 @@ class host_session {
   std::optional<messages::time_point> armed_;
   std::map<std::size_t, messages::time_point> report_work_at_;  ///< By host, in this round.
   std::map<std::size_t, std::vector<std::uint8_t>> results_;    ///< By host.
+  /// By host: messages may have been lost, so until then its nodes are asked again even if they
+  /// work.
+  std::map<std::size_t, messages::time_point> repair_until_;
   bool departed_ = false;
 };
 

@@ -83,10 +83,6 @@ void host_stream::open(sealed_line& line) {
 }
 
 void host_stream::close() {
-  const auto& run = *peer_.run;
-  for (std::uint32_t i = 0; run.work && i < run.graph->nodes(); ++i) {
-    if (run.home->host_of({i}) == peer_.host) run.work->forget({i});
-  }
   line_ = nullptr;
   is_private_ = false;
   cutter_.forget_bases();

@@ -17,8 +17,8 @@ TEST_CASE("every counter is a figure of its own name, and every refusal one of i
        {&counters.connections, &counters.connections_lost, &counters.handshakes_failed,
         &counters.turned_away, &counters.strangers, &counters.banned, &counters.frames_sent,
         &counters.frames_received, &counters.frames_dropped, &counters.chunks_spared,
-        &counters.bytes_saved, &counters.bytes_sent, &counters.hosts_died, &counters.datagrams_sent,
-        &counters.datagrams_received, &counters.misaddressed}) {
+        &counters.chunks_bare, &counters.bytes_saved, &counters.bytes_sent, &counters.hosts_died,
+        &counters.datagrams_sent, &counters.datagrams_received, &counters.misaddressed}) {
     actors::count(*c, ++next);
   }
   for (auto& c : counters.paths) actors::count(c, ++next);
