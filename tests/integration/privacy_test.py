@@ -243,6 +243,8 @@ def public_parts(sent):
             text = "" if what == signature else text
             # Without the nonce, the run id and the hash of the noisy model.
             parts.add(f"agreement {what} {number} {size} {text} {record[2:]} {figures}")
+        elif kind == posting and body[3] == "starling/channel/1":  # of the sockets
+            parts.add(f"binding of {len(body[4])} bytes")
         elif kind == posting:
             parts.add(f"posting {body[3:5]}")
         elif kind != status:  # a phase and a round

@@ -10,12 +10,12 @@
 
 #include "actors/core/aggregator/downlink.hpp"
 #include "actors/core/aggregator/update_buffer.hpp"
+#include "actors/core/checkpoint/root_state.hpp"
 #include "actors/core/jury/jury.hpp"
 #include "actors/core/plan/mask_stages.hpp"
 #include "actors/core/plan/plan.hpp"
 #include "actors/core/plan/round_roster.hpp"
 #include "actors/core/reports/effects.hpp"
-#include "actors/core/reports/root_state.hpp"
 #include "actors/core/round/round.hpp"
 #include "actors/exchange/ranges/range_pull.hpp"
 #include "actors/exchange/ranges/range_result.hpp"

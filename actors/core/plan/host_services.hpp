@@ -1,17 +1,19 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "actors/core/reports/host_presence.hpp"
 #include "actors/core/reports/member_report.hpp"
-#include "actors/core/reports/root_state.hpp"
 #include "actors/core/reports/run_result.hpp"
 #include "messages/types/time.hpp"
 
 namespace starling::actors {
+
+struct evaluated_round;
 
 /// The connections of a running swarm to its other processes.
 class host_connections {

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "actors/core/checkpoint/root_state.hpp"
 #include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/plan/plan.hpp"
 #include "actors/core/reports/member_report.hpp"
-#include "actors/core/reports/root_state.hpp"
 #include "actors/core/reports/run_result.hpp"
 #include "actors/network/agreement/record_choice.hpp"
 

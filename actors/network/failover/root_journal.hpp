@@ -3,8 +3,8 @@
 #include <map>
 #include <memory>
 
+#include "actors/core/checkpoint/root_state.hpp"
 #include "actors/core/reports/member_report.hpp"
-#include "actors/core/reports/root_state.hpp"
 
 namespace starling::actors {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/core/reports/root_state.hpp"
+#include "actors/core/checkpoint/root_state.hpp"
 #include "actors/network/failover/root_election.hpp"
 #include "messages/vocabulary/host_messages.hpp"
 

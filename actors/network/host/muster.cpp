@@ -93,14 +93,6 @@ attendance_options attendance_of(const muster_options& muster, const plan& share
   return o;
 }
 
-std::optional<messages::round_number> proposed_round(const messages::content& what) {
-  if (const auto* whole = std::get_if<messages::model_update>(&what)) return whole->round;
-  if (const auto* shards = std::get_if<messages::shard_list>(&what)) return shards->round;
-  if (const auto* ranges = std::get_if<messages::range_list>(&what)) return ranges->round;
-  if (const auto* masked = std::get_if<messages::bucket_packet>(&what)) return masked->round;
-  return std::nullopt;
-}
-
 muster::muster(muster_options options, time_point now)
     : options_(std::move(options)),
       peers_(options_.hosts.size()),

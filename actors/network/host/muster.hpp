@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/network/host/wire/proposed_round.hpp"
 #include "actors/network/membership/attendance.hpp"
 #include "messages/types/time.hpp"
 #include "messages/vocabulary/host_messages.hpp"
@@ -36,9 +37,6 @@ struct plan;
 /// For the host that `shared.home` names. `absent`: see `muster_options`.
 [[nodiscard]] muster_options muster_of(const plan& shared, std::vector<std::size_t> absent);
 [[nodiscard]] attendance_options attendance_of(const muster_options& muster, const plan& shared);
-
-/// The round for which a message proposes an update; none for other messages.
-[[nodiscard]] std::optional<messages::round_number> proposed_round(const messages::content& what);
 
 /// Brings the hosts of a swarm to begin together and to end together.
 ///

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <map>
 
-#include "actors/core/reports/root_state.hpp"
+#include "actors/core/checkpoint/root_state.hpp"
 #include "optimizers/core/gradient/update_rule.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
 

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/checkpoint/root_state.hpp"
 #include "actors/core/checkpoint/saved_progress.hpp"
 #include "actors/core/checkpoint/saved_states.hpp"
 #include "actors/core/plan/plan.hpp"

@@ -4,9 +4,9 @@
 #include <chrono>
 #include <utility>
 
-#include "actors/network/host/muster.hpp"
 #include "actors/network/host/postings/posting_board.hpp"
 #include "actors/network/host/wire/admission.hpp"
+#include "actors/network/host/wire/proposed_round.hpp"
 
 namespace starling::actors {
 
