@@ -134,8 +134,8 @@ void draw_deployment(scenario& drawn, messages::random_source& random) {
   if (!sometimes(4)) o.rounds.deadline = round_options{}.deadline;
   o.rounds.deadline_given = o.rounds.deadline != round_options{}.deadline;
   auto* dense = std::get_if<model::mlp>(&o.model);
-  if (add_if(dense != nullptr && dense->layers.size() == 3 && hosts.size() <= 4 && sometimes(2),
-             "large_model"))
+  if (dense != nullptr &&
+      add_if(dense->layers.size() == 3 && hosts.size() <= 4 && sometimes(2), "large_model"))
     dense->layers[1] = 640;  // enough for bulk transfer
 }
 
