@@ -72,7 +72,7 @@ bool switch_condition(simulated_hosts& hosts, const swarm_options& options, cons
   auto& machine = hosts.machine(fault.host);
   if (fault.what == host_fault::kind::full_disk) machine.disk->full = begins;
   if (fault.what == host_fault::kind::clock_jump)
-    machine.site.clock_offset += std::chrono::seconds(begins ? 90 : -90);
+    machine.move_clock(std::chrono::seconds(begins ? 90 : -90));
   for (std::size_t i = 0; fault.what == host_fault::kind::ban && i < options.hosts.list.size();
        ++i) {
     const auto peer = simulated_identity(options.seed, fault.host).id();

@@ -49,6 +49,20 @@ TEST_CASE("a star returns the mean while the updates still arrive") {
   CHECK(models_sent(overlapped) < 2.05);
 }
 
+TEST_CASE("a star warns if it drops a node whose ranges it has begun to return") {
+  auto drawn = over_slow_links("topology.kind=star");
+  const auto warns = [&] {
+    const auto results = actors::run_scenario(drawn).results;
+    const auto root = std::ranges::find(results, "a", &run_result::host);
+    REQUIRE(root != results.end());
+    return std::ranges::any_of(
+        root->warnings, [](const auto& one) { return one.starts_with("a node dropped out"); });
+  };
+  CHECK_FALSE(warns());
+  drawn.host_faults = {{fault::partition, 1, 15s, 60s}};
+  CHECK(warns());
+}
+
 TEST_CASE("a backup root with nodes gets each model once") {
   auto drawn = over_slow_links("topology.kind=star", {0, 1, 1});
   drawn.options.hosts.backup_roots = {"b"};
@@ -76,7 +90,7 @@ TEST_CASE("a deadline of the user's passes while a transfer makes progress") {
   CHECK(actors::run_scenario(drawn).results.at(0).stopped_by == stop_reason::quorum_lost);
 }
 
-TEST_CASE("a host that restarts at once costs the others about three rounds at most") {
+TEST_CASE("a host that restarts at once costs the others two rounds at most") {
   for (const std::string kind : {"mesh", "star"}) {
     for (const auto at : {4100ms, 4500ms, 4900ms}) {
       INFO(kind, " ", at.count());
@@ -86,7 +100,7 @@ TEST_CASE("a host that restarts at once costs the others about three rounds at m
       drawn.options.faults.work = 1s;
       drawn.host_faults = {{fault::restart, 1, at, 100ms}};
       const auto result = result_of_a(drawn);
-      CHECK(result.seconds < 15.1);
+      CHECK(result.seconds < 14.1);
       CHECK(result.per_round.back().accepted == 4);
     }
   }

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/core/identity/agreement_message.hpp"
 #include "actors/simulator/hosts/simulated_hosts.hpp"
 #include "actors/simulator/invariants/run_invariants.hpp"
 #include "tests/actors/small_swarm.hpp"
@@ -18,9 +19,11 @@ using namespace std::chrono_literals;
 class three_hosts {
  public:
   explicit three_hosts(topology::options who = topology::mesh{}, std::uint64_t rounds = 100'000,
-                       actors::simulated_hosts::network_options network = {})
+                       actors::simulated_hosts::network_options network = {},
+                       std::vector<std::string> backup_roots = {})
       : who_(std::move(who)),
         rounds_(rounds),
+        backup_roots_(std::move(backup_roots)),
         recorder_(plan_for(0)),
         hosts([this](std::size_t host, const auto&) { return plan_for(host); }, network,
               recorder_) {}
@@ -45,6 +48,7 @@ class three_hosts {
     auto run = std::move(*plan_of(who_, 6, rounds_));
     auto& o = run.options;
     o.faults.work = 50ms;
+    o.hosts.backup_roots = backup_roots_;
     o.evaluation.every = 0;
     for (const char* name : {"a", "b", "c"}) {
       const auto keys = actors::simulated_identity(o.seed, o.hosts.list.size());
@@ -52,11 +56,18 @@ class three_hosts {
     }
     run.home =
         std::make_shared<const actors::residence>(o.hosts.list, host, 6, run.graph->aggregators());
+    if (!backup_roots_.empty()) {
+      const auto keys =
+          std::make_shared<const messages::identity>(actors::simulated_identity(o.seed, host));
+      run.agreement = std::make_shared<const actors::agreement_terms>(
+          actors::agreement_terms{"", "", {keys, &keys->signing()}});
+    }
     return run;
   }
 
   topology::options who_;
   std::uint64_t rounds_;
+  std::vector<std::string> backup_roots_;
   actors::history_recorder recorder_;
 
  public:
@@ -71,6 +82,34 @@ bool goes_on(three_hosts& swarm, std::size_t host) {
 
 std::vector<topology::options> peers() {
   return {topology::mesh{}, topology::gossip{.fanout = 2}, topology::ring{}};
+}
+
+TEST_CASE(
+    "with backup roots, only a candidate may send as the root, and nobody as another's node") {
+  three_hosts swarm(topology::star{}, 100'000, {}, {"b"});
+  swarm.hosts.run_for(2s);
+  const auto rejected_after = [&](std::size_t host, std::uint32_t from, std::uint32_t to) {
+    swarm.hosts.process(host).to_courier(
+        0, messages::letter{{from}, {to}, messages::request_update{}});
+    swarm.hosts.run_for(100ms);
+    return swarm.hosts.process(0).counters().misaddressed.load();
+  };
+  constexpr std::uint32_t root = 6;
+  CHECK(rejected_after(1, root, 0) == 0);
+  CHECK(rejected_after(2, root, 0) == 1);
+  CHECK(rejected_after(1, 4, root) == 2);
+}
+
+TEST_CASE("a host whose clock jumps is disconnected with that reason, and returns") {
+  three_hosts swarm;
+  swarm.hosts.run_for(2s);
+  swarm.hosts.machine(2).move_clock(90s);
+  swarm.hosts.run_for(15s);
+  CHECK(std::ranges::count(swarm.said(0), "c: is not heard: a clock has been changed") == 1);
+  CHECK(goes_on(swarm, 0));
+  swarm.hosts.machine(2).move_clock(-90s);
+  swarm.hosts.run_for(15s);
+  CHECK(goes_on(swarm, 2));
 }
 
 }  // namespace

@@ -14,6 +14,15 @@
 
 namespace starling::actors {
 
+namespace {
+
+/// Whether every member of a round gets its combined ranges unchanged as the next model.
+bool are_ranges_final(const plan& run) {
+  return !run.server && run.options.exchange.fragments <= 1 && !run.leaves_take_turns();
+}
+
+}  // namespace
+
 void aggregator::hear_list(messages::node_id from, const messages::range_list& list,
                            messages::time_point now, effects& out) {
   const auto slot = slot_of(from);
@@ -106,11 +115,8 @@ void aggregator::continue_pull(messages::time_point now, effects& out) {
   }
 }
 
-/// Only where the range is final, and every member of this round gets the next model as it is.
 void aggregator::send_ahead(std::size_t index, const messages::tensor& range, effects& out) const {
-  if (plan_->server || downlink_ || plan_->options.exchange.fragments > 1 ||
-      plan_->leaves_take_turns() || announced_->pull->layout().count() == 1)
-    return;
+  if (downlink_ || !are_ranges_final(*plan_) || announced_->pull->layout().count() == 1) return;
   for (const auto member : announced_->pull->senders()) {
     if (plan_->lives_here(member)) continue;
     out.sent_ahead.push_back(
@@ -129,6 +135,9 @@ void aggregator::drop_stalled(messages::time_point now) {
 
 /// The time spent pulling does not count against the round's deadline.
 void aggregator::drop(messages::node_id member, messages::time_point now) {
+  if (plan_->presence && pulling() && announced_->pull->head() > 0 && !downlink_ &&
+      are_ranges_final(*plan_))
+    plan_->presence->withdrew_sent_ranges = true;
   round_.withdraw(member);
   round_.postpone(now);
   announced_->hashes.erase(member);

@@ -197,7 +197,8 @@ std::optional<round_number> node::latest_with(
 /// quorum all liars may be among them: where the rule needs more for that many, the old model
 /// stays.
 void node::adopt_early(round_number r) {
-  const bool waited_for = !plan_->home || plan_->options.rounds.quorum >= 1;
+  const bool waited_for =
+      !plan_->home || (plan_->options.rounds.quorum >= 1 && state_ != state::listening);
   if (!waited_for && !asynchronous() && !plan_->best_wins() && !plan_->lies(id_)) {
     pace_ = pace::behind;
     waits_left_ = 3;

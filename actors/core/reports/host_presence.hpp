@@ -76,6 +76,8 @@ class host_presence {
   std::atomic<std::shared_ptr<const root_term>> term;
   /// On a backup root: the latest state that it has received.
   std::atomic<std::shared_ptr<const root_state>> replica;
+  /// The root has dropped a member after it had sent ranges of the result ahead.
+  std::atomic<bool> withdrew_sent_ranges = false;
 
  private:
   using opinions = std::atomic<unsigned>;  // a bit of each lookout

@@ -128,11 +128,12 @@ void root_election::step(messages::time_point now, bool may_stand) {
 
 std::optional<std::uint64_t> root_election::agreed() const {
   const auto& me = own();
+  if (!me.leads) return std::nullopt;
   std::set<root_position> states;
   for (const auto& one : hosts_) states.insert(one.second.confirmed);
   std::optional<std::uint64_t> round;
   for (const auto state : states) {
-    if (!me.leads || state.term != me.term || state > me.confirmed) continue;
+    if (state.term != me.term || state > me.confirmed) continue;
     if (count_voters([&](const auto& voter) {
           return voter.term == me.term && voter.confirmed >= state;
         }) >= majority())

@@ -181,10 +181,10 @@ void root_failover::tell(std::size_t host, peer& to) {
 
 void root_failover::send_parts(std::size_t host, const std::vector<messages::chunk_name>& known) {
   const auto root = root_of(*plan_);
-  for (const auto& name : names_) {
-    if (parts_.at(name).empty() || std::ranges::count(known, name) > 0) continue;
-    environment_->to_courier(
-        host, messages::letter{root, root, messages::model_snapshot{{}, parts_.at(name)}});
+  for (const auto& [name, part] : parts_) {
+    if (part.empty() || std::ranges::count(known, name) > 0) continue;
+    environment_->to_courier(host,
+                             messages::letter{root, root, messages::model_snapshot{{}, part}});
   }
 }
 

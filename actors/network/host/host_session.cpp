@@ -178,8 +178,7 @@ void host_session::hear(host_posted said) {
   }
   if (what.topic == working_topic) note_working(what.host);
   // Hosts hear each other's activity directly, or by way of the hosts above them. If all passed it
-  // on,
-  // the messages would grow with the cube of the hosts.
+  // on, the messages would grow with the cube of the hosts.
   const auto& hosts = plan_->options.hosts;
   const bool is_hub = hosts.peers_max > 0 ||
                       (plan_->graph->aggregators() > 0 && !options_.parent) ||

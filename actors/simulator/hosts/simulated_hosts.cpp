@@ -176,9 +176,12 @@ void simulated_hosts::drain(connection_id which) {
 void simulated_hosts::take_parcel(connection_id on, const messages::parcel& piece) {
   auto& end = sockets_[on];
   end.between_frames = piece.offset + piece.bytes.size() == piece.frame_size;
+  const bool jumped = machine(end.host).clock_has_jumped || machine(end.other).clock_has_jumped;
   const auto rejected = [&] {
     const auto& all = process(end.host).counters().envelopes_refused;
-    return std::accumulate(all.begin(), all.end(), std::uint64_t{0});
+    const auto out_of_time =
+        all[static_cast<std::size_t>(messages::envelope_refusal::out_of_time)].load();
+    return std::accumulate(all.begin(), all.end(), std::uint64_t{0}) - (jumped ? out_of_time : 0);
   };
   const auto before = rejected();
   open(on, piece, {++frames_});

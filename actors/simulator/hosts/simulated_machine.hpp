@@ -47,6 +47,12 @@ struct simulated_machine {
   std::shared_ptr<ban_list> bans = std::make_shared<ban_list>();
   bool keeps_log = false;
 
+  bool clock_has_jumped = false;
+
+  void move_clock(std::chrono::seconds by) {
+    site.clock_offset += by;
+    clock_has_jumped = true;
+  }
   [[nodiscard]] messages::wall_time wall_clock(messages::time_point now) const;
 };
 

@@ -16,7 +16,7 @@ struct rejected_setting {
   std::string_view because;
 };
 
-constexpr std::array<rejected_setting, 10> rejected_settings = {{
+constexpr std::array<rejected_setting, 11> rejected_settings = {{
     {"aggregation.*", "no rule would apply"},
     {"adversaries.*", "no node would attack"},
     {"coordination.*", "the nodes would not vote"},
@@ -27,6 +27,7 @@ constexpr std::array<rejected_setting, 10> rejected_settings = {{
     {"program.*", "no federated program would run"},
     {"radio.*", "no radio would be used"},
     {"hosts.keep_majority", "nothing would wait for a majority"},
+    {"hosts.backup_roots", "no other host would take over"},
 }};
 
 bool has_effect(std::string_view key, bool on_hosts) {

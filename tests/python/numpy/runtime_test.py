@@ -77,6 +77,22 @@ def test_a_host_waits_for_a_member_that_occupies_the_only_thread_of_another(tmp_
     assert [one.history[-1]["node"] for one in results] == [0, 1]
 
 
+def test_a_backup_root_trains_without_the_first_host(tmp_path):
+    fleet = Fleet(os.environ["STARLING_PROGRAM"], tmp_path,
+                  [f"127.0.0.1:{port}" for port in free_ports(3)], nodes_each=1)
+    fleet.write("swarm: {nodes: 3}\ntopology: {kind: star}\nrounds: {max: 1}\n"
+                "hosts:\n  backup_roots: [b]\n  start_within: 3s\n"
+                "  heartbeat: 200ms\n  silence_max: 1900ms\n")
+
+    def train(host):
+        return starling.Swarm(tmp_path / "swarm.yaml").train(
+            Momentum, host=host, key=tmp_path / f"{host}.key")
+
+    with ThreadPoolExecutor() as pool:
+        results = list(pool.map(train, "bc"))
+    assert [one.parameters[0][0] for one in results] == pytest.approx([0.25, 0.25])
+
+
 @pytest.mark.parametrize("kind, sections", [
     ("mesh", {}), ("star", {}), ("star", {"rounds": {"sample": 0.5}}),
     ("mesh", {"adversaries": {"count": 1, "attack": "mimic"}})], ids=str)

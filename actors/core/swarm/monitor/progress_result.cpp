@@ -277,6 +277,11 @@ run_result progress::result(time_point now) const {
   if (agreement_) agreement_->complete(r);
   if (!plan_->program) r.rule = rule_text(*plan_, {r.rounds});
   modules().summarise(*plan_, r);
+  if (plan_->presence && plan_->presence->withdrew_sent_ranges) {
+    r.warnings.emplace_back(
+        "a node dropped out while the result was being returned, so the others may infer part of "
+        "its update\nhint: set exchange.shards: off, or use secure aggregation");
+  }
   if (c.defence_weakened && defence_warnings(*plan_).empty()) {
     r.warnings.emplace_back(
         "some rounds had too few updates to withstand aggregation.byzantine_ratio of the swarm");

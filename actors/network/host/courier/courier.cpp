@@ -12,6 +12,18 @@ namespace starling::actors {
 
 namespace {
 
+/// While the root moves, honest hosts disagree about which candidate has it.
+bool is_sound_for_another_root(const messages::letter& what, const plan& run, std::size_t sender) {
+  const auto& home = *run.home;
+  const auto candidates = home.root_candidates(run.options.hosts);
+  const auto may_live = [&](messages::node_id member, std::size_t host) {
+    if (member.value >= run.graph->members()) return false;
+    return home.moves_with_root(member) ? std::ranges::count(candidates, host) > 0
+                                        : home.host_of(member) == host;
+  };
+  return may_live(what.from, sender) && may_live(what.to, home.here());
+}
+
 constexpr std::string_view channel_topic = "starling/channel/1";
 constexpr auto rejection_linger = std::chrono::seconds(1);
 
@@ -295,8 +307,10 @@ void courier::open(frame came) {
   auto what = gate_.line().open(std::move(came.bytes), peer_.io->wall_clock(),
                                 peer_.settings.on_evidence ? &proof : nullptr, &list_proof);
   if (!what) {
-    if (what.error() == frame_refusal(messages::envelope_refusal::out_of_time))
+    if (what.error() == frame_refusal(messages::envelope_refusal::out_of_time)) {
       dialer_.note_failure({connection_failure::clock, "is not heard: a clock has been changed"});
+      if (stream_.speaks_v2()) lose();  // only a new connection makes up for a lost frame
+    }
     if (const auto* sealed = std::get_if<messages::envelope_refusal>(&what.error()))
       return count(counters.envelopes_refused[static_cast<std::size_t>(*sealed)]);
     const auto inside = std::get<messages::codec_refusal>(what.error());
@@ -347,9 +361,7 @@ bool courier::is_sound(const messages::letter& what) const {
 void courier::deliver(messages::letter what) {
   const auto& run = *peer_.run;
   if (!is_sound(what)) {
-    // While the root moves, honest hosts disagree about where it lives.
-    if (!run.options.hosts.backup_roots.empty() &&
-        (run.home->moves_with_root(what.from) || run.home->moves_with_root(what.to))) {
+    if (is_sound_for_another_root(what, run, peer_.host)) {
       const auto* part = std::get_if<messages::model_snapshot>(&what.what);
       if (part != nullptr && what.from == what.to)
         peer_.io->to_muster(host_posted{peer_.host, {}, part->model});

@@ -90,14 +90,13 @@ bool is_shard_list(message_kind kind) {
 }
 
 /// When a frame counts as opened: an envelope may be a minute old, and a slow link carries it for
-/// longer, or a clock is set meanwhile. Here nothing older can come again: its keys are those of
-/// this connection, on which each number is taken once.
+/// longer. Here nothing older can come again: its keys are those of this connection, on which each
+/// number is taken once.
 messages::wall_time opened_at(std::span<const std::byte> frame, messages::wall_time now) {
   const auto read = messages::read_frame(frame);
   if (read.refused || read.header.session == messages::session_tag{}) return now;
-  const bool plausible =
-      read.header.time > now - under_way_max && read.header.time < now + under_way_max;
-  return plausible ? read.header.time : now;
+  const bool late = read.header.time < now && now - read.header.time < under_way_max;
+  return late ? read.header.time : now;
 }
 
 messages::registry_options options(const own_identity& self, const line_terms& terms) {

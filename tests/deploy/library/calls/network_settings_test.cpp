@@ -28,6 +28,7 @@ TEST_CASE("a network rejects the protections that it would not apply") {
   CHECK(network_verdict("checkpoint: {every: 2}") == "rejects checkpoint.every");
   CHECK(network_verdict("links: {emulate: {loss: 0.1}}") == "rejects links.emulate.loss");
   CHECK(network_verdict("hosts: {keep_majority: true}") == "rejects hosts.keep_majority");
+  CHECK(network_verdict("hosts: {backup_roots: [b]}") == "rejects hosts.backup_roots");
 }
 
 TEST_CASE("a network rejects hosts that cannot take their role") {

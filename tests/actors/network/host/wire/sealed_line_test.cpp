@@ -114,7 +114,7 @@ TEST_CASE("a slow link may carry a letter for half an hour, and nobody sends it 
     return static_cast<bool>(p.to_a.open(copy(), noon + after));
   };
   CHECK_FALSE(opened(std::chrono::minutes(41)));
-  CHECK_FALSE(opened(std::chrono::minutes(-41)));  // sealed later than it is
+  CHECK_FALSE(opened(std::chrono::minutes(-2)));  // sealed later than it is
   CHECK(opened(std::chrono::minutes(30)));
   CHECK_FALSE(opened(std::chrono::minutes(30)));
 }
