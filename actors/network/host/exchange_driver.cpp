@@ -12,6 +12,7 @@
 #include "actors/network/host/guests/seat.hpp"
 #include "actors/network/host/host_driver.hpp"
 #include "actors/network/host/notice_actor.hpp"
+#include "actors/network/host/wire/admission.hpp"
 
 namespace starling::actors {
 
@@ -26,7 +27,7 @@ notice_terms terms_of(const swarm_options& o) {
     terms.speaks.push_back(host.is_site());
     terms.nodes.push_back(host.nodes);
   }
-  terms.quorum = std::min(o.rounds.quorum, o.hosts.backup_roots.empty() ? 1 : 0.5);
+  terms.quorum = start_quorum(o);
   terms.sites_min = o.hosts.minimum;
   return terms;
 }

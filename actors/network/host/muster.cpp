@@ -48,8 +48,7 @@ muster_options muster_of(const plan& shared, std::vector<std::size_t> absent) {
       o.sites[static_cast<std::size_t>(way - hosts.list.begin())] += std::exchange(o.sites[i], 0);
     }
   }
-  o.quorum = shared.options.rounds.quorum;
-  if (!hosts.backup_roots.empty()) o.quorum = std::min(o.quorum, 0.5);  // the root may stay away
+  o.quorum = start_quorum(shared.options);
   o.absent = std::move(absent);
   o.sites_min = hosts.minimum;
   o.start_within = hosts.start_within;

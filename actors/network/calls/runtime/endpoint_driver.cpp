@@ -11,6 +11,7 @@
 
 #include "actors/network/calls/runtime/endpoint_actor.hpp"
 #include "actors/network/host/host_driver.hpp"
+#include "actors/network/host/wire/admission.hpp"
 
 namespace starling::actors {
 
@@ -18,7 +19,7 @@ endpoint_options endpoint_place::options() const {
   endpoint_options out{shared->options.hosts};
   if (host) {
     out.here = shared->home->here();
-    out.quorum = shared->options.rounds.quorum;
+    out.quorum = start_quorum(shared->options);
     randombytes_buf(&out.session, sizeof out.session);
     out.session |= 1U;
   } else {

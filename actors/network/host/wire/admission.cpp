@@ -1,5 +1,6 @@
 #include "actors/network/host/wire/admission.hpp"
 
+#include <algorithm>
 #include <vector>
 
 namespace starling::actors {
@@ -27,6 +28,10 @@ std::string binding_sections(const setting_map& own, std::string_view sections,
   add("exchange", "exchange or secure_aggregation");
   if (own.contains("privacy.epsilon")) add("strategy", "strategy or privacy");
   return names;
+}
+
+double start_quorum(const swarm_options& options) {
+  return std::min(options.rounds.quorum, options.hosts.backup_roots.empty() ? 1 : 0.5);
 }
 
 bool is_start_quorum(std::size_t ready, std::size_t rejected, std::size_t all, double quorum) {

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "actors/core/identity/setting_lines.hpp"
+#include "actors/core/plan/swarm_options.hpp"
 
 namespace starling::actors {
 
@@ -17,6 +18,9 @@ std::string binding_differences(const setting_map& own, std::string_view their_l
 
 /// The same for a host of an earlier release, of which only the differing sections are known.
 std::string binding_sections(const setting_map& own, std::string_view sections, bool starts_differ);
+
+/// The share of the nodes that may begin. With backup roots, the root itself may stay away.
+[[nodiscard]] double start_quorum(const swarm_options& options);
 
 /// Whether `ready` of `all` nodes may begin. The `rejected` nodes, whose hosts have other settings,
 /// are left out of the quorum if the ready ones are a majority, so two groups cannot both gain by
