@@ -90,7 +90,7 @@ TEST_CASE("a deadline of the user's passes while a transfer makes progress") {
   CHECK(actors::run_scenario(drawn).results.at(0).stopped_by == stop_reason::quorum_lost);
 }
 
-TEST_CASE("a host that restarts at once costs the others two rounds at most") {
+TEST_CASE("a host that restarts at once costs the others one round at most") {
   for (const std::string kind : {"mesh", "star"}) {
     for (const auto at : {4100ms, 4500ms, 4900ms}) {
       INFO(kind, " ", at.count());
@@ -100,7 +100,7 @@ TEST_CASE("a host that restarts at once costs the others two rounds at most") {
       drawn.options.faults.work = 1s;
       drawn.host_faults = {{fault::restart, 1, at, 100ms}};
       const auto result = result_of_a(drawn);
-      CHECK(result.seconds < 14.1);
+      CHECK(result.seconds < 13.1);
       CHECK(result.per_round.back().accepted == 4);
     }
   }

@@ -80,6 +80,9 @@ attendance::notices attendance::rejected(std::size_t host, time_point now) {
 attendance::notices attendance::heard(std::size_t host, const host_status& what, time_point now) {
   notices out;
   auto& p = peers_[host];
+  // A restarted host is running as soon as it has met one other, but has closed no round yet.
+  const bool restarted = what.phase == host_phase::ready ||
+                         (what.phase == host_phase::running && !p.heard && what.round.value == 0);
   p.heard = true;
   p.rejected = false;
   p.took_part = p.took_part || (!p.gone && what.phase != host_phase::ready);
@@ -95,7 +98,7 @@ attendance::notices attendance::heard(std::size_t host, const host_status& what,
   if (what.phase == host_phase::leaving) {
     p.left = true;
     if (running_ && !p.gone) lose(host, "has left", out);
-  } else if (options_.catches_up && running_ && !p.gone && what.phase == host_phase::ready &&
+  } else if (options_.catches_up && running_ && !p.gone && restarted &&
              what.round.value + 1 < round_.value) {
     lose(host, "has restarted", out);
   } else if (p.gone && what.phase != host_phase::ready) {
