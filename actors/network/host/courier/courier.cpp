@@ -126,6 +126,7 @@ void courier::dialled(connection_id to, bool is_channel, const std::string& why)
   }
   if (std::exchange(unanswered_, true) && !gate_.rejected_here() && !gate_.rejected_there())
     dialer_.note_unreached("it does not answer the handshake; its log has the reason");
+  greeting_sent_ = peer_.io->now();
   transmit(to, greeting(offered_.emplace(peer_.io->fresh_seed())));
   // A second greeting would replace the key that the answer to this one needs.
   if (!is_channel) return dialer_.postpone();
@@ -169,7 +170,10 @@ void courier::welcome(connection_id from, const messages::greeting& said,
     transmit(from, gate_.line().clock_notice(peer_.here().name, own, now));
     return close(from, rejection_linger);
   }
-  if (answer) transmit(from, greeting(own));
+  if (answer) {
+    greeting_sent_ = peer_.io->now();
+    transmit(from, greeting(own));
+  }
   if (keep_out()) count(peer_.totals().banned);
   if (gate_.is_banned() || gate_.judge(said, remote_ != 0)) return reject(from);
   if (remote_ != 0) lose();
@@ -293,6 +297,7 @@ void courier::receive(connection_id from, messages::host_frame what) {
   }
   if (piece == nullptr) return stream_.take(std::get<messages::credit>(what));
   if (keep_out()) return;
+  stream_.note_round_trip(peer_.io->now() - greeting_sent_);  // no parcel precedes the greeting
   if (auto whole = stream_.take(std::move(*piece))) open(*std::move(whole));
 }
 

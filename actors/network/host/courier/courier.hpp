@@ -72,7 +72,8 @@ class courier {
   host_stream stream_;
   guest_relay relay_{.closing = true};
   std::optional<messages::agreement_pair> offered_;  ///< For the greeting that was sent last.
-  std::string found_;    ///< Where the host says that it listens, if the file does not.
+  std::string found_;  ///< Where the host says that it listens, if the file does not.
+  messages::time_point greeting_sent_{};
   std::string binding_;  ///< Of `remote_`.
   connection_id remote_ = 0;
   connection_id pending_ = 0;  ///< A channel on which nobody has answered the greeting yet.

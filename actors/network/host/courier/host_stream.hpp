@@ -24,6 +24,7 @@ class host_stream {
   /// A connection begins. `line` must last until `close`.
   void open(sealed_line& line);
   void close();
+  void note_round_trip(messages::duration took) { meter_.note_round_trip(took); }
   /// The connection has proved to be private, so chunks need no envelope.
   void allow_bare_chunks() { is_private_ = true; }
   [[nodiscard]] bool speaks_v2() const { return speaks_v2_; }

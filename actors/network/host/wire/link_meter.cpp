@@ -22,7 +22,7 @@ bool link_meter::credited(std::uint64_t bytes, messages::time_point now) {
     last = under_way_.front();
   if (!last) return false;
   const auto took = std::max<messages::duration>(now - last->at, std::chrono::microseconds(1));
-  delay_ = std::min(delay_, took);
+  note_round_trip(took);
   const double sample = static_cast<double>(delivered_ - last->delivered) /
                         std::chrono::duration<double>(took).count();
   // A parcel that did not wait shows only that there was little to send.

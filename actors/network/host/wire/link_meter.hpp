@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -21,6 +22,9 @@ class link_meter {
   void sent(std::size_t bytes, messages::time_point now);
   /// More than is under way counts as all of it. Returns whether it covers a large parcel.
   bool credited(std::uint64_t bytes, messages::time_point now);
+
+  /// A round trip seen by other means. Those of parcels include the time that a busy host needs.
+  void note_round_trip(messages::duration took) { delay_ = std::min(delay_, took); }
 
   /// Bytes per second; 0 before the first measurement.
   [[nodiscard]] double rate() const;
