@@ -83,7 +83,25 @@ void gradient_learner::adopt(const messages::combination& heard, messages::round
 }
 
 evaluation gradient_learner::evaluate() const {
-  return judge(*learned_, test_.get(), test_examples_, adopted_);
+  constexpr std::size_t worth_hashing = 256;  // examples
+  if (test_examples_ < worth_hashing)
+    return judge(*learned_, test_.get(), test_examples_, adopted_);
+  // The nodes of a mesh usually have equal models, and a thread evaluates one after the other.
+  struct last_evaluation {
+    std::weak_ptr<const model> learned;
+    std::weak_ptr<const dataset> test;
+    std::size_t examples = 0;
+    messages::tensor::hash parameters{};
+    evaluation result{};
+  };
+  thread_local last_evaluation last;
+  const auto digest = adopted_.digest();
+  if (last.parameters != digest || last.examples != test_examples_ ||
+      last.learned.lock() != learned_ || last.test.lock() != test_) {
+    last = {learned_, test_, test_examples_, digest,
+            judge(*learned_, test_.get(), test_examples_, adopted_)};
+  }
+  return last.result;
 }
 
 bool gradient_learner::exchange(state& s) {

@@ -225,3 +225,26 @@ TEST_CASE("a node whose labels are flipped climbs where others descend") {
       first);
   CHECK(liar->evaluate().accuracy < 0.5);
 }
+
+TEST_CASE("learners share an evaluation only if parameters, model and test data are the same") {
+  const auto relu = network();
+  const model_pointer tanh = std::make_shared<const starling::optimizers::mlp>(
+      std::vector<std::size_t>{12, 16, 3}, starling::model::activation::tanh,
+      starling::optimizers::loss_kind::cross_entropy);
+  const auto one = clusters(400, 1), other = clusters(400, 2);
+  const auto check = [&](const model_pointer& m, const data_pointer& test, std::uint64_t seed,
+                         std::size_t examples) {
+    const auto start = initial_parameters(*relu, seed);
+    learner_options options;
+    options.test_examples_max = examples;
+    const auto learner = make_learner(sgd{}, {m, part(one, 0, 10), test, start}, options);
+    CHECK(learner->evaluate().loss ==
+          starling::optimizers::test_evaluator(m, test, examples)(start).loss);
+  };
+  check(relu, one, 1, 400);
+  check(relu, one, 1, 400);
+  check(tanh, one, 1, 400);
+  check(tanh, other, 1, 400);
+  check(tanh, other, 2, 400);
+  check(tanh, other, 2, 300);
+}
