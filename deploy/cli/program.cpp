@@ -8,6 +8,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "actors/core/resources/page_advice_driver.hpp"
 #include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/help/command_groups.hpp"
@@ -85,6 +86,7 @@ int program(int count, char** words, const extensions& own) {
     be_cell(std::span<char*, 4>(words + 2, 4), own.tasks());
   restart_with_better_blas(words);
   optimizers::use_one_blas_thread();
+  messages::tensor_pool().advise({.allocated = actors::huge_page_advice().allocated});
   deploy::filter_terminal_output();
   deploy::explain_uncaught_bad_alloc();
   try {

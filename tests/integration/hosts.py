@@ -11,13 +11,14 @@ import threading
 import time
 
 SECONDS_MAX = 180
+BLAS_KERNEL = {"OPENBLAS_CORETYPE": "HASWELL"}
 
 
 def clean_environment():
     """No override from outside; one BLAS kernel, so that hashes can be compared."""
     kept = {name: value for name, value in os.environ.items()
             if not name.startswith(("STARLING_", "OPENBLAS_"))}
-    return {**kept, "OPENBLAS_CORETYPE": "HASWELL", "OPENBLAS_NUM_THREADS": "1"}
+    return {**kept, **BLAS_KERNEL, "OPENBLAS_NUM_THREADS": "1"}
 
 
 def reserve(port):

@@ -16,6 +16,7 @@
 #include <caf/send.hpp>
 
 #include "actors/audit/audit_log_driver.hpp"
+#include "actors/core/resources/page_advice_driver.hpp"
 #include "actors/network/host/caf/caf_port_driver.hpp"
 #include "actors/network/host/caf/tls_failures_driver.hpp"
 #include "actors/network/host/caf/tls_guard_driver.hpp"
@@ -26,7 +27,6 @@
 #include "actors/network/host/muster_actor.hpp"
 #include "actors/network/host/notice_actor.hpp"
 #include "actors/network/host/reception_actor.hpp"
-#include "actors/network/host/settings/page_advice_driver.hpp"
 #include "actors/network/host/wire/address.hpp"
 #include "actors/network/membership/membership_actor.hpp"
 #include "transports/ip/datagram_port_driver.hpp"

@@ -114,6 +114,28 @@ bool done_by_device(const matrix_product& what) {
   return device != nullptr;
 }
 
+/// Copies and updates a large layer block by block, so that it passes through the cache once.
+bool done_in_blocks(const dense_shape& s, float scale, const float* d, const float* x,
+                    const float* from, float* to) {
+  constexpr std::size_t weights_min = 2'000'000, block_weights = 65'536, rows_min = 48;
+  if (s.inputs * s.outputs < weights_min || s.examples > cut_examples_max ||
+      device_scope::for_product({s.outputs, s.inputs, s.examples}) != nullptr) {
+    return false;
+  }
+  const std::size_t each = std::max<std::size_t>(block_weights / s.inputs / rows_min, 1) * rows_min;
+  // The packed path would round differently than `add_weight_gradient`.
+  if (has_unpacked_path() && each * s.inputs * s.examples > unpacked_volume_max) return false;
+  const single_blas_thread limit;
+  for (std::size_t j = 0; j < s.outputs; j += each) {
+    const std::size_t rows = std::min(each, s.outputs - j), at = j * s.inputs;
+    std::copy_n(from + at, rows * s.inputs, to + at);
+    cblas_sgemm(CblasRowMajor, CblasTrans, CblasNoTrans, as_blas(rows), as_blas(s.inputs),
+                as_blas(s.examples), scale, d + j, as_blas(s.outputs), x, as_blas(s.inputs), 1,
+                to + at, as_blas(s.inputs));
+  }
+  return true;
+}
+
 /// w = keep w + product, keep 0 or 1.
 void set_or_add(arma_matrix w, float keep, const auto& product) {
   if (keep == 0) {
@@ -219,6 +241,7 @@ void add_weight_gradient(const dense_shape& s, float scale, const float* d, cons
 void step_weights(const dense_shape& s, float scale, const float* d, const float* x,
                   const float* from, float* to) {
   if (is_small_and_sparse(s, d)) return kernels::add_small_gradient(s, scale, d, x, from, to);
+  if (from != to && done_in_blocks(s, scale, d, x, from, to)) return;
   if (from != to) std::copy_n(from, s.inputs * s.outputs, to);
   add_weight_gradient(s, scale, d, x, 1, to);
 }

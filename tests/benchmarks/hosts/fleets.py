@@ -24,6 +24,7 @@ evaluation: {{every: 0}}
 {model}
 """
 HOSTS = "hosts:\n  silence_max: 60s\n"  # all hosts share this machine's cores
+hosts.BLAS_KERNEL.clear()  # speed is measured with the kernel that users get
 
 
 @dataclasses.dataclass(frozen=True)

@@ -1,10 +1,12 @@
 #include "optimizers/core/kernels/blas.hpp"
+#include "messages/types/random.hpp"
 
 #include <doctest/doctest.h>
 
 #include <cstdlib>
 #include <optional>
 #include <string>
+#include <vector>
 
 using starling::optimizers::better_blas_kernel;
 using starling::optimizers::blas_kernel;
@@ -41,4 +43,23 @@ TEST_CASE("the user's own choice of kernel stands") {
     unsetenv("OPENBLAS_CORETYPE");
   }
   CHECK_FALSE(blas_kernel().empty());
+}
+
+TEST_CASE("a large layer takes the same step into other memory as in place") {
+  starling::messages::random_source random(1);
+  const auto drawn = [&](std::size_t size) {
+    std::vector<float> values(size);
+    for (float& one : values) one = static_cast<float>(random.uniform(-1, 1));
+    return values;
+  };
+  for (const std::size_t examples : {1, 5, 32}) {
+    CAPTURE(examples);
+    const starling::optimizers::dense_shape s{examples, 785, 2601};
+    const auto deltas = drawn(examples * s.outputs), inputs = drawn(examples * s.inputs);
+    auto weights = drawn(s.inputs * s.outputs);
+    std::vector<float> apart(weights.size());
+    for (float* to : {apart.data(), weights.data()})
+      step_weights(s, -0.1F, deltas.data(), inputs.data(), weights.data(), to);
+    CHECK(apart == weights);
+  }
 }

@@ -1,4 +1,4 @@
-#include "actors/network/host/settings/page_advice_driver.hpp"
+#include "actors/core/resources/page_advice_driver.hpp"
 
 #include <cstddef>
 #include <memory>
