@@ -132,7 +132,8 @@ host_actors::host_actors(caf::actor_system& system, const std::shared_ptr<wiring
                          const muster_maker& make_muster)
     : system_(system), wires_(wires), settings_(std::move(settings)) {
   const auto& shared = *wires->shared;
-  if (settings_->tls()) guard_tls(shared.between_hosts, tls_failure_log(settings_, shared));
+  if (settings_->tls())
+    guard_tls(shared.between_hosts, shared.home->hosts(), tls_failure_log(settings_, shared));
   const auto here = shared.home->here();
   if (shared.presence) shared.presence->set_protocol(here, host_protocol::v2);
   messages::tensor_pool().advise(huge_page_advice());

@@ -76,6 +76,8 @@ class attentive : public caf::io::scribe {
     const auto known = broker->ctx.find(hdl());
     if (known != broker->ctx.end()) known->second.last_seen = broker->clock().now();
   }
+  /// The line can carry data. May be called again.
+  virtual void opened() = 0;
   [[nodiscard]] bool given_up() const { return given_up_; }
 
  protected:
@@ -98,6 +100,7 @@ class plain_line {
                                  std::size_t size) {
     return caf::policy::tcp::write_some(done, socket, from, size);
   }
+  static bool is_open() { return true; }
   static bool holds(int /*socket*/, std::size_t /*threshold*/) { return false; }
 };
 
@@ -115,6 +118,9 @@ class tls_line {
   network::rw_state write(std::size_t& done, int socket, const void* from, std::size_t size) {
     if (!batches(socket)) return session_->write_some(done, socket, from, size);
     return state_of(batched_->write({static_cast<const std::byte*>(from), size}), done);
+  }
+  [[nodiscard]] bool is_open() const {
+    return connection_ == nullptr || SSL_is_init_finished(connection_) == 1;
   }
   /// Whether it has read more than it has handed on.
   bool holds(int socket, std::size_t threshold) {
@@ -149,10 +155,13 @@ class watched {
     if (owner_.given_up()) return network::rw_state::failure;
     const auto how = line_.read(done, socket, to, size);
     if (how == network::rw_state::success && done > 0) owner_.heard();
+    if (line_.is_open()) owner_.opened();
     return how;
   }
   network::rw_state write_some(std::size_t& done, int socket, const void* from, std::size_t size) {
-    return line_.write(done, socket, from, size);
+    const auto how = line_.write(done, socket, from, size);
+    if (line_.is_open()) owner_.opened();
+    return how;
   }
   bool must_read_more(int socket, std::size_t threshold) { return line_.holds(socket, threshold); }
 
@@ -170,7 +179,8 @@ class scribe final : public attentive {
         held_(std::move(held)),
         socket_(std::make_shared<open_socket>()),
         stream_(loop, socket, static_cast<attentive&>(*this), std::move(line)),
-        speaks_first_(speaks_first) {
+        speaks_first_(speaks_first),
+        is_open_(!speaks_first) {
     socket_->number = socket;
   }
   ~scribe() override {
@@ -186,7 +196,12 @@ class scribe final : public attentive {
     if (speaks_first_) stream_.force_empty_write(this);
   }
   void ack_writes(bool enable) override { stream_.ack_writes(enable); }
-  std::vector<char>& wr_buf() override { return stream_.wr_buf(); }
+  std::vector<char>& wr_buf() override { return is_open_ ? stream_.wr_buf() : held_back_; }
+  void opened() override {
+    if (std::exchange(is_open_, true)) return;
+    stream_.wr_buf() = std::move(held_back_);
+    flush();
+  }
   std::vector<char>& rd_buf() override { return stream_.rd_buf(); }
   void flush() override { stream_.flush(this); }
   void graceful_shutdown() override {
@@ -210,6 +225,9 @@ class scribe final : public attentive {
   std::shared_ptr<open_socket> socket_;
   network::stream_impl<watched<Line>> stream_;
   bool speaks_first_;  // TLS, whose handshake has more to say
+  bool is_open_;
+  /// Until the handshake is done: CAF would poll the socket all the time to write it.
+  std::vector<char> held_back_;
   bool launched_ = false;
 };
 
@@ -223,7 +241,7 @@ caf::io::scribe_ptr make(caf::actor_system& system, int socket, Line line, bool 
 
 /// Null: it cannot begin, or the files that were sound when the process started are so no more.
 caf::openssl::session_ptr begin_tls(caf::actor_system& system, int socket, socket_end end) {
-  const tls_guard_scope guarded;
+  const tls_guard_scope guarded(socket);
   try {
     return caf::openssl::make_session(system, socket, end == socket_end::accepted);
   } catch (const std::exception&) {

@@ -1,12 +1,17 @@
 #include "actors/network/host/caf/tls_guard_driver.hpp"
 
+#include "transports/ip/io_thread_driver.hpp"  // first: Asio needs <utility>
+
+#include <sys/socket.h>
+
+#include <boost/asio/steady_timer.hpp>
+
+#include <algorithm>
 #include <array>
-#include <atomic>
 #include <chrono>
 #include <list>
 #include <mutex>
 #include <stdexcept>
-#include <thread>
 
 #include <openssl/bio.h>
 #include <openssl/err.h>
@@ -19,33 +24,50 @@ namespace {
 using std::chrono::steady_clock;
 
 constexpr auto handshake_within = std::chrono::seconds(5);
-constexpr std::size_t handshakes_max = 64;
-/// Between two looks at handshakes that wait for the other side.
-constexpr auto patience = std::chrono::microseconds(200);
+constexpr std::size_t handshakes_allowed = 64;
 
 /// A connection whose handshake is not done.
 struct handshake {
+  int socket;
   steady_clock::time_point deadline = steady_clock::now() + handshake_within;
-  std::atomic<bool> given_up{false};
-  std::list<handshake*>::iterator place;
+  boost::asio::steady_timer timer{transports::io_thread(), deadline};
+  bool given_up = false;
+  std::list<handshake*>::iterator place{};
+
+  /// False if that has happened before.
+  bool give_up() {
+    if (std::exchange(given_up, true)) return false;
+    ::shutdown(socket, SHUT_RDWR);
+    return true;
+  }
 };
 
 std::mutex guard;
 std::list<handshake*> under_way;  // the oldest first
 std::weak_ptr<host_counters> counted_in;
 std::function<void(const std::string&, const std::string&)> report_to;
-thread_local bool is_guarding = false;
+std::size_t handshakes_max = handshakes_allowed;
+thread_local int guarded_socket = -1;
 thread_local SSL* last_guarded = nullptr;
 int own_index = -1;
 
+void end_overdue(boost::system::error_code cancelled) {
+  if (cancelled) return;
+  const std::lock_guard lock(guard);
+  for (auto* one : under_way) {
+    if (one->deadline <= steady_clock::now()) one->give_up();
+  }
+}
+
 void begin(handshake& h) {
+  h.timer.async_wait(end_overdue);
   const std::lock_guard lock(guard);
   h.place = under_way.insert(under_way.end(), &h);
   std::size_t waiting = 0;
   for (const auto* other : under_way) waiting += other->given_up ? 0U : 1U;
   for (auto* other : under_way) {
     if (waiting <= handshakes_max) break;
-    if (!other->given_up.exchange(true)) --waiting;
+    if (other->give_up()) --waiting;
   }
 }
 
@@ -62,25 +84,10 @@ handshake* of(const SSL* connection) {
   return static_cast<handshake*>(SSL_get_ex_data(connection, own_index));
 }
 
-/// CAF asks again and again, as it has something to write: it may not do so all the time.
-void slow_down() {
-  thread_local steady_clock::time_point last;
-  const auto now = steady_clock::now();
-  if (now - last < patience) std::this_thread::sleep_for(patience);
-  last = steady_clock::now();
-}
-
-/// Before each read and write of a socket, where what fails is added after this; and after each.
-long around_io(BIO* bio, int operation, const char* /*data*/, std::size_t /*size*/, int /*i*/,
+/// Before each read and write of a socket, where what fails is added after this.
+long around_io(BIO* /*bio*/, int operation, const char* /*data*/, std::size_t /*size*/, int /*i*/,
                long /*l*/, int result, std::size_t* /*processed*/) {
   if (operation == BIO_CB_READ || operation == BIO_CB_WRITE) ERR_clear_error();
-  const auto* h = of(reinterpret_cast<const SSL*>(BIO_get_callback_arg(bio)));
-  if (h == nullptr) return result;
-  if (operation == BIO_CB_READ && (h->given_up || steady_clock::now() > h->deadline)) {
-    BIO_clear_retry_flags(bio);
-    return -1;
-  }
-  if (operation == (BIO_CB_READ | BIO_CB_RETURN) && BIO_should_retry(bio)) slow_down();
   return result;
 }
 
@@ -124,7 +131,6 @@ void on_state(const SSL* connection, int where, int result) {
   // A handshake begins when the connection has its socket.
   for (BIO* bio : {SSL_get_rbio(connection), SSL_get_wbio(connection)}) {
     if (bio == nullptr) continue;
-    BIO_set_callback_arg(bio, reinterpret_cast<char*>(self));
     BIO_set_callback_ex(bio, around_io);
   }
 }
@@ -132,9 +138,9 @@ void on_state(const SSL* connection, int where, int result) {
 /// OpenSSL calls this for each connection that is made anywhere in the process …
 void on_connection(void* connection, void* /*value*/, CRYPTO_EX_DATA* values, int index, long /*l*/,
                    void* /*p*/) {
-  if (!is_guarding) return;
+  if (guarded_socket < 0) return;
   last_guarded = static_cast<SSL*>(connection);
-  auto* h = new handshake;
+  auto* h = new handshake{guarded_socket};
   CRYPTO_set_ex_data(values, index, h);
   begin(*h);
   SSL_set_info_callback(static_cast<SSL*>(connection), on_state);
@@ -148,24 +154,25 @@ void on_free(void* /*connection*/, void* value, CRYPTO_EX_DATA* /*values*/, int 
 
 }  // namespace
 
-void guard_tls(const std::shared_ptr<host_counters>& counters,
+void guard_tls(const std::shared_ptr<host_counters>& counters, std::size_t hosts,
                std::function<void(const std::string&, const std::string&)> on_failure) {
   static const int index =
       CRYPTO_get_ex_new_index(CRYPTO_EX_INDEX_SSL, 0, nullptr, on_connection, nullptr, on_free);
   if (index < 0) throw std::runtime_error("OpenSSL takes no callback for its connections");
   own_index = index;
   const std::lock_guard lock(guard);
+  handshakes_max = std::max(handshakes_allowed, hosts);
   counted_in = counters;
   report_to = std::move(on_failure);
 }
 
 void end_handshakes() {
   const std::lock_guard lock(guard);
-  for (auto* one : under_way) one->given_up = true;
+  for (auto* one : under_way) one->give_up();
 }
 
-tls_guard_scope::tls_guard_scope() {
-  is_guarding = true;
+tls_guard_scope::tls_guard_scope(int socket) {
+  guarded_socket = socket;
   last_guarded = nullptr;
 }
 
@@ -174,7 +181,7 @@ SSL* tls_guard_scope::connection() {
 }
 
 tls_guard_scope::~tls_guard_scope() {
-  is_guarding = false;
+  guarded_socket = -1;
 }
 
 }  // namespace starling::actors

@@ -16,15 +16,15 @@ namespace starling::actors {
 /// failed handshake left there for a failure of whichever connection it looks at next; CAF 0.17
 /// never empties that list.
 ///
-/// A handshake is over within five seconds and at most 64 are under way, the oldest making room.
-/// CAF waits for ever, and busily, for whoever connects and says nothing.
+/// A handshake is over within five seconds and at most 64, or `hosts`, are under way, the oldest
+/// making room. CAF waits for ever for whoever connects and says nothing.
 ///
 /// Connections that end before their handshake is done are counted. Called again, the new counters
 /// take the place of the old. Throws: std::runtime_error where OpenSSL refuses.
 ///
 /// `on_failure` hears of each rejected certificate, with the name in the other side's certificate.
 void guard_tls(
-    const std::shared_ptr<host_counters>& counters,
+    const std::shared_ptr<host_counters>& counters, std::size_t hosts,
     std::function<void(const std::string& name, const std::string& why)> on_failure = {});
 
 /// No guarded handshake that is under way goes on: a host is about to end.
@@ -34,7 +34,8 @@ void end_handshakes();
 /// process, such as those of HTTPS or of a Python library, are left alone.
 class tls_guard_scope {
  public:
-  tls_guard_scope();
+  /// `socket` must outlive the connection.
+  explicit tls_guard_scope(int socket);
   ~tls_guard_scope();
   tls_guard_scope(const tls_guard_scope&) = delete;
   tls_guard_scope& operator=(const tls_guard_scope&) = delete;
