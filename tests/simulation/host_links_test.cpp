@@ -106,6 +106,17 @@ TEST_CASE("a host that restarts at once costs the others one round at most") {
   }
 }
 
+TEST_CASE("a host behind a gateway does not greet each of many others") {
+  auto drawn = written_scenario("topology.kind=star; swarm.nodes=34; rounds.max=2",
+                                std::vector<std::size_t>(34, 1));
+  auto& hosts = drawn.options.hosts.list;
+  hosts[0].role = host_role::gateway;
+  for (auto& leaf : std::span(hosts).subspan(1)) leaf.gateway = "a";
+  const auto result = result_of_a(drawn);
+  CHECK(result.per_round.back().accepted == 34);
+  CHECK(result.between_hosts.at("frames_sent") < 6 * 34 * 34);
+}
+
 TEST_CASE("guests reach each other through a permanent host") {
   auto drawn = written_scenario("topology.kind=mesh; swarm.nodes=4; rounds.max=40", {2, 1, 1});
   for (auto& seat : std::span(drawn.options.hosts.list).last(2))

@@ -15,7 +15,7 @@ inline starling::actors::scenario written_scenario(const std::string& settings,
   auto o = deploy::small_swarm_reader().read(actors::merge_settings({settings}).value()).value();
   for (std::size_t i = 0; i < hosts.size(); ++i) {
     o.faults.work = std::chrono::milliseconds(50);
-    o.hosts.list.push_back({std::string(1, static_cast<char>('a' + i)),
+    o.hosts.list.push_back({std::string(1 + i / 26, static_cast<char>('a' + i % 26)),
                             "127.0.0.1:" + std::to_string(7600 + i), hosts[i],
                             messages::to_hex(actors::simulated_identity(o.seed, i).id().bytes())});
   }

@@ -72,6 +72,7 @@ std::string host_table::run_id() const {
 void host_table::count_senders(const member_report& report) {
   // The hosts that start together have compared their nonces by then.
   if (report.round.value > 1) established_ = true;
+  if (std::exchange(owes_hello_, false)) introduce(std::nullopt);
   if (!report.failure.empty()) return;
   for (const auto sender : report.senders) {
     if (sender.value >= plan_->graph->nodes()) continue;
@@ -103,7 +104,7 @@ std::optional<agreement_message> host_table::hear(const host_event& event) {
     nonce_ = message->nonce;
     established_ = message->established;
   }
-  if (!std::exchange(from.spoke, true) && !from.connected) introduce(std::nullopt);
+  if (!std::exchange(from.spoke, true) && !from.connected) answer_newcomer();
   note(event.host, *message);
   return message;
 }
@@ -133,6 +134,15 @@ void host_table::note(std::size_t host, const agreement_message& message) {
   if (!plan_->privacy || !optimizers::ledger_from_text(message.text)) return;
   from.epsilon = message.record.epsilon.value();
   from.history = message.text;
+}
+
+/// An answer reaches all hosts, so answers to all by all would cost the cube of their number. The
+/// leaves of a large tree answer once, after their next round.
+void host_table::answer_newcomer() {
+  const bool is_leaf = plan_->graph->aggregators() > 0 && plan_->home->root() != here_ &&
+                       !plan_->options.hosts.list[here_].gateway.empty();
+  owes_hello_ = is_leaf && size() > flooded_hosts_max && !entries_[here_].report;
+  if (!owes_hello_) introduce(std::nullopt);
 }
 
 void host_table::introduce(std::optional<std::size_t> to) {

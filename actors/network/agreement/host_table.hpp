@@ -68,6 +68,7 @@ class host_table {
   void replicate(root_state state);
 
  private:
+  void answer_newcomer();
   void note(std::size_t host, const agreement_message& message);
   void introduce(std::optional<std::size_t> to);
   void post(agreement_message message, std::optional<std::size_t> to);
@@ -77,6 +78,7 @@ class host_table {
   std::size_t here_;
   std::vector<entry> entries_;
   std::string nonce_;
+  bool owes_hello_ = false;
   bool established_ = false;
   std::vector<host_message> outbox_;
 };

@@ -5,7 +5,7 @@ Usage, as root: unshare -n deployments.py PROGRAM CASE [ARGUMENT]
   gloo PYTHON     a mesh of 6 at 200 Mbit/s for each host, beside gloo; PYTHON has PyTorch
   loss            a star of 2 with a round trip of 50 ms and 1 % loss, beside plain TCP
   churn SECONDS   16 hosts of which one is killed every 20 s, after a minute undisturbed
-  hundred [all]   a star of 100 processes, each connected with the root, or with all
+  hundred         a star of 100 processes, with the root as their gateway
   root MNIST      5 hosts on unequal links, through a cut link and the loss of the root
 Delay and loss need the packages vde-switch and vde-wirefilter.
 """
@@ -145,11 +145,12 @@ def churn(seconds):
     return {"rounds": marks[2] - marks[1], "undisturbed": (marks[1] - marks[0]) * int(seconds) / 60}
 
 
-def hundred(connected="root"):
+def hundred():
     swarm = "rounds: {max: 20}\nmodel: {layers: [784, 32, 10]}\ndata: {samples: 1000}"
     began = time.monotonic()
-    result = finish(start([Site() for _ in range(100)], "star", swarm, "", connected == "root"))
+    result = finish(start([Site() for _ in range(100)], "star", swarm, root_only=True))
     return {"round": statistics.median(one["seconds"] for one in result["per_round"]),
+            "first round": result["per_round"][0]["seconds"],
             "fewest updates": min(one["accepted"] for one in result["per_round"]),
             "root, MiB": result["peak_rss_bytes"] >> 20, "in all": time.monotonic() - began}
 
