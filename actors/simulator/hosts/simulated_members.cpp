@@ -63,7 +63,10 @@ void simulated_members::wake_all(bool late, bool new_term) {
     members_.erase({i});
     if (!plan_->lives_here({i})) continue;
     spawn({i}, 1);
-    recorder_->record(run_history::restarted{{i}});
+    // Without a term, this copy of the root stays idle, and the one that leads keeps its history.
+    const bool is_idle =
+        !new_term && plan_->has_backup_roots() && plan_->home->moves_with_root({i});
+    if (!is_idle) recorder_->record(run_history::restarted{{i}});
   }
   for (const auto& entry : members_)
     process_->schedule(process_->now(), [this, id = entry.first] { wake(id); });
