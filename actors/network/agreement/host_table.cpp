@@ -132,6 +132,8 @@ void host_table::note(std::size_t host, const agreement_message& message) {
       return;
   }
   if (!plan_->privacy || !optimizers::ledger_from_text(message.text)) return;
+  // The nodes of a host that gives up may still send an update, which only its forecast covers.
+  if (from.withdrawn && host != here_ && message.record.epsilon.value() < from.epsilon) return;
   from.epsilon = message.record.epsilon.value();
   from.history = message.text;
 }
