@@ -178,7 +178,9 @@ void host_stream::fit_to_model() {
   cutter_.limit_cache(cache);
   messages::tensor_pool().resize(budget.pool);
   // Within a machine there is no latency to bridge, and a short window stays in the CPU's cache.
-  const auto limit = is_near()                                 ? memory_budget::window_min
+  // Hosts that share their cores measure their waits for them as delay.
+  const bool shares_cores = local_address_ && meter_.delay() < std::chrono::milliseconds(50);
+  const auto limit = shares_cores                              ? memory_budget::window_min
                      : meter_.in_transit() > budget.window / 3 ? budget.long_window
                                                                : budget.window;
   // Credit queues behind what the other host sends, and a short window would leave the link idle.
