@@ -1,7 +1,8 @@
 include(config/presets.cmake)
 
-# With the agents' coordinator, so that the Python module does not link wabt.
-set(commands cli/ experiments/bench/ modules/tools/module server/agents/coordinator_driver)
+# With the servers that run jobs, so that the Python module does not link wabt.
+set(commands cli/ experiments/bench/ modules/tools/module server/agents/coordinator_driver
+  "server/federation/(hub|site|links)/")
 starling_sources(command_texts ONLY "cli/inputs/(input_files|swarm_paths)" cli/texts/)
 starling_library(deploy EXCEPT ${commands} firmware/ python/
   SHELLS .*/module.cpp .*_service.cpp .*/whole_run modules/inference/input_record
@@ -29,6 +30,11 @@ endif()
 starling_sources(sources ONLY ${commands} EXCEPT cli/main.cpp ${command_texts} ${left_out})
 add_library(starling_program STATIC ${sources})
 include(cli/ros/dds/types.cmake)
+foreach(site IN ITEMS north south west)
+  file(READ ../examples/hospitals/data/${site}.csv table)
+  starling_embed_text(deploy/cli/federation/${site}.csv "${table}")
+endforeach()
+target_include_directories(starling_program PRIVATE ${PROJECT_BINARY_DIR}/embedded)
 target_link_libraries(starling_program
   PUBLIC starling::deploy PRIVATE $<BUILD_INTERFACE:starling_build> $<BUILD_INTERFACE:CLI11::CLI11>)
 target_compile_definitions(starling_program PRIVATE STARLING_VERSION="${PROJECT_VERSION}")

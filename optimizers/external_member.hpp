@@ -2,12 +2,18 @@
 
 #include <limits>
 #include <map>
+#include <memory>
+#include <stdexcept>
 #include <string>
 #include <tuple>
+#include <vector>
 
+#include "optimizers/core/layers/parameter_block.hpp"
 #include "optimizers/strategy.hpp"
 
 namespace starling::optimizers {
+
+class private_steps;
 
 /// What one member measured in one call, as means over its examples.
 struct measurement {
@@ -32,6 +38,14 @@ class external_member : public strategy {
                                             messages::round_number round) const = 0;
   /// What the last `propose` measured on the training data.
   [[nodiscard]] virtual measurement last_fit() const = 0;
+  /// Its parameters by name, in ascending order; empty: they have no names.
+  [[nodiscard]] virtual std::vector<parameter_block> layout() const { return {}; }
+  /// For row privacy: the exact number of its training rows.
+  [[nodiscard]] virtual std::uint64_t rows() const { return 0; }
+  /// From now on `propose` uses its rows only through `steps`, and measures nothing on them.
+  virtual void train_privately(const std::shared_ptr<private_steps>& /*steps*/) {
+    throw std::logic_error("this client cannot clip the gradient of each row");
+  }
 
   [[nodiscard]] evaluation evaluate() const final {
     const auto measured = measure(parameters(), {});

@@ -297,6 +297,8 @@ struct process {
   std::vector<std::string> command;  ///< {"python3", "train.py"}; started once for each node.
   /// Whoever is silent for longer is started anew; 0: it has as long as it likes.
   std::chrono::microseconds answer_within = std::chrono::minutes(10);
+  /// Parts of the names in the program's layout: these parameters stay with each node.
+  std::vector<std::string> personal{};
 };
 
 /// How a node improves: by gradients …

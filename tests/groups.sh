@@ -43,9 +43,10 @@ python_paths+='|^tests/python/|^README|^docs/guides/(python|flower)'
 group python 3 "$python_paths" \
   "$(echo python3-{pytest,pandas,sklearn,torch,nbconvert,ipykernel,matplotlib})"
 group pytorch 8 "$python_paths|^optimizers/(networks|datasets/text)/|^examples/gpt2/" ''
-group programs 4 \
-  '^(tests/)?(optimizers/(programs|onnx)|actors/program)/|/programs/' \
-  "chromium r-cran-survival $(echo python3-{statsmodels,sklearn,xgboost,onnx})"
+group programs 6 \
+  '^(tests/)?(optimizers/(programs|onnx)|actors/program)/|/programs/|/sources/|study' \
+  "chromium libreadstat1 postgresql $(echo r-cran-{survival,haven,mass,sandwich} \
+    python3-{statsmodels,sklearn,xgboost,onnx})"
 group knowledge 4 \
   '^(tests/)?(actors/network/peer|optimizers/(vectors|onnx)|deploy/javascript)/|/knowledge/' \
   'chromium iproute2 python3-venv'
@@ -69,6 +70,9 @@ group toolchains 5 \
   '^actors/jobs/sandbox/|^deploy/server/|^examples/jobs/|^docs/guides/tasks|/integration/serve/' \
   "emscripten rustc libstd-rust-dev-wasm32 nginx-light python3-venv curl \
     ${packages_clang:+clang-14 lld-14}"
+group federation 3 \
+  'federation|^deploy/(monitoring|server/live)/|/_site_run' \
+  'chromium iproute2 nftables nginx-light systemd tinyproxy-bin'
 group ssh 2 \
   '^deploy/(fleet|cli/fleet)/|/fleet_test' \
   'openssh-client openssh-server iproute2'

@@ -105,6 +105,15 @@ void host_metrics::add_each(std::vector<prometheus::MetricFamily>& all) const {
       &one_host::bytes_received, true);
   add("starling_peer_bandwidth_bytes_per_second",
       "Measured bandwidth to the peer; 0 until a large message was sent.", &one_host::rate, false);
+  if (const auto slowest = counters_->slowest.load(); slowest < counters_->each.size()) {
+    prometheus::ClientMetric metric;
+    metric.label.push_back({"host", counters_->each[slowest].name});
+    metric.gauge.value = 1;
+    all.push_back({"starling_peer_slowest",
+                   "1 for the peer whose update of the last round came last.",
+                   prometheus::MetricType::Gauge,
+                   {metric}});
+  }
 }
 
 prometheus::MetricFamily host_metrics::members() const {

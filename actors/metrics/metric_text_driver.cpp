@@ -2,6 +2,8 @@
 
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
+#include <unistd.h>
+#include <fstream>
 
 namespace starling::actors {
 
@@ -11,6 +13,16 @@ std::string metric_text(const std::string& name, const char* help, double value)
 
 std::string metric_text(const std::string& name, const char* help, const char* label,
                         const std::map<std::string, double>& series) {
+  labelled_series all;
+  for (const auto& [key, value] : series) all[{key}] = value;
+  std::vector<std::string> labels;
+  if (label != nullptr) labels.emplace_back(label);
+  return labelled_metric_text(name, help, labels, all);
+}
+
+std::string labelled_metric_text(const std::string& name, const char* help,
+                                 const std::vector<std::string>& labels,
+                                 const labelled_series& series) {
   using prometheus::MetricType;
   prometheus::MetricFamily family{
       .name = name,
@@ -19,11 +31,25 @@ std::string metric_text(const std::string& name, const char* help, const char* l
       .metric = {}};
   for (const auto& [key, value] : series) {
     auto& metric = family.metric.emplace_back();
-    if (label != nullptr) metric.label.push_back({.name = label, .value = key});
+    for (std::size_t i = 0; i < labels.size(); ++i)
+      metric.label.push_back({.name = labels[i], .value = key.at(i)});
     metric.counter.value = value;
     metric.gauge.value = value;
   }
   return prometheus::TextSerializer().Serialize({family});
+}
+
+std::string build_metric_text() {
+  return metric_text("starling_build_info", "Always 1; the version is in the label.", "version",
+                     {{STARLING_VERSION, 1}});
+}
+
+std::string memory_metric_text() {
+  double pages = 0;
+  double resident_pages = 0;
+  std::ifstream("/proc/self/statm") >> pages >> resident_pages;
+  return metric_text("starling_resident_memory_bytes", "Resident memory of this process.",
+                     resident_pages * static_cast<double>(::sysconf(_SC_PAGESIZE)));
 }
 
 }  // namespace starling::actors

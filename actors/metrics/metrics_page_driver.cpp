@@ -9,13 +9,17 @@
 #include <array>
 #include <atomic>
 #include <charconv>
+#include <condition_variable>
 #include <ctime>
+#include <mutex>
 #include <system_error>
 #include <utility>
 #include <vector>
 
 #include "actors/metrics/collector_driver.hpp"
+#include "actors/metrics/metric_text_driver.hpp"
 #include "actors/metrics/metrics_site.hpp"
+#include "transports/channel/now_driver.hpp"
 #include "transports/http/server_driver.hpp"
 
 namespace starling::actors {
@@ -63,6 +67,8 @@ struct metrics_page::state {
                 .limits = {std::chrono::seconds(10), true, 1 << 20},
                 .prefer_ipv4 = true}) {
     const auto handler = [this](const transports::http_request& request, const auto&) {
+      if (request.fields.contains("x-prometheus-scrape-timeout-seconds"))
+        note_scrape(*request.session);
       return metrics_site(
           request, [this] { return text(); }, ready);
     };
@@ -84,6 +90,14 @@ struct metrics_page::state {
     return status_page(status);
   }
 
+  void note_scrape(transports::http_session& session) {
+    session.on_close = [this, began = transports::now()] {
+      const std::scoped_lock lock(mutex);
+      scrapes = {scrapes[1], began};
+      scraped.notify_all();
+    };
+  }
+
   void count(std::string_view reason) {
     ++rejected.at(std::ranges::find(rejection_reasons, reason) - rejection_reasons.begin());
   }
@@ -101,10 +115,18 @@ struct metrics_page::state {
       metric.counter.value = static_cast<double>(rejected[i]);
     }
     all.push_back(std::move(own));
-    return prometheus::TextSerializer{}.Serialize(all);
+    const std::scoped_lock lock(mutex);
+    const bool has_version =
+        std::ranges::count(all, "starling_build_info", &prometheus::MetricFamily::name) > 0;
+    return prometheus::TextSerializer{}.Serialize(all) + (more_text ? more_text() : "") +
+           memory_metric_text() + (has_version ? "" : build_metric_text());
   }
 
   metric_sources shown;
+  mutable std::mutex mutex;
+  std::function<std::string()> more_text;
+  std::array<messages::time_point, 2> scrapes{};  ///< When Prometheus's last two began.
+  std::condition_variable scraped;
   std::atomic<bool> ready{true};
   std::array<std::atomic<std::uint64_t>, rejection_reasons.size()> rejected{};
   transports::http_server server;  ///< Last, because its thread uses the other members.
@@ -138,6 +160,20 @@ std::string metrics_page::text() const {
 
 void metrics_page::set_ready(bool ready) const {
   state_->ready = ready;
+}
+
+void metrics_page::show_text(std::function<std::string()> source) {
+  const std::scoped_lock lock(state_->mutex);
+  state_->more_text = std::move(source);
+}
+
+void metrics_page::await_scrape() const {
+  std::unique_lock lock(state_->mutex);
+  const auto& scrapes = state_->scrapes;
+  if (scrapes[0] == messages::time_point()) return;
+  const auto limit =
+      std::min<messages::duration>((scrapes[1] - scrapes[0]) * 3 / 2, std::chrono::seconds(90));
+  state_->scraped.wait_for(lock, limit, [&, now = transports::now()] { return scrapes[1] > now; });
 }
 
 }  // namespace starling::actors

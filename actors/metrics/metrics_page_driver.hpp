@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -28,6 +29,13 @@ class metrics_page {
 
   /// Also shows what this collects, from now on.
   void show(std::shared_ptr<prometheus::Collectable> what);
+  /// Also shows this text, from `metric_text`. It is called on the page's thread.
+  void show_text(std::function<std::string()> source);
+
+  /// If Prometheus has scraped twice, waits for its next scrape, so that it sees how a run has
+  /// ended. That takes one and a half of its intervals at most, and never more than 90 seconds.
+  void await_scrape() const;
+
   /// What `/readyz` answers; at first true.
   void set_ready(bool ready) const;
 

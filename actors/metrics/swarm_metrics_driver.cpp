@@ -5,10 +5,12 @@
 #include <prometheus/histogram.h>
 #include <prometheus/registry.h>
 
+#include <algorithm>
 #include <array>
 #include <cmath>
 #include <limits>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "actors/core/plan/plan.hpp"
@@ -37,8 +39,16 @@ struct swarm_metrics::instruments {
       add(prometheus::BuildHistogram(), *registry, "starling_round_duration_seconds",
           "Time from the close of one round to the close of the next.", {},
           Histogram::BucketBoundaries{0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1,
-                                      2.5, 5, 10, 30, 60});
+                                      2.5, 5, 10, 30, 60, 300, 900, 3600, 14400});
   Counter& rounds = counter("starling_rounds_total", "Rounds closed.");
+  Gauge& round =
+      gauge("starling_round", "The last round that has closed; it continues after a resume.");
+  Gauge& status = gauge("starling_run_status", "0 while running, 1 finished, 2 failed, 3 stopped.");
+  Counter& training = phase("training");
+  Counter& aggregation = phase("aggregation");
+  Counter& waiting = phase("waiting");
+  double seconds = 0;
+  bool has_run_id = false;
   Counter& accepted =
       counter("starling_proposals_accepted_total", "Updates included in a round's aggregation.");
   std::array<Counter*, messages::refusal_kinds> refused = by_reason();
@@ -117,6 +127,12 @@ struct swarm_metrics::instruments {
   Gauge& gauge(const char* name, const char* help, const prometheus::Labels& labels = {}) {
     return add(prometheus::BuildGauge(), *registry, name, help, labels);
   }
+  Counter& phase(const char* name) {
+    return counter("starling_phase_seconds_total",
+                   "Time of the closed rounds by phase, summed over this process's members.",
+                   {{"phase", name}});
+  }
+
   /// One counter per reason from the start: a rate over a series that appears late is wrong.
   std::array<Counter*, messages::refusal_kinds> by_reason() {
     std::array<Counter*, messages::refusal_kinds> out{};
@@ -179,6 +195,13 @@ void swarm_metrics::closed(const round_report& report, std::uint64_t restarts) {
   to.term.Set(static_cast<double>(report.term));
   to.live_nodes.Set(static_cast<double>(report.live_nodes - report.live_elsewhere));
   to.restarts.Increment(static_cast<double>(restarts) - to.restarts.Value());
+  to.seconds += report.seconds;
+  to.waiting.Increment(std::max(
+      0.0, to.seconds - to.training.Value() - to.aggregation.Value() - to.waiting.Value()));
+  if (!report.run_id.empty() && !std::exchange(to.has_run_id, true))
+    to.gauge("starling_run_info", "Always 1; the run id is in the label.", {{"run", report.run_id}})
+        .Set(1);
+  to.round.Set(static_cast<double>(report.round));
   to.rounds.Increment();
 }
 
@@ -187,6 +210,11 @@ void swarm_metrics::show_totals(const run_counters& totals) {
   const auto raise = [](Counter& shown, std::uint64_t total) {
     shown.Increment(static_cast<double>(total) - shown.Value());
   };
+  const auto raise_time = [](Counter& shown, std::int64_t nanoseconds) {
+    shown.Increment(std::max(0.0, static_cast<double>(nanoseconds) / 1e9 - shown.Value()));
+  };
+  raise_time(to.training, totals.phases.training);
+  raise_time(to.aggregation, totals.phases.busy - totals.phases.training);
   raise(to.sharded, totals.sharded_rounds);
   raise(to.disputed, totals.shards_disputed);
   raise(to.replaced, totals.shard_owners_replaced);
@@ -208,6 +236,12 @@ void swarm_metrics::show(std::shared_ptr<prometheus::Collectable> more) {
 
 std::shared_ptr<prometheus::Collectable> swarm_metrics::collectable() const {
   return instruments_->sources;
+}
+
+void swarm_metrics::ended(const run_result& result) {
+  instruments_->status.Set(result.succeeded()                              ? 1
+                           : result.stopped_by == stop_reason::interrupted ? 3
+                                                                           : 2);
 }
 
 }  // namespace starling::actors

@@ -30,6 +30,8 @@ class swarm_metrics {
   /// evaluated; `restarts` is how many node actors were restarted since the start of the run.
   void closed(const round_report& report, std::uint64_t restarts);
 
+  void ended(const run_result& result);
+
   /// Shows the totals of sharded aggregation and of the server optimizer's state.
   void show_totals(const run_counters& totals);
 

@@ -19,13 +19,10 @@ constexpr double clip_learning_rate = 0.2;
 constexpr double adaptive_clip_min = 1e-12;
 constexpr double adaptive_clip_max = 1e12;
 
-/// Adds the change from `origin` to `update`, clipped and in units of `spacing`, to `sum`.
+/// Adds `change(i)`, clipped and in units of `spacing`, to `sum`.
 /// Returns whether it was within the clipping norm.
-bool add_clipped_change(std::span<const float> update, std::span<const float> origin, double clip,
-                        double spacing, std::vector<std::int64_t>& sum) {
-  const auto change = [&](std::size_t i) {
-    return static_cast<double>(update[i]) - static_cast<double>(origin[i]);
-  };
+bool add_clipped_change(const auto& change, double clip, double spacing,
+                        std::vector<std::int64_t>& sum) {
   double squares = 0;
   for (std::size_t i = 0; i < sum.size(); ++i) squares += change(i) * change(i);
   const double norm = std::sqrt(squares);
@@ -47,6 +44,10 @@ double member_noise::count_deviation() const {
   return std::max(options_.members / 20, 2 * options_.noise_multiplier);
 }
 
+clipped_sums member_noise::sums() const {
+  return {clip_, options_.bucket_size, sum_multiplier() * clip_ / member_noise_units};
+}
+
 double member_noise::sum_multiplier() const {
   if (options_.quantile == 0) return options_.noise_multiplier;
   return 1 /
@@ -61,12 +62,18 @@ messages::result<messages::combination, aggregation::rule_error> member_noise::d
   }
   const auto key = options_.begin_step(heard.seed());
   if (!key) return heard.combined(heard.origin());
-  const double spacing = sum_multiplier() * clip_ / member_noise_units;
+  const double spacing = sums().spacing;
   std::vector<std::int64_t> sum(origin.size());
   std::size_t within = 0;
   for (std::size_t i = 0; i < heard.size(); ++i) {
     const auto update = heard.row(i);
-    if (add_clipped_change(update.values(), origin, clip_, spacing, sum)) ++within;
+    const bool is_sum = options_.bucket_size > 0;
+    const auto count = is_sum ? heard.contribution(heard.owners(i).front()).samples.value : 1;
+    const auto change = [&, values = update.values(), buckets = sums()](std::size_t k) {
+      const double mean = static_cast<double>(values[k]) - static_cast<double>(origin[k]);
+      return is_sum ? buckets.sum_from(mean, count) : mean;
+    };
+    if (add_clipped_change(change, clip_ * static_cast<double>(count), spacing, sum)) ++within;
   }
   messages::key_stream stream(*key);
   std::vector<std::int32_t> noise(sum.size());

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/privacy/clipped_sums.hpp"
 #include "aggregation/rule.hpp"
 #include "messages/security/stream/key_stream.hpp"
 
@@ -29,6 +30,8 @@ class member_noise final : public aggregation::rule {
     /// Charges one step and returns its secret key, given a number that names the round.
     /// None: the budget is spent, and the model stays as it is.
     std::function<std::optional<messages::stream_key>(std::uint64_t)> begin_step{};
+    /// Not 0: each row is the mean of a bucket of clipped updates, and `quantile` must be 0.
+    std::size_t bucket_size = 0;
   };
 
   explicit member_noise(options how);
@@ -49,6 +52,8 @@ class member_noise final : public aggregation::rule {
   [[nodiscard]] double sum_multiplier() const;
   /// The standard deviation of the noise on the count, to which each member adds ±1/2.
   [[nodiscard]] double count_deviation() const;
+  /// How members must clip, with `bucket_size`.
+  [[nodiscard]] clipped_sums sums() const;
 
  private:
   void adapt_clip(std::size_t within, std::size_t beyond, messages::key_stream& stream);

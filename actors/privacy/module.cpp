@@ -30,6 +30,7 @@ void register_privacy(registry& into) {
   into.load_private_data = load_private_data;
   into.private_shares = private_shares;
   into.with_row_privacy = with_row_privacy;
+  into.add_client_privacy = add_client_privacy;
   into.after_strategies.add([](plan& run) {
     if (run.options.privacy.protects_members()) add_member_privacy(run);
   });

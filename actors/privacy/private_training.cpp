@@ -6,12 +6,14 @@
 #include <string>
 #include <utility>
 
+#include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/plan/bucket_layout.hpp"
 #include "actors/privacy/member_noise.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "optimizers/core/federated/wrapping_strategy.hpp"
 #include "optimizers/privacy/ledger/ledger_text.hpp"
 #include "optimizers/privacy/training/private_learner.hpp"
+#include "optimizers/privacy/training/private_steps.hpp"
 
 namespace starling::actors {
 
@@ -22,13 +24,16 @@ namespace {
 class budgeted_learner final : public optimizers::wrapping_strategy<> {
  public:
   /// `charge` is asked before each round; empty: the inner learner withholds what is not covered.
-  budgeted_learner(std::unique_ptr<optimizers::strategy> inner, std::function<bool()> charge)
-      : wrapping_strategy(std::move(inner)), charge_(std::move(charge)) {}
+  /// `steps`: those of a client, which also withholds its update when it fails.
+  budgeted_learner(std::unique_ptr<optimizers::strategy> inner, std::function<bool()> charge,
+                   std::shared_ptr<const optimizers::private_steps> steps = nullptr)
+      : wrapping_strategy(std::move(inner)), charge_(std::move(charge)), steps_(std::move(steps)) {}
 
   optimizers::proposal propose(messages::round_number round) override {
     if (charge_ && !charge_()) return unchanged();
     auto proposed = inner_->propose(round);
-    if (!charge_) return proposed.withheld ? unchanged() : proposed;
+    if (!charge_)
+      return proposed.withheld && (!steps_ || steps_->exhausted()) ? unchanged() : proposed;
     proposed.samples = {1};
     proposed.score = 0;
     return proposed;
@@ -38,6 +43,7 @@ class budgeted_learner final : public optimizers::wrapping_strategy<> {
   [[nodiscard]] optimizers::proposal unchanged() const { return {parameters(), parameters(), {1}}; }
 
   std::function<bool()> charge_;
+  std::shared_ptr<const optimizers::private_steps> steps_;
 };
 
 /// A bound on the noisy counts, for checks that must not fail once the run has begun.
@@ -48,6 +54,16 @@ std::uint64_t largest_row_count(const prepared& out) {
 
 void require_accepted(const std::optional<optimizers::private_rejection>& rejection) {
   if (rejection) throw invalid_swarm(rejection->key, rejection->reason);
+}
+
+optimizers::private_options options_of_node(optimizers::private_options own,
+                                            const std::shared_ptr<privacy_account>& account,
+                                            messages::node_id node, std::uint64_t rows) {
+  own.samples = {account->public_rows(node, rows)};
+  const auto key = account->key_for(node);
+  std::ranges::copy(key.bytes(), own.key.begin());
+  own.charge = [account, node](std::size_t steps) { return account->charge(node, steps); };
+  return own;
 }
 
 /// From the notes of the checkpoint, or else of the starting model.
@@ -109,18 +125,37 @@ learner_factory with_row_privacy(prepared& out, const optimizers::model& learned
   return [account = run.privacy, common, how, shared, waits_for_none, learner = std::move(learner)](
              optimizers::learning_task task,
              const optimizers::learner_options& o) -> std::unique_ptr<optimizers::strategy> {
-    auto own = common;
-    own.samples = {account->public_rows(o.node, task.examples.size())};
-    const auto key = account->key_for(o.node);
-    std::ranges::copy(key.bytes(), own.key.begin());
-    own.charge = [account, node = o.node](std::size_t steps) {
-      return account->charge(node, steps);
-    };
+    auto own = options_of_node(common, account, o.node, task.examples.size());
     auto made = optimizers::make_private_learner(learner, how, std::move(task), o, std::move(own));
     // An update without its share of the noise would weaken its bucket's, so it stays withheld.
     // An asynchronous star leaves the remaining rounds to the nodes that have budget left.
     if (shared || waits_for_none) return made;
     return std::make_unique<budgeted_learner>(std::move(made), nullptr);
+  };
+}
+
+void add_client_privacy(plan& run, std::size_t dimension) {
+  const auto planned = run.privacy->planned().round;
+  const optimizers::private_options common{.clip = run.options.privacy.clip,
+                                           .noise_multiplier = planned.noise,
+                                           .sample_rate = planned.sample_rate};
+  if (const auto grid = optimizers::private_noise_grid(common, dimension); !grid)
+    throw invalid_swarm("privacy.noise_multiplier", grid.error());
+  const bool waits_for_none =
+      run.options.rounds.mode == round_mode::asynchronous && run.privacy->outlasts_budget();
+  run.strategies = [=, account = run.privacy, clients = run.external,
+                    make = std::move(run.strategies)](
+                       messages::node_id node) -> std::unique_ptr<optimizers::strategy> {
+    auto made = make(node);
+    auto& client = clients->client_of(node);
+    auto own = options_of_node(common, account, node, client.rows());
+    require_accepted(optimizers::check_private_numbers(own));
+    const auto steps =
+        std::make_shared<optimizers::private_steps>(std::move(own), planned.steps, dimension);
+    client.train_privately(steps);
+    made = optimizers::with_public_figures(std::move(made), steps);
+    if (waits_for_none) return made;
+    return std::make_unique<budgeted_learner>(std::move(made), nullptr, steps);
   };
 }
 
@@ -137,12 +172,13 @@ void add_member_privacy(plan& run) {
   const member_noise::options how{
       .noise_multiplier = account->planned().round.noise,
       .clip = o.privacy.clip,
-      .quantile = o.privacy.clip_quantile,
+      .quantile = run.buckets ? 0 : o.privacy.clip_quantile,
       .members = std::max(1.0, contributors * o.rounds.sample),
       .begin_step = [account, root](std::uint64_t round) -> std::optional<messages::stream_key> {
         if (!account->charge(root, 1)) return std::nullopt;
         return account->key_for(root, round);
-      }};
+      },
+      .bucket_size = run.buckets ? bucket_terms_of(o).size : 0};
   run.live.rules = std::make_shared<rule_schedule>(
       rule_in_force{"private mean", [how] { return std::make_unique<member_noise>(how); },
                     [](std::size_t) { return std::size_t{0}; }});
@@ -150,6 +186,12 @@ void add_member_privacy(plan& run) {
   run.strategies = [account, make = std::move(run.strategies)](messages::node_id node) {
     return std::make_unique<budgeted_learner>(make(node),
                                               [account, node] { return account->charge(node, 1); });
+  };
+  if (!run.buckets) return;
+  const auto sums = member_noise(how).sums();
+  run.shared_noise_unit = [sums](messages::round_number) { return sums.unit(); };
+  run.strategies = [sums, make = std::move(run.strategies)](messages::node_id node) {
+    return with_clipped_words(make(node), sums);
   };
 }
 

@@ -15,6 +15,9 @@ void open_privacy_account(plan& run, const plug_ins& own);
                                                const strategy::gradient& how,
                                                learner_factory learner);
 
+/// Row level, for clients with `dimension` parameters that compute their own gradients.
+void add_client_privacy(plan& run, std::size_t dimension);
+
 /// Member level: installs the noisy rule, and charges each update before it is computed.
 void add_member_privacy(plan& run);
 

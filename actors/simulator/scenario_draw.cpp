@@ -192,6 +192,11 @@ std::string draw_once(scenario& drawn, const scenario_theme& theme, const settin
   drawn.options = *std::move(options);
   drawn.topology = chosen.front()->name;
   for (std::size_t i = 1; i < chosen.size(); ++i) drawn.features.emplace_back(chosen[i]->name);
+  if (messages::substream(drawn.seed, "alone") % 16 == 0 && !drawn.options.privacy.enabled() &&
+      std::holds_alternative<objective::none>(drawn.options.objective)) {
+    drawn.options.evaluation.alone = true;
+    drawn.features.emplace_back(alone_feature.name);
+  }
   // The features' budgets are ample; a run that uses up its own tests more.
   if (drawn.options.privacy.enabled()) drawn.options.privacy.epsilon /= 1U << random.below(8);
   draw_adversaries(drawn.options, random);

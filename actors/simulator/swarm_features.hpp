@@ -54,6 +54,7 @@ inline const std::vector<swarm_feature> swarm_features{
     {"vote", "coordination.mode=vote", "", feature_effect::report},
     {"patience", "rounds.patience=4", "rounds.min_delta=1e9", feature_effect::report},
     {"rare_evaluation", "evaluation.every=2", "", feature_effect::report},
+
     // Defences.
     {"defence", "aggregation.rule=auto; aggregation.byzantine=1",
      "adversaries.count=1; adversaries.scale=8"},
@@ -122,5 +123,9 @@ inline const std::vector<swarm_feature> swarm_features{
     {"retire", "population.retire=[{node: 0, round: 2}]", "", feature_effect::report},
     {"move", "population.move=[{from: 1, to: 4, round: 2}]", "", feature_effect::report},
 };
+
+/// It follows the run, so the simulator adds it to scenarios that it has drawn already.
+inline constexpr swarm_feature alone_feature{"alone", "evaluation.alone=true", "",
+                                             feature_effect::report};
 
 }  // namespace starling::actors

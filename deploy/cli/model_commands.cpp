@@ -21,6 +21,8 @@
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/held_out/judgement_report.hpp"
 #include "deploy/report/run_directory.hpp"
+#include "optimizers/datasets/columns/column_table.hpp"
+#include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/inference/metrics/judgement.hpp"
 #include "optimizers/inference/model_examples.hpp"
 #include "optimizers/inference/predictions.hpp"
@@ -41,6 +43,7 @@ struct model_arguments {
   std::optional<std::string> output;
   bool json = false;
   bool held_out = false;
+  std::string id;
 };
 
 /// What both commands begin with. Errors: the exit status; the reason was printed.
@@ -94,8 +97,9 @@ int deliver(const model_arguments& a, const std::string& text) {
   return written ? exit_success : exit_failed;
 }
 
-int show_program_predictions(const model_arguments& a) {
-  if (!a.from.site.empty()) return refuse("--site: the results of a program have no unit factors");
+int apply_program_results(const model_arguments& a, bool evaluates) {
+  if (a.held_out || !a.from.label.empty())
+    return refuse("--held-out and --label do not apply to the results of a program");
   if (const auto why = a.output ? unwritable_file(*a.output) : ""; !why.empty()) {
     return refuse("-o: " + why);
   }
@@ -103,17 +107,36 @@ int show_program_predictions(const model_arguments& a) {
   if (!table) return refuse(table.error());
   table->path = a.from.file;
   const auto text = module_commands().predict_from_results(
-      module_commands().results_file_of(a.model), *table, a.json);
+      module_commands().results_file_of(a.model), *table, {evaluates, a.json, a.from.site, a.id});
   return text ? deliver(a, *text) : refuse(text.error());
 }
 
 int show_predictions(model_arguments& a) {
-  if (is_program_result(a.model)) return show_program_predictions(a);
+  if (is_program_result(a.model)) return apply_program_results(a, false);
+  std::string bytes;
+  if (!a.id.empty()) {  // a pipe or a query is read only once
+    auto read = optimizers::read_table_bytes(a.from.file);
+    if (!read) return refuse("--id: " + to_string(read.error()));
+    a.from.table = bytes = *std::move(read);
+  }
   const auto both = read_both(a);
   if (!both) return both.error();
   tell_remarks(both->first, both->second);
   auto said = optimizers::predict(both->first, both->second.examples);
   said.files = both->second.files;
+  if (!a.id.empty()) {
+    a.from.written.path = a.from.file;
+    const auto table = optimizers::column_table::parse(bytes, a.from.written);
+    if (!table) return refuse("--id: " + to_string(table.error()));
+    const auto ids = table->with_every_row().texts(a.id);
+    if (!ids) return refuse("--id: " + to_string(ids.error()));
+    if (ids->size() != both->second.examples.size())
+      return refuse(
+          "--id: the model reads other rows than the column has; remove empty rows, or set the "
+          "table's format");
+    said.files = *ids;
+    said.files_name = a.id;
+  }
   return deliver(a, a.json ? to_json(said) : to_csv(said));
 }
 
@@ -131,7 +154,7 @@ int show_policy_score(const model_arguments& a) {
 int show_judgement(model_arguments& a) {
   if (a.from.file.ends_with(".yaml") || a.from.file.ends_with(".yml")) return show_policy_score(a);
   if (is_program_result(a.model)) {
-    return refuse(a.model + ": only `starling predict` takes the results of a program");
+    return apply_program_results(a, true);
   }
   const auto both = read_both(a);
   if (!both) return both.error();
@@ -180,7 +203,10 @@ std::shared_ptr<model_arguments> add_arguments(CLI::App& command) {
       ->required()
       ->type_name("");
   add_table_format_flag(command, a->sets);
-  command.add_option("--site", a->from.site, "Apply the unit factors of this host to the input")
+  command
+      .add_option(
+          "--site", a->from.site,
+          "Apply the unit factors of this host to the input, or its baseline hazard and intercept")
       ->type_name("NAME");
   command.add_option("-o,--output", a->output, "Write to this file instead of stdout")
       ->type_name("OUT");
@@ -193,6 +219,8 @@ void add_predict(CLI::App& program, int& status) {
   auto* command = program.add_subcommand("predict", "Make predictions with a trained model");
   auto a = add_arguments(*command);
   command->add_flag("--json", a->json, "Write JSON instead of CSV");
+  command->add_option("--id", a->id, "Copy this column of the table to the output")
+      ->type_name("COLUMN");
   command->footer(
       "The output has one line per input row, in the same order. For classification, it gives the "
       "predicted class and the probability of each class. For regression, it gives the predicted "
@@ -216,7 +244,8 @@ void add_evaluate(CLI::App& program, int& status) {
   command->footer(
       "Rows with a missing label, or with a class that the model does not know, are skipped. For a "
       "policy, FILE can be a swarm file (`.yaml`): the policy then plays in its environment, and "
-      "`--set` overrides its keys.");
+      "`--set` overrides its keys. For the results of `starling program run`, it gives the AUC or "
+      "concordance, and the calibration.");
   command->callback([a, &status] { status = show_judgement(*a); });
 }
 

@@ -92,7 +92,10 @@ int refuse_flag(const std::string& flag, const std::string& why) {
 
 run_wishes wishes_of(const run_arguments& a) {
   const auto tell = [quiet = a.quiet](const run_news& news) {
-    if (news.what == run_news::kind::warning) return log_line("warning: " + news.text);
+    const bool lost_host =
+        logs_as_json() && (news.text.find(": is gone;") != std::string::npos ||
+                           news.text.find(": needed to continue;") != std::string::npos);
+    if (news.what == run_news::kind::warning || lost_host) return log_line("warning: " + news.text);
     if (news.what == run_news::kind::problem) {
       std::cerr << "starling: " + news.text + '\n';  // in one piece: any thread may call
     } else if (!quiet || !news.host.empty()) {
@@ -110,6 +113,7 @@ const report_input& train(const run_arguments& a, const swarm_options& options, 
   settings.threads = threads_to_use(a.threads);
   settings.interrupt = &asked_to_end();
   settings.on_round = [&](const round_report& r) {
+    if (logs_as_json()) set_log_context(r.run_id, a.host ? a.host->name : "", r.round);
     if (others != nullptr) others->closed(r);
     if (!a.quiet && !options.program.enabled()) shown.on_round(r, options.rounds.max);
   };
@@ -124,6 +128,7 @@ const report_input& train(const run_arguments& a, const swarm_options& options, 
 }  // namespace
 
 int run(const run_arguments& a) {
+  if (a.host) set_log_context("", a.host->name, 0);
   const auto overrides = collect_overrides(a.overrides);
   if (!overrides) return refuse(overrides.error());
   const auto file = read_swarm_file(a.file, *overrides);

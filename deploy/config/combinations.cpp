@@ -5,6 +5,7 @@
 #include "actors/core/compatibility/table.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/lasting_keys.hpp"
+#include "deploy/config/node_features.hpp"
 
 namespace starling::deploy {
 
@@ -38,7 +39,8 @@ std::string combinations_markdown() {
 
 Any settings can be combined unless they are listed below. The same checks apply to swarm files, the
 C++ builder and Python.
-
+)" + node_features_markdown() +
+                     R"(
 ### Rejected
 
 These combinations cannot work, or would leave a requested defence without effect. The run does not

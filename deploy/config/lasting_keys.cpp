@@ -140,7 +140,9 @@ bool is_unused_addition(const key& one, const swarm_options& options) {
     for (const auto& path : paths_in(later_hashed_keys)) paths.erase(path);
     return paths;
   }();
-  return additions.contains(one.path) && holds_default(one, options);
+  const bool new_for_kind = one.path == "strategy.personal" &&
+                            std::holds_alternative<strategy::process>(options.strategy);
+  return (new_for_kind || additions.contains(one.path)) && holds_default(one, options);
 }
 
 }  // namespace starling::deploy

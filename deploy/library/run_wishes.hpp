@@ -3,6 +3,7 @@
 #include <atomic>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -83,6 +84,8 @@ struct run_wishes {
   std::function<std::string(const run_result&)> model_file{};
   bool restart_if_changed = false;  ///< A `resume` of other settings starts a new run instead.
   std::shared_ptr<metrics_collector> collector{};  ///< The application's; null: it has none.
+  /// Makes further files of the report, by name. They replace those of the same name.
+  std::function<std::map<std::string, std::string>(const run_result&)> report_files{};
 
   /// To `on_news`; without it, warnings go to stderr. An empty text is no news.
   void tell(run_news::kind what, const std::string& text) const;

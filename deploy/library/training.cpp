@@ -78,6 +78,12 @@ training& training::signing_key(std::filesystem::path key_file) & {
   wishes_.signing_key = std::move(key_file);
   return *this;
 }
+training& training::report_files(
+    std::function<std::map<std::string, std::string>(const run_result&)> make) & {
+  wishes_.report_files = std::move(make);
+  return *this;
+}
+
 training& training::model_file(std::function<std::string(const run_result&)> make) & {
   wishes_.model_file = std::move(make);
   return *this;
@@ -170,6 +176,11 @@ training training::report(std::filesystem::path folder) && {
 training training::signing_key(std::filesystem::path key_file) && {
   return std::move(signing_key(std::move(key_file)));
 }
+training training::report_files(
+    std::function<std::map<std::string, std::string>(const run_result&)> make) && {
+  return std::move(report_files(std::move(make)));
+}
+
 training training::model_file(std::function<std::string(const run_result&)> make) && {
   return std::move(model_file(std::move(make)));
 }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <memory>
 #include <stdexcept>
 #include <string>
@@ -85,6 +86,9 @@ class training {
   /// Makes the bytes of that folder's model.safetensors, for a model whose layout only the program
   /// knows. A file that is written there after the run would not be signed.
   training& model_file(std::function<std::string(const run_result&)> make) &;
+  /// Makes further files of the report, by name, before it is signed.
+  training& report_files(
+      std::function<std::map<std::string, std::string>(const run_result&)> make) &;
   /// All nodes begin with the model of an earlier run: its report folder or model.safetensors.
   training& start_from(std::filesystem::path model) &;
   /// For strategies that load a trained model themselves: the privacy spent on it then counts, and
@@ -117,6 +121,8 @@ class training {
   training report(std::filesystem::path folder) &&;
   training signing_key(std::filesystem::path key_file) &&;
   training model_file(std::function<std::string(const run_result&)> make) &&;
+  training report_files(
+      std::function<std::map<std::string, std::string>(const run_result&)> make) &&;
   training start_from(std::filesystem::path model) &&;
   training as_host(std::string name, deploy::host_flags how) &&;
   training topics(std::shared_ptr<class topics> said) &&;

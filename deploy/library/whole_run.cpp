@@ -12,6 +12,7 @@
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/resources/memory_needs.hpp"
+#include "actors/core/task/client_exchange.hpp"
 #include "actors/core/topology/draw.hpp"
 #include "actors/core/topology/graph.hpp"
 #include "actors/exchange/shards/exchange_choice.hpp"
@@ -55,6 +56,16 @@ actors::run_context context_of(const swarm_options& options, const run_wishes& w
   context.host = wishes.host ? wishes.host->name : "";
   context.keys_set = [&options](std::string_view pattern) { return keys_set(options, pattern); };
   return context;
+}
+
+/// Node 0 for a host without nodes.
+messages::node_id first_node_of(const swarm_options& options, const std::string& name) {
+  std::size_t first = 0;
+  for (const auto& host : options.hosts.list) {
+    if (host.name == name && host.nodes > 0) return {static_cast<std::uint32_t>(first)};
+    first += host.nodes;
+  }
+  return {0};
 }
 
 bool has_agent_here(const actors::plan& run) {
@@ -144,6 +155,13 @@ void whole_run::prepare_training(actors::plug_ins own) {
   // A host is rejected before it waits for the others.
   if (wishes_.host) actors::plan_swarm(options_, own, context_of(options_, wishes_));
   actors::require_memory_for_nodes(options_);
+  if (wishes_.host &&
+      actors::ask_first_client(options_, first_node_of(options_, wishes_.host->name), own) &&
+      !wishes_.resume) {
+    messages::content_hash hash;
+    hash.add(own.initial.bytes());
+    wishes_.host->start_fingerprint = hash.hex();
+  }
   memory_ = actors::memory_guard(wishes_.host ? wishes_.host->name : "");
   own.check_size = [&](const actors::prepared& known) {
     memory_.require_fit(known.run, actors::workload_of(known, own), optimizers::usable_cores());
@@ -197,9 +215,10 @@ void whole_run::describe(const actors::plug_ins& own) {
   describe_nodes(ready_);
   labels_.describe(input_.result);
   part_ = std::dynamic_pointer_cast<const optimizers::partial_model>(ready_.learned);
+  if (!part_ && ready_.run.external) part_ = ready_.run.external->shared_part();
   if (!wishes_.report && !wishes_.on_model) return;
   input_.configuration = recorded_configuration(own, options_);
-  if (ready_.learned) input_.layout = (part_ ? part_->whole() : *ready_.learned).layout();
+  if (part_ || ready_.learned) input_.layout = (part_ ? part_->whole() : *ready_.learned).layout();
   record_model(options_, own, ready_, wishes_.host ? wishes_.host->name : "", input_);
   if (const auto* net = std::get_if<model::network>(&options_.model);
       net != nullptr && !net->embedder.empty()) {
@@ -313,6 +332,10 @@ void whole_run::complete(run_result outcome, bool external) {
   if (wishes_.report && wishes_.model_file) {
     auto bytes = wishes_.model_file(result);
     if (!bytes.empty()) input_.beside_model["model.safetensors"] = std::move(bytes);
+  }
+  if (wishes_.report && wishes_.report_files) {
+    for (auto& [name, bytes] : wishes_.report_files(result))
+      input_.beside_model[name] = std::move(bytes);
   }
   recorder_->conclude(input_);
 }

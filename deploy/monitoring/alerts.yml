@@ -3,10 +3,10 @@ groups:
   - name: starling
     rules:
       - alert: StarlingDown
-        expr: up{job="starling"} == 0
+        expr: up{job="starling"} == 0 unless last_over_time(starling_run_status[30d]) > 0
         for: 2m
         labels: {severity: critical}
-        annotations: {summary: "It does not answer; a run that has ended looks the same."}
+        annotations: {summary: "It does not answer, and has not reported the end of a run."}
       - alert: StarlingRoundsStalled
         expr: increase(starling_rounds_total[10m]) == 0
         for: 5m
@@ -39,3 +39,52 @@ groups:
         expr: increase(starling_api_refused_total{reason="no_token"}[5m]) > 100
         labels: {severity: warning}
         annotations: {summary: Many requests come without the token.}
+      - alert: StarlingRunFailed
+        expr: last_over_time(starling_run_status[1h]) == 2
+        labels: {severity: critical}
+        annotations: {summary: The run has ended without its result.}
+      - alert: StarlingSecureSumsMissing
+        expr: increase(starling_secure_sums_missing_total[10m]) > 0
+        labels: {severity: warning}
+        annotations: {summary: Secure sums are given up for lack of members.}
+      - alert: StarlingHandshakesFail
+        expr: increase(starling_host_connection_failures_total{reason!="unreachable"}[10m]) > 3
+        labels: {severity: warning}
+        annotations: {summary: "Connections fail: {{ $labels.reason }}."}
+  # Not every deployment has these metrics.
+  - name: starling-features
+    rules:
+      - alert: StarlingCertificateExpires
+        expr: starling_host_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations: {summary: The certificate expires within two weeks.}
+      - alert: StarlingPrivacyBudgetLow
+        expr: starling_dataset_epsilon / starling_dataset_epsilon_budget > 0.9
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.dataset }} has spent nine tenths of its privacy budget."}
+      - alert: StarlingNotPrivate
+        expr: starling_privacy_epsilon{noise="seeded_not_private"}
+        labels: {severity: critical}
+        annotations: {summary: The privacy noise is seeded and protects nothing.}
+      - alert: StarlingSiteOffline
+        expr: starling_site_connected == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.site }} is not connected to the hub."}
+      - alert: StarlingSubmittedRunFailed
+        expr: delta(starling_federation_runs{state="failed"}[30m]) > 0
+        labels: {severity: warning}
+        annotations: {summary: A run of the federation has failed.}
+      - alert: StarlingProgramValuesRejected
+        expr: increase(starling_program_values_rejected_total[10m]) > 0
+        labels: {severity: warning}
+        annotations: {summary: A federated program receives invalid values.}
+      - alert: StarlingAgentRecordsRejected
+        expr: increase(starling_knowledge_rejected_records_total[10m]) > 0
+        labels: {severity: warning}
+        annotations: {summary: An agent sends invalid records.}
+      - alert: StarlingWorkerDisconnected
+        expr: starling_worker_connected == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: The worker does not reach its server.}

@@ -50,6 +50,14 @@ outcome read_policy_duration(const node& from, site_policy& into) {
 
 std::vector<std::pair<std::string, policy_reader>> policy_keys() {
   return {
+      {"base",
+       [](const node& from, site_policy& into) {
+         bool is_standard = false;
+         auto wrong =
+             one_of<bool>({{"default", false}, {"standard", true}}).read(from, {}, is_standard);
+         if (is_standard) into = site_policy::standard();
+         return wrong;
+       }},
       {"columns",
        [](const node& from, site_policy& into) {
          return read_policy_names(from, into.columns.emplace());
@@ -63,7 +71,11 @@ std::vector<std::pair<std::string, policy_reader>> policy_keys() {
       {"reveal", policy_member(flag(), &site_policy::reveal)},
       {"memory_bytes_max", policy_member(real<double>({1, 1e30}), &site_policy::memory_bytes_max)},
       {"operations_max", policy_member(real<double>({1, 1e30}), &site_policy::operations_max)},
-      {"duration_max", read_policy_duration}};
+      {"duration_max", read_policy_duration},
+      {"pairs", policy_member(flag(), &site_policy::pairs)},
+      {"withhold", policy_member(flag(), &site_policy::withhold)},
+      {"levels_max", policy_limit(&site_policy::levels_max)},
+      {"levels_per_row", policy_limit(&site_policy::levels_per_row)}};
 }
 
 }  // namespace
@@ -85,7 +97,10 @@ messages::result<site_policy, std::string> parse_site_policy(const std::string& 
     return rejected({name, document->line, document->column, "",
                      describe(*document) + " is not a policy", "a map of " + listed(names)});
   }
-  for (const auto& given : document->children) {
+  auto entries = document->children;
+  std::stable_partition(entries.begin(), entries.end(),
+                        [](const node& one) { return one.key == "base"; });
+  for (const auto& given : entries) {
     const auto known = std::ranges::find(names, given.key);
     if (known == names.end()) {
       const auto near = nearest(given.key, names);
@@ -105,6 +120,8 @@ messages::result<site_policy, std::string> parse_site_policy(const std::string& 
 messages::result<std::string, std::string> read_policy_text(const std::filesystem::path& path) {
   std::error_code error;
   const auto size = std::filesystem::file_size(path, error);
+  if (error == std::errc::no_such_file_or_directory && path.filename() == "standard")
+    return std::string("base: standard\n");
   if (error) return messages::failure{path.string() + ": " + error.message()};
   if (size > document_bytes_max) return messages::failure{path.string() + " exceeds 1 MiB"};
   return optimizers::read_whole(path);

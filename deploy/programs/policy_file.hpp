@@ -17,7 +17,8 @@ namespace starling::deploy {
 messages::result<programs::site_policy, std::string> parse_site_policy(const std::string& text,
                                                                        const std::string& name);
 
-/// The text of a policy file. Errors: it cannot be read, or exceeds 1 MiB.
+/// The text of a policy file, or of the policy `standard` if no file has that name.
+/// Errors: it cannot be read, or exceeds 1 MiB.
 messages::result<std::string, std::string> read_policy_text(const std::filesystem::path& path);
 
 messages::result<programs::site_policy, std::string> read_site_policy(

@@ -16,6 +16,7 @@
 #include "deploy/config/lasting_keys.hpp"
 #include "deploy/programs/policy_file.hpp"
 #include "deploy/programs/results/results_report.hpp"
+#include "optimizers/privacy/accounting/accountant.hpp"
 #include "optimizers/programs/bundled/catalogue.hpp"
 #include "optimizers/programs/graph/passport.hpp"
 #include "optimizers/programs/graph/program_error.hpp"
@@ -28,11 +29,10 @@ namespace {
 bool takes_effect_in_program(const key& one, const std::string& value) {
   constexpr std::array<std::string_view, 5> sections = {"program", "swarm", "links",
                                                         "links.emulate", "checkpoint"};
-  constexpr std::array<std::string_view, 9> names = {
-      "rounds.deadline", "secure_aggregation.enabled",
-      "data.path",       "data.columns",
-      "data.separator",  "data.decimal",
-      "data.header",     "data.encoding",
+  constexpr std::array<std::string_view, 10> names = {
+      "privacy.ledger", "rounds.deadline", "secure_aggregation.enabled",
+      "data.path",      "data.columns",    "data.separator",
+      "data.decimal",   "data.header",     "data.encoding",
       "data.sheet"};
   constexpr std::array<std::string_view, 5> for_models = {"compression", "bandwidth", "buffer_max",
                                                           "keep_majority", "peers_max"};
@@ -45,7 +45,7 @@ bool takes_effect_in_program(const key& one, const std::string& value) {
 std::string remedy_for_program(const key& one) {
   if (one.path == "topology.kind") return "the sites form a star around the centre; remove it";
   if (one.path == "data.kind") return "sites read tables; use csv";
-  if (one.section == "privacy") return "see program.noise, and remove it";
+  if (one.section == "privacy") return "build the program with --epsilon, and remove it";
   if (one.section == "secure_aggregation") return "all sites form one bucket; remove it";
   if (one.section == "compliance") return "it does not cover the files of a site; remove it";
   return "the program alone decides what is computed, and needs every site; remove it";
@@ -61,7 +61,10 @@ void require_program_for_noise(const program_options& program, const actors::plu
   }
   std::string name;
   try {
-    name = programs::origin_of(programs::read_program(bytes)).name;
+    const auto origin = programs::origin_of(programs::read_program(bytes));
+    if (origin.options.contains("epsilon"))
+      throw invalid_swarm("program.noise", "the program has its own noise; remove this key");
+    name = origin.name;
   } catch (const programs::program_error& error) {
     throw invalid_swarm("program.file", error.what());
   }
@@ -71,16 +74,37 @@ void require_program_for_noise(const program_options& program, const actors::plu
                       "(accepted: crosstab, or a program of your own); remove this key");
 }
 
+/// A row changes one cell of `crosstab` and each of its numbers of rows by one. 0 for other
+/// programs.
+double noise_sensitivity(const programs::program_file& file) {
+  const auto origin = programs::origin_of(file);
+  if (origin.name != "crosstab" || !programs::matches_origin(file)) return 0;
+  return std::sqrt(origin.options.contains("where") ? 4.001 : 3.001);
+}
+
 /// Rounds the counts of `crosstab` to whole numbers from 0. Its numbers of rows have noise of their
 /// own, so their difference says nothing about missing values.
 programs::program_results noisy_crosstab(const programs::program_file& file,
-                                         programs::program_outputs outputs) {
-  auto& counts = outputs.values["counts"].doubles;
+                                         programs::program_outputs outputs, double noise) {
+  for (const auto* name : {"withheld", "unfiltered_rows"}) outputs.values.erase(name);
+  auto& counts = outputs.values[outputs.has("counts") ? "counts" : "released_counts"].doubles;
   for (auto& count : counts) count = std::max(0.0, std::round(count));
   const double rows = std::accumulate(counts.begin(), counts.end(), 0.0);
   outputs.values["rows"].doubles = outputs.values["all_rows"].doubles = {rows};
   auto results = programs::results_of(file, outputs);
   std::erase_if(results.facts, [](const auto& fact) { return fact.first == "dropped_rows"; });
+  for (auto& [name, cell] : results.facts) {
+    if (name == "chi_squared" || name == "p_value") cell = std::nan("");
+  }
+  std::erase_if(results.warnings, [](const auto& text) { return text.ends_with("is rough"); });
+  if (const double sensitivity = noise_sensitivity(file); sensitivity > 0) {
+    results.facts.emplace_back("epsilon",
+                               optimizers::epsilon_spent({noise / sensitivity, 1, 1}, 1e-5));
+    results.facts.emplace_back("delta", 1e-5);
+    results.warnings.emplace_back(
+        "the epsilon does not cover whether the cell rule stops the run; that of `crosstab "
+        "--epsilon` has no such gap");
+  }
   if (rows < 1) results.failure = "with the noise, no count is above 0";
   return results;
 }
@@ -111,6 +135,9 @@ std::shared_ptr<prometheus::Collectable> install_program(actors::plan& run,
     context.policy_text = *std::move(text);
   }
   context.parse_policy = parse_site_policy;
+  context.sensitivity_of = [](std::string_view file) {
+    return noise_sensitivity(programs::read_program(file));
+  };
   return programs::install_in_process(run, own, std::move(context));
 }
 
@@ -135,14 +162,14 @@ std::vector<std::string> present_program(report_input& report) {
   try {
     const auto& file = *outcome.file;
     const bool rounded = outcome.noise > 0 && programs::origin_of(file).name == "crosstab";
-    results = rounded ? noisy_crosstab(file, outputs) : programs::results_of(file, outputs);
+    results = rounded ? noisy_crosstab(file, outputs, outcome.noise)
+                      : programs::results_of(file, outputs);
   } catch (const std::invalid_argument& error) {
     results.failure = error.what();
   }
   if (outcome.noise > 0) {
     results.warnings.push_back("each site has added noise with a standard deviation of " +
-                               programs::number_text(outcome.noise) +
-                               " to its sums; standard errors and p-values ignore it");
+                               programs::number_text(outcome.noise) + " to its sums");
   }
   outcome.results_text = results_text(results);
   outcome.results_json = programs::to_json(results);

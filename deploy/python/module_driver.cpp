@@ -23,6 +23,9 @@ PyMODINIT_FUNC PyInit__native() {
 #if STARLING_KNOWLEDGE
                agent_functions(),
 #endif
+#if STARLING_FEDERATION
+               federation_functions(),
+#endif
 #if STARLING_ONNX
                program_functions(),
 #endif

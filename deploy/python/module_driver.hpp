@@ -16,6 +16,7 @@ PyMethodDef* calls_functions();
 PyMethodDef* jobs_functions();
 PyMethodDef* peer_functions();
 PyMethodDef* agent_functions();
+PyMethodDef* federation_functions();
 PyMethodDef* privacy_functions();
 PyMethodDef* program_functions();
 

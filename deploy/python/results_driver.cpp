@@ -87,6 +87,14 @@ object dict_of(const run_result& r) {
   if (r.program) {  // as run.json has it
     out.set("program", object::import("json").attribute("loads")(deploy::to_json(r)).at("program"));
   }
+  for (const auto& member : {deploy::sites_member(r.sites), deploy::personal_member(r.personal)}) {
+    if (!member.empty())
+      out.attribute("update")(
+          object::import("json").attribute("loads")('{' + member.substr(1) + '}'));
+  }
+  std::vector<object> personal;
+  for (const auto& one : r.personal) personal.push_back(view_of(one.model));
+  if (!personal.empty()) out.set("personal_models", personal);
   out.set("run_id", r.run_id);
   out.set("rule", r.rule);
   out.set("model_scope", r.model_scope);

@@ -164,7 +164,7 @@ std::string figures_of(const report_input& input) {
   if (r.reinforcement) return reinforcement_figures(r) + counted_figure(r, seat_names(input));
   if (!looked_for_least(input))
     return learning_figures(r) + counted_figure(r, seat_names(input)) +
-           held_out_figure(r.held_out.get()) + personal_figure(r.personal);
+           held_out_figure(r.held_out.get()) + personal_figure(r.personal) + sites_figure(r.sites);
   const bool classified = any(r, [](const auto& x) { return x.accuracy; });
   return convergence_figure(input) + path_figure(input) + tour_figure(input) + diversity_figure(r) +
          (classified ? accuracy_figure(r) : "") + held_out_figure(r.held_out.get());

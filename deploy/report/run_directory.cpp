@@ -79,9 +79,9 @@ void for_each_run_file(const report_input& input, const run_file_visitor& visit)
     visit("model.safetensors", model_file(input));
   }
   for (const auto& one : input.result.personal) {
-    if (one.model.empty()) continue;
-    visit("personal-" + std::to_string(one.node) + ".safetensors",
-          optimizers::to_safetensors(one.model.values(), input.layout, input.inputs));
+    const auto name = "personal-" + std::to_string(one.node) + ".safetensors";
+    if (one.model.empty() || input.beside_model.contains(name)) continue;
+    visit(name, optimizers::to_safetensors(one.model.values(), input.layout, input.inputs));
   }
   for (const auto& [name, content] : input.beside_model) visit(name, content);
   visit("rounds.csv", rounds_csv(input.result));

@@ -338,7 +338,8 @@ std::string to_json(const run_result& result, std::string_view diagnosis) {
           [](const refusal_counts& counts) { return to_object(counts, false); });
   by_peer(",\n  \"unused_by_peer\": {", any_unused, unused);
   text += counted_members(result.counted) + held_out_member(result.held_out.get()) +
-          personal_member(result.personal) + reinforcement_member(result);
+          personal_member(result.personal) + sites_member(result.sites) +
+          reinforcement_member(result);
   if (!result.reputation.empty()) {
     append_lines(text, ",\n  \"reputation\": {", result.reputation, "}", [&](const auto& entry) {
       text += '"' + std::to_string(entry.first.value) +
@@ -379,6 +380,7 @@ messages::result<run_result, std::string> from_json(std::string_view text, std::
   if (root.is_object() && !complaint) complaint = read_counted(root, out.counted);
   if (root.is_object() && !complaint) complaint = read_held_out(root, out.held_out);
   if (root.is_object() && !complaint) complaint = read_personal(root, out.personal);
+  if (root.is_object() && !complaint) complaint = read_sites(root, out.sites);
   if (root.is_object() && !complaint) complaint = read_privacy(root, out.privacy);
   if (root.is_object() && !complaint) complaint = read_reinforcement(root, out);
   if (root.is_object() && !complaint) complaint = read_record(root, out);

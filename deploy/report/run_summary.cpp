@@ -288,6 +288,8 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
     line("members", by_member_text(*result.held_out));
   }
   if (!result.personal.empty()) line("personal", own_beside_joint(result.personal));
+  if (!result.sites.empty() && !std::isnan(result.sites.front().loss))
+    line("alone", own_beside_joint(result.sites));
   for (const auto& [name, counted] : result.agents)
     line("agent", agent_name(result, name) + ": " + agent_in_words(counted));
   const char* const samples = result.reinforcement ? "steps" : "examples";

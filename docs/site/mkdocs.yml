@@ -69,11 +69,14 @@ nav:
           - docs/guides/compliance.md
           - docs/guides/federated.md
           - docs/guides/statistics.md
+          - docs/guides/study.md
+          - docs/guides/data-sources.md
           - docs/guides/large-models.md
           - docs/guides/optimizing.md
           - docs/guides/reinforcement.md
       - Your own code:
           - docs/guides/python.md
+          - docs/guides/pytorch.md
           - docs/guides/python-integrations.md
           - docs/guides/flower.md
           - docs/guides/own-process.md
@@ -81,6 +84,7 @@ nav:
           - docs/guides/own-program.md
       - Deployment:
           - docs/guides/deploy.md
+          - docs/guides/federation.md
           - docs/guides/program-sites.md
           - docs/guides/programs-training.md
           - docs/guides/services.md
@@ -127,6 +131,9 @@ nav:
           - docs/reference/programs/file-format.md
           - docs/reference/programs/wire.md
           - docs/reference/programs/site-files.md
+          - docs/reference/programs/cohorts.md
+          - docs/reference/programs/studies.md
+          - docs/reference/programs/disclosure.md
       - Command line:
           - docs/reference/commands.md
           - docs/reference/commands/conventions.md
@@ -146,6 +153,7 @@ nav:
           - docs/reference/agent-folder.md
           - docs/reference/checkpoint.md
           - docs/reference/fleet-file.md
+          - docs/reference/site-file.md
           - docs/reference/attack-grid.md
           - docs/reference/topology.md
       - Federated methods:
@@ -175,7 +183,9 @@ nav:
       - docs/benchmarks/federated.md
       - docs/benchmarks/programs.md
       - docs/benchmarks/flower.md
+      - docs/benchmarks/federation.md
       - docs/benchmarks/lora.md
+      - docs/benchmarks/pytorch.md
       - docs/benchmarks/privacy.md
       - docs/benchmarks/aggregation.md
       - docs/benchmarks/attacks.md
@@ -206,6 +216,7 @@ nav:
       - docs/protocols/cosigning.md
       - docs/protocols/agreement.md
       - docs/protocols/failover.md
+      - docs/protocols/federation.md
       - docs/protocols/shards.md
       - docs/protocols/buckets.md
       - docs/protocols/ranges.md
@@ -262,5 +273,8 @@ nav:
           - docs/decisions/0038-a-swarm-grows-between-rounds.md
           - docs/decisions/0039-core-and-modules.md
           - docs/decisions/0040-backup-roots.md
+          - docs/decisions/0041-sites-run-ordinary-hosts.md
+          - docs/decisions/0042-clients-compute-gradients.md
+          - docs/decisions/0043-sites-merge-small-cells.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

@@ -9,6 +9,7 @@ namespace {
 class token_ring final : public protocol_component {
  public:
   static constexpr const char* type_name = "token_ring";
+  static std::vector<component_operation> added_operations() { return {{"Start"}, {"Hops"}}; }
 
   explicit token_ring(const component_context& context) : directory_(context.directory) {}
 

@@ -1,8 +1,5 @@
 #include "optimizers/inference/model_tables.hpp"
 
-#include <array>
-#include <fstream>
-#include <iostream>
 #include <optional>
 #include <string_view>
 #include <system_error>
@@ -11,6 +8,7 @@
 #include "messages/text/number_format.hpp"
 #include "optimizers/core/data/input_file.hpp"
 #include "optimizers/datasets/formats/xlsx.hpp"
+#include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 #include "optimizers/datasets/text/sentences.hpp"
 #include "optimizers/inference/inputs/site_table.hpp"
@@ -19,34 +17,8 @@ namespace starling::optimizers {
 
 namespace {
 
-namespace fs = std::filesystem;
 using messages::failure;
 using messages::result;
-
-/// All that comes, as from a pipe.
-result<std::string, data_error> read_stream(std::istream& in) {
-  std::string bytes;
-  std::array<char, 1U << 16U> piece{};
-  while (in.read(piece.data(), piece.size()), in.gcount() > 0) {
-    bytes.append(piece.data(), static_cast<std::size_t>(in.gcount()));
-    if (bytes.size() <= table_bytes_max) continue;
-    return failure{data_error{.expected = "at most 4 GiB", .found = "more"}};
-  }
-  return bytes;
-}
-
-result<std::string, data_error> read_bytes(const std::string& name) {
-  if (name == "-") return read_stream(std::cin);
-  std::error_code error;
-  const auto what = fs::status(name, error);
-  if (fs::exists(what) && !fs::is_regular_file(what) && !fs::is_directory(what)) {
-    std::ifstream pipe(name, std::ios::binary);
-    return read_stream(pipe);
-  }
-  auto file = input_file::open(name);
-  if (!file) return failure{file.error()};
-  return file->rest(table_bytes_max);
-}
 
 /// What the bytes are instead of a table; null where they may be one.
 const char* other_than_table(std::string_view bytes) {
@@ -127,7 +99,7 @@ result<model_examples, data_error> read_number_rows(std::string bytes, const tra
 
 bool is_workbook_file(const std::string& name) {
   if (name.ends_with(".npz")) return false;  // these may be large
-  const auto bytes = read_bytes(name);
+  const auto bytes = read_table_bytes(name);
   return bytes && is_workbook(*bytes);
 }
 
@@ -144,7 +116,7 @@ result<model_examples, data_error> read_model_table(const trained_model& model,
                               .unit = data_error::place::line}};
   };
   auto bytes = from.table ? result<std::string, data_error>(std::string(*from.table))
-                          : read_bytes(from.file);
+                          : read_table_bytes(from.file);
   if (!bytes) return reject(bytes.error().expected, bytes.error().found);
   if (const char* other = other_than_table(*bytes)) return reject("a table", other);
   const auto read = [&](std::string text) {

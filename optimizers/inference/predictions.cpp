@@ -95,7 +95,8 @@ predictions predict(const trained_model& model, const dataset& examples) {
 }
 
 std::string to_csv(const predictions& said) {
-  std::string out = said.files.empty() ? "predicted" : "file,predicted";
+  std::string out =
+      said.files.empty() ? "predicted" : messages::csv_field(said.files_name) + ",predicted";
   if (said.width > 1) out += "_0";
   for (std::size_t k = 1; k < said.width; ++k) out += ",predicted_" + std::to_string(k);
   if (said.answers.empty() || !said.probabilities.empty()) {
@@ -128,7 +129,8 @@ std::string to_json(const predictions& said) {
   out += names.empty() ? ", \"rows\": [" : "], \"rows\": [";
   for (std::size_t i = 0; i < said.answers.size() / said.width; ++i) {
     out += i == 0 ? "\n  {" : ",\n  {";
-    if (!said.files.empty()) out += "\"file\": " + json_text(said.files[i]) + ", ";
+    if (!said.files.empty())
+      out += json_text(said.files_name) + ": " + json_text(said.files[i]) + ", ";
     out += "\"predicted\": ";
     if (names.empty()) {
       if (said.width > 1) out += '[';

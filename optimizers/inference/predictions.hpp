@@ -21,6 +21,7 @@ struct predictions {
   std::vector<std::string> remarks{};  ///< What was assumed in reading a file.
   /// Numbers in `answers` for each example. Above 1 only for a policy's continuous actions.
   std::size_t width = 1;
+  std::string files_name = "file";  ///< The heading of `files`, which may also be the ids of rows.
 };
 predictions predict(const trained_model& model, const dataset& examples);
 

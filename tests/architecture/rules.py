@@ -53,7 +53,6 @@ FILE_READERS = {
     "optimizers/core/data/": "data sets are files",
     "optimizers/datasets/": "data sets are files",
     "optimizers/core/machine/": "Linux tells a process its limits in files",
-    "optimizers/inference/model_tables": "a table to predict is a file, or standard input",
     "optimizers/onnx/format/external_data": "ONNX keeps large tensors in other files",
     "actors/core/topology/": "an edge list is a file",
 }
@@ -77,6 +76,31 @@ EXCEPTIONS = {
 
 # Units that are tables or parts, tested where their whole is: unit -> test.
 TESTED_AT = {
+    **{f"optimizers/{unit}.cpp": f"tests/{test}" for test, units in {
+        "optimizers/datasets/columns/cohort_test.cpp":
+            "datasets/columns/cohort_reader datasets/columns/row_expression",
+        "actors/program/withholding_test.cpp": "onnx/stage/withholding",
+        "optimizers/onnx/operators/onnx_runner_test.cpp":
+            "onnx/operators/resampling onnx/operators/signatures",
+        "optimizers/vectors/text/text_embedder_test.cpp": "vectors/text/sentence_settings",
+        "integration/programs/no_guess_test.py":
+            "datasets/table/left_out_rows programs/statistics/private_sums "
+            "programs/statistics/site_units programs/statistics/design_columns",
+        "python/programs/sources_test.py": "datasets/sources/table_sources",
+        "simulation/program_test.cpp": "programs/bundled/study",
+        "python/programs/paper_test.py":
+            "datasets/columns/natural_spline programs/bundled/analysis programs/bundled/validate "
+            "programs/bundled/summary_tables programs/statistics/cohort_options "
+            "programs/statistics/cox_rows programs/statistics/glm_rows "
+            "programs/statistics/merged_bins programs/statistics/quartiles "
+            "programs/statistics/survival_counts"}.items() for unit in units.split()},
+    "actors/program/part/call_checks.cpp": "tests/actors/program/withholding_test.cpp",
+    "deploy/programs/study_file.cpp": "tests/python/programs/study_test.py",
+    **{f"deploy/server/federation/plan/{unit}.cpp":
+       "tests/deploy/server/federation/plan/run_plan_test.cpp" for unit in (
+           "plan_review", "plan_settings", "roster", "run_output", "run_queue", "run_results",
+           "site_file")},
+    "deploy/server/federation/plan/views.cpp": "tests/integration/federation/deployment_test.py",
     "actors/exchange/buckets/module.cpp": "tests/simulation/pairs_test.cpp",
     "actors/workloads/module.cpp": "tests/simulation/pairs_test.cpp",
     "actors/workloads/search/searchers.cpp": "tests/simulation/pairs_test.cpp",
@@ -187,6 +211,12 @@ TESTED_AT = {
     "actors/edge/gateway/stand_in.cpp": "tests/integration/firmware_test.py",
     "actors/edge/agents.cpp": "tests/integration/firmware_test.py",
     "actors/core/task/federated.cpp": "tests/simulation/federated_test.cpp",
+    "actors/core/task/client_exchange.cpp": "tests/python/numpy/exchange_test.py",
+    "actors/core/external/client_scaffold.cpp": "tests/python/torch/member_protections_test.py",
+    "actors/core/task/training_alone.cpp": "tests/python/numpy/exchange_test.py",
+    "deploy/config/node_features.cpp": "tests/deploy/config/combinations_test.cpp",
+    "optimizers/privacy/training/private_steps.cpp":
+        "tests/optimizers/privacy/training/private_model_test.cpp",
     "actors/core/task/personal_models.cpp": "tests/simulation/federated_test.cpp",
     "actors/core/task/rare_classes.cpp": "tests/simulation/rare_classes_test.cpp",
     "actors/core/task/server_plan.cpp": "tests/simulation/federated_test.cpp",

@@ -76,6 +76,8 @@ if(TARGET starling)
   if(STARLING_ONNX)
     starling_script_test("integration: starling program gives pooled statistics, or says why not"
       programs/command_test.py ${program} TIMEOUT 300)
+    starling_script_test("integration: programs account for every row, and protect few rows"
+      programs/no_guess_test.py ${program} TIMEOUT 300)
     starling_script_test("programs: results equal statsmodels, R, scikit-learn and XGBoost"
       programs/oracle_test.py ${program} GROUP programs)
     starling_script_test("integration: sites approve a federated program and run it as hosts"
@@ -212,6 +214,13 @@ if(TARGET starling AND STARLING_ONNX AND STARLING_KNOWLEDGE AND STARLING_BENCHMA
   starling_script_test(${name} ${source}/build/environments/embeddings/bin/python
     ${CMAKE_CURRENT_SOURCE_DIR}/knowledge/embedding_test.py ${program} GROUP knowledge)
   set_tests_properties(${name} PROPERTIES FIXTURES_REQUIRED embeddings)
+  add_executable(onnx_cases knowledge/onnx_cases.cpp)
+  target_link_libraries(onnx_cases PRIVATE starling_build starling::optimizers)
+  set(name "knowledge: ONNX operators equal the standard's cases and ONNX Runtime")
+  starling_script_test(${name} ${source}/build/environments/embeddings/bin/python
+    ${CMAKE_CURRENT_SOURCE_DIR}/knowledge/onnx_cases_test.py $<TARGET_FILE:onnx_cases>
+    GROUP knowledge)
+  set_tests_properties(${name} PROPERTIES FIXTURES_REQUIRED embeddings)
 endif()
 if(TARGET starling)
   add_subdirectory(knowledge/commands)
@@ -231,6 +240,7 @@ if(TARGET starling AND STARLING_JOBS)
 endif()
 if(TARGET starling AND TARGET reverse AND NOT STARLING_SANITIZE)  # no sanitizer runs in a cell
   add_subdirectory(serve)
+  add_subdirectory(federation)
   starling_script_test("integration: both engines of the sandbox agree and keep their limits"
     sandbox_test.py ${program} TIMEOUT 300 GROUP slow)
   starling_script_test("integration: the troubleshooting page quotes the sandbox's messages"

@@ -140,10 +140,11 @@ class Words(Cli):
         for words, says in (
                 ([], "a subcommand is missing (accepted: agent, aggregate, approve, attack, "
                      "ban, bench, completion, config, coordinator, decrypt, describe, embed, "
-                     "enroll, evaluate, evidence, expire, export, generate, help, invite, job,"
+                     "enroll, evaluate, evidence, expire, export, federation, generate, help, "
+                     "invite, job,"
                      " join, keygen, manual, node, predict, privacy, program, provision, "
-                     "rendezvous, report, request, ros, run, serve, simulate, standby, status,"
-                     " sweep, up, verify, version, worker)"),
+                     "rendezvous, report, request, ros, run, serve, simulate, site, standby,"
+                     " status, sweep, up, verify, version, worker)"),
                 (["frob"], "no subcommand frob (accepted: agent, "),
                 (["rendezvous"], "--listen is required"),
                 (["rendezvous", "--listen", "here"], "--listen: "),

@@ -20,7 +20,8 @@ SOURCE, BUILD = (pathlib.Path(word) for word in sys.argv[1:3])
 FOLDER = BUILD.with_name(BUILD.name + "-left-out")
 SETTINGS = ("CMAKE_BUILD_TYPE", "CMAKE_CXX_COMPILER", "CMAKE_C_COMPILER", "STARLING_SANITIZE",
             "STARLING_UNITY", "STARLING_QUICK")
-PARTS = ("JOBS", "ONNX", "WEBSOCKET", "NAT", "RADIO", "DEVICES", "BENCHMARKS", "KNOWLEDGE", "ROS")
+PARTS = ("JOBS", "ONNX", "WEBSOCKET", "NAT", "RADIO", "DEVICES", "BENCHMARKS", "KNOWLEDGE", "ROS",
+         "FEDERATION")
 PROGRAM = FOLDER / "bin" / "starling"
 FULL_PROGRAM = BUILD / "bin" / "starling"
 
@@ -119,6 +120,9 @@ class LeftOut(unittest.TestCase):
     def check_ros(self):
         self.names("ROS", "ros", "drive", "policy.onnx")
         self.does_not_link("libddsc")
+
+    def check_federation(self):
+        self.names("FEDERATION", "site", "serve", "north")
 
     def check_benchmarks(self):
         self.names("BENCHMARKS", "bench", "train", "--rounds", "1")

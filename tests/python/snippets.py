@@ -22,7 +22,9 @@ def folder_for(code):
         return re.search(pattern, re.sub(r"#.*", "", code), re.I)
 
     torch, flower = names(r"torch\b"), names(r"\bflwr\b|starling\.flower|import.*\bflower\b")
-    if names(r"transformers|\bpeft\b|tensorboard|mlflow|\bray\b") or (torch and flower):
+    if names(r"starling\.federation"):  # it needs a hub: tests/integration/federation
+        return "federation"
+    if names(r"transformers|\bpeft\b|lightning|tensorboard|mlflow|\bray\b") or (torch and flower):
         return "extras"
     if names(r"(import|from) (safetensors|gymnasium)"):  # which Debian lacks
         return "extras" if torch else "flower"

@@ -7,6 +7,7 @@
 
 #include "messages/types/random.hpp"
 #include "optimizers/external_member.hpp"
+#include "optimizers/privacy/training/private_steps.hpp"
 
 namespace pair_matrix {
 
@@ -30,14 +31,30 @@ class client final : public starling::optimizers::external_member {
   starling::optimizers::proposal propose(round_number /*round*/) override {
     tensor next = model_;
     const auto values = next.mutate();
-    for (std::size_t i = 0; i < values.size(); ++i) {
-      for (int step = 0; step < 2; ++step) {
-        const float gradient = values[i] - target_[i] + mu_ * (values[i] - model_.values()[i]);
-        velocity_[i] = 0.3F * velocity_[i] + gradient;
+    const auto d = target_.size();
+    const auto steps = steps_ ? steps_->per_round() : 2;
+    std::ranges::fill(values.subspan(d), 0.0F);
+    std::vector<float> gradient(d);
+    for (std::size_t step = 0; step < steps; ++step) {
+      for (std::size_t i = 0; i < d; ++i) gradient[i] = values[i] - target_[i];
+      if (steps_ && !make_private(gradient)) break;
+      for (std::size_t i = 0; i < d; ++i) {
+        if (values.size() > d) {  // SCAFFOLD
+          values[d + i] += gradient[i] / static_cast<float>(steps);
+          gradient[i] += model_.values()[d + i];
+        }
+        velocity_[i] = 0.3F * velocity_[i] + (gradient[i] + mu_ * (values[i] - model_.values()[i]));
         values[i] -= 0.1F * velocity_[i];
       }
     }
     return {std::move(next), model_, {10}, loss_of(model_)};
+  }
+  [[nodiscard]] std::vector<starling::optimizers::parameter_block> layout() const override {
+    return {{"layers.0.weight", 0, {2}}, {"layers.1.weight", 2, {target_.size() - 2}}};
+  }
+  [[nodiscard]] std::uint64_t rows() const override { return 10; }
+  void train_privately(const std::shared_ptr<starling::optimizers::private_steps>& steps) override {
+    steps_ = steps;
   }
   void adopt(const starling::messages::combination& heard, round_number /*round*/) override {
     model_ = heard.parameters;
@@ -58,6 +75,19 @@ class client final : public starling::optimizers::external_member {
   }
 
  private:
+  /// All its rows have this gradient.
+  bool make_private(std::vector<float>& gradient) {
+    std::vector<std::uint32_t> batch;
+    if (!steps_->begin(rows(), batch)) return false;
+    double norm = 0;
+    for (const double value : gradient) norm = std::hypot(norm, value);
+    for (float& value : gradient)
+      value *= static_cast<float>(static_cast<double>(batch.size()) *
+                                  std::min(1.0, steps_->clip() / norm));
+    steps_->finish(gradient);
+    return true;
+  }
+
   [[nodiscard]] double loss_of(const tensor& model) const {
     double loss = 0;
     for (std::size_t i = 0; i < target_.size(); ++i) {
@@ -72,6 +102,7 @@ class client final : public starling::optimizers::external_member {
   tensor model_;
   std::vector<float> velocity_;
   std::vector<float> target_;
+  std::shared_ptr<starling::optimizers::private_steps> steps_;
 };
 
 }  // namespace pair_matrix

@@ -8,7 +8,7 @@
 // What pairs_test.cpp tries: the features of actors/simulator/swarm_features.hpp, where a new one
 // belongs, and those that need a file or a plug-in. Every key of the swarm file is among them or in
 // pair_parameters.hpp. One setting is no key: `clients` has Python's plug-ins train, with a model
-// of their own (`plain`, or `supporting` FedProx and label flipping) or that of the file
+// of their own (`plain`, or `supporting` all that a Member does) or that of the file
 // (`on_model`).
 
 namespace pair_matrix {
@@ -60,6 +60,7 @@ inline const std::vector<feature> reinforcement_learners{
 
 inline const std::vector<feature> features = [] {
   auto all = starling::actors::swarm_features;
+  all.push_back(starling::actors::alone_feature);
   all.insert(all.end(), features_with_plug_ins.begin(), features_with_plug_ins.end());
   all.insert(all.end(), reinforcement_learners.begin(), reinforcement_learners.end());
   return all;

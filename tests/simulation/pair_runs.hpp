@@ -87,6 +87,7 @@ inline void add_clients(actors::plug_ins& own, const swarm_options& o, bool supp
   const auto* fedprox = std::get_if<strategy::fedprox>(&o.strategy);
   const bool flips = supporting && std::holds_alternative<attack::label_flip>(o.adversaries.how);
   own.clients_apply_fedprox = own.clients_flip_labels = supporting;
+  own.clients_apply_scaffold = own.clients_clip_rows = supporting;
   own.strategies = [mu = fedprox != nullptr ? static_cast<float>(fedprox->mu) : 0.0F,
                     honest = o.nodes - (flips ? o.adversaries.count : 0)](messages::node_id node) {
     return std::make_unique<client>(node, messages::tensor(8), mu, node.value >= honest);
@@ -201,6 +202,7 @@ inline std::string fingerprint(const run_result& r, effect respect) {
   text << r.trace_hash << r.bytes_sent << ' ' << r.samples << ' ' << r.claims_checked << ' '
        << r.best_round << ' ' << r.accuracy << ' ' << r.backdoor_success << r.detail;
   for (const auto& round : r.per_round) text << ' ' << total(round.refused) << round.accuracy;
+  for (const auto& site : r.sites) text << ' ' << site.loss;
   for (const auto& [peer, reputation] : r.reputation) text << ' ' << reputation;
   return text.str();
 }

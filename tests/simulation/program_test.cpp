@@ -11,6 +11,7 @@
 #include "deploy/config/overrides.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/swarm_builder.hpp"
+#include "deploy/programs/study_file.hpp"
 #include "tests/simulation/pair_features.hpp"
 #include "tests/support/program_parts.hpp"
 #include "tests/support/scratch_folder.hpp"
@@ -184,4 +185,46 @@ TEST_CASE("pairs: with a federated program every feature keeps the result or is 
   own.program = std::make_shared<const actors::program_inputs>(study());
   const swarm idle({}, own, {});
   CHECK_THROWS_AS(idle.train([](messages::node_id) { return nullptr; }).run(), invalid_swarm);
+}
+
+TEST_CASE("program: a study has the same results on faulty links, with masks, and after a resume") {
+  auto inputs = study();
+  inputs.file = deploy::build_named_program(
+      "study", deploy::parse_study("where: x > -0.7\nanalyses:\n"
+                                   "  a: {program: summary, columns: x, quartiles: true}\n"
+                                   "  b: {program: glm, formula: y ~ exp(x), robust: true}\n"
+                                   "  c: {program: kaplan_meier, formula: 'Surv(x + 1, y) ~ 1'}\n",
+                                   "study.yaml"));
+  const auto bare = fixtures::must_run(inputs.file, inputs.sites);
+  const support::scratch_folder folder;
+  const auto file = folder.path() / "checkpoint";
+  for (const auto& result : {in_swarm(inputs, faulty_links).checkpoint(file, 5).run(),
+                             in_swarm(inputs, faulty_links).resume(file).run(),
+                             in_swarm(inputs, "secure_aggregation.enabled=true").run()}) {
+    REQUIRE_MESSAGE(result.succeeded(), result.detail);
+    for (const auto* name : {"a.quartiles", "b.covariance", "c.left_estimate"}) {
+      const auto close = [](double a, double b) {
+        return std::abs(a - b) < 1e-12 || (std::isnan(a) && std::isnan(b));
+      };
+      CHECK(std::ranges::equal(result.program->outputs.at(name).doubles,
+                               bare.outputs.at(name).doubles, close));
+    }
+  }
+}
+
+TEST_CASE("program: a swarm waits for the events of its application") {
+  auto inputs = study();
+  inputs.file = fixtures::compiled(
+      [](programs::graph& g) {
+        g.output("beta", g.repeat(2, g.scalar(0), [&](const programs::value& sum) {
+          return sum + g.sum("sum", g.broadcast(programs::control::event(g, "dose", {})));
+        }));
+      },
+      {});
+  int asked = 0;
+  inputs.events = [&](auto&&...) -> std::optional<programs::tensor> {
+    if (++asked % 3 != 0) return std::nullopt;
+    return programs::make_tensor(programs::element::float64, {}, {1.0 * asked});
+  };
+  CHECK(beta_of(in_swarm(inputs, faulty_links).run())[0] == 4 * (3 + 6));
 }

@@ -52,9 +52,11 @@ aggregator::aggregator(node_id id, std::shared_ptr<const plan> shared)
     buckets_ = modules().unmask(plan_);
   }
   if (plan_->downlink) {
-    downlink_ = std::make_unique<downlink>(downlink::options{*plan_->downlink, plan_->fragments(),
-                                                             children_.size(), plan_->options.seed},
-                                           plan_->initial);
+    downlink_ = std::make_unique<downlink>(
+        downlink::options{
+            *plan_->downlink, plan_->fragments(), children_.size(), plan_->options.seed,
+            plan_->exact_statistics ? plan_->running_statistics : std::span<const std::size_t>()},
+        plan_->initial);
   }
 }
 

@@ -1,5 +1,6 @@
 #include "actors/core/aggregator/downlink.hpp"
 
+#include <algorithm>
 #include <functional>
 #include <span>
 #include <utility>
@@ -25,7 +26,19 @@ messages::tensor downlink::advance(const messages::tensor& present, messages::te
   const auto sum = change.mutate();
   messages::combine(wanted.values().subspan(first, size), before, sum, std::minus<>());
   messages::combine(sum, owed, sum, std::plus<>());
-  auto next = compress(change, present, round);
+  const std::span exact(std::ranges::lower_bound(how_.exact, first),
+                        std::ranges::lower_bound(how_.exact, first + size));
+  for (const auto i : exact) sum[i - first] = 0;
+  auto next = compress(change, present, round, how_.chain);
+  if (next && !exact.empty()) {
+    messages::tensor exact_change(size);
+    for (const auto i : exact)
+      exact_change.mutate()[i - first] = wanted.values()[i] - next->values()[i];
+    const double kept =
+        std::min(1.0, static_cast<double>(exact.size() + 1) / static_cast<double>(size));
+    next =
+        compress(exact_change, *next, round, {.sparse = messages::sparsifier::top_k, .kept = kept});
+  }
   if (!next) {
     residual_ = {};
     replace(wanted);
@@ -33,14 +46,16 @@ messages::tensor downlink::advance(const messages::tensor& present, messages::te
   }
   messages::combine(next->values().subspan(first, size), before, owed, std::minus<>());
   messages::combine(change.values(), owed, owed, std::minus<>());
+  for (const auto i : exact) owed[i - first] = 0;
   return *std::move(next);
 }
 
 /// Logs the compressed change and returns the model that it leads to; none if that is not finite.
 std::optional<messages::tensor> downlink::compress(const messages::tensor& change,
                                                    const messages::tensor& present,
-                                                   messages::round_number round) {
-  const auto bytes = messages::compress(change, how_.chain.for_error_feedback(),
+                                                   messages::round_number round,
+                                                   const messages::compression_chain& chain) {
+  const auto bytes = messages::compress(change, chain.for_error_feedback(),
                                         {messages::substream(how_.seed, "downlink", round.value)});
   if (!bytes) return std::nullopt;
   const auto* begin = reinterpret_cast<const std::uint8_t*>(bytes->data());

@@ -5,6 +5,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <span>
 #include <tuple>
 #include <vector>
 
@@ -31,6 +32,8 @@ class downlink {
     optimizers::fragments parts;
     std::size_t children = 0;
     std::uint64_t seed = 0;  ///< The swarm's.
+    std::span<const std::size_t>
+        exact{};  ///< Positions that follow in a change of their own, without loss.
   };
   /// All children start from `initial`.
   downlink(const options& how, const messages::tensor& initial);
@@ -64,7 +67,8 @@ class downlink {
 
   [[nodiscard]] std::optional<messages::tensor> compress(const messages::tensor& change,
                                                          const messages::tensor& present,
-                                                         messages::round_number round);
+                                                         messages::round_number round,
+                                                         const messages::compression_chain& chain);
   void record(optimizers::model_change change);
   /// The digest of the model before `log_[index]`; of the present one for `log_.size()`.
   [[nodiscard]] const optimizers::model_digest& digest_before(std::size_t index) const;

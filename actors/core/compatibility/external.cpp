@@ -11,12 +11,18 @@ namespace {
 
 constexpr feature python_clients{"Python clients", [](facts f) { return f.own.external_clients; }};
 
-/// Leaves out the two keys that the clients read.
+/// Leaves out the keys that apply to clients.
 bool keep_unread_keys(facts f, conflict& found) {
-  if (!f.strategy_is<strategy::fedprox>() || !f.own.clients_apply_fedprox) return true;
+  const bool fedprox = f.strategy_is<strategy::fedprox>() && f.own.clients_apply_fedprox;
+  const bool counts_steps = f.options.privacy.protects_rows();
   found.setting.clear();
   for (const auto& key : f.context.keys_set("strategy.*")) {
-    if (key == "strategy.kind" || key == "strategy.mu") continue;
+    const bool applies =
+        key == "strategy.personal" ||
+        (key == "strategy.kind" && (fedprox || f.strategy_is<strategy::scaffold>())) ||
+        (key == "strategy.mu" && fedprox) ||
+        (counts_steps && (key == "strategy.local_steps" || key == "strategy.local_epochs"));
+    if (applies) continue;
     found.setting += (found.setting.empty() ? "" : ", ") + key;
   }
   found.key = found.setting.substr(0, found.setting.find(','));

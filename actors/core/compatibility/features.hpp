@@ -61,6 +61,13 @@ inline constexpr feature no_library_model{
 inline constexpr feature no_library_learner{
     "objective.kind other than none, strategy.kind: process or the program's own learners",
     [](facts f) { return !f.learns || f.own.learner; }};
+/// Neither the library's learners, nor clients with a model of their own.
+inline constexpr feature other_training{
+    "objective.kind other than none, reinforcement learners, the program's own learners, or Python "
+    "clients that train the file's model",
+    [](facts f) { return no_library_learner.holds(f) && !(f.external && f.own.strategies); }};
+inline constexpr feature alone{"evaluation.alone",
+                               [](facts f) { return f.options.evaluation.alone; }};
 inline constexpr feature variates{"strategy.kind: scaffold or feddyn", [](facts f) {
                                     return f.strategy_is<strategy::scaffold>() ||
                                            f.strategy_is<strategy::feddyn>();

@@ -99,6 +99,8 @@ void reject_leaks(std::vector<incompatibility>& rows) {
                   private_run,
                   "it mixes rows, and its running statistics cannot take noise",
                   "use group_norm"});
+  rows.push_back(
+      {alone, private_run, "it would train on the rows again, outside the budget", "remove it"});
   constexpr std::string_view remedy =
       "remove it, or set privacy.public_test_set if the test files are public";
   rows.push_back(
@@ -113,12 +115,33 @@ void reject_leaks(std::vector<incompatibility>& rows) {
                   remedy});
 }
 
+bool can_clip_rows(facts f) {
+  if (f.own.strategies) return f.own.clients_clip_rows;
+  return !f.external && !f.own.learner && !f.reinforcement;
+}
+
+/// Leaves out the advice to protect rows where that would be rejected in turn.
+bool advise_what_works(facts f, conflict& found) {
+  if (!can_clip_rows(f)) found.remedy = found.remedy.substr(0, found.remedy.rfind(", or "));
+  return true;
+}
+
 void reject_for_rows(std::vector<incompatibility>& rows) {
   rows.push_back({row_privacy,
-                  {"strategy.kind: process, Python clients or the program's own learners",
-                   [](facts f) { return f.external || f.own.strategies || f.own.learner; }},
-                  "Starling must compute the gradients to clip each row's",
-                  "use a model and a strategy of the swarm file, or privacy.unit: member"});
+                  {"strategy.kind: process, the program's own learners, or Python clients other "
+                   "than a Member with its own model",
+                   [](facts f) { return !can_clip_rows(f); }},
+                  "each row's gradient must be clipped, and these nodes show only whole updates",
+                  "use a Member for PyTorch and no section model, or privacy.unit: member in a "
+                  "star with the mean"});
+  rows.push_back({{"privacy.shared_noise",
+                   [](facts f) {
+                     return f.options.privacy.shared_noise && f.options.privacy.protects_rows();
+                   }},
+                  own_strategies,
+                  "the shares of the noise add up only after one step of plain SGD, and a client "
+                  "brings its optimizer",
+                  "remove it"});
   rows.push_back(
       {{"privacy.shared_noise", [](facts f) { return f.options.privacy.shared_noise; }},
        {"a swarm without privacy.rows",
@@ -136,23 +159,20 @@ bool changes_the_mean(facts f) {
 void reject_for_members(std::vector<incompatibility>& rows) {
   rows.push_back(
       {member_privacy,
-       {"strategy.kind: process", [](facts f) { return f.strategy_is<strategy::process>(); }},
-       "changes are clipped against a common first model, which such programs lack",
-       "use Python members"});
-  rows.push_back(
-      {member_privacy,
        {"topology.kind other than star", [](facts f) { return !f.tree || hierarchy.holds(f); }},
        "one trusted aggregator must see all updates and add the noise",
-       "use a star, or privacy.unit: row"});
+       "use a star, or privacy.unit: row",
+       advise_what_works});
   rows.push_back({member_privacy, fragments, "an update is clipped as a whole",
-                  "remove exchange.fragments, or use privacy.unit: row"});
+                  "remove exchange.fragments, or use privacy.unit: row", advise_what_works});
   rows.push_back({member_privacy, asynchronous, "noise is added once to the sum of a round",
-                  "use synchronous rounds, or privacy.unit: row"});
+                  "use synchronous rounds, or privacy.unit: row", advise_what_works});
   rows.push_back({member_privacy,
                   {"aggregation.rule other than mean, aggregation.before or aggregation.changes",
                    changes_the_mean},
                   "the noise hides a member in a clipped sum, and in nothing else",
-                  "use the mean, or privacy.unit: row, which works with every rule"});
+                  "use the mean, or privacy.unit: row, which works with every rule",
+                  advise_what_works});
   rows.push_back({member_privacy,
                   {"aggregation.detect, by_loss, or weights by reputation or topology",
                    [](facts f) {
@@ -161,7 +181,8 @@ void reject_for_members(std::vector<incompatibility>& rows) {
                             weights.topology;
                    }},
                   "one member's update could change how much the others count",
-                  "remove them, or use privacy.unit: row"});
+                  "remove them, or use privacy.unit: row",
+                  advise_what_works});
   rows.push_back(
       {member_privacy,
        {"exchange.shards: on", [](facts f) { return f.options.exchange.shards == shard_mode::on; }},
@@ -171,7 +192,8 @@ void reject_for_members(std::vector<incompatibility>& rows) {
                   {"strategy.personal or strategy.ditto",
                    [](facts f) { return personal.holds(f) || ditto.holds(f); }},
                   "the personal models would get no noise",
-                  "remove them, or use privacy.unit: row"});
+                  "remove them, or use privacy.unit: row",
+                  advise_what_works});
   rows.push_back({member_privacy,
                   {"checkpoint.every without checkpoint.key or checkpoint.passphrase",
                    [](facts f) {

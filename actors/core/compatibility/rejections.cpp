@@ -98,9 +98,10 @@ void reject_particles(rejection_rows& rows) {
   exclude(rows, moves, {no_particles}, "a learner stays with its examples");
   exclude(rows, moves, {asynchronous_star}, "there is no round that both nodes share");
   exclude(rows, moves,
-          {stateful_rule,
-           {"aggregation.reputation",
-            [](facts f) { return f.options.aggregation.keeps_reputations(); }}},
+          {{"aggregation.reputation, or a rule with a memory",
+            [](facts f) {
+              return stateful_rule.holds(f) || f.options.aggregation.keeps_reputations();
+            }}},
           "what is remembered about a node does not move with its particle");
 }
 
@@ -110,7 +111,7 @@ void reject_defences(rejection_rows& rows) {
   constexpr std::string_view enlarge = "let each aggregation receive more updates";
   for (const feature& setting : {steps_before_rule, byzantine_ratio}) {
     rows.push_back({setting, own_rule, "that rule replaces it",
-                    "register the rule, and name it with rule::registered"});
+                    "remove it, or in C++ register the rule and name it with rule::registered"});
   }
   rows.push_back({any_aggregation_rule, few_updates,
                   "the rule's precondition, such as n ≥ 2 f + 3, a trusted update or a use for "
@@ -219,10 +220,19 @@ void reject_attacks(rejection_rows& rows) {
 }
 
 void reject_federated_methods(rejection_rows& rows) {
-  for (const feature& setting :
-       {variates, fednova, sharded, adaptive_steps, personal, ditto, agents}) {
-    exclude(rows, setting, {no_library_learner}, "it is part of the library's own training");
+  constexpr feature corrected{variates.text, [](facts f) {
+                                return variates.holds(f) &&
+                                       !(f.strategy_is<strategy::scaffold>() && f.own.strategies &&
+                                         f.own.clients_apply_scaffold);
+                              }};
+  for (const feature& setting : {corrected, fednova, sharded, adaptive_steps}) {
+    exclude(rows, setting, {no_library_learner},
+            "it works inside the optimizer's steps, which these nodes take by themselves");
   }
+  exclude(rows, ditto, {no_library_learner}, "it trains a second model, and these nodes have one");
+  exclude(rows, agents, {no_library_learner}, "it is part of the library's own training");
+  for (const feature& setting : {personal, alone})
+    exclude(rows, setting, {other_training}, "it needs native learners, or clients' own models");
   rows.push_back({sharded,
                   {"strategy.local_steps above 1", [](facts f) { return f.work.local_steps != 1; }},
                   "the moments follow each step",
@@ -249,9 +259,10 @@ void reject_federated_methods(rejection_rows& rows) {
 }
 
 void reject_exchange(rejection_rows& rows) {
+  constexpr feature plain{"the program's own strategies",
+                          [](facts f) { return f.own.strategies && !f.external; }};
   for (const feature& setting : {fragments, overlap, compression, compression_down}) {
-    exclude(rows, setting, {searching, own_strategies},
-            "it needs a model and data that Starling holds");
+    exclude(rows, setting, {searching, plain}, "it needs updates that change one common model");
   }
   for (const feature& setting : {overlap, fragments}) {
     exclude(rows, setting, {variates}, "a correction needs the whole aggregate of its own round");

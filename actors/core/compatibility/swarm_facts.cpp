@@ -23,6 +23,8 @@ swarm_facts::swarm_facts(const plan& described, const plug_ins& plugged, const r
   if (const auto how = optimizers::local_optimizer(options.strategy)) {
     work = optimizers::work_of(*how);
   }
+  if (const auto* program = std::get_if<strategy::process>(&options.strategy))
+    work.personal = program->personal;
   if (const auto* adam = std::get_if<strategy::adam>(&options.strategy)) sharded = adam->sharded;
   if (const auto* adamw = std::get_if<strategy::adamw>(&options.strategy)) sharded = adamw->sharded;
 }

@@ -45,7 +45,7 @@ std::string rejection_about(const conflict& one) {
 }  // namespace
 
 incompatible_settings::incompatible_settings(const conflict& found)
-    : invalid_swarm(found.key, rejection_about(found)) {}
+    : invalid_swarm(found.key, rejection_about(found)), found_(found) {}
 
 std::vector<conflict> find_conflicts(std::span<const incompatibility> rows,
                                      const swarm_facts& facts) {
@@ -56,6 +56,7 @@ std::vector<conflict> find_conflicts(std::span<const incompatibility> rows,
     if (!other || !setting) continue;
     conflict one{setting->substr(0, setting->find_first_of(":, ")), *setting, *other,
                  std::string(row.reason), std::string(row.remedy)};
+    one.row = &row;
     if (row.refine == nullptr || row.refine(facts, one)) found.push_back(std::move(one));
   }
   return found;

@@ -16,6 +16,8 @@ struct feature {
   bool (*holds)(const swarm_facts&) = nullptr;
 };
 
+struct incompatibility;
+
 /// A row of the table that applies to one swarm.
 struct conflict {
   std::string key;  ///< To which the message is attached.
@@ -24,12 +26,18 @@ struct conflict {
   std::string reason;
   std::string remedy;                 ///< Empty in warnings.
   bool reason_names_setting = false;  ///< The message then begins with the reason.
+  const incompatibility* row = nullptr;
 };
 
 /// A swarm that a row of the table rejects.
 class incompatible_settings : public invalid_swarm {
  public:
   explicit incompatible_settings(const conflict& found);
+
+  [[nodiscard]] const conflict& found() const { return found_; }
+
+ private:
+  conflict found_;
 };
 
 /// A row of the table: it applies where both features hold.

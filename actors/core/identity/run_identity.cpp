@@ -8,6 +8,7 @@ namespace starling::actors {
 bool has_one_model(const plan& run) {
   const auto keeps_layers = [](const auto& how) {
     if constexpr (requires { how.work.personal; }) return !how.work.personal.empty();
+    if constexpr (requires { how.personal; }) return !how.personal.empty();
     return false;
   };
   return (run.graph->aggregators() > 0 || run.graph->kind() == "mesh") && !run.best_wins() &&

@@ -118,6 +118,7 @@ template <class Core>
 template <class Step>
 void member_actor<Core>::step(Step&& run) {
   const work_tracker::step tracked(wires_->shared->work.get(), id_);
+  const phase_times::timer timed(wires_->shared->counters->phases, &phase_times::busy);
   thread_local effects todo;
   todo.clear();
   auto now = step_time(*wires_->shared, clock());

@@ -62,9 +62,10 @@ void node::confer(time_point now, effects& out) {
     v.body.seek(number_, now, said);
   carry(said, out);
   take_decision(out);
+  // Votes queue behind models on a slow link, so the limit counts from the last transfer.
+  if (timers_.runs(timer::give_up) && any_working(*plan_)) return await_quorum(now);
   if (!timers_.due(timer::give_up, now)) return;
   if (plan_->presence && plan_->presence->held()) return await_quorum(now);  // others may come back
-  if (any_working(*plan_)) return await_quorum(now);
   report_quorum_lost(out);
   timers_.stop(timer::give_up);
 }
@@ -134,7 +135,12 @@ void node::catch_up_with_decisions(time_point now, effects& out) {
   }
   if (!listening) return;
   const bool forsaken = waited && std::exchange(silent_, true) && !any_working(*plan_);
-  if (reached.value > 0 || forsaken) begin(round_number{adopted_.value + 1}, now, out);
+  if (reached.value > 0 || forsaken) {
+    timers_.stop(timer::give_up);
+    return begin(round_number{adopted_.value + 1}, now, out);
+  }
+  // Voters that are too few to be believed may go on talking for ever.
+  if (waited && !timers_.runs(timer::give_up)) await_quorum(now);
 }
 
 }  // namespace starling::actors

@@ -80,6 +80,7 @@ bool participant::begin_work(time_point now, effects& out) {
 
 void participant::work_ahead() {
   if (!std::exchange(works_ahead_, false)) return;
+  const phase_times::timer timed(plan_->counters->phases, &phase_times::training);
   strategy_->work_ahead();
   count_work();
 }
@@ -113,7 +114,10 @@ void participant::stand_still() {
 }
 
 void participant::work(effects& out) {
-  auto proposed = strategy_->propose(number_);
+  auto proposed = [this] {
+    const phase_times::timer timed(plan_->counters->phases, &phase_times::training);
+    return strategy_->propose(number_);
+  }();
   if (claims_falsely(plan_->options, id_, false_claim::examples, number_)) {
     proposed.samples = {falsely_claimed_examples};
   }

@@ -8,6 +8,7 @@
 #include <memory>
 #include <string>
 
+#include "actors/core/plan/phase_times.hpp"
 #include "actors/core/plan/residence.hpp"
 #include "actors/core/plan/round_gate.hpp"
 #include "actors/core/plan/round_roster.hpp"
@@ -27,6 +28,10 @@
 #include "optimizers/core/server/server_step.hpp"
 #include "optimizers/objective.hpp"
 #include "optimizers/strategy.hpp"
+
+namespace starling {
+struct run_result;
+}
 
 namespace starling::optimizers {
 struct fleet_replay;
@@ -58,6 +63,10 @@ struct run_counters {
   std::atomic<std::uint64_t> bucket_updates_non_finite{0};
   std::atomic<std::uint64_t> bucket_repeats_refused{0};
   std::atomic<bool> defence_weakened{false};  ///< Too few updates were left for the ratio's f.
+  alignas(64)
+      phase_times phases;  ///< Each step reads it, so it shares no cache line with a counter.
+  /// As the hosts have agreed on it; null in one process.
+  std::atomic<std::shared_ptr<const std::string>> run_id;
 };
 
 /// What a run resumes from: the last state that each member had saved when `round` closed.
@@ -185,7 +194,7 @@ struct plan {
   std::shared_ptr<const node_groups> groups{};  ///< The buckets, as sampling needs them.
   /// What the members of this process sign with and draw keys from; null as `buckets`.
   std::shared_ptr<bucket_keys> secure_keys{};
-  /// With shared noise: the change of a parameter that the integer 1 stands for in a round.
+  /// With shared noise or clipped secure sums: the change that the integer 1 stands for in a round.
   std::function<double(messages::round_number)> shared_noise_unit{};
   /// What this process has spent of its privacy budget; null where the run is not private.
   std::shared_ptr<privacy_account> privacy{};
@@ -208,6 +217,9 @@ struct plan {
   std::map<std::string, std::string> checkpoint_notes{};
   std::uint64_t held_out_examples = 1;  ///< Behind `evaluate`: the weight of this host's figures.
   bool starts_trained = false;          ///< `initial` is the result of an earlier run.
+  bool exact_statistics = false;        ///< Compression leaves `running_statistics` as they are.
+  /// For `evaluation.alone`, when all nodes have ended: fills in `sites`, unless it is interrupted.
+  std::function<void(const plan&, run_result&, const std::atomic<bool>* interrupt)> train_alone{};
 
   /// How many nodes of the swarm may lie in round `r`; 0 without a defence.
   [[nodiscard]] std::size_t liars_tolerated(messages::round_number r) const {

@@ -117,6 +117,14 @@ struct plug_ins {
   /// The metadata of the trained model that the run starts from; none: it starts untrained.
   std::optional<std::map<std::string, std::string>> start_notes{};
   std::vector<stage_factory> stages{};  ///< In the order in which they see an update.
+  /// The clients' parameters by name, in ascending order; empty: a client is asked for them.
+  std::vector<optimizers::parameter_block> layout{};
+  /// With SCAFFOLD, clients adopt a model followed by a correction of their gradients, and propose
+  /// a model followed by the mean of their uncorrected gradients.
+  bool clients_apply_scaffold = false;
+  bool clients_clip_rows = false;  ///< They implement `external_member::train_privately`.
+  /// Untrained clients for `evaluation.alone`; empty: `strategies` makes them.
+  optimizers::strategy_factory lone_clients{};
 };
 
 }  // namespace starling::actors

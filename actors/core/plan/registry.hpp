@@ -60,6 +60,7 @@ struct registry {
   module_hook<learner_factory(prepared&, const optimizers::model&, const strategy::gradient&,
                               learner_factory)>
       with_row_privacy{"privacy"};
+  module_hook<void(plan&, std::size_t)> add_client_privacy{"privacy"};
   module_steps<plan&> after_strategies;
   module_steps<plan&> before_adversaries;
 

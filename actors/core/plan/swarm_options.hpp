@@ -171,6 +171,7 @@ struct evaluation_options {
   std::size_t samples = 0;  ///< Of the test set; 0: all of it.
   float threshold = 0;      ///< Probability from which `positive` is predicted; 0: the likeliest.
   std::string positive{};   ///< A class's name; empty: the one called 1, true or yes.
+  bool alone = false;       ///< Afterwards each node trains by itself, for comparison.
 };
 
 /// One-for-one: only the crashed node is restarted.

@@ -195,6 +195,7 @@ struct round_report {
   std::vector<host_state> hosts{};   ///< In the order of `hosts.list`.
 
   bool reinforcement = false;  ///< See `run_result::reinforcement`.
+  std::string run_id{};        ///< Only as the round closes.
 };
 
 struct program_outcome;
@@ -267,6 +268,9 @@ struct run_result {
   /// How `model` relates to those of the nodes, and what the figures describe; one sentence.
   std::string model_scope{};
   std::optional<signed_result> agreed{};  ///< Only on a host.
+  /// Of the nodes here. `joint_loss` and `joint_accuracy` are of the swarm's result. `loss` and
+  /// `accuracy` are of the node's training alone: NaN without `evaluation.alone`.
+  std::vector<personal_result> sites{};
 
   [[nodiscard]] bool succeeded() const { return is_success(stopped_by); }
 };

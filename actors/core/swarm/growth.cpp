@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/core/compatibility/rule_limits.hpp"
+#include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/resources/memory_needs.hpp"
 #include "actors/core/swarm/monitor/progress.hpp"
 #include "actors/core/swarm/prepare.hpp"
@@ -40,7 +41,8 @@ std::string growth_obstacle(const prepared& ready, const plug_ins& own) {
     return "hosts.list fixes the nodes of each host\nhint: invite a guest with `starling invite`";
   if (!o.radio.agents.empty()) return "a swarm with radio.agents cannot grow";
   if (run.privacy) return "the privacy noise was calibrated for the present nodes and their rows";
-  if (run.personal) return "personal models belong to the present division of the examples";
+  if (run.personal || (run.external && run.external->shared_part()))
+    return "personal models belong to the present division of the examples";
   if (!ready.data.members.empty())
     return "each node has its own table, and there is none for a new node";
   if (own.graph) return "a custom topology has a fixed number of nodes";

@@ -15,11 +15,13 @@
 #include "actors/core/jury/suspicion.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/plan/round_roster.hpp"
+#include "actors/core/task/client_exchange.hpp"
 #include "actors/core/task/learning.hpp"
 #include "actors/core/task/optimizing.hpp"
 #include "actors/core/task/root_evaluation_driver.hpp"
 #include "actors/core/task/round_stages.hpp"
 #include "actors/core/task/server_plan.hpp"
+#include "actors/core/task/training_alone.hpp"
 #include "actors/core/topology/edge_limit.hpp"
 #include "actors/exchange/shards/exchange_choice.hpp"
 #include "actors/exchange/shards/shard_layout.hpp"
@@ -206,15 +208,6 @@ void add_shard_owners(plan& run, const plug_ins& own) {
       shard_owners{owner_nodes(run.options), run.server != nullptr && !own.server});
 }
 
-void note_running_statistics(prepared& out, const plug_ins& own) {
-  if (out.run.objective) return;
-  for (const auto& block : running_statistics_of(out, own)) {
-    for (std::size_t i = 0; i < block.size(); ++i) {
-      out.run.running_statistics.push_back(block.offset + i);
-    }
-  }
-}
-
 /// Lies on top of what the strategies make, for the nodes that are adversaries; those who eavesdrop
 /// lie together, once all have proposed.
 void add_adversaries(plan& run, const plug_ins& own) {
@@ -307,6 +300,9 @@ prepared prepare(swarm_options options, plug_ins own) {
   run.books = empty_books(run);
   if (run.options.privacy.enabled()) modules().open_privacy_account(run, own);
   if (facts.external) {
+    ask_first_client(run.options, {0}, own);
+    if (run.options.evaluation.alone)
+      plan_training_alone(run, own.lone_clients ? own.lone_clients : own.strategies);
     run.external = std::make_shared<external_members>(run.options);
     run.external->wrap_factories(own);
   }
@@ -315,6 +311,7 @@ prepared prepare(swarm_options options, plug_ins own) {
     run.initial = own.initial;
     run.precision.reset();
     run.evaluate = own.evaluate;
+    if (facts.external) add_client_exchange(run, own);
     if (!facts.external && facts.nodes_evaluate_for_root()) let_nodes_evaluate(run);
   } else if (facts.reinforcement) {
     modules().add_reinforcement_learners(out, own);
@@ -327,7 +324,7 @@ prepared prepare(swarm_options options, plug_ins own) {
   modules().after_strategies(run);
   add_server_step(out, own);
   add_shard_owners(run, own);
-  note_running_statistics(out, own);
+  if (!run.objective) run.running_statistics = positions_in(running_statistics_of(out, own));
   if (run.options.privacy.protects_members() && !run.running_statistics.empty()) {
     throw invalid_swarm("privacy.unit",
                         "noise would make the variances of batch normalisation negative: use group "

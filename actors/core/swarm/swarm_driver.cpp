@@ -139,6 +139,8 @@ void conclude(run_result& result, const plan& shared, const run_settings& settin
   try {
     // Nobody writes to the books now.
     if (shared.personal && !result.model.empty()) result.personal = shared.personal(result.model);
+    if (shared.train_alone && succeeded && !result.model.empty())
+      shared.train_alone(shared, result, settings.interrupt);
     if (shared.books) result.reputation = mean_reputations(*shared.books, result.adversaries);
     if (settings.on_result) settings.on_result(result);
   } catch (...) {

@@ -24,14 +24,6 @@ bool has_variates(const strategy::options& how) {
          std::holds_alternative<strategy::feddyn>(how);
 }
 
-/// The share of all members that is in one combination; among peers each counts itself in.
-float share_drawn(const plan& run) {
-  const auto& rounds = run.options.rounds;
-  if (run.graph->aggregators() == 0) return 1;
-  if (rounds.mode != round_mode::asynchronous) return static_cast<float>(rounds.sample);
-  return std::min(1.0F, static_cast<float>(rounds.buffer) / static_cast<float>(run.options.nodes));
-}
-
 learner_factory local_steps(plan& run, const strategy::gradient& how) {
   if (has_variates(run.options.strategy)) {
     run.has_variate = true;
@@ -60,22 +52,28 @@ learner_factory local_steps(plan& run, const strategy::gradient& how) {
   };
 }
 
-/// From here on `out` is about the other parameters alone.
+}  // namespace
+
+float share_drawn(const plan& run) {
+  const auto& rounds = run.options.rounds;
+  if (run.graph->aggregators() == 0) return 1;
+  if (rounds.mode != round_mode::asynchronous) return static_cast<float>(rounds.sample);
+  return std::min(1.0F, static_cast<float>(rounds.buffer) / static_cast<float>(run.options.nodes));
+}
+
 std::shared_ptr<const optimizers::partial_model> keep_at_home(
-    prepared& out, const std::vector<std::string>& names) {
+    plan& run, const std::shared_ptr<const optimizers::model>& whole,
+    const std::vector<std::string>& names) {
   using optimizers::partial_model;
-  check_names(*out.learned, names, "strategy.personal");
-  auto shared = std::make_shared<const partial_model>(out.learned, names, out.run.initial,
+  check_names(*whole, names, "strategy.personal");
+  auto shared = std::make_shared<const partial_model>(whole, names, run.initial,
                                                       partial_model::selection::all_but_named);
   if (shared->dimension() == 0) {
     throw invalid_swarm("strategy.personal", "it names all parameters: some must be left to share");
   }
-  out.run.initial = shared->part_of(out.run.initial);
-  out.learned = shared;
+  run.initial = shared->part_of(run.initial);
   return shared;
 }
-
-}  // namespace
 
 void check_names(const optimizers::model& of, const std::vector<std::string>& parts,
                  const char* key) {
@@ -98,7 +96,8 @@ learner_factory library_learner(prepared& out, const strategy::gradient& how,
   const auto kept = std::make_shared<personal_models>(
       personal_models{out.learned, nullptr, out.data, std::move(shares),
                       std::vector<messages::tensor>(run.options.nodes)});
-  if (!work.personal.empty()) kept->shared = keep_at_home(out, work.personal);
+  if (!work.personal.empty())
+    out.learned = kept->shared = keep_at_home(run, out.learned, work.personal);
   run.personal = [kept](const messages::tensor& model) { return kept->beside(model); };
   return
       [joint, how, kept, start = run.initial](const learning_task& task, const learner_options& o) {
@@ -110,7 +109,7 @@ learner_factory library_learner(prepared& out, const strategy::gradient& how,
       };
 }
 
-exchange_wrapper plan_exchange(plan& run) {
+exchange_wrapper plan_exchange(plan& run, bool of_clients) {
   const auto& how = run.options.exchange;
   if (how.fragments == 0 || how.fragments > std::max<std::size_t>(1, run.dimension)) {
     throw invalid_swarm("exchange.fragments", "must be from 1 to " + std::to_string(run.dimension) +
@@ -121,13 +120,15 @@ exchange_wrapper plan_exchange(plan& run) {
     if (!chain) throw invalid_swarm("exchange.compression", chain.error());
     chain->delta = false;  // an update is one
     run.codec.emplace(*chain, run.options.seed);
+    if (of_clients) run.codec->keep_exact(run.running_statistics, run.fragments());
   }
   const auto downlink = choose_downlink(run.options, run.dimension);
   if (!downlink) throw invalid_swarm("exchange.compression_down", downlink.error());
   run.downlink = *downlink;
-  return [parts = run.fragments(), overlap = how.overlap, codec = run.codec](
+  run.exact_statistics = of_clients;
+  return [parts = run.fragments(), overlap = how.overlap, codec = run.codec, of_clients](
              made_learner made, messages::node_id node, messages::sample_count samples) {
-    const optimizers::streamed_learner::options streamed{parts, overlap, samples};
+    const optimizers::streamed_learner::options streamed{parts, overlap, samples, of_clients};
     if (parts.count > 1 || overlap) {
       made = std::make_unique<optimizers::streamed_learner>(std::move(made), streamed);
     }

@@ -4,6 +4,7 @@
 
 #include "actors/core/plan/prepared.hpp"
 #include "optimizers/core/data/partition.hpp"
+#include "optimizers/core/models/partial_model.hpp"
 
 // What federated learning adds to a plan of learners. All throw invalid_swarm.
 
@@ -18,7 +19,16 @@ learner_factory library_learner(prepared& out, const strategy::gradient& how,
 using exchange_wrapper = std::function<std::unique_ptr<optimizers::strategy>(
     std::unique_ptr<optimizers::strategy>, messages::node_id, messages::sample_count)>;
 /// Plans the section `exchange`. `run` needs its dimension.
-exchange_wrapper plan_exchange(plan& run);
+/// `of_clients`: proposals have the numbers of samples, and running statistics are not compressed.
+exchange_wrapper plan_exchange(plan& run, bool of_clients = false);
+
+/// The share of all members that is in one combination; among peers each counts itself in.
+float share_drawn(const plan& run);
+
+/// Returns what `strategy.personal` leaves to share. `run.initial` becomes that part.
+std::shared_ptr<const optimizers::partial_model> keep_at_home(
+    plan& run, const std::shared_ptr<const optimizers::model>& whole,
+    const std::vector<std::string>& names);
 
 /// Any learner, with fragments, overlap and compression as `exchange` says.
 learner_factory with_exchange(plan& run, learner_factory learner);

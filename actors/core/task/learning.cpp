@@ -10,6 +10,7 @@
 #include "actors/core/task/federated.hpp"
 #include "actors/core/task/pretrained_task.hpp"
 #include "actors/core/task/rare_classes.hpp"
+#include "actors/core/task/training_alone.hpp"
 #include "aggregation/catalogue/attacks.hpp"
 #include "optimizers/core/data/load.hpp"
 #include "optimizers/core/data/member_paths.hpp"
@@ -241,6 +242,13 @@ void add_learners(prepared& out, const plug_ins& own) {
   const auto shares = std::make_shared<const optimizers::shares>(std::move(divided));
   auto learner = own.learner ? own.learner : library_learner(out, *how, shares);
   run.dimension = run.initial.size();
+  if (o.evaluation.alone) {
+    const auto shared =
+        out.learned == learned
+            ? nullptr
+            : std::static_pointer_cast<const optimizers::partial_model>(out.learned);
+    plan_training_alone(run, {learned, shared, data, shares, {}}, *how, start);
+  }
   if (!o.radio.agents.empty()) learner = modules().with_agents(out, std::move(learner));
   learner = with_exchange(run, std::move(learner));
   if (o.privacy.protects_rows())

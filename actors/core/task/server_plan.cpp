@@ -131,4 +131,12 @@ void add_server_step(prepared& out, const plug_ins& own) {
   run.server = step;
 }
 
+std::vector<std::size_t> positions_in(const std::vector<optimizers::parameter_block>& blocks) {
+  std::vector<std::size_t> positions;
+  for (const auto& block : blocks) {
+    for (std::size_t i = 0; i < block.size(); ++i) positions.push_back(block.offset + i);
+  }
+  return positions;
+}
+
 }  // namespace starling::actors

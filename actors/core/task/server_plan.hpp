@@ -20,4 +20,7 @@ std::optional<strategy::adamw> sharded_optimizer(const strategy::gradient& how);
 /// … and what is left to each member: one step of length 1 against its gradient.
 strategy::gradient unsharded_part(const strategy::gradient& how);
 
+/// Every position in the model that these blocks cover.
+std::vector<std::size_t> positions_in(const std::vector<optimizers::parameter_block>& blocks);
+
 }  // namespace starling::actors

@@ -164,6 +164,10 @@ messages::result<robot::sector_ranges, std::string> controller::measure(const la
   if (!sectors) return failure{sectors.error()};
   if (!sectors->measured[robot::sector_of(0)])
     return failure{"the scan has no valid reading ahead"};
+  if (sectors->has_contact) return failure{"the scan reports contact"};
+  if (4 * sectors->valid_beams < scan.ranges.size()) {
+    return failure{"fewer than a quarter of the scan's readings are valid"};
+  }
   if (!sectors->measured.all()) {
     warn("the scan covers " + std::to_string(sectors->measured.count()) + " of " +
          std::to_string(robot::sectors) + " sectors; the others count as free");

@@ -48,8 +48,13 @@ messages::result<scan_sectors, std::string> to_sectors(const laser_scan& scan,
     const vector3 beam{std::cos(angle), std::sin(angle)};
     const std::size_t beam_sector = sector_towards(mount.rotation * beam);
     const bool is_contact = std::isinf(range) && range < 0;
-    const bool is_reading = range > 0 && range >= scan.range_min;
-    if (is_contact || is_reading || options.invalid_is_free) sectors.measured.set(beam_sector);
+    const bool is_reading =
+        range > 0 && range >= scan.range_min && (range <= scan.range_max || std::isinf(range));
+    if (is_contact || is_reading || options.invalid_is_free) {
+      sectors.measured.set(beam_sector);
+      ++sectors.valid_beams;
+    }
+    sectors.has_contact |= is_contact;
     if (is_contact) sectors.ranges[beam_sector] = 0;
     if (!is_reading || range >= scan.range_max) continue;
     const vector3 hit = mount * vector3{range * beam.x, range * beam.y};

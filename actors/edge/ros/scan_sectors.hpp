@@ -22,13 +22,15 @@ struct scan_sectors {
   /// What a robot of the training radius would measure with the same gap to each obstacle.
   robot::sector_ranges ranges{};
   std::bitset<robot::sectors> measured{};  ///< The sectors into which a valid beam points.
+  std::size_t valid_beams = 0;
+  bool has_contact = false;
 };
 
 /// Reduces a scan to the nearest obstacle in each sector around the robot's centre. `mount` is the
 /// scanner's pose in the robot's frame.
 ///
-/// A reading of -inf is a contact, and one from `range_max` on is free space. NaN, 0 and readings
-/// below `range_min` are invalid.
+/// A reading of -inf is a contact, and +inf or `range_max` is free space. NaN, 0 and other
+/// readings outside the scan's limits are invalid (REP 117).
 ///
 /// Errors: a sentence if the scan's size, angles or limits are invalid, or the scanner is tilted.
 messages::result<scan_sectors, std::string> to_sectors(const laser_scan& scan,

@@ -153,11 +153,7 @@ void reject_bucket_rounds(std::vector<incompatibility>& rows) {
       {{"topology.kind: mesh without a vote", [](facts f) { return !f.tree && !f.run.votes(); }}},
       "masks cancel only among nodes that have agreed on one model", "set coordination.mode: vote");
   exclude_from_buckets(rows, {searching}, "the points of an objective are compared, not summed");
-  exclude_from_buckets(
-      rows,
-      {{"strategy.kind: process or Python clients without a starting model",
-        [](facts f) { return f.external && f.own.strategies && f.own.initial.empty(); }}},
-      "the aggregator must know the model that the updates change", "give one with --start-from");
+
   exclude_from_buckets(rows, {agents}, "firmware cannot mask its updates");
   exclude_from_buckets(rows,
                        {{"population.spawn, population.retire or population.move",
@@ -197,10 +193,14 @@ void reject_bucket_defences(std::vector<incompatibility>& rows) {
                          }}},
                        "no single node's update or score is seen",
                        "use a rule such as median or trimmed_mean");
-  exclude_from_buckets(
-      rows,
-      {{"privacy.unit: member", [](facts f) { return f.options.privacy.protects_members(); }}},
-      "the aggregator would have to clip each update", "use privacy.unit: row");
+  rows.push_back(
+      {{"secure_aggregation.range or privacy.shared_noise",
+        [](facts f) {
+          return f.options.secure_aggregation.range || f.options.privacy.shared_noise;
+        }},
+       {"privacy.unit: member", [](facts f) { return f.options.privacy.protects_members(); }},
+       "privacy.clip decides the scale, and the root adds all the noise",
+       "remove it"});
   exclude_from_buckets(
       rows,
       {{"adversaries.in_every_draw", [](facts f) { return f.options.adversaries.in_every_draw; }}},
@@ -278,6 +278,11 @@ void warn_with_buckets(std::vector<incompatibility>& rows) {
                      return groups && groups->drawn(f.options.rounds.sample) == groups->count;
                    }},
                   "it draws whole buckets, and this share rounds to all of them"});
+  rows.push_back(
+      {{"privacy.clip_quantile"},
+       {secure_sums.text,
+        [](facts f) { return secure_sums.holds(f) && f.options.privacy.clip_quantile > 0; }},
+       "the root sees no update's norm, so privacy.clip stays fixed"});
   rows.push_back({{"rounds.quorum"},
                   {"secure_aggregation.enabled in a star with few buckets", quorum_is_all_buckets},
                   "it counts buckets, and this share rounds up to all of them"});

@@ -17,6 +17,8 @@ std::string protection_text(const plan& run) {
             (terms.colluders_max == 1 ? "colludes" : "collude");
   }
   if (!run.options.privacy.enabled()) return text + "; the means have no differential privacy";
+  if (run.options.privacy.protects_members())
+    return text + "; members clip to a fixed norm, and the root is trusted to add the noise";
   return text + (run.options.privacy.shared_noise ? "; the members share the noise"
                                                   : "; each member adds its own noise");
 }

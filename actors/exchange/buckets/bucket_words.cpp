@@ -72,7 +72,7 @@ std::vector<std::int32_t> clipped_words(const plan& run, const local_update& upd
 }  // namespace
 
 double word_unit(const plan& run, messages::round_number round) {
-  if (run.options.privacy.shared_noise) return run.shared_noise_unit(round);
+  if (run.shared_noise_unit) return run.shared_noise_unit(round);
   return 1 / bucket_scale(run.options).factor();
 }
 
@@ -93,7 +93,7 @@ std::vector<std::int32_t> update_words(const plan& run, messages::node_id node,
     ++run.counters->bucket_updates_non_finite;
     return {};
   }
-  if (!options.privacy.shared_noise) return clipped_words(run, update);
+  if (!run.shared_noise_unit) return clipped_words(run, update);
   if (!update.exact || update.exact->unit != word_unit(run, update.round) ||
       update.exact->values.size() != update.base.size()) {
     throw std::logic_error("an update with shared noise lacks its exact integers");

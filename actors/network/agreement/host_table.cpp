@@ -37,6 +37,7 @@ host_table::host_table(std::shared_ptr<const plan> shared)
   if (!plan_->resumed) return;
   established_ = messages::is_lowercase_hex(plan_->resumed->note("nonce"), 32);
   if (established_) nonce_ = plan_->resumed->note("nonce");
+  if (plan_->agreement) plan_->counters->run_id = std::make_shared<const std::string>(run_id());
   load(plan_->resumed->notes);
 }
 
@@ -102,6 +103,7 @@ std::optional<agreement_message> host_table::hear(const host_event& event) {
   if (std::pair(!message->established, message->nonce) < std::pair(!established_, nonce_) &&
       !plan_->options.hosts.list[event.host].is_seat()) {
     nonce_ = message->nonce;
+    if (plan_->agreement) plan_->counters->run_id = std::make_shared<const std::string>(run_id());
     established_ = message->established;
   }
   if (!std::exchange(from.spoke, true) && !from.connected) answer_newcomer();

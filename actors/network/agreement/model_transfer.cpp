@@ -1,4 +1,5 @@
 #include "actors/network/agreement/model_transfer.hpp"
+#include "actors/core/external/work_tracker.hpp"
 
 #include <algorithm>
 #include <cstring>
@@ -69,6 +70,7 @@ void model_transfer::take_chunk(download& into, const agreement_message& chunk,
                                 messages::time_point now) {
   constexpr auto retry_after = std::chrono::milliseconds(50);
   into.due = now;
+  into.answered = true;
   if (chunk.bytes.empty() && now < into.retry_until) {
     into.sources.push_back(into.sources.front());
     into.due = now + retry_after;
@@ -89,6 +91,11 @@ void model_transfer::take_chunk(download& into, const agreement_message& chunk,
 void model_transfer::wake(messages::time_point now) {
   for (auto& [hash, one] : fetching_) {
     if (now < one.due) continue;
+    const bool answered = std::exchange(one.answered, false);
+    if (one.asked && !answered && any_working(*plan_)) {  // it may queue behind the last updates
+      one.due = now + plan_->options.hosts.finish_within / 2;
+      continue;
+    }
     if (std::exchange(one.asked, true)) {
       one.sources.pop_front();
       one.bytes.clear();

@@ -42,6 +42,7 @@ class model_transfer {
     std::deque<std::size_t> sources;   ///< The first is being asked.
     messages::time_point retry_until;  ///< A source that lacks the model may be fetching it.
     messages::time_point due{};
+    bool answered = false;
     bool asked = false;
     std::vector<std::uint8_t> bytes{};
   };

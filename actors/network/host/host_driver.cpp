@@ -249,7 +249,9 @@ void host_actors::listen(const transports::endpoint& at) {
 
 void host_actors::closed(messages::round_number round) {
   if (listener_) wires_->shared->between_hosts->turned_away = listener_->refused();
-  count(wires_->shared->between_hosts->rounds_closed);
+  auto& totals = *wires_->shared->between_hosts;
+  count(totals.rounds_closed);
+  note_slowest_host(totals, round.value);
   caf::anon_send(muster_, round_passed{round});
 }
 

@@ -33,6 +33,7 @@ class evaluator_backend final : public backend_component {
 class table_source final : public data_source {
  public:
   static constexpr const char* type_name = csv_table::type_name;
+  static std::vector<component_operation> added_operations() { return {{"Cohort"}, {"NoisySums"}}; }
 
   explicit table_source(const component_context& context) : table_(table_of(context)) {}
 

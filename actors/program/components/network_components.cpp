@@ -70,6 +70,9 @@ class live_peer_selector final : public peer_selector {
 class topics_protocol final : public protocol_component {
  public:
   static constexpr const char* type_name = "topics";
+  static std::vector<component_operation> added_operations() {
+    return {{"Publish", {std::nullopt}}, {"Next"}};
+  }
   static constexpr std::size_t waiting_max = 1'024;  ///< Values of one topic.
 
   explicit topics_protocol(const component_context& context)
@@ -129,6 +132,9 @@ class topics_protocol final : public protocol_component {
 class membership_protocol final : public protocol_component {
  public:
   static constexpr const char* type_name = "membership";
+  static std::vector<component_operation> added_operations() {
+    return {{"Announce"}, {"Alive", {std::nullopt}}};
+  }
   static std::vector<component_setting> settings() {
     return {{"heartbeat_ms", component_setting::type::integer, "1000", true},
             {"expiry_ms", component_setting::type::integer, "5000", true}};

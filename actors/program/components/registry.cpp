@@ -26,6 +26,9 @@ std::vector<component_type> library_components() {
   add_learning_components(all);
   add_index_components(all);
   add_network_components(all);
+  for (auto& type : all) {
+    if (!type.added_operations) type.added_operations.emplace();
+  }
   return all;
 }
 

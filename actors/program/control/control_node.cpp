@@ -45,6 +45,10 @@ std::optional<control_node> control_node::of(const node& source, std::uint64_t s
                                                      {"Gate", &control_node::gate_or_tag},
                                                      {"Tag", &control_node::gate_or_tag},
                                                      {"FirstOf", &control_node::first_of},
+                                                     {"Acquire", &control_node::permit},
+                                                     {"Release", &control_node::permit},
+                                                     {"WhenAlive", &control_node::peer_gate},
+                                                     {"BackOff", &control_node::peer_gate},
                                                      {"Queue", &control_node::queue},
                                                      {"Hold", &control_node::hold},
                                                      {"Bundle", &control_node::bundle},
@@ -203,6 +207,30 @@ control_node::results control_node::peer_table(const inputs& given, control_scop
   }
   scope.peer_entries[key] = site;
   return std::vector{make_trigger()};
+}
+
+control_node::results control_node::permit(const inputs& given, control_scope& scope) {
+  auto& held = scope.counts["permits of " + text_of(*source_, "name")];
+  const bool takes = source_->operation == "Acquire";
+  if (takes && held >= integer_of(*source_, "count")) return std::nullopt;
+  if (!takes && held == 0) throw std::runtime_error("no permit is held");
+  held += takes ? 1 : -1;
+  return std::vector{*given[0]};
+}
+
+control_node::results control_node::peer_gate(const inputs& given, control_scope& scope) {
+  const auto site = static_cast<std::size_t>(given[1]->wholes[0]);
+  if (site >= scope.alive->size())
+    throw std::runtime_error("there is no site at position " + std::to_string(given[1]->wholes[0]));
+  if (given.size() == 2)
+    return (*scope.alive)[site] != 0 ? results(std::vector{*given[0]}) : std::nullopt;
+  times_.resize(scope.alive->size());
+  const messages::duration longest = std::chrono::milliseconds(integer_of(*source_, "longest_ms"));
+  const auto delay =
+      given[2]->wholes[0] == 0 ? 0 : std::clamp(2 * times_[site], period_, longest.count());
+  if (!waited_until(scope.now.count() + delay, scope)) return std::nullopt;
+  times_[site] = delay;
+  return std::vector{*given[0]};
 }
 
 }  // namespace starling::programs

@@ -27,6 +27,7 @@ struct control_scope {
   std::map<std::int64_t, std::int64_t> peer_entries{};
   std::vector<std::pair<std::string, tensor>> emitted{};
   bool stopped = false;
+  const std::vector<std::uint8_t>* alive = nullptr;  ///< By site.
 };
 
 /// Thrown by the operator `Deadline`.
@@ -80,13 +81,16 @@ class control_node {
   results count(const inputs& given, control_scope& scope);
   results peer_table(const inputs& given, control_scope& scope);
 
+  results permit(const inputs& given, control_scope& scope);
+  results peer_gate(const inputs& given, control_scope& scope);
+
   const node* source_;
   action run_;
   std::uint64_t seed_;
   ticks period_;
   std::int64_t firings_ = 0;
   ticks due_ = no_time;
-  std::vector<ticks> times_;  ///< Of earlier firings, the oldest first.
+  std::vector<ticks> times_;  ///< Of earlier firings, the oldest first; BackOff: each site's delay.
   std::vector<tensor> held_;  ///< The oldest first.
 };
 

@@ -90,6 +90,7 @@ std::optional<time_point> part_member::next_deadline() const {
   if (!is_active()) return first;
   for (const auto& entry : gone_until_) first = messages::earlier(first, entry.second);
   if (phase_ == phase::joining) return messages::earlier(first, begin_by_);
+  if (!cut_round_) first = messages::earlier(first, events_due_);
   return messages::earlier(first, cut_round_ ? cut_retry_at_ : part_->next_deadline());
 }
 
@@ -120,6 +121,11 @@ void part_member::run_part(time_point now) {
   totals.values_rejected = part_->counters().values_rejected;
   if (done.failure) return fail(stop_cause{done.failure->message, done.failure->public_message});
   for (const auto& value : done.emitted) host_->emitted(me_, value);
+  events_due_.reset();
+  if (!part_->awaited_events().empty()) {
+    has_work_ = part_->post_from(host_->events(), is_centre() ? centre : terms_->sites[me_.value]);
+    events_due_ = now + std::chrono::milliseconds(20);
+  }
   bool answered = false;
   for (auto& message : done.messages) {
     answered = answered || message.kind != message_kind::protocol;

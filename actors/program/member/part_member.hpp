@@ -73,6 +73,7 @@ class member_host {
   [[nodiscard]] virtual bool is_written(std::uint64_t round) const = 0;
 
   virtual void emitted(messages::node_id member, const named_value& value) = 0;
+  [[nodiscard]] virtual event_source events() = 0;
   virtual void part_finished(messages::node_id member, const part& done) = 0;
   virtual void run_finished() = 0;
   virtual void run_stopped(const std::string& reason) = 0;
@@ -174,6 +175,7 @@ class part_member final : public actors::program_member {
   std::set<std::pair<std::uint64_t, std::uint64_t>> masks_used_;  ///< Exchange and iteration.
   masked_totals masked_totals_;
 
+  std::optional<messages::time_point> events_due_;
   bool has_work_ = false;
   bool has_answers_ = false;  ///< The centre has received values since the last round closed.
   bool part_finished_ = false;

@@ -39,6 +39,7 @@ class part_installer {
     state_->policy = settings.policy;
     state_->directory = {peers, me, std::vector<std::uint8_t>(peers.sites.size(), 1)};
     state_->scope.sites = state_->sites();
+    state_->scope.alive = &state_->directory.alive;
   }
 
   /// `targets` null: all that the roster gives to this peer.
@@ -53,6 +54,7 @@ class part_installer {
     state_->parts = derive_parts(file_, chosen_places(targets));
     check_roster();
     for (const auto& each : state_->parts) check_permissions(*state_, bindings_, each);
+    for (auto& each : state_->parts) apply_policy(state_->policy, each);
     const auto smallest = settings_->policy.smallest_cell;
     const bool counts = smallest > 1 && !state_->guarded_sums.empty();
     state_->plan = plan_parts(state_->parts, counts ? smallest : 0, part::poll_nodes_max);
@@ -60,6 +62,8 @@ class part_installer {
     make_components();
     check_cost(*state_);
     check_amounts(*state_);
+    check_columns(*state_);
+    state_->notes = std::move(file_.notes);
     prepare_steps();
     state_->identity = identity_.hex();
     return part(std::move(state_));
@@ -147,6 +151,7 @@ class part_installer {
     identity_.add(peers.site_of(state_->directory.me).value_or(SIZE_MAX));
     identity_.add(settings_->seed);
     identity_.add(settings_->policy.smallest_cell);
+    if (!settings_->policy.pairs) identify("no pairs");
   }
 
   [[nodiscard]] component_type type_of_slot(const std::string& slot, role kind) const {
@@ -197,16 +202,17 @@ class part_installer {
   }
 
   void make_components() {
-    std::map<std::string, role> slots;
+    std::map<std::string, component_type> slots;
     std::map<std::string, std::vector<const node*>> calls;
     for (const auto& each : state_->parts) {
-      slots.insert(each.slots.begin(), each.slots.end());
+      for (const auto& [slot, kind] : each.slots) slots[slot] = type_of_slot(slot, kind);
       for_each_node(each.nodes, [&](const node& inner) {
-        if (role_of(inner)) calls[text_of(inner, "slot")].push_back(&inner);
+        if (!role_of(inner)) return;
+        check_call(each, inner, slots.at(text_of(inner, "slot")));
+        calls[text_of(inner, "slot")].push_back(&inner);
       });
     }
-    for (const auto& [slot, kind] : slots) {
-      const auto type = type_of_slot(slot, kind);
+    for (const auto& [slot, type] : slots) {
       component_context context{.slot = slot,
                                 .directory = &state_->directory,
                                 .calls = calls[slot],
@@ -214,7 +220,8 @@ class part_installer {
                                 .memory_bytes_max = settings_->policy.memory_bytes_max /
                                                     static_cast<double>(slots.size())};
       read_settings(type, context);
-      if (kind == role::data) {
+      if (type.kind == role::data) {
+        context.smallest_cell = settings_->policy.smallest_cell;
         if (settings_->table) context.table = &*settings_->table;
         if (settings_->tables.contains(slot)) context.table = &settings_->tables.at(slot);
         context.examples = settings_->examples.get();
@@ -233,7 +240,8 @@ class part_installer {
       if (auto* source = dynamic_cast<data_source*>(made.get())) {
         source->load(context);
         const auto& loaded = source->loaded();
-        state_->tables[context.slot] = {loaded.rows, source->dropped(), loaded.remarks};
+        state_->tables[context.slot] = {loaded.rows, source->dropped(), loaded.remarks,
+                                        source->excluded_lines(), source->incomplete_lines()};
         state_->rows = std::max(state_->rows, static_cast<std::int64_t>(loaded.rows));
       }
       if (auto* protocol = dynamic_cast<protocol_component*>(made.get())) {

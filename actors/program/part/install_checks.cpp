@@ -1,9 +1,12 @@
 #include "actors/program/part/install_checks.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <sstream>
 
+#include "actors/program/roles/data_source.hpp"
 #include "messages/text/printable.hpp"
+#include "optimizers/onnx/stage/withholding.hpp"
 
 namespace starling::programs {
 
@@ -81,6 +84,7 @@ void check_amounts(const part_state& state) {
   for (const auto& each : state.parts) {
     for (const auto& [slot, table] : state.tables) {
       const auto allowed = policy.parameters_per_row * static_cast<double>(table.rows);
+      if (table.rows == 0 && !table.excluded_lines.empty()) continue;
       if (!each.slots.contains(slot) || !(static_cast<double>(each.leaves.parameters) > allowed)) {
         continue;
       }
@@ -91,6 +95,57 @@ void check_amounts(const part_state& state) {
       reject_install(install_fault::policy, text.str(), public_text);
     }
   }
+}
+
+void check_columns(part_state& state) {
+  const auto& policy = state.policy;
+  std::set<std::pair<std::string, std::string>> summed;
+  for (const auto& each : state.parts) {
+    for (const auto& sent : each.leaves.values) {
+      if (sent.level == grade::summary && !(sent.origin.withholds && policy.withhold))
+        summed.insert(sent.origin.reads.begin(), sent.origin.reads.end());
+    }
+  }
+  const auto require_none = [&](const std::string& what, std::size_t rows) {
+    const auto text = " singles out a cell of fewer than " + std::to_string(policy.smallest_cell) +
+                      " rows, the smallest that the site's policy allows";
+    // Like every breach of the cell rule, this stops the run; here before its first step.
+    if (rows > 0 && !state.failure)
+      state.failure = {part_failure::reason::policy,
+                       what + text + " (one has " + std::to_string(rows) + ')',
+                       "a column or filter" + text};
+  };
+  for (const auto& [slot, made] : state.components) {
+    const auto* source = dynamic_cast<const data_source*>(made.get());
+    if (source == nullptr || source->is_private()) continue;
+    for (const auto& [what, rows] : source->singled_out()) require_none(what, rows);
+    for (std::size_t i = 0; i < source->requests().size(); ++i) {
+      const auto& column = source->requests()[i];
+      const auto cells = source->loaded().cells(i);
+      const auto what = "the column '" + column.name + "'";
+      if (summed.contains({slot, column.name}))
+        require_none(what, optimizers::rows_singled_out(cells, policy.smallest_cell));
+      if (column.levels.empty()) continue;
+      std::set<double> levels;
+      std::ranges::copy_if(cells, std::inserter(levels, levels.end()),
+                           [](double x) { return !std::isnan(x); });
+      if (static_cast<double>(levels.size()) >
+          std::min(policy.levels_max, policy.levels_per_row * static_cast<double>(cells.size())))
+        reject_install(install_fault::policy,
+                       what + " has more categories than levels_max or levels_per_row allow",
+                       "a column has more categories than the policy allows");
+    }
+  }
+}
+
+void apply_policy(const site_policy& policy, derived_part& to) {
+  edit_each_node(to.nodes, [&](node& each) {
+    if (!policy.pairs && is_starling(each, "Cross"))
+      each.attributes["pairs"] = integer_attribute(0);
+    if (policy.withhold && is_withholding(each))
+      each.attributes["smallest"] =
+          integer_attribute(static_cast<std::int64_t>(policy.smallest_cell));
+  });
 }
 
 }  // namespace starling::programs

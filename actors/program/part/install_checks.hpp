@@ -24,4 +24,13 @@ void check_cost(const part_state& state);
 /// The budget and the parameters per row, which depend on the number of rows.
 void check_amounts(const part_state& state);
 
+/// Filters and columns that single out few rows, and the number of categories.
+void check_columns(part_state& state);
+
+/// The operation and the types of its inputs. It may also throw program_error.
+void check_call(const derived_part& part, const node& call, const component_type& type);
+
+/// Gives the operators that depend on the policy their attributes, which no file can set.
+void apply_policy(const site_policy& policy, derived_part& to);
+
 }  // namespace starling::programs

@@ -32,6 +32,7 @@ std::optional<local_run_error> poll_local_peer(std::vector<local_peer>& peers, l
   if (effects.failure) {
     return local_run_error{peer.place, effects.failure->message, {}, effects.failure->kind};
   }
+  if (options.events && peer.running.post_from(options.events, peer.place)) peer.is_due = true;
   for (auto& message : effects.messages) {
     if (options.on_message) options.on_message(message);
     auto& receiver = peers.at(message.to.value);

@@ -23,6 +23,7 @@ struct local_run_options {
   std::function<void(const std::string& place, const named_value&)> on_emit{};
   /// Is asked between polls; true ends the run with a failure.
   std::function<bool()> interrupted{};
+  event_source events{};
 };
 
 struct site_report {

@@ -184,6 +184,31 @@ bool part::post(const std::string& event, tensor value) {
   return true;
 }
 
+std::map<std::string, tensor_type> part::awaited_events() const {
+  std::map<std::string, tensor_type> events;
+  const auto visit = [&](std::size_t position) {
+    const auto& source = *state_->plan.steps[position].source;
+    if (!is_starling(source, "Event") || state_->finished || state_->more) return;
+    auto& type = events[text_of(source, "name")] = declared_results(source)[0];
+    std::ranges::replace(type.shape, sites_axis, state_->sites());
+  };
+  for (const auto root : state_->plan.roots) for_each_waiting(*state_, root, visit);
+  return events;
+}
+
+bool part::post_from(const event_source& source, const std::string& place) {
+  bool posted = false;
+  for (const auto& [name, type] : awaited_events()) {
+    auto value = source(place, name, type);
+    if (!value) continue;
+    posted = post(name, *std::move(value));
+    if (!posted)
+      throw std::invalid_argument("the event " + name + " needs a value of the type " +
+                                  to_string(type));
+  }
+  return posted;
+}
+
 part_effects part::poll(messages::time_point now) {
   auto& state = *state_;
   if (!state.origin) state.origin = now - state.scope.now;
@@ -233,6 +258,10 @@ const part_counters& part::counters() const {
 
 const std::map<std::string, std::int64_t>& part::counts() const {
   return state_->scope.counts;
+}
+
+const std::optional<part_failure>& part::failure() const {
+  return state_->failure;
 }
 
 }  // namespace starling::programs

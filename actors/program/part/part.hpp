@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -51,7 +52,14 @@ struct table_summary {
   std::size_t rows = 0;
   std::size_t dropped = 0;  ///< Rows that were left out because a cell is missing.
   std::vector<std::string> remarks{};
+  std::vector<std::uint64_t> excluded_lines{};  ///< By the filter.
+  /// The dropped rows, by the first column that each lacks.
+  std::map<std::string, std::vector<std::uint64_t>> incomplete_lines{};
 };
+
+/// Gives the next value of an `event`, or none if there is none yet. It must not block a swarm.
+using event_source = std::function<std::optional<tensor>(
+    const std::string& place, const std::string& name, const tensor_type& type)>;
 
 struct part_state;
 
@@ -72,6 +80,12 @@ class part {
   /// Gives the next `event` of this name its value. False if the program has no such event, the
   /// type differs, or 1,024 values are waiting already.
   [[nodiscard]] bool post(const std::string& event, tensor value);
+  /// The names and types of the events for which it waits.
+  [[nodiscard]] std::map<std::string, tensor_type> awaited_events() const;
+  /// Posts what the source has of these, and returns whether it had any.
+  /// Throws: std::invalid_argument for a value of another type.
+  bool post_from(const event_source& source, const std::string& place);
+
   /// Runs the nodes whose inputs are ready, at most `poll_nodes_max`.
   [[nodiscard]] part_effects poll(messages::time_point now);
   /// When to poll even if nothing arrives. None before the first poll and after the end.
@@ -85,6 +99,8 @@ class part {
   [[nodiscard]] double numbers_max() const;
   [[nodiscard]] const std::map<std::string, table_summary>& tables() const;  ///< By slot.
   [[nodiscard]] const part_counters& counters() const;
+  /// Set from the start if the site's data breach the cell rule.
+  [[nodiscard]] const std::optional<part_failure>& failure() const;
   /// The totals of `count`, by name.
   [[nodiscard]] const std::map<std::string, std::int64_t>& counts() const;
 

@@ -52,6 +52,7 @@ struct part_state {
   std::map<std::string, table_summary> tables{};
   std::multimap<std::uint64_t, std::size_t> receivers{};  ///< Steps, by exchange.
   std::map<std::string, std::string> guarded_sums{};      ///< A sum over rows, and its first exit.
+  std::map<std::string, std::string> notes{};             ///< The file's metadata.
   bool has_budget = false;                                ///< False for a centre without data.
 
   // What a snapshot holds, with the components.

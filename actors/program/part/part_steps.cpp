@@ -1,10 +1,12 @@
 // Runs the steps of a part whose inputs are ready.
 
 #include <algorithm>
+#include <sstream>
 #include <utility>
 
 #include "actors/program/part/part_state.hpp"
 #include "messages/text/printable.hpp"
+#include "optimizers/programs/graph/setting_note.hpp"
 
 namespace starling::programs {
 
@@ -13,6 +15,22 @@ namespace {
 /// What running a node costs besides its arithmetic, so that a program of many small nodes also
 /// meets the limit on work.
 constexpr double node_overhead_operations = 1'000;
+
+/// The labels of a cell if the program has some for its sum, or else its position.
+std::string cell_name(const part_state& state, const std::string& sum, const std::string& exit,
+                      std::size_t cell) {
+  const auto note = state.notes.find(labels_note_prefix + exit);
+  std::istringstream lines(note == state.notes.end() ? "" : note->second);
+  std::vector<std::string> labels;
+  for (std::string line; std::getline(lines, line);) labels.push_back(messages::printable(line));
+  const auto& shape =
+      std::ranges::find(state.plan.entries, sum, &part_plan::value_entry::name)->type->shape;
+  const auto size = std::ssize(labels);
+  if (shape == sizes{size}) return ": " + labels[cell];
+  if (shape == sizes{size, size})
+    return ": " + labels[cell / labels.size()] + " with " + labels[cell % labels.size()];
+  return shape.empty() ? "" : ": at position " + std::to_string(cell);
+}
 
 }  // namespace
 
@@ -173,8 +191,11 @@ void part_state::run_stage(const part_plan::step& step) {
     text += "\" depends on a sum with a cell of fewer than ";
     text += std::to_string(policy.smallest_cell);
     text += " rows, the smallest that the site's policy allows";
-    throw part_stopped(part_failure::reason::policy,
-                       text + " (one has " + std::to_string(count) + ')', text);
+    throw part_stopped(
+        part_failure::reason::policy,
+        text + " (one has " + std::to_string(count) + ')' +
+            cell_name(*this, sum, exit->second, computed.small_cell_positions.at(sum)),
+        text);
   }
   for (const auto position : step.outputs) {
     store_checked(position, std::move(computed.values.at(plan.entries[position].name)));

@@ -9,7 +9,7 @@
 
 namespace starling::programs {
 
-/// What a site lets a program do. The last three limits also apply to the centre.
+/// What a site lets a program do. The limits on memory, work and time also apply to the centre.
 struct site_policy {
   static constexpr double unlimited = std::numeric_limits<double>::infinity();
 
@@ -30,6 +30,19 @@ struct site_policy {
   double memory_bytes_max = 16e9;
   double operations_max = 1e13;
   std::chrono::seconds duration_max = std::chrono::hours{24};
+  /// Whether the cell rule also counts the rows that two columns of a square `cross` have in
+  /// common.
+  bool pairs = true;
+  /// Whether a program may merge or withhold small cells. Otherwise they stop it.
+  bool withhold = true;
+  /// The most categories that a column may have at the site, in all and for each of its rows.
+  double levels_max = unlimited;
+  double levels_per_row = unlimited;
+
+  /// DataSHIELD's default thresholds.
+  static site_policy standard() {
+    return {.smallest_cell = 3, .pairs = false, .levels_max = 40, .levels_per_row = 0.33};
+  }
 
   /// For data that needs no protection. It keeps the limits on memory, work and time.
   static site_policy permissive() {

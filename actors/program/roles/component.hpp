@@ -43,6 +43,7 @@ struct component_context {
   /// Only a data source is given these. Each may be null.
   const optimizers::column_table* table = nullptr;
   const optimizers::dataset* examples = nullptr;
+  std::size_t smallest_cell = 0;  ///< Of the site's policy.
 
   /// These throw std::invalid_argument if the setting is absent or of another type.
   [[nodiscard]] const std::string& text(const std::string& name) const;
@@ -107,24 +108,54 @@ struct component_setting {
   bool from_program = false;
 };
 
+/// An operation that a component adds to its role.
+struct component_operation {
+  std::string name{};
+  std::vector<std::optional<element>> inputs{};  ///< None: any element type.
+};
+
+class backend_component;
+class model_component;
+class index_component;
+class aggregator_component;
+class codec_component;
+class peer_selector;
+class data_source;
+
+template <class Component, class... Roles>
+concept inherits_call_of = requires {
+  requires(std::is_same_v<decltype(&Component::call),
+                          std::vector<tensor> (Roles::*)(const component_call&)> ||
+           ...);
+};
+
 struct component_type {
   std::string name{};
   role kind = role::model;
   std::vector<component_setting> settings{};
   /// May throw std::exception.
   std::function<std::unique_ptr<component>(const component_context&)> make{};
+  /// All that it takes besides its role's operations. None: unknown, so `install` checks no call.
+  std::optional<std::vector<component_operation>> added_operations{};
 };
 
 /// Adds the defaults to `context.settings`, and returns the names of required ones that are absent.
 /// Throws: std::invalid_argument for a setting that is unknown or mistyped.
 std::vector<std::string> complete_settings(const component_type& type, component_context& context);
 
-/// Describes a class with a `type_name`, and optionally a static `settings()` and a constructor
-/// that takes the context.
+/// Describes a class with a `type_name`, and optionally static `settings()` and
+/// `added_operations()`, and a constructor that takes the context.
 template <class Component>
 component_type component_type_of() {
   component_type type{.name = Component::type_name, .kind = Component::kind};
   if constexpr (requires { Component::settings(); }) type.settings = Component::settings();
+  if constexpr (requires { Component::added_operations(); }) {
+    type.added_operations = Component::added_operations();
+  } else if constexpr (inherits_call_of<Component, backend_component, model_component,
+                                        index_component, aggregator_component, codec_component,
+                                        peer_selector, data_source>) {
+    type.added_operations.emplace();
+  }
   type.make = []([[maybe_unused]] const component_context& context) -> std::unique_ptr<component> {
     if constexpr (std::is_constructible_v<Component, const component_context&>) {
       return std::make_unique<Component>(context);

@@ -8,9 +8,12 @@
 #include <tuple>
 #include <utility>
 
+#include "actors/program/roles/noisy_sums_driver.hpp"
 #include "actors/program/roles/saved_values.hpp"
 #include "messages/types/content_hash.hpp"
 #include "messages/types/random.hpp"
+#include "optimizers/onnx/stage/withholding.hpp"
+#include "optimizers/programs/graph/data_calls.hpp"
 
 namespace starling::programs {
 
@@ -32,7 +35,10 @@ void check_data_call(const node& call) {
     expected = {{element::float64, {rows_axis, count + ones}}};
   } else if (call.operation == "NextBatch" && count > 0 && integer_of(call, "size") > 0) {
     expected = {{element::float32, {rows_axis, count - 1}}, {element::float32, {rows_axis}}};
-  } else if (call.operation == "Reset" || call.operation == "Loaded") {
+  } else if (call.operation == "NoisySums") {
+    expected = {noisy_sums_type(call)};
+  } else if (call.operation == "Cohort" || call.operation == "Reset" ||
+             call.operation == "Loaded") {
     expected = {trigger_type()};
   } else if (call.operation != "Column" && call.operation != "Category" &&
              call.operation != "NextBatch") {
@@ -49,22 +55,26 @@ void data_source::load(const component_context& context) {
   const auto& directory = *context.directory;
   seed_ = messages::substream(context.seed, context.slot,
                               directory.peers.site_of(directory.me).value_or(SIZE_MAX));
-  std::vector<optimizers::column_request> requests;
+  auto& requests = requests_;
+  requests.clear();
   std::vector<bool> required;
   std::map<std::tuple<std::string, std::vector<std::string>, bool>, std::size_t> positions;
   for (const auto* call : context.calls) {
     check_data_call(*call);
+    if (call->operation == "Cohort") continue;
     const auto& names = texts_of(*call, "columns");
     auto& used = columns_[call];
     for (const auto& name : names) {
       optimizers::column_request request{name, {}, integer_of(*call, "presence_only") != 0};
+      if (call->operation == "NoisySums") request.levels = texts_of(*call, "groups");
       if (&name == &names.back()) request.levels = texts_of(*call, "levels");
       const auto at =
           positions.try_emplace({name, request.levels, request.presence_only}, requests.size())
               .first->second;
       if (at == requests.size()) requests.push_back(std::move(request));
       required.resize(requests.size());
-      if (integer_of(*call, "keep_missing") == 0) required[at] = true;
+      if (integer_of(*call, "keep_missing") == 0 && call->operation != "NoisySums")
+        required[at] = true;
       used.push_back(at);
     }
   }
@@ -73,7 +83,7 @@ void data_source::load(const component_context& context) {
           context.memory_bytes_max) {
     throw std::runtime_error("its columns take more memory than the policy allows");
   }
-  loaded_ = read(requests);
+  read_requests(context);
   bool is_complete = loaded_.columns.size() == requests.size();
   for (std::size_t c = 0; is_complete && c < requests.size(); ++c) {
     is_complete = loaded_.cells(c).size() == loaded_.rows;
@@ -84,13 +94,44 @@ void data_source::load(const component_context& context) {
   drop_rows(required);
 }
 
+void data_source::read_requests(const component_context& context) {
+  const auto cohorts = std::ranges::count(context.calls, "Cohort", &node::operation);
+  const auto noisy = std::ranges::count(context.calls, "NoisySums", &node::operation);
+  if (cohorts + noisy == 0) {
+    loaded_ = read(requests_);
+    return;
+  }
+  if (cohorts > 1 || context.table == nullptr)
+    throw std::runtime_error("a slot takes one Cohort, of a table");
+  is_private_ = cohorts + noisy == std::ssize(context.calls);
+  const auto definition =
+      cohorts == 0 ? optimizers::cohort()
+                   : cohort_of(**std::ranges::find(context.calls, "Cohort", &node::operation));
+  if (32 * static_cast<double>(definition.derived.size() * read({}).rows) >
+      context.memory_bytes_max)
+    throw std::runtime_error("its derived columns take more memory than the policy allows");
+  const auto& peers = context.directory->peers;
+  const auto site = peers.site_of(context.directory->me);
+  optimizers::cohort_reading reading{site ? peers.sites[*site].name : centre, is_private_};
+  reading.inspect = [&](const std::string& what, std::span<const double> values) {
+    if (const auto rows = optimizers::rows_singled_out(values, context.smallest_cell))
+      singled_out_[what] = rows;
+  };
+  loaded_ = optimizers::read_cohort(definition,
+                                    is_private_ ? context.table->with_every_row() : *context.table,
+                                    requests_, reading);
+  excluded_lines_ = std::move(reading.excluded_lines);
+}
+
 void data_source::drop_rows(const std::vector<bool>& required) {
   std::vector<std::uint8_t> incomplete(loaded_.rows);
   for (std::size_t c = 0; c < required.size(); ++c) {
     if (!required[c]) continue;
     const double* cells = loaded_.cells(c).data();
     for (std::size_t row = 0; row < incomplete.size(); ++row) {
-      if (std::isnan(cells[row])) incomplete[row] = 1;
+      if (!std::isnan(cells[row]) || incomplete[row] != 0) continue;
+      incomplete[row] = 1;
+      incomplete_lines_[requests_[c].name].push_back(loaded_.line(row));
     }
   }
   dropped_ = static_cast<std::size_t>(std::count(incomplete.begin(), incomplete.end(), 1));
@@ -156,7 +197,11 @@ std::vector<tensor> data_source::next_batch(const std::vector<std::size_t>& colu
 }
 
 std::vector<tensor> data_source::call(const component_call& request) {
+  if (request.is("Cohort")) return {make_trigger()};
   const auto& columns = columns_.at(&request.call);
+  if (request.is("NoisySums"))
+    return {
+        noisy_sums(request.call, loaded_.cells(columns.front()), loaded_.cells(columns.back()))};
   if (request.is("NextBatch")) {
     return next_batch(columns, static_cast<std::size_t>(integer_of(request.call, "size")));
   }

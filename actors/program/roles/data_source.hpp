@@ -25,17 +25,35 @@ class data_source : public role_component<role::data> {
   [[nodiscard]] const optimizers::column_values& loaded() const { return loaded_; }
   /// The rows that were left out because a cell is missing.
   [[nodiscard]] std::size_t dropped() const { return dropped_; }
+  /// Those of `loaded`.
+  [[nodiscard]] const std::vector<optimizers::column_request>& requests() const {
+    return requests_;
+  }
+  [[nodiscard]] const std::vector<std::uint64_t>& excluded_lines() const { return excluded_lines_; }
+  [[nodiscard]] const auto& incomplete_lines() const { return incomplete_lines_; }
+  /// The parts of a `Cohort` that set fewer rows apart than the smallest cell, with how many.
+  [[nodiscard]] const std::map<std::string, std::size_t>& singled_out() const {
+    return singled_out_;
+  }
+  /// Whether only `NoisySums` reads it.
+  [[nodiscard]] bool is_private() const { return is_private_; }
 
   std::vector<tensor> call(const component_call& request) override;
   /// Saves the position of the batches and a hash of the rows. Other rows fail to restore.
   bool exchange(optimizers::state& saved) override;
 
  private:
+  void read_requests(const component_context& context);
   void drop_rows(const std::vector<bool>& required);
   [[nodiscard]] tensor design(const std::vector<std::size_t>& columns, bool intercept) const;
   std::vector<tensor> next_batch(const std::vector<std::size_t>& columns, std::size_t size);
 
   optimizers::column_values loaded_;
+  std::vector<optimizers::column_request> requests_;
+  std::vector<std::uint64_t> excluded_lines_;
+  std::map<std::string, std::vector<std::uint64_t>> incomplete_lines_;
+  std::map<std::string, std::size_t> singled_out_;
+  bool is_private_ = false;
   std::size_t dropped_ = 0;
   std::map<const node*, std::vector<std::size_t>> columns_;  ///< Of each call, in `loaded_`.
   std::string hash_;                                         ///< Empty until it is needed.

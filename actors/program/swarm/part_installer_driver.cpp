@@ -1,11 +1,14 @@
 #include "actors/program/swarm/part_installer_driver.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <set>
 #include <system_error>
 #include <utility>
 
+#include "actors/privacy/ledger_store_driver.hpp"
 #include "actors/program/site/approval_review_driver.hpp"
+#include "actors/program/site/table_remarks.hpp"
 #include "optimizers/programs/graph/passport.hpp"
 
 namespace starling::programs {
@@ -18,11 +21,11 @@ rejected_part publicly_rejected(std::string key, const std::string& why) {
 
 /// Several slots may read one table, so the rows are those of the slot that leaves out most.
 std::set<std::string> remarks_on_tables(const part& installed) {
-  std::set<std::string> remarks;
+  auto remarks = table_remarks(installed.tables());
   const table_summary* strictest = nullptr;
   for (const auto& slot : installed.tables()) {
     const auto& read = slot.second;
-    remarks.insert(read.remarks.begin(), read.remarks.end());
+
     if (strictest == nullptr || read.dropped > strictest->dropped) strictest = &read;
   }
   if (strictest != nullptr) {
@@ -113,6 +116,7 @@ void process_installer::open_table(std::size_t site, bool is_only_site) {
     return;
   }
   if (planned.table.path.empty()) return;
+  table_path_ = planned.table.path;
   auto table = optimizers::column_table::open(planned.table);
   if (!table) {
     throw invalid_swarm(context_.table.empty() ? "data.path" : "--data",
@@ -163,6 +167,10 @@ std::optional<rejected_part> process_installer::check_swarm_fit(const part& inst
   const bool masked = options_.secure_aggregation.enabled;
   if (!is_site || (!masked && options_.program.noise == 0)) return std::nullopt;
   for (const auto& place : installed.disclosures()) {
+    if (masked && place.second.names_site)
+      return publicly_rejected("secure_aggregation.enabled",
+                               "secure_aggregation.enabled hides nothing from a program that uses "
+                               "site(); remove either");
     for (const auto& value : place.second.values) {
       if (value.kind == "sum" || value.level == grade::open) continue;
       const std::string key = masked ? "secure_aggregation.enabled" : "program.noise";
@@ -183,6 +191,8 @@ messages::result<part, rejected_part> process_installer::install_part(messages::
     if (!policy) return messages::failure{policy.error()};
     settings.policy = *std::move(policy);
   }
+  // Noise would drown the marks of withheld cells.
+  if (options_.program.noise > 0) settings.policy.withhold = false;
   roster peers{{static_cast<std::uint32_t>(sites_.size())}};
   for (std::uint32_t i = 0; i < sites_.size(); ++i) peers.sites.push_back({sites_[i].name, {i}});
   auto installed = install(member, peers, file_, settings);
@@ -192,12 +202,33 @@ messages::result<part, rejected_part> process_installer::install_part(messages::
   }
   if (auto unfit = check_swarm_fit(*installed, is_site))
     return messages::failure{*std::move(unfit)};
+  if (is_site) {
+    double precision = 0;
+    if (options_.program.noise > 0 && context_.sensitivity_of)
+      precision = std::pow(context_.sensitivity_of(file_) / options_.program.noise, 2);
+    for (const auto& own : installed->disclosures())
+      precision += own.second.noise > 0 ? std::pow(own.second.noise, -2) : 0;
+    if (precision == 0 && !options_.privacy.ledger.empty())
+      return messages::failure{publicly_rejected(
+          "privacy.ledger", "the program has no epsilon to record; build it with --epsilon")};
+    charge_ = std::max(charge_, precision);
+  }
   const auto place = (is_site ? sites_[member.value].name : std::string(centre)) + ": ";
   for (const auto& remark : remarks_on_tables(*installed)) context_.on_remark(place + remark);
   return *std::move(installed);
 }
 
-std::string process_installer::use_approval() const {
+std::string process_installer::use_approval() {
+  // The sites of one process have different rows, so one charge covers them all.
+  if (charge_ > 0) {
+    const auto path = actors::ledger_path(options_, context_.key_file, table_path_);
+    const auto charged =
+        actors::open_ledger_store(path)->charge({{1 / std::sqrt(charge_), 1, 1}, {1e6, 1e-5}});
+    if (!charged) return charged.error().message;
+    charge_ = 0;
+    context_.on_remark(path.empty() ? "no ledger records this release; privacy.ledger names one"
+                                    : "the release is recorded in " + path.string());
+  }
   return folder_ && approval_ ? folder_->use_run(*approval_) : std::string();
 }
 

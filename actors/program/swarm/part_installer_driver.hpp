@@ -36,8 +36,8 @@ class process_installer {
   /// Takes the file from the centre if it has the hash, and keeps a copy for the site's owner.
   [[nodiscard]] std::optional<stop_cause> receive(std::string file);
   [[nodiscard]] messages::result<part, rejected_part> install_part(messages::node_id member);
-  /// Counts a run of the approval with which `install_part` has succeeded.
-  [[nodiscard]] std::string use_approval() const;
+  /// Counts a run of the approval with which `install_part` has succeeded, and charges the ledger.
+  [[nodiscard]] std::string use_approval();
 
  private:
   void read_file(bool has_centre);
@@ -54,6 +54,8 @@ class process_installer {
   std::optional<approval_folder> folder_;
   std::optional<approval> approval_;
   std::optional<std::string> policy_text_;  ///< Of `program.policy`.
+  double charge_ = 0;  ///< Still to be recorded: the inverse square of the noise multiplier.
+  std::filesystem::path table_path_;
   program_digest hash_;
   std::string file_;
   std::filesystem::path file_path_;

@@ -18,6 +18,8 @@ struct program_inputs {
   programs::install_settings centre{};
   /// Gets the values of `emit` on a thread of the runtime. Empty: they become remarks.
   std::function<void(const std::string& place, const programs::named_value&)> on_emit{};
+  /// Is asked every 20 ms while a part waits for an event. Empty: they come from standard input.
+  programs::event_source events{};
 };
 
 }  // namespace starling::actors

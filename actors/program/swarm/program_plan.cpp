@@ -1,6 +1,7 @@
 #include "actors/program/swarm/program_plan.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "actors/core/topology/edge_limit.hpp"
@@ -47,9 +48,12 @@ std::vector<planned_site> sites_of_hosts(const swarm_options& options, const dat
 
 std::vector<planned_site> sites_of_tables(const swarm_options& options, const dataset::csv& table) {
   std::vector<planned_site> sites;
-  for (const auto& member : optimizers::member_tables(table.path, options.nodes)) {
-    sites.push_back({member.name.substr(0, member.name.find('.')), table});
-    sites.back().table.path = member.path;
+  std::vector<std::filesystem::path> paths;
+  for (const auto& member : optimizers::member_tables(table.path, options.nodes))
+    paths.push_back(member.path);
+  for (const auto& name : site_names(paths)) {
+    sites.push_back({name, table});
+    sites.back().table.path = paths[sites.size() - 1];
   }
   if (sites.empty() && options.nodes == 1) return {{"site-0", table}};
   if (sites.empty()) {
@@ -160,6 +164,15 @@ run_terms terms_of(const actors::plan& run, const std::vector<planned_site>& sit
   for (const auto& site : sites) terms.sites.push_back(site.name);
   if (run.home) terms.begin_within = options.hosts.start_within + options.hosts.return_within;
   return terms;
+}
+
+std::vector<std::string> site_names(const std::vector<std::filesystem::path>& tables) {
+  std::vector<std::string> stems, beginnings;
+  for (const auto& path : tables) {
+    const auto& stem = stems.emplace_back((path.extension() == ".gz" ? path.stem() : path).stem());
+    beginnings.push_back(stem.substr(0, stem.find('.')));
+  }
+  return std::set(beginnings.begin(), beginnings.end()).size() < tables.size() ? stems : beginnings;
 }
 
 }  // namespace starling::programs

@@ -29,4 +29,7 @@ struct planned_site {
 /// Without `program`, which the file decides.
 [[nodiscard]] run_terms terms_of(const actors::plan& run, const std::vector<planned_site>& sites);
 
+/// A site is named after its file, up to the first dot; up to the last if that tells them apart.
+[[nodiscard]] std::vector<std::string> site_names(const std::vector<std::filesystem::path>& tables);
+
 }  // namespace starling::programs

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "actors/core/reports/program_outcome.hpp"
+#include "actors/program/swarm/event_lines_driver.hpp"
 #include "actors/program/swarm/part_installer_driver.hpp"
 #include "messages/security/stream/fresh_key_driver.hpp"
 #include "optimizers/programs/graph/passport.hpp"
@@ -18,17 +19,6 @@ namespace starling::programs {
 namespace {
 
 using messages::node_id;
-
-/// Nothing in a swarm can post an event, so a program that waits for one would never end.
-void reject_events(const program_file& file) {
-  const auto check = [](const node& one) {
-    if (!is_starling(one, "Event")) return;
-    throw invalid_swarm("program.file", describe(one) +
-                                            ": a swarm cannot post events; install the part in "
-                                            "your own application");
-  };
-  for (const auto& function : file.functions) for_each_node(function.nodes, check);
-}
 
 /// The members of one process: their parts before the run, their files, and what they leave.
 class program_process final : public actors::program_run,
@@ -47,6 +37,7 @@ class program_process final : public actors::program_run,
     terms.program = installer_.hash();
     terms_ = std::make_shared<const run_terms>(std::move(terms));
     if (own.program) on_emit_ = own.program->on_emit;
+    events_ = own.program && own.program->events ? own.program->events : events_from_lines(0);
     outcome_ = {.hash = messages::to_hex(terms_->program.bytes()),
                 .sites = terms_->sites,
                 .has_centre = run.lives_here(centre_member()),
@@ -110,7 +101,10 @@ class program_process final : public actors::program_run,
     keep_file();
     return *std::move(installed);
   }
-  std::string use_approval() override { return installer_.use_approval(); }
+  std::string use_approval() override {
+    const std::scoped_lock lock(mutex_);
+    return installer_.use_approval();
+  }
   bool logs() const override { return log_.has_value(); }
   std::string log(const std::string& entry) override { return log_->append(entry); }
   const messages::identity& signer() const override { return *self_; }
@@ -127,6 +121,8 @@ class program_process final : public actors::program_run,
     }
     installer_.context().on_remark(text + (numbers.size() > shown_max ? " ..." : ""));
   }
+  event_source events() override { return events_; }
+
   void part_finished(node_id member, const part& done) override {
     const std::scoped_lock lock(mutex_);
     outputs_[member] = done.outputs();
@@ -187,7 +183,7 @@ class program_process final : public actors::program_run,
 
   void keep_file() {
     auto read = std::make_shared<const program_file>(read_program(installer_.file()));
-    reject_events(*read);
+
     const std::scoped_lock lock(mutex_);
     outcome_.file = std::move(read);
   }
@@ -241,6 +237,7 @@ class program_process final : public actors::program_run,
   std::vector<messages::peer_id> signers_;
   std::shared_ptr<const run_terms> terms_;
   std::optional<sent_log> log_;
+  event_source events_;
   std::function<void(const std::string&, const named_value&)> on_emit_;
 
   mutable std::mutex mutex_;

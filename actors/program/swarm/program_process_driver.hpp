@@ -30,6 +30,8 @@ struct process_context {
                                                            const std::string& name)>
       parse_policy{};
   std::function<void(const std::string&)> on_remark{};  ///< On any thread.
+  /// The L2 sensitivity of a program's sums, for `program.noise`; 0 if it is not known.
+  std::function<double(std::string_view file)> sensitivity_of{};
 };
 
 /// Reads the program and the tables, checks a host's approval, installs the parts of this process

@@ -75,7 +75,8 @@ void simulated_hosts::restart(std::size_t host, bool resume) {
   for (std::uint32_t i = 0; i < history.graph->members(); ++i) {
     const bool may_have_moved =
         !history.options.hosts.backup_roots.empty() && home.moves_with_root({i});
-    if (home.lives_here({i}) && !may_have_moved) recorder_->record(run_history::restarted{{i}});
+    recorder_->at_host(home.here());
+    if (home.lives_here({i}) || may_have_moved) recorder_->record(run_history::restarted{{i}});
   }
   start(host, resume ? hosts_[host].process->last_checkpoint() : nullptr);
 }

@@ -14,6 +14,7 @@ template <class Step>
 void simulated_members::step(node_id id, const Step& run) {
   auto& member = members_[id];
   if (!member.core) return;
+  recorder_->at_host(plan_->home->here());
   effects todo;
   try {
     std::visit([&](auto& core) { run(core, member, todo); }, *member.core);
@@ -63,10 +64,8 @@ void simulated_members::wake_all(bool late, bool new_term) {
     members_.erase({i});
     if (!plan_->lives_here({i})) continue;
     spawn({i}, 1);
-    // Without a term, this copy of the root stays idle, and the one that leads keeps its history.
-    const bool is_idle =
-        !new_term && plan_->has_backup_roots() && plan_->home->moves_with_root({i});
-    if (!is_idle) recorder_->record(run_history::restarted{{i}});
+    recorder_->at_host(plan_->home->here());
+    recorder_->record(run_history::restarted{{i}});
   }
   for (const auto& entry : members_)
     process_->schedule(process_->now(), [this, id = entry.first] { wake(id); });

@@ -40,7 +40,11 @@ class history_recorder final : public member_observer {
     auto& added = history_.events.emplace_back();
     added.what.template emplace<Event>(std::move(what));
     added.at = now_;
+    added.host = host_;
   }
+
+  /// The following events happen at this host.
+  void at_host(std::size_t host) { host_ = host; }
   /// Whether a limit has been reached; fits `run_settings::interrupt`.
   [[nodiscard]] const std::atomic<bool>& exhausted() const { return exhausted_; }
   [[nodiscard]] run_history& history() { return history_; }
@@ -51,6 +55,7 @@ class history_recorder final : public member_observer {
   std::vector<std::uint64_t> received_;  ///< By member.
   messages::duration now_{};
   std::uint64_t steps_ = 0;
+  std::size_t host_ = 0;
   std::atomic<bool> exhausted_{false};
 };
 

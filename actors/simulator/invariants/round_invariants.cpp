@@ -20,6 +20,7 @@ class round_checker {
       : history_(&history), rounds_(&history.options.rounds), checks_(&checks) {}
 
   void step(const run_history::event& event) {
+    host_ = event.host;
     if (const auto* in = std::get_if<run_history::received>(&event.what)) {
       receive(in->message);
     } else if (const auto* out = std::get_if<run_history::sent>(&event.what)) {
@@ -27,7 +28,7 @@ class round_checker {
     } else if (const auto* report = std::get_if<member_report>(&event.what)) {
       check_report(*report, event.at);
     } else if (const auto* restart = std::get_if<run_history::restarted>(&event.what)) {
-      members_[restart->member] = {.last_report_at = event.at};
+      state_of(restart->member) = {.last_report_at = event.at};
     } else if (std::holds_alternative<run_history::connection_lost>(event.what)) {
       all_hosts_present_ = false;
     }
@@ -48,6 +49,11 @@ class round_checker {
     std::set<node_id> non_finite{};
   };
 
+  /// A replaced root may go on for a round beside the new one, so each host's is checked by itself.
+  member_state& state_of(node_id id) {
+    return members_[{id, id.value < history_->graph->nodes() ? 0 : host_}];
+  }
+
   [[nodiscard]] bool asynchronous() const { return rounds_->mode == round_mode::asynchronous; }
   [[nodiscard]] bool tree() const { return history_->graph->aggregators() > 0; }
 
@@ -57,7 +63,7 @@ class round_checker {
   }
 
   void receive(const messages::letter& message) {
-    auto& state = members_[message.to];
+    auto& state = state_of(message.to);
     if (const auto round = proposed_round(message.what)) {
       if (state.received[message.from].insert(*round).second) ++state.unused[message.from];
     }
@@ -74,7 +80,7 @@ class round_checker {
   }
 
   void send(const messages::letter& message) {
-    auto& state = members_[message.from];
+    auto& state = state_of(message.from);
     if (const auto* request = std::get_if<messages::request_update>(&message.what)) {
       state.requested = request->round;
     } else if (const auto* part = std::get_if<messages::shard_request>(&message.what)) {
@@ -92,7 +98,7 @@ class round_checker {
   }
 
   void check_report(const member_report& report, messages::duration at) {
-    auto& state = members_[report.member];
+    auto& state = state_of(report.member);
     if (report.what == member_report::kind::quorum_lost) state.quorum_lost = report.round;
     if (report.what != member_report::kind::closed || !history_->is_honest(report.member)) return;
     checks_->check(invariant::rounds_increase, report.round > state.closed, [&] {
@@ -192,7 +198,8 @@ class round_checker {
   const run_history* history_;
   const round_options* rounds_;
   invariant_checks* checks_;
-  std::map<node_id, member_state> members_;
+  std::map<std::pair<node_id, std::size_t>, member_state> members_;
+  std::size_t host_ = 0;
   bool all_hosts_present_ = true;
 };
 

@@ -40,6 +40,7 @@ struct run_history {
   struct event {
     std::variant<sent, received, member_report, restarted, envelope, connection_lost> what;
     messages::duration at{};  ///< Since the start. Exact for reports, a lower bound for the rest.
+    std::size_t host = 0;
   };
   /// What a node's strategy computed, before any mask.
   struct plain_update {

@@ -54,6 +54,25 @@ std::map<std::string, double> metrics_in_answer(const json& said) {
   return metrics;
 }
 
+/// Empty unless the blocks cover exactly `dimension` parameters.
+std::vector<optimizers::parameter_block> layout_in_answer(const json& said, std::size_t dimension) {
+  std::vector<optimizers::parameter_block> blocks;
+  std::size_t offset = 0;
+  for (const auto& one : said) {
+    if (!said.is_array() || !one.is_object()) return {};
+    const auto name = one.value("name", json()), size = one.value("size", json());
+    if (!name.is_string() || !size.is_number_unsigned() || size == 0 || size > dimension - offset)
+      return {};
+    blocks.push_back({name.get<std::string>(),
+                      offset,
+                      {size.get<std::size_t>()},
+                      one.value("statistics", json()) == true});
+    offset += blocks.back().size();
+  }
+  if (offset != dimension) blocks.clear();
+  return blocks;
+}
+
 bool is_example_count(double examples) {
   return examples >= 0 && examples <= 1e15;
 }
@@ -179,6 +198,13 @@ process_member::process_member(const starling::strategy::process& how, const pro
   if (first.parameters.empty()) with_->refuse("\"parameters\", and the numbers themselves");
   adopted_ = std::move(first.parameters);
   saves_ = first.said.contains("saves") && first.said["saves"] == true;
+  if (!first.said.contains("layout")) return;
+  layout_ = layout_in_answer(first.said["layout"], adopted_.size());
+  if (layout_.empty())
+    with_->refuse(
+        "\"layout\", a list of objects with a \"name\" and a positive \"size\", whose sizes add up "
+        "to " +
+        std::to_string(adopted_.size()));
 }
 
 process_member::~process_member() = default;

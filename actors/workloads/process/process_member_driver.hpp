@@ -41,6 +41,7 @@ class process_member final : public optimizers::external_member {
   [[nodiscard]] optimizers::measurement last_fit() const override { return last_fit_; }
   [[nodiscard]] messages::tensor parameters() const override { return adopted_; }
   [[nodiscard]] messages::sample_count worked() const override { return worked_; }
+  [[nodiscard]] std::vector<optimizers::parameter_block> layout() const override { return layout_; }
   /// Its parameters and, if `saves`, what the program answers to "save" or is to "restore".
   bool exchange(optimizers::state& s) override;
   /// Whether the program has announced the calls "save" and "restore".
@@ -54,6 +55,7 @@ class process_member final : public optimizers::external_member {
   messages::sample_count worked_;
   optimizers::measurement last_fit_;
   bool saves_ = false;
+  std::vector<optimizers::parameter_block> layout_;
 };
 
 /// The same strategies; `warn` is called once, when the first program starts that cannot save.

@@ -17,6 +17,7 @@
 #include "deploy/cli/agents/agent_flags.hpp"
 #include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
+#include "deploy/cli/fleet/metrics_flag.hpp"
 #include "deploy/cli/process/end_signals.hpp"
 #include "deploy/jobs/job_client_driver.hpp"
 #include "deploy/server/agents/coordinator_driver.hpp"
@@ -28,6 +29,7 @@ namespace {
 constexpr std::chrono::milliseconds agent_poll_interval{100};
 
 struct member_flags {
+  std::string metrics;
   agent_flags agent;
   job_server coordinator{""};
   std::string folder;
@@ -122,6 +124,7 @@ void run_member(const member_flags& flags) {
   const auto& url = flags.coordinator.url;
   auto local = url.empty() ? knowledge::agent(options) : knowledge::agent::join(url, options);
   const auto relay = start_gun_relay(local, flags.agent);
+  const auto page = open_metrics_page(flags.metrics);
   std::optional<agent_worker> worker;
   if (!url.empty() && local.role() != "scout") worker.emplace(flags, options);
   log_line((url.empty() ? "works alone" : "runs as " + local.role()) + " and signs as " +
@@ -228,6 +231,7 @@ void add_agent(CLI::App& program, const std::vector<std::string>& tasks) {
                    "Offer `remember`, `recall`, `learn` and `best` over the Model Context Protocol "
                    "on stdin and stdout");
   add_client_flags(command, flags->coordinator);
+  add_metrics_flag(command, flags->metrics);
   add_agent_flags(command, flags->agent);
   add_agent_admission_commands(command);
   add_agents_demo(command);

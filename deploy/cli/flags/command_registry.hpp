@@ -33,6 +33,14 @@ class run_observer {
   virtual void ended(const run_result& result) = 0;
 };
 
+/// What `predict` or `evaluate` wants from the results of a program.
+struct results_request {
+  bool evaluates;
+  bool as_json;
+  std::string site;
+  std::string id;
+};
+
 /// What modules add to the command line.
 struct command_registry {
   /// With the names of the program's own tasks, and the place for the exit status.
@@ -43,10 +51,19 @@ struct command_registry {
   module_hook<void(std::span<char*, 4>, const actors::native_tasks&)> be_cell{"jobs"};
   module_hook<void(const std::string&, const std::string&)> verify_job_result{"jobs"};
   module_hook<std::filesystem::path(const std::filesystem::path&)> results_file_of{"programs"};
-  module_hook<messages::result<std::string, std::string>(const std::filesystem::path&,
-                                                         const dataset::csv&, bool)>
+  module_hook<messages::result<std::string, std::string>(
+      const std::filesystem::path&, const dataset::csv&, const results_request&)>
       predict_from_results{"programs"};
   module_hook<std::vector<measurement>(const knowledge_case&)> bench_knowledge{"knowledge"};
+  /// Takes the folder and the trusted signer. Returns the findings; empty: it holds no such result.
+  module_hook<std::string(const std::string&, const std::string&, bool json)> verify_fetched_run{
+      "federation"};
+  /// Takes the researcher's folder, the program, overrides and the sites. Returns the run's
+  /// folder.
+  module_hook<std::filesystem::path(const std::string&, const std::string&,
+                                    const std::vector<std::string>&,
+                                    const std::vector<std::string>&, const std::string& report)>
+      submit_program{"federation"};
 };
 
 void add_modules(command_registry& into);

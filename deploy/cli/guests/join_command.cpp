@@ -10,6 +10,7 @@
 
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
+#include "deploy/cli/fleet/metrics_flag.hpp"
 #include "deploy/cli/run_command.hpp"
 #include "deploy/library/guest_seat_driver.hpp"
 #include "deploy/server/replication_driver.hpp"
@@ -80,7 +81,10 @@ void add_standby(CLI::App& program, int& status) {
       ->type_name("PEER");
   add_guest_flags(*command, *a);
   command->callback([a, &status] {
-    status = join(*a, await_copy(a->listen, seeds_of_key(a->key), a->from, log_line));
+    auto page = open_metrics_page(a->metrics.value_or(""));
+    const auto copy = await_copy(a->listen, seeds_of_key(a->key), a->from, log_line);
+    page.reset();  // the run opens its own
+    status = join(*a, copy);
   });
 }
 

@@ -39,6 +39,8 @@ constexpr auto command_group_rows = std::to_array<command_group_row>({
     {"Experiments", "aggregate", "commands/aggregate.md"},
     {"Experiments", "bench", "commands/bench.md", "benchmarks"},
 
+    {"Deployment", "federation", "../guides/federation.md", "federation"},
+    {"Deployment", "site", "../guides/federation.md#the-site-decides", "federation"},
     {"Deployment", "provision", "commands/access.md#provisioning-hosts"},
     {"Deployment", "node", "commands/hosts.md#running-a-host"},
     {"Deployment", "up", "commands/hosts.md#starting-a-fleet"},

@@ -28,6 +28,13 @@ struct verify_arguments {
 };
 
 int verify_run_directory(const verify_arguments& a) {
+  const auto& verify_fetched = module_commands().verify_fetched_run;
+  if (const auto text = verify_fetched ? verify_fetched(a.path, a.signer, a.json) : "";
+      !text.empty()) {
+    if (a.witnesses.empty() && a.witness_directories.empty()) return print_text(text);
+    return refuse(a.path +
+                  " has no audit log for --witness or --witness-dir: the sites keep theirs");
+  }
   run_verification found;
   try {
     found = verify_run(a.path, {a.signer,

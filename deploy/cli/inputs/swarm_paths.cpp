@@ -187,7 +187,7 @@ std::optional<path_use> use_of_path_key(std::string_view name) {
       {"program.approvals", not_read},  // only `starling node` reads it
       {"program.file", required},
       {"program.log", not_read},
-      {"program.policy", required},
+      {"program.policy", if_present},  // `standard` needs no file
       {"radio.agents.public_key", required},
       {"radio.images", if_present},
       {"radio.key", secret},

@@ -2,10 +2,13 @@
 #include <CLI/Formatter.hpp>
 
 #include "actors/jobs/worker/runtime/remote_worker_driver.hpp"
+#include "actors/metrics/metric_text_driver.hpp"
+#include "actors/metrics/metrics_page_driver.hpp"
 #include "actors/system/scheduling_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
+#include "deploy/cli/fleet/metrics_flag.hpp"
 #include "deploy/cli/process/end_signals.hpp"
 #include "deploy/jobs/job_client_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
@@ -21,6 +24,7 @@ struct worker_flags {
   std::string ticket;
   std::string key;
   std::string signer;
+  std::string metrics;
   std::size_t idle_seconds = 0;
   bool trainings = false;
   bool interprets = false;
@@ -58,7 +62,19 @@ actors::remote_worker_options worker_options_of(const worker_flags& flags,
 }
 
 void run_worker(const worker_flags& flags, const std::vector<std::string>& tasks) {
-  const auto options = worker_options_of(flags, tasks);
+  auto options = worker_options_of(flags, tasks);
+  const auto page = open_metrics_page(flags.metrics);
+  if (page) {
+    options.on_connection = [&page](bool connected) {
+      page->set_ready(connected);
+      page->show_text([connected] {
+        return actors::metric_text("starling_worker_connected",
+                                   "1 while the worker is connected to its server.",
+                                   connected ? 1 : 0);
+      });
+    };
+    options.on_connection(false);
+  }
   actors::schedule_as_batch_work();
   heed_end_signals();
   work_has_begun();
@@ -77,6 +93,7 @@ void add_worker_connection_flags(CLI::App& command, worker_flags& flags) {
       ->capture_default_str()
       ->type_name("URL");
   add_log_flag(command);
+  add_metrics_flag(command, flags.metrics);
   add_client_flags(command, flags.access);
   command
       .add_option("--signer", flags.signer,

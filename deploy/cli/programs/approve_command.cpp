@@ -74,9 +74,10 @@ void add_program_approve(CLI::App& group, int& status) {
       ->check(whole_number(0, programs::approval_runs_max))
       ->type_name("N");
   command
-      ->add_option("--policy", a->policy,
-                   "This site's policy file, which becomes part of the approval. Default: the "
-                   "default policy")
+      ->add_option(
+          "--policy", a->policy,
+          "This site's policy file or `standard`, which becomes part of the approval. Default: the "
+          "default policy")
       ->type_name("FILE");
   add_override_flags(*command, a->overrides);
   command->callback([a, &status] { status = approve_program(*a); });

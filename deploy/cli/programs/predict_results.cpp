@@ -1,12 +1,12 @@
 #include "deploy/cli/programs/predict_results.hpp"
 
-#include <iostream>
-#include <iterator>
 #include <stdexcept>
 #include <system_error>
 
 #include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
+#include "deploy/programs/results/program_review.hpp"
+#include "deploy/programs/results/results_report.hpp"
 #include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/programs/statistics/predict.hpp"
 
@@ -23,7 +23,8 @@ std::filesystem::path results_file_of(const std::filesystem::path& model) {
 }
 
 messages::result<std::string, std::string> predict_from_results(
-    const std::filesystem::path& results, const starling::dataset::csv& table, bool as_json) {
+    const std::filesystem::path& results, const starling::dataset::csv& table,
+    const results_request& wanted) {
   const auto json = optimizers::read_whole(results);
   if (!json) return messages::failure{json.error()};
   programs::program_results fitted;
@@ -32,14 +33,17 @@ messages::result<std::string, std::string> predict_from_results(
   } catch (const std::invalid_argument& error) {
     return messages::failure{results.string() + ": " + error.what()};
   }
-  const auto rows = table.path == "-" ? optimizers::column_table::parse(
-                                            {std::istreambuf_iterator<char>(std::cin), {}}, table)
-                                      : optimizers::column_table::open(table);
+  const auto rows = optimizers::column_table::open(table);
   if (!rows) return messages::failure{optimizers::to_string(rows.error())};
   try {
-    const auto predicted = programs::predict_rows(fitted, *rows);
+    if (wanted.evaluates) {
+      const auto found = evaluate_results(fitted, *rows, wanted.site);
+      print_warnings(found.warnings);
+      return wanted.as_json ? to_json(found) : results_text(found);
+    }
+    const auto predicted = programs::predict_rows(fitted, *rows, wanted.site, wanted.id);
     print_warnings(predicted.warnings);
-    return as_json ? to_json(predicted.table) : to_csv(predicted.table);
+    return wanted.as_json ? to_json(predicted.table) : to_csv(predicted.table);
   } catch (const std::invalid_argument& error) {
     return messages::failure{std::string(error.what())};
   }

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <string>
 
+#include "deploy/cli/flags/command_registry.hpp"
 #include "messages/types/result.hpp"
 #include "optimizers/data_options.hpp"
 
@@ -12,8 +13,9 @@ namespace starling::deploy {
 /// Empty for any other model.
 std::filesystem::path results_file_of(const std::filesystem::path& model);
 
-/// Returns the predictions for a table as CSV or JSON, and prints the warnings.
+/// Returns the predictions for a table, or their validation, and prints the warnings.
 messages::result<std::string, std::string> predict_from_results(
-    const std::filesystem::path& results, const starling::dataset::csv& table, bool as_json);
+    const std::filesystem::path& results, const starling::dataset::csv& table,
+    const results_request& wanted);
 
 }  // namespace starling::deploy

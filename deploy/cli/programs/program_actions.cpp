@@ -3,25 +3,48 @@
 
 #include "actors/core/plan/swarm_options.hpp"
 #include "actors/program/site/approval_review_driver.hpp"
+#include "actors/program/swarm/event_lines_driver.hpp"
 #include "actors/system/output_directory_driver.hpp"
+#include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/cli/programs/program_arguments.hpp"
 #include "deploy/programs/results/program_review.hpp"
 #include "deploy/programs/results/results_report.hpp"
+#include "deploy/programs/study_file.hpp"
 #include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/programs/bundled/catalogue.hpp"
 
 namespace starling::deploy {
 namespace {
 
-std::string compiled_program(const program_arguments& a) {
+/// With local tables, `.` in a formula stands for the columns of the first.
+programs::bundled_options with_dot_columns(programs::bundled_options options,
+                                           const std::vector<programs::local_site>& sites) {
+  const auto formula = programs::option_text(options, "formula") + ' ';
+  const auto is_sign = [&](std::size_t at) {
+    return std::string_view(" ~+-*:()").find(formula[at]) != formula.npos;
+  };
+  for (std::size_t at = 1; at < formula.size() && !sites.empty() && options["columns"].empty();
+       ++at) {
+    if (formula[at] != '.' || !is_sign(at - 1) || !is_sign(at + 1)) continue;
+    auto& list = options["columns"].emplace_back();
+    for (const auto& name : sites[0].settings.table->names()) {
+      if (!name.empty()) list.append(list.empty() ? "\"" : ",\"").append(name) += '"';
+    }
+  }
+  return options;
+}
+
+std::string compiled_program(const program_arguments& a,
+                             const std::vector<programs::local_site>& sites) {
   const bool bundled = std::ranges::count(programs::bundled_programs(), a.program,
                                           &programs::bundled_program::name) > 0;
   std::error_code error;
-  if (bundled || (a.program.find_first_of("./") == std::string::npos &&
-                  !std::filesystem::exists(a.program, error))) {
-    return optimizers::write_onnx(programs::build_bundled(a.program, a.options));
+  if (bundled || is_study_file(a.program) ||
+      (a.program.find_first_of("./") == std::string::npos &&
+       !std::filesystem::exists(a.program, error))) {
+    return build_named_program(a.program, with_dot_columns(a.options, sites));
   }
   for (const auto& [name, values] : a.options) {
     if (values.empty()) continue;
@@ -30,16 +53,13 @@ std::string compiled_program(const program_arguments& a) {
   return programs::read_program_bytes(a.program, "");
 }
 
-[[noreturn]] void reject_local_run(const programs::local_run_error& error,
-                                   const programs::program_file& file,
-                                   const std::vector<programs::local_site>& sites) {
-  auto text = error.place + ": " + error.message;
+[[noreturn]] void reject_local_run(const programs::local_run_error& error) {
+  const auto text = error.place + ": " + error.message;
   const bool small_cell = error.stopped == programs::part_failure::reason::policy;
-  if (const auto advice = small_cell ? time_grid_advice(file, sites) : ""; !advice.empty()) {
-    text += ". On these tables, " + advice;
-  }
+
   if (small_cell || error.rejected == programs::install_fault::policy) {
-    throw std::runtime_error(text + ". --smallest-cell, --allow and --policy change the policy");
+    throw std::runtime_error(
+        text + ". --smallest-cell, --allow and --policy (a file, or `standard`) change the policy");
   }
   if (error.rejected) throw std::invalid_argument(text);
   throw std::runtime_error(text);
@@ -49,32 +69,53 @@ std::string compiled_program(const program_arguments& a) {
 void write_program_report(const std::filesystem::path& folder,
                           const programs::program_results& results) {
   const auto earlier = optimizers::read_whole(folder / "results.json");
-  std::vector<programs::result_table> stale;
+  std::map<std::string, std::string> stale;
   try {
-    if (earlier) stale = programs::read_results(*earlier).tables;
+    if (earlier)
+      std::ranges::move(results_files(programs::read_results(*earlier)),
+                        std::inserter(stale, stale.end()));
   } catch (const std::invalid_argument&) {
     stale.clear();  // it names no tables
   }
   for (const auto& [name, content] : results_files(results)) {
     write_program_output(folder / name, content);
+    stale.erase(name);
   }
-  for (const auto& table : stale) {
-    const bool plain =
-        table.name.find_first_not_of("abcdefghijklmnopqrstuvwxyz_") == std::string::npos;
-    if (!plain ||
-        std::ranges::count(results.tables, table.name, &programs::result_table::name) > 0) {
-      continue;
-    }
-    std::error_code error;
-    std::filesystem::remove(folder / (table.name + ".csv"), error);
+  for (const auto& [name, content] : stale) {
+    if (std::error_code error; programs::is_identifier(name))
+      std::filesystem::remove(folder / name, error);
   }
+}
+
+int present_results(const program_arguments& a, const programs::program_results& results,
+                    const std::optional<std::string>& report) {
+  print_warnings(results.warnings);
+  if (a.json) write_program_output(*a.json, to_json(results));
+  if (a.csv) write_program_output(*a.csv, results.tables.empty() ? "" : to_csv(results.tables[0]));
+  if (report) write_program_report(*report, results);
+  if (!results.failure.empty()) return refuse(results.failure, exit_failed);
+  if (a.json != "-" && a.csv != "-") write_program_output("-", results_text(results));
+  return std::ranges::all_of(results.analyses, [](const auto& one) { return one.failure.empty(); })
+             ? exit_success
+             : exit_failed;
+}
+
+int run_in_federation(const program_arguments& a, const std::string& bytes) {
+  if (a.data.size() != 1) throw std::invalid_argument("with --as, --data names one data set");
+  auto sets = a.sets;
+  sets.insert(sets.begin(), {"data.name=" + a.data[0], "swarm.name=program"});
+  const auto folder =
+      module_commands().submit_program(a.researcher, bytes, sets, a.sites, a.report.value_or(""));
+  const auto text = optimizers::read_whole(folder / "results.json");
+  if (!text) throw std::runtime_error(text.error());
+  return present_results(a, programs::read_results(*text), std::nullopt);
 }
 
 }  // namespace
 
 int build_program_file(const program_arguments& a) {
   check_program_output(a, "-o", a.output);
-  const auto bytes = optimizers::write_onnx(programs::build_bundled(a.program, a.options));
+  const auto bytes = build_named_program(a.program, a.options);
   write_program_output(*a.output, bytes);
   if (a.output != "-")
     write_program_output("-", "hash    " + programs::program_file_hash(bytes) + '\n');
@@ -82,7 +123,8 @@ int build_program_file(const program_arguments& a) {
 }
 
 int show_program_file(const program_arguments& a) {
-  const auto bytes = programs::read_program_bytes(a.program, "");
+  const auto bytes = is_study_file(a.program) ? build_named_program(a.program, {})
+                                              : programs::read_program_bytes(a.program, "");
   auto sites = sites_of_flags(a);
   if (!a.site.empty() && sites.size() > 1) throw std::invalid_argument("--as takes one table");
   if (!a.site.empty() && !sites.empty()) sites.front().name = a.site;
@@ -94,33 +136,32 @@ int show_program_file(const program_arguments& a) {
 
 int run_program_locally(const program_arguments& a) {
   if (a.json && a.json == a.csv) throw std::invalid_argument("--json and --csv name the same file");
-  const auto bytes = compiled_program(a);
+  const auto sites = a.researcher.empty() ? sites_of_flags(a) : std::vector<programs::local_site>();
+  const auto bytes = compiled_program(a, sites);
   const auto file = parsed_program(bytes);
+  if (a.csv && programs::origin_of(file).name == "study")
+    throw std::invalid_argument("--csv: a study has several tables; use --report");
   check_program_output(a, "--json", a.json);
   check_program_output(a, "--csv", a.csv);
-  const auto sites = sites_of_flags(a);
+  if (!a.researcher.empty()) return run_in_federation(a, bytes);
+
   actors::output_directory report;
   if (const auto why = a.report ? report.claim(*a.report) : ""; !why.empty()) {
     throw std::invalid_argument("--report: " + why);
   }
   programs::local_run_options options{{.policy = policy_of_flags(a), .seed = swarm_options().seed}};
+  options.events = programs::events_from_lines(0, true);
   const auto run = programs::run_locally(bytes, sites, options);
   if (!run) {
     report.release();
-    reject_local_run(run.error(), file, sites);
+    reject_local_run(run.error());
   }
   auto results = local_results(file, *run);
   if (results.program != a.program && !results.program.empty() && !programs::matches_origin(file)) {
     results.warnings.push_back("the file is not the " + results.program +
                                " that this release builds");
   }
-  print_warnings(results.warnings);
-  if (a.json) write_program_output(*a.json, to_json(results));
-  if (a.csv) write_program_output(*a.csv, results.tables.empty() ? "" : to_csv(results.tables[0]));
-  if (a.report) write_program_report(*a.report, results);
-  if (!results.failure.empty()) return refuse(results.failure, exit_failed);
-  if (a.json != "-" && a.csv != "-") write_program_output("-", results_text(results));
-  return exit_success;
+  return present_results(a, results, a.report);
 }
 
 }  // namespace starling::deploy

@@ -6,9 +6,11 @@
 #include <utility>
 
 #include "actors/core/plan/swarm_options.hpp"
+#include "actors/program/swarm/program_plan.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/inputs/table_format.hpp"
 #include "deploy/programs/policy_file.hpp"
+#include "deploy/programs/study_file.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "optimizers/datasets/schema/member_tables.hpp"
 #include "optimizers/programs/graph/passport.hpp"
@@ -68,12 +70,12 @@ std::vector<programs::local_site> sites_of_flags(const program_arguments& a) {
     throw std::invalid_argument("--set data.columns: '" + column.name + "' can only have a factor");
   }
   std::vector<programs::local_site> sites;
-  for (const auto& path : site_table_paths(a)) {
-    format.path = path;
+  const auto paths = site_table_paths(a);
+  for (const auto& name : programs::site_names(paths)) {
+    format.path = paths[sites.size()];
     auto table = optimizers::column_table::open(format);
     if (!table) throw std::invalid_argument(optimizers::to_string(table.error()));
-    const auto name = path.filename().string();
-    sites.push_back({name.substr(0, name.find('.')), settings});
+    sites.push_back({name, settings});
     sites.back().settings.table = *std::move(table);
   }
   return sites;
@@ -83,7 +85,8 @@ void check_program_output(const program_arguments& a, const std::string& flag,
                           const std::optional<std::string>& path) {
   if (!path || path == "-") return;
   auto inputs = site_table_paths(a);
-  inputs.insert(inputs.end(), {a.policy.value_or(""), a.output ? "" : a.program});
+  inputs.insert(inputs.end(),
+                {a.policy.value_or(""), a.output && !is_study_file(a.program) ? "" : a.program});
   std::error_code error;
   const bool is_input = std::ranges::any_of(
       inputs, [&](const auto& input) { return std::filesystem::equivalent(input, *path, error); });

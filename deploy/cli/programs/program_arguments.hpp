@@ -29,6 +29,8 @@ struct program_arguments {
   std::optional<std::string> json;
   std::optional<std::string> csv;
   std::optional<std::string> report;
+  std::string researcher;  ///< With it, `data` names a data set of a federation.
+  std::vector<std::string> sites;
 };
 
 /// The subcommands. They return the exit status.

@@ -80,7 +80,7 @@ void add_site_flags(CLI::App& command, program_arguments& a, bool needs_data) {
   add_table_format_flag(command, a.sets);
   command
       .add_option("--policy", a.policy,
-                  "The policy file of every site. Default: the default policy")
+                  "The policy file of every site, or `standard`. Default: the default policy")
       ->type_name("FILE");
   command
       .add_option("--smallest-cell", a.smallest_cell,
@@ -123,9 +123,11 @@ std::vector<std::string> bundled_program_names() {
 void add_program_build(CLI::App& group, int& status) {
   auto* command = group.add_subcommand("build", "Write a bundled program to a file");
   const auto a = call_with_arguments(*command, status, build_program_file);
-  command->add_option("PROGRAM", a->program, "The bundled program")
+  std::string accepted = "One of ";
+  for (const auto& name : bundled_program_names()) accepted.append("`").append(name).append("`, ");
+  command->add_option("PROGRAM", a->program, accepted + "or a study file (`.yaml`)")
       ->required()
-      ->check(one_word_of(bundled_program_names()))
+      ->check(offered(bundled_program_names()))
       ->type_name("");
   command->add_option("-o,--output", a->output, "The ONNX file to write")
       ->required()
@@ -142,18 +144,34 @@ void add_program_show(CLI::App& group, int& status) {
   add_site_flags(*command, *a, false);
   command->footer(
       "It sends nothing, and derives the disclosure from the graph, not from the file's passport. "
-      "With `--data` it also checks the policy, and exits with status 1 if that rejects the "
+      "With `--data` it also does a dry run under the policy, and exits with status 1 if that "
+      "rejects the "
       "program.");
 }
 
 void add_program_run(CLI::App& group, int& status) {
   auto* command = group.add_subcommand("run", "Run a program on local tables, one for each site");
   const auto a = call_with_arguments(*command, status, run_program_locally);
-  command->add_option("PROGRAM", a->program, "A bundled program, or a compiled file")
+  command
+      ->add_option("PROGRAM", a->program,
+                   "A bundled program, a study file (`.yaml`), or a compiled file")
       ->required()
       ->check(offered(bundled_program_names()))
       ->type_name("");
   add_site_flags(*command, *a, true);
+  command
+      ->add_option("--as", a->researcher,
+                   "Submit it to the federation of this researcher's folder, and wait. `--data` "
+                   "then names a data set of the sites")
+      ->excludes("--policy", "--smallest-cell", "--allow")
+      ->type_name("DIR");
+  command
+      ->add_option("--sites", a->sites,
+                   "The sites that take part. Default: all that offer the data set")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->needs("--as")
+      ->type_name("NAMES");
   command->add_option("--json", a->json, "Write all results as JSON; `-` is stdout")
       ->type_name("FILE");
   command->add_option("--csv", a->csv, "Write the first table as CSV; `-` is stdout")

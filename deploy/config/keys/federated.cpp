@@ -16,6 +16,11 @@ value<shard_mode> shard_modes() {
                              {"false", shard_mode::off}});
 }
 
+struct personal_names {
+  auto operator()(auto& s) const -> decltype(&s.work.personal) { return &s.work.personal; }
+  auto* operator()(strategy::process& s) const { return &s.personal; }
+};
+
 }  // namespace
 
 std::vector<key> federated_strategy_keys() {
@@ -36,7 +41,7 @@ std::vector<key> federated_strategy_keys() {
           held_key("strategy.personal", list(text(256, false), 0, 1'000),
                    "Substrings of parameter names. Each node trains the matching parameters "
                    "locally and never sends them (FedPer, FedBN).",
-                   member, [](auto& s) -> decltype(&s.work.personal) { return &s.work.personal; }),
+                   member, personal_names()),
           held_key("strategy.ditto", real<float>({0, float_max}),
                    "Ditto's lambda. If not 0, each node also trains a personal model, regularised "
                    "towards the global model with this weight.",

@@ -140,6 +140,10 @@ std::vector<key> operation_keys() {
   all.push_back(make_key("evaluation.samples", whole<std::size_t>(0, count_max),
                          "Evaluate on the first this many examples of the test set. 0 uses all.",
                          [](auto& o) { return &o.evaluation.samples; }));
+  all.push_back(make_key("evaluation.alone", flag(),
+                         "After the run, each node trains for as many rounds on its own data "
+                         "alone. The report shows both models' figures at each node.",
+                         [](auto& o) { return &o.evaluation.alone; }));
   all.push_back(make_key("evaluation.threshold", real<float>({0, 1, false, true}),
                          "The decision threshold: the positive class is predicted if its "
                          "probability is at least this. It applies to the run's accuracy and to "

@@ -1,5 +1,6 @@
 #include "deploy/fleet/schedulers/manifests.hpp"
 
+#include <sstream>
 #include "deploy/containers/Containerfile.hpp"
 #include "deploy/fleet/guard.hpp"
 #include "deploy/report/run_directory.hpp"
@@ -86,6 +87,73 @@ kind: PersistentVolumeClaim
 metadata: {name: starling-~name~}
 spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi}}}
 ---
+)";
+
+constexpr std::string_view standing_unit_form = R"([Unit]
+Description=Starling ~name~
+Wants=network-online.target
+After=network-online.target
+StartLimitIntervalSec=0
+
+[Service]
+ExecStart=:~program~ ~command~ ~folder~ --log json
+User=~user~
+Restart=always
+RestartSec=5
+KillMode=mixed
+ProtectSystem=strict
+ReadWritePaths=~folder~ /tmp
+~hardening~
+[Install]
+WantedBy=multi-user.target
+)";
+
+constexpr std::string_view deployment_form = R"(apiVersion: apps/v1
+kind: Deployment
+metadata: {name: starling-~name~}
+spec:
+  replicas: 1
+  strategy: {type: Recreate}
+  selector: {matchLabels: {app: starling-~name~}}
+  template:
+    metadata: {labels: {app: starling-~name~}}
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001,
+         seccompProfile: {type: RuntimeDefault}}
+      containers:
+        - name: starling
+          image: ~image~
+          workingDir: /state
+          command:
+            - sh
+            - -ec
+            - |
+              rm -f site.yaml
+              for file in $(ls /files); do
+                [ -e "$file" ] || install -m 600 "/files/$file" .
+                chmod 600 "$file"
+              done
+              exec starling ~command~ . --log json ~flag~
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+          livenessProbe: {httpGet: {path: /healthz, ~probe~}}
+          readinessProbe: {httpGet: {path: /readyz, ~probe~}}
+          volumeMounts: [{name: files, mountPath: /files}, {name: state, mountPath: /state}]
+      volumes:
+        - {name: files, secret: {secretName: starling-~name~}}
+        - {name: state, persistentVolumeClaim: {claimName: starling-~name~}}
+)";
+
+constexpr std::string_view service_form = R"(---
+apiVersion: v1
+kind: Service
+metadata: {name: starling-~name~}
+spec:
+  type: LoadBalancer
+  selector: {app: starling-~name~}
+  ports: [{port: ~port~, targetPort: 7443}]
 )";
 
 /// A client-side apply copies each object into an annotation of at most 256 KiB. Where that fails
@@ -223,6 +291,43 @@ std::string kubernetes_job(const batch_task& task, const std::vector<archived_fi
                               {"work", "emptyDir: {}"},
                               {"memory", batch_memory_mb(task)},
                               {"files", "configMap: {name: starling-" + name + '}'}});
+}
+
+std::string standing_unit(const standing_service& service, const std::string& program,
+                          const std::string& folder, unsigned user) {
+  const auto word = [](const std::string& text) {
+    std::string doubled;
+    for (const char c : text) doubled.append(c == '%' ? 2 : 1, c);
+    return as_text(doubled);
+  };
+  // It reads its owner's files, and Python's compilers need executable memory.
+  std::string hardening;
+  std::istringstream lines{std::string(embedded::hardening_conf)};
+  for (std::string line; std::getline(lines, line);) {
+    if (!line.starts_with("DynamicUser") && !line.starts_with("ProtectHome") &&
+        !line.starts_with("MemoryDeny"))
+      hardening += line + '\n';
+  }
+  return filled_in(standing_unit_form, {{"name", service.name},
+                                        {"program", word(program)},
+                                        {"command", service.command},
+                                        {"folder", word(folder)},
+                                        {"user", std::to_string(user)},
+                                        {"hardening", hardening}});
+}
+
+std::string standing_manifests(const standing_service& service,
+                               const std::vector<archived_file>& files, const std::string& image) {
+  const bool listens = !service.port.empty();
+  const std::map<std::string_view, std::string> values{
+      {"name", service.name},
+      {"command", service.command},
+      {"image", as_text(image)},
+      {"port", service.port},
+      {"flag", listens ? "--listen 0.0.0.0:7443" : "--metrics 0.0.0.0:9464"},
+      {"probe", listens ? "port: 7443, scheme: HTTPS" : "port: 9464"}};
+  return kubernetes_files("Secret", service.name, files) + filled_in(claim_form, values) +
+         filled_in(deployment_form, values) + (listens ? filled_in(service_form, values) : "");
 }
 
 }  // namespace starling::deploy

@@ -28,4 +28,18 @@ std::string slurm_warning(const batch_task& task);
 std::string kubernetes_job(const batch_task& task, const std::vector<archived_file>& files,
                            const std::string& image);
 
+/// A process that stays up, with all its state in one folder.
+struct standing_service {
+  std::string name;
+  std::string command;  ///< The words between `starling` and the folder.
+  std::string port{};   ///< Where it serves HTTPS; empty: it only dials out.
+};
+
+std::string standing_unit(const standing_service& service, const std::string& program,
+                          const std::string& folder, unsigned user);
+
+/// `files` are copied to its volume if they are missing there; site.yaml always is.
+std::string standing_manifests(const standing_service& service,
+                               const std::vector<archived_file>& files, const std::string& image);
+
 }  // namespace starling::deploy

@@ -32,7 +32,9 @@ struct status_column {
 
 constexpr std::array<status_column, 7> columns{{
     {"round", measure::count,
-     [](const node_status& n) { return figure(n, "starling_rounds_total"); }},
+     [](const node_status& n) {
+       return std::fmax(figure(n, "starling_round"), figure(n, "starling_rounds_total"));
+     }},
     {"nodes", measure::count,
      [](const node_status& n) { return figure(n, "starling_live_nodes"); }},
     {"connections", measure::count,

@@ -45,6 +45,16 @@ std::vector<std::string> replaced(const actors::plug_ins& own, const swarm_optio
   return all;
 }
 
+/// A new run may not replace these, and they would then pass for its own.
+bool has_further_models(const std::filesystem::path& folder) {
+  std::error_code unknown;
+  return std::ranges::any_of(
+      std::filesystem::directory_iterator(folder, unknown), [](const auto& entry) {
+        const auto name = entry.path().filename().string();
+        return name.starts_with("personal-") || name == "adapter_model.safetensors";
+      });
+}
+
 /// The salt is a signature that is never stored, so only the owner of the key can test a guess.
 std::string data_commitment(const optimizers::dataset& examples, const messages::signing_pair& key,
                             const std::string& origin) {
@@ -122,7 +132,8 @@ run_recorder::run_recorder(recorder_options options, const report_input& describ
   log_start(described, ready);
   if (ready.run.options.compliance.log_access) log_access(ready);
   follow_rounds(ready.run, settings);
-  must_keep_earlier_ = settings.host && options_.resumed_from.empty() && has_earlier_report();
+  must_keep_earlier_ = options_.resumed_from.empty() && has_earlier_report() &&
+                       (settings.host || has_further_models(*options_.directory));
   if (!has_earlier_report()) log_->flush();
 }
 

@@ -4,6 +4,7 @@
 #include "actors/metrics/swarm_metrics_driver.hpp"
 #include "deploy/library/run_wishes.hpp"
 #include "deploy/library/service/registry.hpp"
+#include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy {
 
@@ -36,7 +37,17 @@ class metrics_service final : public run_service {
     set_ready(false);
   }
 
+  ~metrics_service() override {
+    if (awaits_scrape_) metrics_->page().await_scrape();
+  }
+
+  void finish(run_result& result) override {
+    metrics_->ended(result);
+    awaits_scrape_ = state_.wishes.metrics && result.stopped_by != stop_reason::interrupted;
+  }
+
   void start(actors::run_settings& settings) override {
+    if (!settings.virtual_time) state_.ready.run.counters->phases.clock = transports::now;
     if (settings.on_checkpoint) metrics_->show(checkpoints_);
     settings.on_round = [this, next = std::move(settings.on_round),
                          counters = state_.ready.run.counters](const round_report& r) {
@@ -55,6 +66,7 @@ class metrics_service final : public run_service {
   }
 
   run_state& state_;
+  bool awaits_scrape_ = false;
   std::shared_ptr<actors::swarm_metrics> metrics_;
   std::shared_ptr<actors::checkpoint_metrics> checkpoints_ =
       std::make_shared<actors::checkpoint_metrics>();

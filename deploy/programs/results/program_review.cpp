@@ -1,15 +1,21 @@
 #include "deploy/programs/results/program_review.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <set>
 #include <stdexcept>
+#include <utility>
 
+#include "actors/program/site/table_remarks.hpp"
 #include "messages/text/listed.hpp"
 #include "messages/text/printable.hpp"
+#include "optimizers/onnx/format/onnx_file.hpp"
 #include "optimizers/programs/analysis/derived_part.hpp"
 #include "optimizers/programs/bundled/catalogue.hpp"
-#include "optimizers/programs/bundled/kaplan_meier.hpp"
 #include "optimizers/programs/graph/passport.hpp"
+#include "optimizers/programs/statistics/cohort_options.hpp"
+#include "optimizers/programs/statistics/model_frame.hpp"
+#include "optimizers/programs/statistics/predict.hpp"
 
 namespace starling::deploy {
 namespace {
@@ -27,8 +33,14 @@ std::string shown_line(std::string label, const std::string& text) {
 std::string shown_origin(const programs::program_file& file, std::string_view bytes) {
   const auto origin = programs::origin_of(file);
   std::string text = origin.name;
+  std::string analyses;
   for (const auto& [name, values] : origin.options) {
     for (const auto& value : values) {
+      if (origin.name == "study") {
+        if (name == "analysis" || name == "option")
+          analyses += shown_line(name == "option" ? name : "runs", value);
+        continue;
+      }
       const bool quoted = value.find(' ') != std::string::npos;
       text.append(" --").append(name).append(quoted ? " \"" : " ").append(value);
       text.append(quoted ? "\"" : "");
@@ -38,21 +50,23 @@ std::string shown_origin(const programs::program_file& file, std::string_view by
     text = "not a bundled program";
   } else if (!programs::matches_origin(file)) {
     text = "NOT what this release builds for the name and options in its metadata";
+    analyses.clear();
   }
-  return shown_line("program", text) + shown_line("hash", programs::program_file_hash(bytes));
+  return shown_line("program", text) + analyses +
+         shown_line("hash", programs::program_file_hash(bytes));
 }
 
 struct site_check {
   std::string rows{};     ///< "596 complete rows"; empty if the policy rejects the program first.
   std::string problem{};  ///< Why the policy rejects it.
-  bool small_cell = false;
+  bool was_run = false;
   std::vector<std::string> remarks{};
 };
 
-/// Installs the site's part. `counts_only`: its cells do not depend on other sites, so a run on
-/// this table alone decides the cell rule.
+/// Installs the site's part. If `tries`, it then runs the program on this table alone,
+/// unless that takes long.
 site_check check_at_site(std::string_view bytes, const std::vector<std::string>& places,
-                         const programs::local_site& site, bool counts_only) {
+                         const programs::local_site& site, bool tries) {
   programs::roster peers{{0}};
   peers.sites.push_back({site.name, {1}});
   for (const auto& place : places) {
@@ -71,30 +85,35 @@ site_check check_at_site(std::string_view bytes, const std::vector<std::string>&
   }
   site_check check;
   if (fewest != nullptr) {
-    check.remarks = fewest->remarks;
-    check.rows = std::to_string(fewest->rows) +
-                 (fewest->dropped > 0 || !counts_only ? " complete rows" : " rows");
+    std::ranges::copy(programs::table_remarks(part->tables(), true),
+                      std::back_inserter(check.remarks));
+    check.rows = std::to_string(fewest->rows) + " complete rows";
     if (fewest->dropped > 0) check.rows += ", " + std::to_string(fewest->dropped) + " dropped";
   }
-  if (!counts_only) return check;
-  if (const auto run = programs::run_locally(bytes, {site}); !run) {
+  if (const auto& breach = part->failure()) check.problem = breach->message;
+  if (!tries || peers.sites.size() > 1 || !check.problem.empty()) return check;
+  const auto run =
+      programs::run_locally(bytes, {site},
+                            {.centre = {.policy = site.settings.policy},
+                             .interrupted = [polls = 0]() mutable { return ++polls > 2000; }});
+  check.was_run = static_cast<bool>(run);
+  if (!run && run.error().stopped == programs::part_failure::reason::policy)
     check.problem = run.error().message;
-    check.small_cell = run.error().stopped == programs::part_failure::reason::policy;
-  }
   return check;
 }
 
 /// The line `policy` of each site.
 std::string shown_checks(const std::vector<programs::local_site>& sites,
-                         const std::vector<site_check>& checks, bool counts_only) {
+                         const std::vector<site_check>& checks) {
   std::string text;
   for (std::size_t i = 0; i < sites.size(); ++i) {
     auto line = sites.size() == 1 ? "" : sites[i].name + ": ";
     if (!checks[i].problem.empty()) {
       line.append("REJECTS it: ").append(checks[i].problem);
     } else {
-      const bool decided = counts_only || sites[i].settings.policy.smallest_cell < 2;
-      line += decided ? "allows it" : "allows it to start; the cell rule applies in each round";
+      line += sites[i].settings.policy.smallest_cell < 2 ? "allows it"
+              : checks[i].was_run ? "allows it in a dry run on this table alone"
+                                  : "allows it to start; the cell rule applies in each round";
     }
     text += shown_line("policy", line);
   }
@@ -102,22 +121,6 @@ std::string shown_checks(const std::vector<programs::local_site>& sites,
 }
 
 }  // namespace
-
-std::string time_grid_advice(const programs::program_file& file,
-                             const std::vector<programs::local_site>& sites) {
-  const auto origin = programs::origin_of(file);
-  if (origin.name != "kaplan_meier") return "";
-  std::vector<optimizers::column_table> tables;
-  tables.reserve(sites.size());
-  for (const auto& site : sites) tables.push_back(*site.settings.table);
-  std::string points;
-  for (const double point : programs::propose_time_grid(
-           origin.options, tables, sites.front().settings.policy.smallest_cell)) {
-    points.append(points.empty() ? "" : ",").append(programs::number_text(point));
-  }
-  return points.empty() ? "no part of this grid passes: merge groups or extend the grid"
-                        : "--grid " + points + " passes";
-}
 
 programs::program_results local_results(const programs::program_file& file,
                                         const programs::local_run_result& run) {
@@ -127,9 +130,8 @@ programs::program_results local_results(const programs::program_file& file,
   for (const auto& site : run.sites) {
     outputs.sites.push_back(site.name);
     for (const auto& [name, value] : site.outputs) outputs.values[site.name + '/' + name] = value;
-    for (const auto& table : site.tables) {
-      remarks.insert(table.second.remarks.begin(), table.second.remarks.end());
-    }
+    for (const auto& remark : programs::table_remarks(site.tables))
+      remarks.insert(site.name + ": " + remark);
     numbers = std::max(numbers, static_cast<double>(site.sent.numbers_sent));
   }
   auto results = programs::results_of(file, outputs);
@@ -163,11 +165,14 @@ program_review review_program(std::string_view bytes,
                                 ")");
   }
   const auto parts = programs::derive_parts(file, shown);
-  const auto name = programs::matches_origin(file) ? programs::origin_of(file).name : "";
-  const bool counts_only = name == "summary" || name == "crosstab" || name == "kaplan_meier";
+  // The clusters of one site alone say nothing about those of all.
+  const bool tries = programs::origin_of(file).name != "kmeans" &&
+                     std::ranges::all_of(parts, [](const auto& part) {
+                       return part.leaves.origin().components.empty();
+                     });
   std::vector<site_check> checks;
   checks.reserve(sites.size());
-  for (const auto& site : sites) checks.push_back(check_at_site(bytes, places, site, counts_only));
+  for (const auto& site : sites) checks.push_back(check_at_site(bytes, places, site, tries));
   auto text = shown_origin(file, bytes);
   for (const auto& part : parts) {
     if (part.place != programs::all_sites || parts.size() > 1)
@@ -176,17 +181,53 @@ program_review review_program(std::string_view bytes,
         sites.size() == 1 && (part.place == programs::all_sites || part.place == sites[0].name);
     text += to_text(part.leaves, own ? checks.front().rows : "");
   }
-  text += shown_checks(sites, checks, counts_only);
-  if (std::ranges::any_of(checks, &site_check::small_cell)) {
-    const auto advice = time_grid_advice(file, sites);
-    if (!advice.empty()) text += shown_line("grid", advice);
-  }
+  text += shown_checks(sites, checks);
+
   program_review review{text + anonymity_caveat};
   for (const auto& check : checks) {
     review.allowed = review.allowed && check.problem.empty();
     review.warnings.insert(review.warnings.end(), check.remarks.begin(), check.remarks.end());
   }
   return review;
+}
+
+programs::program_results evaluate_results(programs::program_results fitted,
+                                           optimizers::column_table table,
+                                           const std::string& site) {
+  programs::bundled_options options;
+  if (fitted.program == "boosted_trees") {  // their predictions are a model of one column
+    const programs::model_terms terms(fitted.options, programs::option_family(fitted.options),
+                                      false);
+    const auto predicted = programs::predict_rows(fitted, table, site).table;
+    auto margins = predicted.numbers(predicted.columns[0]);
+    for (auto& x : margins)
+      x = terms.family == programs::model_family::binomial ? std::log(x / (1 - x)) : x;
+    fitted.options.erase("where");
+    optimizers::cohort_reading reading{site};
+    auto response = terms.formula.response;
+    const auto name = std::exchange(response.column, "outcome");
+    const auto outcomes =
+        read_cohort(programs::cohort_texts(fitted.options).parsed, table.with_every_row(),
+                    {{name, programs::option_values(terms.levels, name)}}, reading);
+    table = *optimizers::column_table::from_columns(
+        "table", {{"outcome", outcomes.columns[0]}, {"trees", margins}});
+    options = {{"formula", {response.name() + " ~ 0 + trees"}},
+               {"coefficients", {"1"}},
+               {"family", fitted.options["family"]}};
+  } else {
+    programs::add_fitted_model(fitted, options);
+  }
+  const auto bytes = optimizers::write_onnx(programs::build_bundled("validate", options));
+  const auto run = programs::run_locally(
+      bytes, {{site.empty() ? "table" : site,
+               {.table = std::move(table), .policy = programs::site_policy::permissive()}}});
+  if (!run) throw std::invalid_argument(run.error().message);
+  auto results = local_results(programs::read_program(bytes), *run);
+  results.options["formula"] = fitted.options["formula"];
+  if (!results.failure.empty()) throw std::invalid_argument(results.failure);
+  std::erase_if(results.facts,
+                [](const auto& fact) { return fact.first.find("site") != fact.first.npos; });
+  return results;
 }
 
 }  // namespace starling::deploy

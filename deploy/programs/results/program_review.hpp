@@ -26,12 +26,12 @@ program_review review_program(std::string_view bytes,
                               const std::vector<programs::local_site>& sites,
                               const std::string& site_name = {});
 
-/// For `kaplan_meier`, a sentence with the grid at which these tables pass the cell rule.
-std::string time_grid_advice(const programs::program_file& file,
-                             const std::vector<programs::local_site>& sites);
-
 /// As `programs::results_of`, with the tables' remarks, what the sites sent, and their own outputs.
 programs::program_results local_results(const programs::program_file& file,
                                         const programs::local_run_result& run);
+
+/// Validates a fitted model on one local table, without a policy. Throws: std::invalid_argument.
+programs::program_results evaluate_results(programs::program_results fitted,
+                                           optimizers::column_table table, const std::string& site);
 
 }  // namespace starling::deploy

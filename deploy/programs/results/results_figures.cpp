@@ -53,7 +53,8 @@ std::vector<tick> ratio_ticks(const axis& logarithms) {
   return ticks;
 }
 
-std::string forest_plot(const result_table& table) {
+std::string forest_plot(const result_table& table, const std::string& title = "Forest plot",
+                        const std::string& more = "") {
   const auto names = table.texts("name");
   const auto estimate = table.numbers("estimate");
   const auto lower = table.numbers("lower");
@@ -91,10 +92,52 @@ std::string forest_plot(const result_table& table) {
   }
   auto what = ratios ? *ratio : "estimate";
   std::ranges::replace(what, '_', ' ');
-  return figure_block("Forest plot",
-                      "Each term's " + what + " with its 95 % confidence interval" +
-                          (ratios ? ", on a logarithmic axis." : "."),
-                      "", result_svg(bottom + 24, "Forest plot", svg));
+  return figure_block(title,
+                      "The " + what + " with its 95 % confidence interval" +
+                          (ratios ? ", on a logarithmic axis." : ".") + more,
+                      "", result_svg(bottom + 24, title, svg));
+}
+
+/// One plot for each term: the sites' own estimates, then the pooled one.
+std::string site_forest_plots(const programs::program_results& results,
+                              const result_table& heterogeneity) {
+  const auto& pooled = results.table("coefficients");
+  const auto names = heterogeneity.texts("name");
+  std::string figures;
+  for (std::size_t i = 0; i < std::min<std::size_t>(names.size(), 30); ++i) {
+    if (names[i] == "Intercept") continue;
+    result_table lines{"", pooled.columns};
+    for (const auto& row : results.table("site_coefficients").rows) {
+      if (row.at(1) == programs::result_cell(names[i]))
+        lines.rows.emplace_back(row.begin() + 1, row.end())[0] = row[0];
+    }
+    lines.rows.emplace_back(pooled.rows.at(i))[0] = "all sites";
+    figures += forest_plot(
+        lines, printable(names[i]) + " by site",
+        " Heterogeneity: I² = " +
+            programs::number_text(std::round(100 * heterogeneity.numbers("i_squared")[i])) +
+            " %, p = " + describe(measure::real, heterogeneity.numbers("p_value")[i]) + '.');
+  }
+  return figures;
+}
+
+std::string calibration_plot(const result_table& table) {
+  const auto x = [](double risk) { return std::lerp(150.0, 430.0, risk); };
+  const auto y = [](double risk) { return std::lerp(288.0, 8.0, risk); };
+  std::string svg = svg_line(x(0), y(0), x(1), y(1), "equal") +
+                    svg_text(x(0.5), y(0) + 34, "tick mid", "predicted") +
+                    svg_text(x(0) - 50, y(0.5) + 4, "tick end", "observed");
+  for (int percent = 0; percent <= 100; percent += 25) {
+    const double at = percent / 100.0;
+    svg += svg_line(x(0), y(at), x(1), y(at), "grid");
+    svg += svg_text(x(0) - 6, y(at) + 4, "tick end", std::to_string(percent) + " %");
+    svg += svg_text(x(at), y(0) + 16, "tick mid", std::to_string(percent) + " %");
+  }
+  const auto predicted = table.numbers("predicted"), observed = table.numbers("observed");
+  for (std::size_t i = 0; i < predicted.size(); ++i)
+    svg += svg_rect(x(predicted[i]) - 3.5, y(observed[i]) - 3.5, 7, 7, "dot accent");
+  return figure_block("Calibration", "The risk in each group of rows.", "",
+                      result_svg(330, "Calibration", svg));
 }
 
 /// The rows of each distinct label, in the order of first appearance.
@@ -153,7 +196,8 @@ std::string survival_curves(const result_table& table) {
 std::string result_bars(const std::string& title, const std::string& sentence,
                         const std::vector<std::string>& labels, const std::vector<double>& values) {
   constexpr std::size_t bars_max = 100;
-  const double longest = *std::ranges::max_element(values);
+  double longest = 0;
+  for (const double one : values) longest = std::fmax(longest, one);
   if (!std::isfinite(longest) || longest <= 0) return "";
   std::string svg;
   double y = result_plot_line / 2;
@@ -163,7 +207,9 @@ std::string result_bars(const std::string& title, const std::string& sentence,
     svg += result_row_label(y, labels[i]);
     svg += svg_rect(result_labels_right, y - 8, width, 16, "bar accent");
     svg += svg_text(result_labels_right + width + 6, y + 4, "tick",
-                    whole ? programs::number_text(values[i]) : describe(measure::real, values[i]));
+                    std::isnan(values[i]) ? "withheld"
+                    : whole               ? programs::number_text(values[i])
+                                          : describe(measure::real, values[i]));
     y += result_plot_line;
   }
   return figure_block(printable(title),
@@ -200,6 +246,10 @@ std::string results_figures(const programs::program_results& results) {
     if (table.rows.empty()) continue;
     if (table.name == "coefficients") {
       figures += forest_plot(table);
+    } else if (table.name == "heterogeneity") {
+      figures += site_forest_plots(results, table);
+    } else if (table.name == "calibration") {
+      figures += calibration_plot(table);
     } else if (table.name == "survival") {
       figures += survival_curves(table);
     } else if (table.name == "histogram") {

@@ -6,7 +6,7 @@
 
 namespace starling::deploy {
 
-/// The figures of the tables named coefficients, survival, histogram, importance and components.
+/// The figures of the tables that have one, by their names.
 std::string results_figures(const programs::program_results& results);
 
 }  // namespace starling::deploy

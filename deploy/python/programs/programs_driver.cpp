@@ -7,9 +7,11 @@
 #include <variant>
 
 #include "actors/program/part/local_run.hpp"
+#include "actors/program/swarm/program_plan.hpp"
 #include "deploy/programs/policy_file.hpp"
 #include "deploy/programs/results/program_review.hpp"
 #include "deploy/programs/results/results_report.hpp"
+#include "deploy/programs/study_file.hpp"
 #include "deploy/python/arrays_driver.hpp"
 #include "deploy/python/module_driver.hpp"
 #include "deploy/python/options_driver.hpp"
@@ -48,8 +50,7 @@ object program_compile(const object& arguments) {
 object program_bundled(const object& arguments) {
   programs::bundled_options options;
   for (const auto& one : arguments[1].as_vector()) options[one[0].as_text()] = strict_texts(one[1]);
-  const auto file = programs::build_bundled(strict_text(arguments[0]), options);
-  return bytes_from_text(optimizers::write_onnx(file));
+  return bytes_from_text(deploy::build_named_program(strict_text(arguments[0]), options));
 }
 
 /// The options that a bundled program takes several times.
@@ -75,13 +76,15 @@ object program_graph_hash(const object& arguments) {
   return to_python(programs::graph_hash(programs::read_program(view_of_bytes(arguments[0]))));
 }
 
-/// The paths of the tables in a folder of sites.
+/// The names and paths of the tables in a folder of sites.
 object program_site_files(const object& arguments) {
-  std::vector<object> paths;
-  for (const auto& table : optimizers::member_tables(arguments[0].as_text(), 0)) {
-    paths.push_back(bytes_from_text(table.path.string()));
-  }
-  return to_python(paths);
+  std::vector<std::filesystem::path> paths;
+  for (const auto& table : optimizers::member_tables(arguments[0].as_text(), 0))
+    paths.push_back(table.path);
+  std::vector<object> sites;
+  for (const auto& name : programs::site_names(paths))
+    sites.push_back(tuple_of(bytes_from_text(name), bytes_from_text(paths[sites.size()].string())));
+  return to_python(sites);
 }
 
 /// `source` is a path and a swarm file with its format, or a name and a list of columns.
@@ -184,6 +187,21 @@ object tuple_of_site(const programs::site_report& site) {
   return tuple_of(packed_outputs(site.outputs), tables, site.sent.numbers_sent, site.numbers_max);
 }
 
+object dict_of_results(const programs::program_results& results) {
+  const auto facts = object::dict(), tables = object::dict(), analyses = object::dict();
+  for (const auto& [name, cell] : results.facts) facts.set(name, object_of_cell(cell));
+  for (const auto& table : results.tables) tables.set(table.name, dict_of_result_table(table));
+  for (const auto& one : results.analyses) analyses.set(one.analysis, dict_of_results(one));
+  auto out = object::dict();
+  out.set("facts", facts);
+  out.set("tables", tables);
+  out.set("analyses", analyses);
+  out.set("warnings", results.warnings);
+  out.set("handle",
+          to_capsule(std::make_unique<programs::program_results>(results), results_capsule_name));
+  return out;
+}
+
 object dict_of_local_run(const programs::program_file& file, programs::local_run_result run) {
   const auto sites = object::dict();
   for (auto& site : run.sites) {
@@ -191,19 +209,11 @@ object dict_of_local_run(const programs::program_file& file, programs::local_run
     // They may have a number per row, and the table of all outputs has a line for each number.
     if (programs::origin_of(file).name.empty()) site.outputs.clear();
   }
-  auto results = std::make_unique<programs::program_results>(deploy::local_results(file, run));
-  if (!results->failure.empty())
-    raise_from_programs("ProgramFailed", results->failure, "no_answer");
-  const auto facts = object::dict(), tables = object::dict();
-  for (const auto& [name, cell] : results->facts) facts.set(name, object_of_cell(cell));
-  for (const auto& table : results->tables) tables.set(table.name, dict_of_result_table(table));
-  auto out = object::dict();
+  const auto results = deploy::local_results(file, run);
+  if (!results.failure.empty()) raise_from_programs("ProgramFailed", results.failure, "no_answer");
+  auto out = dict_of_results(results);
   out.set("outputs", packed_outputs(run.outputs));
   out.set("sites", sites);
-  out.set("facts", facts);
-  out.set("tables", tables);
-  out.set("warnings", results->warnings);
-  out.set("handle", to_capsule(std::move(results), results_capsule_name));
   return out;
 }
 
@@ -220,7 +230,8 @@ object dict_of_local_run(const programs::program_file& file, programs::local_run
   raise_from_programs("ProgramFailed", message, kind, error.place);
 }
 
-/// Arguments: the file, the sites as (name, peer), the centre's peer, and `on_emit` or None.
+/// Arguments: the file, the sites as (name, peer), the centre's peer, `on_emit` or None, and
+/// `on_event`.
 object program_run(const object& arguments) {
   const auto bytes = arguments[0];
   const auto file = view_of_bytes(bytes);
@@ -232,6 +243,12 @@ object program_run(const object& arguments) {
       arguments[3](place, emitted.name, pack_tensor(emitted.numbers));
     };
   }
+  options.events = [&](const std::string& place, const std::string& name,
+                       const programs::tensor_type& type) -> std::optional<programs::tensor> {
+    const gil_acquire gil;
+    const auto given = arguments[4](place, name, to_string(type));
+    return given.is_none() ? std::nullopt : std::optional(unpack_tensor(given));
+  };
   options.interrupted = [next_check = std::chrono::steady_clock::now()]() mutable {
     // Taking the GIL can take a switch interval while other threads run, so not on every poll.
     if (std::chrono::steady_clock::now() < next_check) return false;
@@ -265,8 +282,14 @@ object program_results_files(const object& arguments) {
 }
 
 object program_predict(const object& arguments) {
-  const auto rows = programs::predict_rows(results_in(arguments[0]), open_site_table(arguments[1]));
+  const auto rows = programs::predict_rows(results_in(arguments[0]), open_site_table(arguments[1]),
+                                           strict_text(arguments[2]), strict_text(arguments[3]));
   return tuple_of(dict_of_result_table(rows.table), rows.warnings);
+}
+
+object program_evaluate(const object& arguments) {
+  return dict_of_results(deploy::evaluate_results(
+      results_in(arguments[0]), open_site_table(arguments[1]), strict_text(arguments[2])));
 }
 
 }  // namespace
@@ -286,6 +309,7 @@ PyMethodDef* program_functions() {
       function_entry<program_results_text>("program_results_text"),
       function_entry<program_results_files>("program_results_files"),
       function_entry<program_predict>("program_predict"),
+      function_entry<program_evaluate>("program_evaluate"),
       {}};
   return functions;
 }

@@ -255,6 +255,8 @@ constexpr recorder_function recorder_functions[] = {
     {"split", bound<sp::split>}, {"pick", bound<sp::pick>}, {"gather", bound<sp::gather>},
     {"gather_elements", bound<sp::gather_elements>},
     {"scatter_elements", bound<sp::scatter_elements>}, {"range", bound<sp::range>},
+    {"mean", bound<sp::mean>}, {"coarsen", bound<sp::coarsen>},
+    {"small_cells", bound<sp::small_cells>}, {"small_groups", bound<sp::small_groups>},
 
     {"start", bound<sp::control::start>}, {"stop", bound<sp::control::stop>},
     {"event", bound<sp::control::event>}, {"every", bound<sp::control::every>},
@@ -267,6 +269,8 @@ constexpr recorder_function recorder_functions[] = {
     {"emit", bound<sp::control::emit>}, {"count", bound<sp::control::count>},
     {"peer_insert", bound<sp::control::peer_insert>},
     {"peer_lookup", bound<sp::control::peer_lookup>},
+    {"acquire", bound<sp::control::acquire>}, {"release", bound<sp::control::release>},
+    {"when_alive", bound<sp::control::when_alive>}, {"back_off", bound<sp::control::back_off>},
 
     {"call", bound<&sp::component_slot::call>},
     {"backend.compute", bound<&sp::backend_slot::compute>},

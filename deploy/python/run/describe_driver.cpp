@@ -7,7 +7,10 @@
 #include <vector>
 
 #include "actors/core/plan/plug_ins.hpp"
+#include "aggregation/catalogue/rules.hpp"
 #include "deploy/config/key.hpp"
+#include "optimizers/core/gradient/gradient_learner.hpp"
+#include "optimizers/core/gradient/update_rule.hpp"
 #include "optimizers/core/machine/cores_driver.hpp"
 
 namespace starling::python {
@@ -91,6 +94,16 @@ object description_of(const deploy::swarm_file& file, const std::string& host) {
     out.set("gymnasium", tuple_of(named->id, named->max_steps));
   }
   out.set("keys_set", keys_set);
+  out.set("private_rows", options.privacy.protects_rows());
+  out.set("quorum", options.rounds.quorum);
+  out.set("sample", options.rounds.sample);
+  out.set("mode", value_of_key(options, "rounds.mode"));
+  out.set("topology", value_of_key(options, "topology.kind"));
+  out.set("byzantine", aggregation::byzantine_max(options.aggregation.rule));
+  out.set("weighs_examples", options.aggregation.weights.samples);
+  out.set("alone", options.evaluation.alone);
+  const auto how = optimizers::local_optimizer(options.strategy);
+  out.set("personal", how ? optimizers::work_of(*how).personal : std::vector<std::string>());
   out.set("hosts", hosts);
   out.set("host", host);
   out.set("cores", optimizers::usable_cores());

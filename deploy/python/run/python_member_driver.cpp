@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "deploy/python/arrays_driver.hpp"
+#include "deploy/python/privacy_driver.hpp"
 
 namespace starling::python {
 
@@ -63,8 +64,11 @@ bool python_member::with_object(const Use& use) const {
 optimizers::proposal python_member::propose(messages::round_number round) {
   optimizers::proposal out{.parameters = adopted_, .base = adopted_, .samples = {}};
   last_fit_ = {};
-  out.withheld = !with_object([&](const object& member) {
-    const auto returned = member.attribute("fit")(view_of(adopted_), round.value);
+  const bool called = with_object([&](const object& member) {
+    const auto returned = member.attribute("fit")(view_of(adopted_), round.value,
+                                                  steps_ ? dict_of(steps_) : object());
+    out.withheld = returned.is_none();
+    if (!returned.as_bool()) return;
     auto trained = tensor_of(returned[0]);
     if (trained.size() != adopted_.size()) {
       throw std::invalid_argument("a member was given " + std::to_string(adopted_.size()) +
@@ -73,11 +77,17 @@ optimizers::proposal python_member::propose(messages::round_number round) {
     last_fit_ = measurement_of(returned[1], returned[2]);
     out.parameters = std::move(trained);
   });
+  out.withheld = out.withheld || !called;
   out.samples = last_fit_.examples;
   const double loss = last_fit_.value_of("loss");
   out.score = std::isfinite(loss) ? loss : 0;
   worked_ += out.samples;
   return out;
+}
+
+std::uint64_t python_member::rows() const {
+  const gil_acquire gil;
+  return (*context_->rows)(node_.value).as_count();
 }
 
 void python_member::adopt(const messages::combination& heard, messages::round_number /*round*/) {

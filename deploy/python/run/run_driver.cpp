@@ -1,5 +1,6 @@
 // Runs a swarm for Python.
 
+#include <map>
 #include <memory>
 #include <stdexcept>
 #include <string>
@@ -18,6 +19,7 @@
 #include "deploy/python/run/python_environment_driver.hpp"
 #include "deploy/python/run/python_member_driver.hpp"
 #include "deploy/python/run/python_objective_driver.hpp"
+#include "deploy/python/run/python_rule_driver.hpp"
 #include "deploy/python/run/run_thread_driver.hpp"
 #include "deploy/report/memory_report.hpp"
 #include "optimizers/core/machine/cores_driver.hpp"
@@ -39,29 +41,43 @@ bool supports(const object& options, std::string_view feature) {
   return false;
 }
 
-/// The option "statistics" lists the offset and the size of each.
-std::vector<optimizers::parameter_block> running_statistics_of(const object& options) {
-  std::vector<optimizers::parameter_block> blocks;
-  if (!options.has("statistics")) return blocks;
-  for (const auto& part : options.at("statistics").as_vector()) {
-    blocks.push_back({"statistics", part[0].as_count(), {part[1].as_count()}, true});
+/// The option "layout" lists the name, the offset and the size of each array, and whether it holds
+/// running statistics.
+void add_layout(actors::plug_ins& own, const object& options) {
+  if (!options.has("layout")) return;
+  for (const auto& part : options.at("layout").as_vector()) {
+    own.layout.push_back(
+        {part[0].as_text(), part[1].as_count(), {part[2].as_count()}, part[3].as_bool()});
+    if (own.layout.back().observed) own.running_statistics.push_back(own.layout.back());
   }
-  return blocks;
+}
+
+std::shared_ptr<member_context> context_of(const object& options, const char* maker,
+                                           const std::shared_ptr<trouble>& errors) {
+  auto context = std::make_shared<member_context>();
+  context->make = share(options.at(maker));
+  context->on_warning = share(options.at("on_warning"));
+  context->rows = share(options.at("rows"));
+  context->errors = errors;
+  return context;
 }
 
 void add_members(actors::plug_ins& own, const object& options,
                  const std::shared_ptr<trouble>& errors) {
-  const auto context = std::make_shared<member_context>();
-  context->make = share(options.at("member"));
-  context->on_warning = share(options.at("on_warning"));
-  context->errors = errors;
+  const auto context = context_of(options, "member", errors);
   own.external_clients = true;
   own.clients_apply_fedprox = supports(options, "fedprox");
   own.clients_flip_labels = supports(options, "label_flip");
   const auto start = tensor_of(options.at("start"));
   if (!options.at("shares_model").as_bool()) {
     own.initial = start;
-    own.running_statistics = running_statistics_of(options);
+    add_layout(own, options);
+    own.clients_apply_scaffold = supports(options, "scaffold");
+    own.clients_clip_rows = supports(options, "row_privacy");
+    own.lone_clients = [lone = context_of(options, "lone_member", errors),
+                        start](messages::node_id node) {
+      return std::make_unique<python_member>(lone, node, start);
+    };
     own.strategies = [context, start](messages::node_id node) {
       return std::make_unique<python_member>(context, node, start);
     };
@@ -85,6 +101,10 @@ actors::plug_ins plug_ins_of(const object& options, const std::shared_ptr<troubl
   }
   if (options.has("environment"))
     own.environment = python_environments(options.at("environment"), told);
+  if (options.has("rule")) {
+    own.rules = python_rules(options.at("rule"), told);
+    own.byzantine = options.at("rule").attribute("byzantine").as_count();
+  }
   if (options.has("member")) add_members(own, options, told);
   return own;
 }
@@ -101,12 +121,17 @@ void notify(const object& callback, trouble& told, const MakeArgument& make_argu
 }
 
 /// Also for a run that is ending with an exception, whose report is still written.
-std::string model_file_of(const object& make, trouble& told, const run_result& result) {
+std::map<std::string, std::string> report_files_of(const object& make, trouble& told,
+                                                   const run_result& result) {
   const gil_acquire gil;
   try {
-    const auto made = make(dict_of(result));
-    const auto bytes = made.as_bytes();
-    return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
+    std::map<std::string, std::string> files;
+    for (const auto& file : make(dict_of(result)).attribute("items")().as_vector()) {
+      const auto content = file[1];
+      files[file[0].as_text()].assign(reinterpret_cast<const char*>(content.as_bytes().data()),
+                                      content.as_bytes().size());
+    }
+    return files;
   } catch (...) {
     told.keep();
     return {};
@@ -118,9 +143,9 @@ void set_up(training& t, const object& options, const std::shared_ptr<trouble>& 
   if (options.has("threads")) t.threads(options.at("threads").as_count());
   if (options.has("report")) t.report(options.at("report").as_text());
   if (options.has("signing_key")) t.signing_key(options.at("signing_key").as_text());
-  if (options.has("model_file")) {
-    t.model_file([told, make = share(options.at("model_file"))](const run_result& result) {
-      return model_file_of(*make, *told, result);
+  if (options.has("report_files")) {
+    t.report_files([told, make = share(options.at("report_files"))](const run_result& result) {
+      return report_files_of(*make, *told, result);
     });
   }
   if (options.has("metrics")) t.metrics(options.at("metrics").as_text());

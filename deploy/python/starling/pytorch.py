@@ -2,16 +2,20 @@
 from __future__ import annotations
 
 import math
+import secrets
 import warnings
 from typing import Any, Callable, Iterable, Mapping, Sequence, Union
 
 import torch
 
-from starling._members.returns import named_tensors, require_names
+from starling._members.devices import device_for
+from starling._members.plan import Plan
+from starling._members.returns import named_tensors, require_names, shortened
 from starling._members.tensors import to_tensor
-from starling._torch import randomness, state_tree
+from starling._torch import lightning, own_opacus, randomness, state_tree
 from starling._torch.accuracy import LossWatcher
 from starling._torch.batches import moved, require_reusable
+from starling._torch.hugging_face import TrainerRounds
 from starling._torch.means import Evaluation
 from starling._torch.module_state import ModuleState
 from starling._torch.task import Task
@@ -50,8 +54,8 @@ class Member(NumPyClient):
     boolean buffers and masks with infinities are not: all nodes start from the first client's.
     Tied parameters are sent once. Batches are moved to the module's device.
 
-    It applies FedProx and, without `step`, label flipping. Checkpoints hold the state of the
-    optimizer, the scheduler and the loader's generator.
+    It applies row privacy, FedProx, SCAFFOLD and, without `step`, label flipping. Checkpoints hold
+    the state of the optimizer, the scheduler and the loader's generator.
 
     Args:
         module: The model. Each client needs its own.
@@ -72,9 +76,12 @@ class Member(NumPyClient):
             at once, or batch by batch if their shapes differ. "accuracy" is added by default
             for classification.
         scheduler: A learning-rate scheduler. ReduceLROnPlateau is given the training loss.
-        scheduler_interval: When the scheduler takes a step: "batch", "epoch" or "round".
+        scheduler_interval: When the scheduler takes a step: "batch", "epoch" or "round". It also
+            takes the steps of the rounds in which the node does not train.
         share_all: Sends every floating-point entry of the `state_dict`. This is for frozen
             parameters that change: a moving average, or layers that are unfrozen later.
+        freeze_batch_norm: True keeps all BatchNorm layers in evaluation mode, so that their running
+            statistics stay as they are. False trains these without a warning.
 
     Attributes:
         module: The model.
@@ -85,7 +92,7 @@ class Member(NumPyClient):
             `metrics`.
     """
 
-    supports = frozenset(("fedprox", "label_flip"))
+    supports = frozenset(("fedprox", "label_flip", "scaffold", "row_privacy"))
 
     def __init__(self, module: torch.nn.Module, optimizer: torch.optim.Optimizer,
                  loader: Batches, test: Batches | None = None,
@@ -93,7 +100,7 @@ class Member(NumPyClient):
                  step: Callable[[Any, Any], Any] | None = None,
                  metrics: Mapping[str, Callable[[Any, Any], Any]] | None = None,
                  scheduler: Any = None, scheduler_interval: str = "epoch",
-                 share_all: bool = False) -> None:
+                 share_all: bool = False, freeze_batch_norm: bool | None = None) -> None:
         _check_model(module, optimizer, scheduler)
         _check_functions(loss, step, metrics or {})
         require_reusable(loader, "loader")
@@ -111,9 +118,47 @@ class Member(NumPyClient):
                                 scheduler_interval)
         self._state: ModuleState | None = None
         self._seed: tuple[Any, ...] | None = None
-        self._alone = False
+        self._alone: Callable[[], bool] = lambda: False
+        self._begin_round: Callable[[Config], None] = lambda config: None
+        self._epochs, self._rows = epochs, 0
+        self._trainer.frozen_layers = _frozen_batch_norm(module, freeze_batch_norm)
         if step is not None:
             self.supports = self.supports - {"label_flip"}
+
+    @classmethod
+    def from_lightning(cls, module: Any, loader: Batches, test: Batches | None = None,
+                       **options: Any) -> Member:
+        """Trains with a LightningModule's `training_step` and `configure_optimizers`.
+
+        Args:
+            module: The LightningModule. Its `validation_step` or `test_step` evaluates, and what
+                it logs becomes metrics. Other hooks are not called, with a warning.
+            loader: The training batches.
+            test: The held-out batches.
+            **options: Further arguments of `Member`, such as `epochs`.
+
+        Raises:
+            ValueError: The module optimizes manually, or has several optimizers.
+        """
+        return cls(module, loader=loader, test=test, step=lightning.LightningStep(),
+                   **lightning.optimizer_arguments(module), **options)
+
+    @classmethod
+    def from_trainer(cls, trainer: Any, **options: Any) -> Member:
+        """Trains in each round as a Hugging Face Trainer does in one call of `train`.
+
+        Args:
+            trainer: It gives the model, the data, the loss, the optimizer and the schedule. Its
+                callbacks and `compute_metrics` are not called, with a warning.
+            **options: Further arguments of `Member`, such as `freeze_batch_norm`.
+
+        Raises:
+            ValueError: An argument of the Trainer cannot be followed, such as `deepspeed`.
+        """
+        rounds = TrainerRounds(trainer)
+        member = cls(**rounds.arguments(), **options)
+        member._begin_round = rounds.begin_round
+        return member
 
     def get_parameters(self, config: Config) -> Sequence[Array]:
         """Returns the entries of the `state_dict` that are sent, in its order."""
@@ -129,7 +174,10 @@ class Member(NumPyClient):
                           "share_all=True, or derive the client from Member", stacklevel=2)
         self._load(parameters)
         key = self._seed and (*self._seed, "fit", config.get("round"))
-        with randomness.seeded(key if self._alone else None):
+        if own_opacus.is_private(self._trainer.optimizer):
+            key = (secrets.randbits(64),)
+        self._begin_round(config)
+        with randomness.seeded(key if self._alone() else None):
             examples, metrics = self._trainer.train(config, key and (*key, "loader"))
         return self.get_parameters(config), examples, metrics
 
@@ -142,8 +190,10 @@ class Member(NumPyClient):
         evaluation, device = Evaluation(self._metrics), device_of(self.module)
         key = self._seed and (*self._seed, "evaluate")
         with torch.no_grad(), randomness.generators_kept(self._test), randomness.seeded(
-                key if self._alone else None):
-            for batch in randomness.one_pass(self._test, key and (*key, "loader")):
+                key if self._alone() else None):
+            batches = randomness.one_pass(self._test, key and (*key, "loader"))
+            for index, batch in enumerate(batches):
+                self._task.begin_batch(index)
                 watcher = LossWatcher()
                 outcome = self._task.run(moved(batch, device), watcher=watcher)
                 if outcome is not None:
@@ -180,18 +230,29 @@ class Member(NumPyClient):
         except (ValueError, KeyError, TypeError, AttributeError, RuntimeError) as error:
             raise ValueError(f"the saved state does not fit this member: {error}") from error
 
-    def _join_run(self, seed: tuple[int, ...], alone: bool, share_all: bool) -> ModuleState | None:
-        """Called before a run. `alone`: no other member works at the same time."""
+    def _join_run(self, plan: Plan, node: int, alone: Callable[[], bool]) -> ModuleState | None:
+        """Called before a run. `alone()`: no other member works at the same time."""
         # A subclass with its own get_parameters is an ordinary client, and decides what travels.
         is_ordinary = type(self).get_parameters is not Member.get_parameters
-        self._seed, self._alone = seed, alone
-        self._state = ModuleState(self.module, self._trainer.optimizer,
-                                  self._share_all or share_all or is_ordinary)
+        self._seed, self._alone = (plan.info["seed"], node), alone
+        for device in device_for(plan.devices, node).values():
+            self._trainer.to(device)
+        if plan.info["private_rows"]:
+            self._rows = self._trainer.protect_rows()
+            if self._epochs != 1:
+                plan.warn(f"{self._epochs} epochs have no effect with privacy.epsilon: the noise is"
+                          " planned for strategy.local_steps or strategy.local_epochs")
+        self._state = self._new_state(plan.shares_model or plan.share_all or is_ordinary)
         return None if is_ordinary else self._state
+
+    def _new_state(self, share_all: bool) -> ModuleState:
+        fixed = [one for layer in self._trainer.frozen_layers for one in layer.buffers()]
+        return ModuleState(self.module, self._trainer.optimizer, self._share_all or share_all,
+                           fixed)
 
     def _module_state(self) -> ModuleState:
         if self._state is None:
-            self._state = ModuleState(self.module, self._trainer.optimizer, self._share_all)
+            self._state = self._new_state(False)
         return self._state
 
     def _load(self, parameters: Any) -> None:
@@ -205,6 +266,18 @@ class Member(NumPyClient):
         else:
             raise ValueError(f"parameters: expected {len(names)} arrays, found {len(tensors)}")
         state.write(tensors)
+
+
+def _frozen_batch_norm(module: torch.nn.Module, freeze: bool | None) -> list[torch.nn.Module]:
+    layers = {name: one for name, one in module.named_modules()
+              if isinstance(one, torch.nn.modules.batchnorm._BatchNorm)}
+    seem_frozen = [name for name, one in layers.items()
+                   if not one.training and not any(p.requires_grad for p in one.parameters())]
+    if freeze is None and seem_frozen:
+        warnings.warn(f"{shortened(seem_frozen)} are frozen, but training will change their "
+                      "running statistics: pass freeze_batch_norm=True to keep them, or False",
+                      stacklevel=3)
+    return list(layers.values()) if freeze else []
 
 
 def _check_model(module: Any, optimizer: Any, scheduler: Any) -> None:

@@ -29,7 +29,10 @@ class Result:
             and "model_hash". A private run has "privacy", with "epsilon" and "delta". A run with
             secure aggregation has its counts in "secure_aggregation". A federated program has
             "program", with the centre's "results". "run_id", "rule", "model_scope", "warnings" and
-            a host's "result_record" are those of run.json.
+            a host's "result_record" are those of run.json. "site_figures" lists the final
+            model's "loss" and "accuracy" at each node of this process, and with
+            `evaluation.alone` the "alone_loss" and "alone_accuracy" of its own training.
+        personal: With `strategy.personal`, the result of each node of this process, by number.
     """
 
     loss: float
@@ -38,6 +41,7 @@ class Result:
     history: list[dict[str, Any]]
     figures: dict[str, Any] = dataclasses.field(repr=False)
     _dtypes: dict[str, str] = dataclasses.field(default_factory=dict, repr=False)  # by name
+    personal: dict[int, Result] = dataclasses.field(default_factory=dict, repr=False)
 
     def arrays(self) -> dict[str, Array]:
         """Returns `parameters` by name. The arrays of a list are named "0", "1" and so on."""

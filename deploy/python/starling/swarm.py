@@ -41,7 +41,8 @@ class Swarm:
         file: A swarm file. Keywords override its keys.
         **sections: A dict for each section of docs/reference/swarm-file.md; `nodes`, `seed` and
             `name` may stand alone. Values may be NumPy numbers, paths and `timedelta`s; None
-            leaves a key unset.
+            leaves a key unset. `aggregation["rule"]` may be a function `rule(updates, weights,
+            byzantine)`, which gets one row of changes for each node and returns one row.
 
     Raises:
         TypeError: A keyword is not a section. The message suggests one.
@@ -54,6 +55,11 @@ class Swarm:
                             "everything else is a keyword, as in Swarm(nodes=10)")
         self._file = None if file is None else os.path.expanduser(os.fsdecode(file))
         self._sections = sections
+        self._rule: Callable[..., Any] | None = None
+        aggregation = sections.get("aggregation")
+        if isinstance(aggregation, Mapping) and callable(aggregation.get("rule")):
+            self._rule = aggregation["rule"]
+            sections["aggregation"] = {**aggregation, "rule": None}
 
     def __repr__(self) -> str:
         words = [] if self._file is None else [repr(self._file)]
@@ -70,10 +76,12 @@ class Swarm:
               initial_parameters: Parameters | None = None,
               config: Config | Callable[[int], Config] | None = None,
               run_config: Config | None = None, signing_key: Path | None = None,
+              devices: Sequence[Any] | str | None = None, adapters_only: bool = False,
               **as_host: Path) -> Result:
         """Trains until the rounds are done.
 
-        An exception in a client or a callback ends the run and is raised here; so is Ctrl-C.
+        An exception in a client or a callback ends the run and is raised here; so is Ctrl-C. Where
+        `rounds.quorum` can do without that client, its traceback is a warning instead.
         A setting that has no effect gives a UserWarning before the first round.
 
         Args:
@@ -103,6 +111,10 @@ class Swarm:
             run_config: What a `client_fn` finds in `context.run_config`.
             signing_key: A key file that signs `report`, for `starling.verify`. Default: the key of
                 the host, or a one-time key.
+            devices: Such as ["cuda:0", "cuda:1"], assigned to the nodes in turn. A `Member` moves
+                its module there; other clients find theirs in config["device"].
+            adapters_only: For PEFT models: `report` holds no frozen weights, and
+                `peft.PeftModel.from_pretrained` loads it.
             **as_host: With `host`: `key`, `listen`, `data`, `certificate`, `tls_key`,
                 `authority` and `ledger`, as for `starling node`.
 
@@ -123,9 +135,9 @@ class Swarm:
             on_round=on_round, on_news=on_news, virtual_time=virtual_time, threads=threads,
             report=report, metrics=metrics, resume=resume, start_from=start_from, host=host,
             callbacks=callbacks, progress=progress, initial_parameters=initial_parameters,
-            config=config, run_config=run_config, signing_key=signing_key, **as_host),
-            client is not None)
-        return Run(self._text(rounds), self._file or "", options).execute(client)
+            config=config, run_config=run_config, signing_key=signing_key, devices=devices,
+            adapters_only=adapters_only or None, **as_host), client is not None)
+        return Run(self._text(rounds), self._file or "", options, self._rule).execute(client)
 
     def start(self, client: ClientMaker | Sequence[NumPyClient] | NumPyClient | None = None, *,
               rounds: int | None = None, **options: Any) -> RunningSwarm:
@@ -145,7 +157,7 @@ class Swarm:
         """
         reject_unknown("start", options, _TRAIN, dict.fromkeys(_SWARM, "Swarm"))
         checked = read_options(options, client is not None)
-        return RunningSwarm(Run(self._text(rounds), self._file or "", checked), client)
+        return RunningSwarm(Run(self._text(rounds), self._file or "", checked, self._rule), client)
 
     def learn(self, environment: str | Callable[[], Any] | None = None, *,
               rounds: int | None = None, **options: Any) -> Result:
@@ -180,7 +192,8 @@ class Swarm:
                             f"environment for each node; found {environment!r:.60}")
         if self._file is None and "kind" not in (self._sections.get("strategy") or {}):
             more["strategy"] = {"kind": "ppo"}
-        run = Run(self._text(rounds, more), self._file or "", read_options(options, False))
+        run = Run(self._text(rounds, more), self._file or "", read_options(options, False),
+                  self._rule)
         if environment is None:
             described = _native.describe(run.text, run.file, run.options.native)
             if "environment.kind" not in described["keys_set"]:
@@ -225,7 +238,7 @@ class Swarm:
                               bounds=read_bounds(low, high))
         chosen = self._file is not None or "strategy" in self._sections
         text = self._text(rounds, {} if chosen else {"strategy": {"kind": "pso"}})
-        return Run(text, self._file or "", options).execute(None)
+        return Run(text, self._file or "", options, self._rule).execute(None)
 
     def describe(self, *, parameters: int | None = None, threads: int = 0) -> dict[str, Any]:
         """Estimates the memory of a run without allocating it, as `starling describe` does.

@@ -306,4 +306,31 @@ std::string personal_figure(const std::vector<personal_result>& all) {
       "", draw_bars(bars, "Personal and joint models by node"));
 }
 
+std::string sites_figure(const std::vector<personal_result>& all) {
+  const bool classes = std::ranges::none_of(
+      all, [](const auto& one) { return std::isnan(one.joint_accuracy) && one.examples > 0; });
+  std::vector<bar> bars;
+  const auto add = [&](const std::string& name, double accuracy, double loss) {
+    if (!std::isfinite(classes ? accuracy : loss)) return false;
+    bars.push_back({name, classes ? accuracy : std::max(0.0, loss),
+                    classes ? fixed(100 * accuracy, 1) + " %" : describe(measure::real, loss)});
+    return true;
+  };
+  std::size_t shown = 0;
+  for (const auto& one : all) {
+    if (bars.size() + 2 > lines_max ||
+        !add(shortened(one.name), one.joint_accuracy, one.joint_loss))
+      continue;
+    ++shown;
+    add("alone", one.accuracy, one.loss);
+  }
+  if (bars.empty()) return "";
+  const std::string alone =
+      bars.size() > shown ? ", and below it a model that the node has trained alone," : "";
+  return figure_block(std::string(classes ? "Accuracy" : "Loss") + " at each site",
+                      "The final model" + alone + " on the node's held-out examples: " +
+                          grouped(shown) + " of " + grouped(all.size()) + " nodes in this process.",
+                      "", draw_bars(bars, "The final model at each site"));
+}
+
 }  // namespace starling::deploy

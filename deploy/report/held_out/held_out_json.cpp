@@ -1,5 +1,6 @@
 #include "deploy/report/held_out/held_out_json.hpp"
 
+#include <array>
 #include <cmath>
 #include <nlohmann/json.hpp>
 #include <span>
@@ -212,33 +213,59 @@ std::optional<std::string> read_held_out(const json& object,
   return std::nullopt;
 }
 
-std::string personal_member(const std::vector<personal_result>& all) {
+namespace {
+
+constexpr std::array site_figures{std::pair("loss", &personal_result::joint_loss),
+                                  std::pair("accuracy", &personal_result::joint_accuracy),
+                                  std::pair("alone_loss", &personal_result::loss),
+                                  std::pair("alone_accuracy", &personal_result::accuracy)};
+
+std::string nodes_member(const std::string& key, const auto& figures,
+                         const std::vector<personal_result>& all) {
   std::string lines;
   for (const auto& one : all) {
     ordered line = {{"name", printable(one.name)}, {"node", one.node}, {"examples", one.examples}};
-    for (const auto& [name, figure] : personal_figures)
-      line[name] = json_number<ordered>(one.*figure);
+    for (const auto& [name, figure] : figures) line[name] = json_number<ordered>(one.*figure);
     lines += (lines.empty() ? "\n    " : ",\n    ") + line.dump();
   }
-  return all.empty() ? "" : ",\n  \"personal\": [" + lines + "\n  ]";
+  return all.empty() ? "" : ",\n  \"" + key + "\": [" + lines + "\n  ]";
 }
 
-std::optional<std::string> read_personal(const json& object, std::vector<personal_result>& out) {
-  for (const json& line : json_member(object, "personal")) {
+std::optional<std::string> read_nodes(const std::string& key, const auto& figures,
+                                      const json& object, std::vector<personal_result>& out) {
+  for (const json& line : json_member(object, key.c_str())) {
     personal_result one;
     std::uint64_t node = 0;
     if (!line.is_object() || !json_member(line, "name").is_string() ||
         !read_count(line, "node", node) || !read_count(line, "examples", one.examples)) {
-      return "\"personal\" must be an array of objects with a name, a node and figures";
+      return "\"" + key + "\" must be an array of objects with a name, a node and figures";
     }
     one.name = json_member(line, "name").get<std::string>();
     one.node = static_cast<std::uint32_t>(node);
-    for (const auto& [name, figure] : personal_figures) {
+    for (const auto& [name, figure] : figures) {
       if (!read_number(line, name, one.*figure)) one.*figure = std::nan("");
     }
     out.push_back(std::move(one));
   }
   return std::nullopt;
+}
+
+}  // namespace
+
+std::string personal_member(const std::vector<personal_result>& all) {
+  return nodes_member("personal", personal_figures, all);
+}
+
+std::optional<std::string> read_personal(const json& object, std::vector<personal_result>& out) {
+  return read_nodes("personal", personal_figures, object, out);
+}
+
+std::string sites_member(const std::vector<personal_result>& all) {
+  return nodes_member("site_figures", site_figures, all);
+}
+
+std::optional<std::string> read_sites(const json& object, std::vector<personal_result>& out) {
+  return read_nodes("site_figures", site_figures, object, out);
 }
 
 }  // namespace starling::deploy

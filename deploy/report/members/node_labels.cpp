@@ -34,6 +34,10 @@ node_labels::node_labels(const actors::plan& run,
 
 void node_labels::describe(run_result& result) const {
   result.groups = groups_;
+  for (const auto& group : groups_) {
+    const auto site = std::ranges::find(result.sites, group.first, &personal_result::node);
+    if (group.count == 1 && site != result.sites.end()) site->name = group.name;
+  }
   auto& liars = result.adversaries;
   liars.insert(liars.end(), lying_agents_.begin(), lying_agents_.end());
   std::sort(liars.begin(), liars.end());

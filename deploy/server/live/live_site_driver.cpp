@@ -31,6 +31,18 @@ web_json yaml_as_json(const node& value) {
   return all;
 }
 
+/// The routes of a coordinator, a hub or a site are described only by that server.
+std::string openapi_text(const std::vector<http_route>& routes) {
+  auto all = yaml_as_json(*parse_document(embedded::openapi_yaml, ""));
+  for (const auto* prefix : {"/api/v1/agents", "/api/v1/federation", "/api/v1/site"}) {
+    if (std::ranges::any_of(routes, [&](const auto& one) { return one.path.starts_with(prefix); }))
+      continue;
+    std::erase_if(all["paths"].get_ref<web_json::object_t&>(),
+                  [&](const auto& one) { return one.first.starts_with(prefix); });
+  }
+  return as_text(all);
+}
+
 /// Nothing in it is of the swarm.
 http_route fixed_route(const char* path, const std::string& type, std::string_view body) {
   const http_response answer{200, std::string(body), type + "; charset=utf-8",
@@ -81,8 +93,7 @@ void live_site::open(standing more) {
        fixed_route("/page.css", "text/css", std::string(page_style()).append(embedded::page_css)),
        fixed_route("/page.js", "text/javascript",
                    std::string(page_script()).append(embedded::page_js)),
-       fixed_route("/openapi.json", "application/json",
-                   as_text(yaml_as_json(*parse_document(embedded::openapi_yaml, "")))),
+       fixed_route("/openapi.json", "application/json", openapi_text(more_.routes)),
        fixed_route("/healthz", "text/plain", "ok\n"),
        overview_route("/readyz", ready, anybody),
        overview_route(
@@ -159,6 +170,7 @@ std::string live_site::next_event(std::map<std::string, std::string>& shown) {
   const std::scoped_lock lock(drawing_);
   if (transports::now() - drawn_ > std::chrono::milliseconds(400)) {
     parts_ = live_parts(view(), overview());
+    if (more_.add_parts) more_.add_parts(parts_);
     drawn_ = transports::now();
   }
   web_json news;
@@ -194,7 +206,8 @@ http_response live_site::metrics(const web_server& of) const {
                     actors::metric_text("starling_api_refused_total",
                                         "API requests that were rejected, by reason.", "reason",
                                         {refused.begin(), refused.end()});
-  return {200, text, "text/plain; version=0.0.4"};
+  return {200, text + actors::build_metric_text() + actors::memory_metric_text(),
+          "text/plain; version=0.0.4"};
 }
 
 }  // namespace starling::deploy

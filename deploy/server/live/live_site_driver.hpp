@@ -15,6 +15,8 @@ class live_site {
     std::function<web_json()> overview{};
     std::function<std::string()> metrics{};
     std::function<void()> check_ready{};  ///< Throws http_error.
+    /// Adds HTML to the page, by the id of its place.
+    std::function<void(std::map<std::string, std::string>&)> add_parts{};
   };
   /// Throws: std::runtime_error where it cannot listen.
   explicit live_site(const web_options& options) : server_(std::in_place, options) {}

@@ -1,8 +1,8 @@
 openapi: 3.0.3
 info:
   title: Starling
-  version: 1.1.0
-  description: The REST API of a running swarm. `run` and `node` serve the operations tagged watch; `serve` serves all.
+  version: 1.2.0
+  description: The REST API of a running swarm. `run` and `node` serve the operations tagged watch; `serve` serves all but those of a coordinator, hub or site. A hub also takes a member's token, from `starling federation token`.
 servers: [{url: .}]
 security: [{token: []}, {}]
 paths:
@@ -578,6 +578,209 @@ paths:
         500: {$ref: "#/components/responses/Failed"}
         503: {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/agents:
+    get:
+      operationId: listAgents
+      summary: List the agents, their bans and the size of their knowledge.
+      tags: [coordinator]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {stats: {type: object}, agents: {type: array, items: {type: object}}, bans: {type: array, items: {type: object}}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/agents/tickets:
+    post:
+      operationId: inviteAgent
+      summary: Create a ticket for an agent.
+      tags: [coordinator]
+      requestBody:
+        content: {application/json: {schema: {type: object, properties: {role: {type: string}, seconds: {type: integer}}}}}
+      responses:
+        201:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {ticket: {type: string}, id: {type: string}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/agents/bans/{peer}:
+    parameters: [{name: peer, in: path, required: true, schema: {type: string}}]
+    put:
+      operationId: banAgent
+      summary: Ban an agent.
+      tags: [coordinator]
+      requestBody:
+        content: {application/json: {schema: {type: object, properties: {reason: {type: string}}}}}
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {id: {type: string}, reason: {type: string}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/federation/time:
+    get:
+      operationId: getHubTime
+      summary: Get the hub's clock.
+      tags: [hub]
+      security: []
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {milliseconds: {type: integer}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/federation/join:
+    post:
+      operationId: joinFederation
+      summary: Join with a ticket and a new key.
+      tags: [hub]
+      security: []
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/Signed"}}}
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {roster: {$ref: "#/components/schemas/Signed"}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/federation/roster:
+    put:
+      operationId: putRoster
+      summary: Replace the roster with a newer one of the authority.
+      tags: [hub]
+      security: []
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/Signed"}}}
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {version: {type: integer}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/federation/sites:
+    get:
+      operationId: listSites
+      summary: List the sites and their data sets.
+      tags: [hub]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {sites: {type: array, items: {$ref: "#/components/schemas/Site"}}, roster: {$ref: "#/components/schemas/Signed"}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/federation/runs:
+    get:
+      operationId: listRuns
+      summary: List the runs that wait or run, and the latest others.
+      tags: [hub]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {runs: {type: array, items: {$ref: "#/components/schemas/Run"}}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+    post:
+      operationId: submitRuns
+      summary: Submit all of these plans, or none. Posting a plan again has no effect.
+      tags: [hub]
+      requestBody:
+        content: {application/json: {schema: {type: object, properties: {plans: {type: array, items: {$ref: "#/components/schemas/Signed"}}}}}}
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {runs: {type: array, items: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/federation/runs/{run}:
+    parameters: [{name: run, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: getRun
+      summary: Get a run of your own, with its plan, log and signed results.
+      tags: [hub]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/federation/runs/{run}/stop:
+    parameters: [{name: run, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: stopRun
+      summary: Stop a run.
+      tags: [hub]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/federation/runs/{run}/resume:
+    parameters: [{name: run, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: resumeRun
+      summary: Continue a run that was stopped, was denied or has failed.
+      tags: [hub]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/federation/stored/{hash}:
+    parameters: [{name: hash, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: hasPiece
+      summary: Ask whether the hub has a piece of a file.
+      tags: [hub]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {stored: {type: boolean}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/federation/content/{hash}:
+    parameters: [{name: hash, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: getPiece
+      summary: Get a piece of a file by its SHA-256.
+      tags: [hub]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/octet-stream: {schema: {type: string, format: binary}}}
+        default: {$ref: "#/components/responses/Refusal"}
+    put:
+      operationId: putPiece
+      summary: Store a piece of at most 4 MiB.
+      tags: [hub]
+      requestBody:
+        content: {application/octet-stream: {schema: {type: string, format: binary}}}
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {stored: {type: boolean}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/site:
+    get:
+      operationId: getSite
+      summary: Get this site's data sets and runs, with what pending runs would disclose.
+      tags: [site]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Site"}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/site/runs/{run}/approve:
+    parameters: [{name: run, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: approveRun
+      summary: Approve a run at this site.
+      tags: [site]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {message: {type: string}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/site/runs/{run}/deny:
+    parameters: [{name: run, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: denyRun
+      summary: Deny or stop a run at this site.
+      tags: [site]
+      requestBody:
+        content: {application/json: {schema: {type: object, properties: {reason: {type: string}}}}}
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {message: {type: string}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
 components:
   securitySchemes: {token: {type: http, scheme: bearer}}
   responses:
@@ -853,3 +1056,30 @@ components:
               weight: {type: number}
               reputation: {type: number}
               capabilities: {type: array, items: {type: string}}
+    Site:
+      type: object
+      properties:
+        name: {type: string}
+        peer: {type: string}
+        connected: {type: boolean}
+        parallel_runs: {type: integer}
+        datasets: {type: object, additionalProperties: {type: object, properties: {budget: {type: number}, spent: {type: number}}}}
+        runs: {type: array, items: {type: object}}
+    Run:
+      type: object
+      properties:
+        id: {type: string}
+        name: {type: string}
+        researcher: {type: string}
+        kind: {type: string, enum: [training, statistics, evaluation, client, flower]}
+        dataset: {type: string}
+        sites: {type: array, items: {type: string}}
+        state: {type: string, enum: [waiting, running, finished, failed, denied, stopped]}
+        reason: {type: string}
+        round: {type: integer}
+        curve: {type: array, items: {type: array, items: {type: number}}}
+        phases: {type: object, additionalProperties: {type: number}}
+        slowest: {type: string}
+        log: {type: array, items: {type: array, items: {}}}
+        plan: {$ref: "#/components/schemas/Signed"}
+        results: {type: object, additionalProperties: {$ref: "#/components/schemas/Signed"}}

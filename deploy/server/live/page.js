@@ -54,6 +54,16 @@ async function follow() {
 document.querySelector(".plots").addEventListener("scroll", ({ target }) => {
   scrolls[target.closest("[id]").id] = target.scrollLeft;
 }, true);
+byId("approvals").addEventListener("click", async ({ target }) => {
+  if (!target.dataset.post) return;
+  const row = target.parentElement;
+  const answer = await fetch(target.dataset.post, {
+    method: "POST",
+    headers: { Authorization: `Bearer ${byId("token").value.trim()}` },
+    body: JSON.stringify({ reason: row.querySelector("input").value }),
+  }).then((response) => response.json(), () => ({ message: "no connection" }));
+  row.querySelector("output").textContent = answer.message;
+});
 byId("door").addEventListener("submit", (event) => {
   event.preventDefault();
   follow();

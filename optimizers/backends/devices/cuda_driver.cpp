@@ -44,9 +44,9 @@ class cuda_device final : public staged_device {
 
   static constexpr const char* remedy =
       "install CUDA 11, 12 or 13, or name its folder in LD_LIBRARY_PATH";
-  device_library cuda_{{"libcudart.so", "libcudart.so.13", "libcudart.so.12", "libcudart.so.11.0"},
+  shared_library cuda_{{"libcudart.so", "libcudart.so.13", "libcudart.so.12", "libcudart.so.11.0"},
                        remedy};
-  device_library blas_{{"libcublas.so", "libcublas.so.13", "libcublas.so.12", "libcublas.so.11"},
+  shared_library blas_{{"libcublas.so", "libcublas.so.13", "libcublas.so.12", "libcublas.so.11"},
                        remedy};
   std::shared_ptr<void> handle_;
 };

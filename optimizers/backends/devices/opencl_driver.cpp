@@ -43,7 +43,7 @@ class opencl_device final : public staged_device {
   std::shared_ptr<void> create(const char* function, const char* release, auto... arguments) const {
     int status = 0;
     void* const made = cl_.ask<void*>(function, arguments..., &status);
-    device_library::check(function, status);
+    shared_library::check(function, status);
     return cl_.own(made, release);
   }
 
@@ -66,8 +66,8 @@ class opencl_device final : public staged_device {
                what.adds ? 1.0F : 0.0F, c.memory, no_offset, c.row, &queue, none);
   }
 
-  device_library blas_{{"libclblast.so.1"}, "install libclblast1"};
-  device_library cl_{{"libOpenCL.so.1"}, "install ocl-icd-libopencl1"};
+  shared_library blas_{{"libclblast.so.1"}, "install libclblast1"};
+  shared_library cl_{{"libOpenCL.so.1"}, "install ocl-icd-libopencl1"};
   void* device_ = find_device();
   std::shared_ptr<void> context_ =
       create("clCreateContext", "clReleaseContext", none, 1U, &device_, none, none);

@@ -16,7 +16,8 @@ std::vector<member_table> member_tables(const fs::path& path, std::size_t member
   if (fs::is_directory(path, error)) {
     for (const auto& entry : fs::directory_iterator(path, error)) {
       const bool hidden = entry.path().filename().string().starts_with('.');
-      if (!hidden && entry.is_regular_file(error)) add(entry.path());
+      if (!hidden && entry.path().extension() != ".sas7bcat" && entry.is_regular_file(error))
+        add(entry.path());
     }
     std::ranges::sort(all, {}, &member_table::path);
   } else if (const auto at = path.string().find(mark); at != std::string::npos) {

@@ -12,6 +12,7 @@ table_records::table_records(std::string_view text, char separator, table_place 
     : text_(text),
       separator_(separator),
       empty_columns_min_(empty_columns_min),
+      filled_end_(text.find_last_not_of(" \t\r\n") + 1),
       place_(from),
       at_(from.offset),
       line_(from.line) {
@@ -27,6 +28,9 @@ messages::result<bool, table_fault> table_records::next() {
     if (auto wrong = read_record()) return failure{*std::move(wrong)};
     if (std::ranges::any_of(fields_, [](std::string_view f) { return !f.empty(); })) return true;
     if (empty_columns_min_ > 1 && fields_.size() >= empty_columns_min_) return true;
+    if (empty_columns_min_ != 1) continue;
+    const bool is_gap = place_.offset > 0 && text_[place_.offset - 1] == '\n' && at_ < filled_end_;
+    if (is_gap || text_[place_.offset] == '"') return true;
   }
   return false;
 }

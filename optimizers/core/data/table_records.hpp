@@ -36,7 +36,7 @@ struct table_place {
 ///
 /// A line ends with LF, CR or both. A field in "quotes" may hold separators, line ends and "" for a
 /// quote. Blanks and NULs around a field are no part of it. A record without a filled field is
-/// skipped, unless it has `empty_columns_min` of them and that is more than one.
+/// skipped, unless it has `empty_columns_min` of them. Empty lines at the end never count.
 class table_records {
  public:
   /// `text` must outlive it. A separator ' ' stands for any number of blanks and tabs.
@@ -69,6 +69,7 @@ class table_records {
   std::string_view text_;
   char separator_;
   std::size_t empty_columns_min_;
+  std::size_t filled_end_;
   std::array<bool, 256> ends_field_{};  ///< By byte.
   table_place place_;
   std::size_t at_;      ///< Where reading is.

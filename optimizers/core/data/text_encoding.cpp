@@ -141,7 +141,7 @@ std::string_view foreign_format(std::string_view bytes) {
        {"\xD0\xCF\x11\xE0"sv, "a spreadsheet of old (.xls), or one with a password"},
        {"PAR1\x15"sv, "a Parquet file"},
        {"ARROW1\0"sv, "an Arrow or Feather file"},
-       {"SQLite format 3\0"sv, "an SQLite database"},
+       {"SQLite format 3\0"sv, "an SQLite database, which is read through a query in a .sql file"},
        {"\x89HDF"sv, "an HDF5 file"},
        {"%PDF-"sv, "a PDF"},
        {"BZh91AY&SY"sv, "packed by bzip2"},

@@ -22,8 +22,10 @@ class personal_layers final : public wrapping_strategy<> {
 
   proposal propose(round_number round) override {
     proposal out = inner_->propose(round);
-    show_(out.parameters);
-    go_on_from(*inner_, shared_->with_part(out.parameters, adopted_), round);
+    // An update that the swarm will reject must not spoil the personal layers for good.
+    const auto kept = out.parameters.all_finite() ? out.parameters : inner_->parameters();
+    show_(kept);
+    go_on_from(*inner_, shared_->with_part(kept, adopted_), round);
     out.parameters = shared_->part_of(out.parameters);
     out.base = adopted_;
     return out;

@@ -9,7 +9,11 @@ proposal streamed_learner::propose(messages::round_number round) {
   owed_ = round;
   if (!o_.overlap) work_ahead();
   told_ = inner_->parameters();
-  return {.parameters = told_, .base = joint_, .samples = o_.samples, .score = score_};
+  return {.parameters = told_,
+          .base = joint_,
+          .samples = o_.samples,
+          .score = score_,
+          .withheld = failed_ && !o_.overlap};
 }
 
 void streamed_learner::work_ahead() {
@@ -17,6 +21,8 @@ void streamed_learner::work_ahead() {
   const auto round = std::exchange(owed_, {});
   proposal done = inner_->propose(round);
   score_ = done.score;
+  failed_ = done.withheld;
+  if (o_.asks_for_samples && !failed_) o_.samples = done.samples;
   go_on_from(*inner_, std::move(done.parameters), round);
 }
 
@@ -46,6 +52,7 @@ bool streamed_learner::exchange(state& s) {
   s.exchange(told_.mutate());
   s.exchange(owed_);
   s.exchange(score_);
+  if (o_.asks_for_samples) s.exchange(o_.samples);
   return inner_->exchange(s);
 }
 

@@ -18,6 +18,7 @@ class streamed_learner final : public wrapping_strategy<> {
     fragments parts;
     bool overlap = false;
     messages::sample_count samples{};  ///< That the member owns.
+    bool asks_for_samples = false;     ///< Only its proposals say how many they are.
   };
   streamed_learner(std::unique_ptr<strategy> inner, const options& o)
       : wrapping_strategy(std::move(inner)), o_(o), joint_(inner_->parameters()), told_(joint_) {}
@@ -35,6 +36,7 @@ class streamed_learner final : public wrapping_strategy<> {
   messages::tensor told_;        ///< Its own model but for the work that nobody has heard of.
   messages::round_number owed_;  ///< Whose work is not done yet; 0: none's.
   double score_ = 0;
+  bool failed_ = false;  ///< The last work was withheld.
 };
 
 }  // namespace starling::optimizers

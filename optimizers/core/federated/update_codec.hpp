@@ -3,6 +3,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <vector>
 
 #include "messages/compression/chain.hpp"
 #include "optimizers/core/federated/fragments.hpp"
@@ -23,6 +24,9 @@ class update_codec {
   /// `chain`: without `delta`. `seed`: the swarm's.
   update_codec(messages::compression_chain chain, std::uint64_t seed);
 
+  /// These positions of the model, in ascending order, travel without loss.
+  void keep_exact(std::vector<std::size_t> positions, fragments parts);
+
   /// Shapes: both d. What cannot be compressed, such as a NaN, goes as it is.
   [[nodiscard]] messages::tensor pack(const messages::tensor& proposed,
                                       const messages::tensor& base, messages::node_id sender,
@@ -34,6 +38,8 @@ class update_codec {
  private:
   messages::compression_chain chain_;
   std::uint64_t seed_;
+  std::shared_ptr<const std::vector<std::size_t>> exact_;
+  fragments parts_;
 };
 
 /// Adds to each proposal what `codec` has left out of those before. The proposal carries its

@@ -1,24 +1,20 @@
 #include "optimizers/datasets/columns/column_table.hpp"
 
 #include <algorithm>
-#include <array>
-#include <charconv>
 #include <cmath>
 #include <cstdint>
-#include <limits>
-#include <map>
 #include <numeric>
 #include <optional>
 #include <string_view>
 #include <utility>
 
-#include "optimizers/core/data/input_file.hpp"
 #include "optimizers/core/data/text_encoding.hpp"
-#include "optimizers/core/data/typed_number.hpp"
-#include "optimizers/datasets/schema/known_word.hpp"
+#include "optimizers/datasets/columns/cell_parser.hpp"
+#include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/table/column_roles.hpp"
 #include "optimizers/datasets/table/dialect.hpp"
+#include "optimizers/datasets/table/left_out_rows.hpp"
 #include "optimizers/datasets/table/table_examples.hpp"
 
 namespace starling::optimizers {
@@ -27,125 +23,6 @@ using messages::failure;
 using messages::result;
 
 namespace {
-
-constexpr double missing_cell = std::numeric_limits<double>::quiet_NaN();
-
-std::string quoted_cell(std::string_view text) {
-  constexpr std::size_t length_max = 40;
-  std::string out(text.substr(0, length_max));
-  out.resize(std::min(out.size(), find_foreign_byte(out)));  // never half a character
-  std::ranges::replace_if(
-      out, [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');
-  return "'" + out + (text.size() > out.size() ? "…'" : "'");
-}
-
-/// The shortest decimal form of a number.
-template <class Number>
-std::string shortest_decimal(Number x) {
-  std::array<char, 32> buffer{};
-  return {buffer.data(), std::to_chars(buffer.data(), buffer.data() + buffer.size(), x).ptr};
-}
-
-/// Converts the cells of one column.
-class cell_parser {
- public:
-  cell_parser(const column_request& request, char decimal, const column_choice::column& choice)
-      : request_(request),
-        decimal_(decimal),
-        factor_(read_float64(shortest_decimal(choice.factor), '.').value_or(1)),
-        has_factor_(choice.type == starling::dataset::column::use::number) {
-    for (const auto& level : request.levels) levels_.push_back(one_spelling(level));
-  }
-
-  /// None: the cell does not fit the column.
-  std::optional<double> parse(std::string_view cell) {
-    if (request_.presence_only) return is_missing(cell) ? missing_cell : 1;
-    if (!levels_.empty()) return level_of(cell);
-    return is_ascii(cell) ? number_of(cell) : number_of(one_spelling(cell));
-  }
-
-  [[nodiscard]] table_fault fault(std::uint64_t line, std::string_view cell) const {
-    constexpr std::size_t levels_shown_max = 12;
-    const auto column = " in column " + quoted_cell(request_.name);
-    if (has_unit() && !has_factor_) {
-      return {line,
-              "a number without a unit" + column +
-                  " (sites cannot compare units: convert the cells, or give this site a factor for "
-                  "the column in `columns`)",
-              quoted_cell(cell)};
-    }
-    if (levels_.empty()) {
-      const auto unit = has_unit() ? " of " + quoted_cell(*unit_) : std::string();
-      return {line, "a number" + unit + column + " (for categories, declare its levels)",
-              quoted_cell(cell)};
-    }
-    std::string list;
-    for (std::size_t i = 0; i < std::min(levels_.size(), levels_shown_max); ++i) {
-      list.append(i == 0 ? "" : ", ").append(quoted_cell(levels_[i]));
-    }
-    if (levels_.size() > levels_shown_max) list += ", …";
-    return {line, "a declared level" + column + " (" + list + ")", quoted_cell(cell)};
-  }
-
-  /// Says which unit the factor has converted, if any.
-  void add_remark(std::vector<std::string>& remarks) const {
-    if (!has_unit()) return;
-    remarks.push_back("column " + quoted_cell(request_.name) + ": 1 " + quoted_cell(*unit_) +
-                      " counts as " + shortest_decimal(factor_) +
-                      "; this must give the same unit at all sites");
-  }
-
- private:
-  [[nodiscard]] bool has_unit() const { return unit_ && !unit_->empty(); }
-
-  std::optional<double> number_of(std::string_view cell) {
-    measured parts{cell, {}};
-    auto number = read_float64(cell, decimal_);
-    if (!number) {
-      if (is_missing(cell)) return missing_cell;
-      if (const auto truth = read_boolean(cell)) return boolean_of(*truth);
-      parts = take_unit(cell);
-      number = read_float64(parts.number, decimal_);
-    }
-    if (!number) return std::nullopt;
-    if (!unit_) unit_ = parts.unit;
-    if (!has_factor_ && has_unit()) return std::nullopt;
-    beyond_booleans_ = beyond_booleans_ || (*number != 0 && *number != 1);
-    if (*unit_ != parts.unit || (has_booleans_ && beyond_booleans_)) return std::nullopt;
-    return (parts.minus ? -*number : *number) * factor_;
-  }
-
-  /// "no" among measurements is not 0.
-  std::optional<double> boolean_of(bool truth) {
-    has_booleans_ = true;
-    if (beyond_booleans_) return std::nullopt;
-    return truth ? factor_ : 0;
-  }
-
-  /// A declared level wins over a word for a missing value, such as "none".
-  std::optional<double> level_of(std::string_view cell) {
-    constexpr std::size_t cache_size_max = 100'000;
-    if (const auto known = cache_.find(cell); known != cache_.end()) return known->second;
-    auto index = find_word(levels_, one_spelling(cell));
-    if (const auto number = index ? std::nullopt : read_float64(cell, decimal_)) {
-      index = find_word(levels_, shortest_decimal(*number));
-    }
-    if (!index && !is_missing(cell)) return std::nullopt;
-    const double value = index ? static_cast<double>(*index) : missing_cell;
-    if (cache_.size() < cache_size_max) cache_.emplace(cell, value);
-    return value;
-  }
-
-  const column_request& request_;
-  char decimal_;
-  double factor_;
-  bool has_factor_;  ///< Only then may cells have a unit.
-  std::vector<std::string> levels_;
-  std::map<std::string, double, std::less<>> cache_;
-  std::optional<std::string> unit_;  ///< That of the first number; all must have it.
-  bool has_booleans_ = false;
-  bool beyond_booleans_ = false;
-};
 
 /// The number of rows before a final row of totals, by the test that training applies.
 std::optional<std::size_t> rows_before_total(std::string_view text, const table_dialect& dialect) {
@@ -189,50 +66,85 @@ struct column_table::source {
   std::vector<memory_column> memory;
   std::vector<std::string> remarks;
 
-  std::optional<table_fault> read_text(std::vector<located_column>& wanted,
-                                       column_values& out) const {
+  label_codes codes;
+
+  /// Calls `use` with each record of the table, until it returns a fault.
+  template <class Use>
+  std::optional<table_fault> for_each_record(const column_table& table, column_values& out,
+                                             const Use& use) const {
     const auto width = dialect.names.size();
-    table_records record(text, dialect.separator, dialect.rows, dialect.empty_rows ? width : 0);
-    for (; out.rows != rows_max; ++out.rows) {
+    table_records record(std::string_view(text).substr(0, dialect.rows_end), dialect.separator,
+                         dialect.rows, width);
+    std::vector<std::uint64_t> empty;
+    for (std::size_t row = 0;;) {
       const auto more = record.next();
       if (!more) return more.error();
       if (!*more) break;
+      std::size_t blanks = 0;
+      while (blanks < record.columns() && record.field(blanks).empty()) ++blanks;
+      if (!table.every_row_ && blanks == record.columns()) {
+        empty.push_back(record.line());
+        continue;
+      }
+      if (!table.every_row_ && row == rows_max) {
+        out.remarks.emplace_back("left out: the last row, which adds up the others");
+        break;
+      }
       if (!has_table_width(record, dialect.names)) {
         return table_fault{record.line(), std::to_string(width) + " columns",
                            std::to_string(record.columns())};
       }
-      if ((out.rows + 1) * wanted.size() > elements_max) {
-        return table_fault{record.line(), "at most " + std::to_string(elements_max) + " numbers",
-                           "more"};
-      }
-      for (std::size_t i = 0; i < wanted.size(); ++i) {
-        auto& [position, parser] = wanted[i];
-        const auto cell = position < record.columns() ? record.field(position) : std::string_view();
-        const auto value = parser.parse(cell);
-        if (!value) return parser.fault(record.line(), cell);
-        out.columns[i].push_back(*value);
-      }
+      ++row;
+      if (!table.kept_.empty() && !table.kept_.at(row - 1)) continue;
+      out.lines.push_back(record.line());
+      ++out.rows;
+      if (auto fault = use(record)) return fault;
     }
+    if (!empty.empty())
+      out.remarks.push_back("left out: " + lines_text(empty) + ", without any value");
     return std::nullopt;
   }
 
-  std::optional<table_fault> read_memory(const column_request& request, located_column& wanted,
+  std::optional<table_fault> read_text(const column_table& table,
+                                       std::vector<located_column>& wanted,
+                                       column_values& out) const {
+    return for_each_record(
+        table, out, [&](const table_records& record) -> std::optional<table_fault> {
+          if (out.rows * wanted.size() > elements_max) {
+            return table_fault{record.line(),
+                               "at most " + std::to_string(elements_max) + " numbers", "more"};
+          }
+          for (std::size_t i = 0; i < wanted.size(); ++i) {
+            auto& [position, parser] = wanted[i];
+            const auto cell =
+                position < record.columns() ? record.field(position) : std::string_view();
+            const auto value = parser.parse(cell);
+            if (!value) return parser.fault(record.line(), cell);
+            out.columns[i].push_back(*value);
+          }
+          return std::nullopt;
+        });
+  }
+
+  std::optional<table_fault> read_memory(const std::vector<bool>& kept,
+                                         const column_request& request, located_column& wanted,
                                          std::vector<double>& out,
                                          std::span<const double>& view) const {
     const auto& column = memory[wanted.first];
-    const bool plain = request.levels.empty() && !request.presence_only;
+    const bool plain = kept.empty() && request == column_request{request.name};
     if (plain && column.texts.empty() &&
         std::ranges::none_of(column.borrowed, [](double x) { return std::isinf(x); })) {
       view = column.borrowed;
       return std::nullopt;
     }
     for (std::size_t row = 0; row < column.borrowed.size() + column.texts.size(); ++row) {
+      if (!kept.empty() && !kept.at(row)) continue;
       const bool is_text = !column.texts.empty();
       if (!is_text && std::isnan(column.borrowed[row])) {
         out.push_back(missing_cell);
         continue;
       }
-      const auto cell = is_text ? column.texts[row] : shortest_decimal(column.borrowed[row]);
+      const auto cell = is_text ? column.texts[row] : exact_field(column.borrowed[row]);
       const auto value = wanted.second.parse(cell);
       if (!value) return wanted.second.fault(row + 1, cell);
       out.push_back(*value);
@@ -247,9 +159,7 @@ result<column_table, data_error> column_table::open(const starling::dataset::csv
   const auto reject = [&options](const data_error& e) {
     return failure{table_error(options.path.string(), {0, e.expected, e.found})};
   };
-  auto file = input_file::open(options.path);
-  if (!file) return reject(file.error());
-  auto bytes = file->rest(table_bytes_max);
+  auto bytes = read_table_bytes(options.path);
   if (!bytes) return reject(bytes.error());
   return parse(*std::move(bytes), options);
 }
@@ -269,8 +179,9 @@ result<column_table, data_error> column_table::parse(std::string bytes,
   data->text = std::move(table->text);
   data->remarks = std::move(table->remarks);
   data->rows_max = rows_before_total(data->text, data->dialect);
-  if (data->rows_max)
-    data->remarks.emplace_back("left out: the last row, which adds up the others");
+  data->remarks.insert(data->remarks.end(), data->dialect.remarks.begin(),
+                       data->dialect.remarks.end());
+  data->codes = std::move(table->codes);
   return column_table(std::move(data));
 }
 
@@ -315,6 +226,7 @@ result<column_values, data_error> column_table::view(
   const auto reject = [this](const table_fault& fault) {
     return failure{table_error(source_->file, fault)};
   };
+  column_values out{0, std::vector<std::vector<double>>(requests.size()), source_->remarks};
   std::vector<located_column> wanted;
   for (const auto& request : requests) {
     const auto position = find_column(names(), request.name);
@@ -323,23 +235,70 @@ result<column_values, data_error> column_table::view(
     if (!choice.read) {
       return reject({0, "column " + quoted_cell(request.name), "that data.columns leaves it out"});
     }
-    wanted.emplace_back(*position, cell_parser(request, source_->dialect.decimal, choice));
+    wanted.emplace_back(
+        *position, cell_parser(request, source_->dialect.decimal, choice,
+                               source_->codes.contains(*position) ? source_->codes.at(*position)
+                                                                  : label_codes::mapped_type()));
+    const auto& units = source_->dialect.units;
+    if (request.levels.empty() && !choice.type && *position < units.size() &&
+        !units[*position].empty()) {
+      out.remarks.push_back(
+          "column " + quoted_cell(request.name) + " is in " + quoted_cell(units[*position]) +
+          " and is not converted; if other tables differ, give it a factor in `columns`");
+    }
   }
-  column_values out{0, std::vector<std::vector<double>>(requests.size()), source_->remarks};
   if (source_->memory.empty()) {
-    if (const auto fault = source_->read_text(wanted, out)) return reject(*fault);
+    if (const auto fault = source_->read_text(*this, wanted, out)) return reject(*fault);
     for (const auto& column : wanted) column.second.add_remark(out.remarks);
     return out;
   }
-  out.rows = source_->rows_max.value_or(0);
+  for (std::size_t row = 0; row < kept_.size(); ++row) {
+    if (kept_[row]) out.lines.push_back(row + 1);
+  }
+  out.rows = kept_.empty() ? source_->rows_max.value_or(0) : out.lines.size();
   out.views.resize(requests.size());
   for (std::size_t i = 0; i < requests.size(); ++i) {
     if (const auto fault =
-            source_->read_memory(requests[i], wanted[i], out.columns[i], out.views[i])) {
+            source_->read_memory(kept_, requests[i], wanted[i], out.columns[i], out.views[i])) {
       return reject(*fault);
     }
+    wanted[i].second.add_remark(out.remarks);
   }
   return out;
+}
+
+result<std::vector<std::string>, data_error> column_table::texts(const std::string& name) const {
+  const auto position = find_column(names(), name);
+  if (!position) return failure{table_error(source_->file, position.error())};
+  std::vector<std::string> cells;
+  if (!source_->memory.empty()) {
+    const auto& column = source_->memory[*position];
+    for (std::size_t row = 0; row < source_->rows_max; ++row) {
+      if (kept_.empty() || kept_.at(row))
+        cells.push_back(column.texts.empty() ? exact_field(column.borrowed[row])
+                                             : column.texts[row]);
+    }
+    return cells;
+  }
+  column_values counted;
+  const auto fault = source_->for_each_record(*this, counted, [&](const table_records& record) {
+    cells.emplace_back(*position < record.columns() ? record.field(*position) : "");
+    return std::optional<table_fault>();
+  });
+  if (fault) return failure{table_error(source_->file, *fault)};
+  return cells;
+}
+
+column_table column_table::with_every_row() const {
+  column_table table(source_);
+  table.every_row_ = true;
+  return table;
+}
+
+column_table column_table::only_rows(std::vector<bool> kept) const {
+  auto table = *this;
+  table.kept_ = std::move(kept);
+  return table;
 }
 
 void column_values::copy_views() {

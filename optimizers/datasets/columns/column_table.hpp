@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <span>
 #include <string>
@@ -19,6 +20,18 @@ struct column_request {
   std::vector<std::string> levels{};
   /// Reads only whether a cell is filled, whatever it holds: 1 or NaN.
   bool presence_only = false;
+  enum class form : unsigned char {
+    plain,
+    match,  ///< A cell that is none of `levels` is -1.
+    hash,   ///< A whole number that equal cells share.
+    date,   ///< Days since 1970, from a date that begins with its year.
+    day_first,
+    month_first
+  };
+  form read_as = form::plain;
+  std::vector<std::string> missing_codes{};
+  /// A cell that does not fit is missing, so that no single row can stop a private program.
+  bool lenient = false;
   bool operator==(const column_request&) const = default;
 };
 
@@ -39,9 +52,13 @@ struct column_values {
   std::vector<std::string> remarks{};  ///< For the table's owner, such as a skipped row of totals.
   /// Only from `column_table::view`. One that is not empty stands for its entry of `columns`.
   std::vector<std::span<const double>> views{};
+  std::vector<std::uint64_t> lines{};  ///< Of each row; empty: they count from 1.
 
   [[nodiscard]] std::span<const double> cells(std::size_t column) const {
     return column < views.size() && !views[column].empty() ? views[column] : columns[column];
+  }
+  [[nodiscard]] std::uint64_t line(std::size_t row) const {
+    return lines.empty() ? row + 1 : lines[row];
   }
   /// Replaces the views by copies in `columns`.
   void copy_views();
@@ -56,7 +73,7 @@ std::size_t drop_incomplete_rows(column_values& values);
 /// Errors may quote cells and column names. Show them at the site and never send them.
 class column_table {
  public:
-  /// Opens `options.path`: delimited text in any dialect, JSON Lines or .xlsx, gzipped or not. Uses
+  /// Opens `options.path`: a table of any format, a pipe or a query. Uses
   /// the options separator, decimal, header, encoding, sheet, and the factors in `columns`.
   static messages::result<column_table, data_error> open(const starling::dataset::csv& options);
   /// The same for the bytes of an unpacked file.
@@ -79,11 +96,22 @@ class column_table {
   [[nodiscard]] messages::result<column_values, data_error> view(
       const std::vector<column_request>& requests) const;
 
+  /// The cells of a column as they are written.
+  [[nodiscard]] messages::result<std::vector<std::string>, data_error> texts(
+      const std::string& name) const;
+
+  /// The table with its empty rows and a row of totals, for a prediction of each.
+  [[nodiscard]] column_table with_every_row() const;
+  /// The table without the rows whose entry is false. Their cells are not examined.
+  [[nodiscard]] column_table only_rows(std::vector<bool> kept) const;
+
  private:
   struct source;
   explicit column_table(std::shared_ptr<const source> data);
 
   std::shared_ptr<const source> source_;
+  bool every_row_ = false;
+  std::vector<bool> kept_;  ///< Empty: all.
 };
 
 }  // namespace starling::optimizers

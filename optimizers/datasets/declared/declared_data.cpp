@@ -16,6 +16,7 @@
 #include "optimizers/datasets/declared/row_draws.hpp"
 #include "optimizers/datasets/picture/picture_folder.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
+#include "optimizers/datasets/sources/table_sources.hpp"
 
 namespace starling::optimizers {
 
@@ -147,9 +148,7 @@ result<data_split, data_error> load_declared_arrays(const raw_options& raw,
 
 result<data_split, data_error> load_declared_table(const starling::dataset::csv& table,
                                                    const declared_schema& schema) {
-  auto file = input_file::open(table.path);
-  if (!file) return failure{file.error()};
-  auto bytes = file->rest(table_bytes_max);
+  auto bytes = read_table_bytes(table.path);
   if (!bytes) return failure{bytes.error()};
   return read_declared_table(*std::move(bytes), table, schema);
 }

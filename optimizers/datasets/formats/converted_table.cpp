@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cmath>
+#include <stdexcept>
 #include <utility>
 
 #include "optimizers/core/data/input_file.hpp"
+#include "optimizers/core/data/table_records.hpp"
 
 namespace starling::optimizers {
 
@@ -48,6 +51,23 @@ std::string number_as_field(double value, char decimal) {
                         .ptr;
   std::replace(buffer.data(), end, '.', decimal);
   return {buffer.data(), end};
+}
+
+void append_record(std::string& text, std::span<const std::string> fields) {
+  for (const auto& field : fields) {
+    if (const auto wrong = reserve_text(text, 2 * field.size() + 3, table_bytes_max))
+      throw std::runtime_error("it needs " + wrong->expected + "; there is " + wrong->found);
+    if (fields.size() == 1 && field.empty()) text += "\"\"";
+    append_field(text, field);
+    text += &field == &fields.back() ? '\n' : ',';
+  }
+}
+
+std::string exact_field(double value) {
+  if (std::abs(value) < 1e18 && value == std::floor(value))
+    return std::to_string(static_cast<std::int64_t>(value));
+  std::array<char, 32> buffer{};
+  return {buffer.data(), std::to_chars(buffer.data(), buffer.data() + buffer.size(), value).ptr};
 }
 
 }  // namespace starling::optimizers

@@ -2,7 +2,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +19,9 @@ struct conversion_options {
   char decimal = '.';  ///< Numbers are written with it, to match those that are stored as text.
 };
 
+/// By the position of a column: the number that each of its value labels stands for.
+using label_codes = std::map<std::size_t, std::map<std::string, std::string, std::less<>>>;
+
 /// A table as comma-separated text in UTF-8.
 struct converted_table {
   std::string text;
@@ -24,6 +29,7 @@ struct converted_table {
   std::vector<std::string> names{};  ///< Of the columns; empty: a header may be part of `text`.
   bool has_fractions = false;        ///< A number was written with the decimal sign.
   std::vector<std::string> remarks{};
+  label_codes codes{};
 };
 
 /// An error on a line of the file; line 0 stands for the whole file.
@@ -38,5 +44,11 @@ void append_field(std::string& text, std::string_view field);
 
 /// A number with the 15 digits that a spreadsheet shows.
 std::string number_as_field(double value, char decimal);
+
+/// Appends a line. Throws: std::runtime_error beyond the limits of a table.
+void append_record(std::string& text, std::span<const std::string> fields);
+
+/// The shortest text that reads back as the same number.
+std::string exact_field(double value);
 
 }  // namespace starling::optimizers

@@ -1,5 +1,6 @@
 #include "optimizers/datasets/formats/workbook.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <chrono>
 #include <cmath>
@@ -40,20 +41,33 @@ class relationship_reader final : public xml_handler {
   std::map<std::string, std::string, std::less<>> worksheets;  ///< By relationship id.
   std::string strings;
   std::string styles;
+  std::string document = "xl/workbook.xml";
+  std::vector<std::string> tables;
+
+  /// Those of `part`, or of the archive if that is empty.
+  workbook_outcome read(const zip_archive& archive, const std::filesystem::path& part,
+                        std::uint64_t bytes_max) {
+    folder_ = part.parent_path();
+    return read_xml_part(archive, folder_ / "_rels" / (part.filename().string() + ".rels"),
+                         bytes_max, *this);
+  }
 
   workbook_outcome start(std::string_view name, const xml_attributes& attributes) override {
     if (name != "Relationship") return std::nullopt;
     const auto type = attributes["Type"];
     const auto id = attributes["Id"];
-    const auto path = std::filesystem::path("/xl") / attributes["Target"];
+    const auto path = "/" / folder_ / attributes["Target"];
     const auto part = path.lexically_normal().relative_path().generic_string();
     if (type.ends_with("/worksheet")) worksheets.emplace(id, part);
     if (type.ends_with("/sharedStrings")) strings = part;
     if (type.ends_with("/styles")) styles = part;
+    if (type.ends_with("/officeDocument")) document = part;
+    if (type.ends_with("/table")) tables.push_back(part);
     return budget_.spend(id.size() + part.size());
   }
 
  private:
+  std::filesystem::path folder_;
   workbook_budget budget_;
 };
 
@@ -166,8 +180,11 @@ messages::result<workbook, data_error> read_workbook(const zip_archive& archive,
   const auto read = [&](const std::string& part, xml_handler& handler) {
     return part.empty() ? std::nullopt : read_xml_part(archive, part, bytes_max, handler);
   };
-  auto wrong = read("xl/_rels/workbook.xml.rels", parts);
-  if (!wrong) wrong = read("xl/workbook.xml", sheets);
+  workbook_outcome wrong;
+  if (std::ranges::count(archive.entries(), "_rels/.rels", &zip_entry::name) > 0)
+    wrong = parts.read(archive, "", bytes_max);
+  if (!wrong) wrong = parts.read(archive, parts.document, bytes_max);
+  if (!wrong) wrong = read(parts.document, sheets);
   if (!wrong) wrong = read(parts.strings, strings);
   if (!wrong) wrong = read(parts.styles, styles);
   if (wrong) return messages::failure{*std::move(wrong)};
@@ -194,25 +211,48 @@ bool is_date_format(std::string_view code) {
   return false;
 }
 
-std::optional<std::string> serial_date_text(double days, bool counts_from_1904) {
+std::optional<std::string> calendar_text(double days) {
   namespace chrono = std::chrono;
-  constexpr double days_max = 2'957'000;
-  constexpr long day_seconds = 86'400;
-  if (!(days >= 0 && days <= days_max)) return std::nullopt;
-  const long all_seconds = std::lround(days * day_seconds);
-  const long whole = all_seconds / day_seconds;
-  const long seconds = all_seconds % day_seconds;
-  const auto time = two_digits_of(seconds / 3'600) + ':' + two_digits_of(seconds / 60 % 60) + ':' +
-                    two_digits_of(seconds % 60);
-  if (whole == 0) return time;
-  // Day 60 is 29 February 1900, which spreadsheets count although it never was.
-  const auto day_zero = counts_from_1904 ? chrono::year(1904) / 1 / 1
-                                         : chrono::year(1899) / 12 / (whole < 60 ? 31 : 30);
-  const chrono::year_month_day date(chrono::sys_days(day_zero) + chrono::days(whole));
+  if (!(days >= -328'716 && days < 2'958'466)) return std::nullopt;
+  const auto time =
+      chrono::sys_days(chrono::year(1899) / 12 / 30) + chrono::seconds(std::llround(days * 86'400));
+  const auto midnight = chrono::floor<chrono::days>(time);
+  const chrono::year_month_day date(midnight);
   const auto day = std::to_string(static_cast<int>(date.year())) + '-' +
                    two_digits_of(static_cast<unsigned>(date.month())) + '-' +
                    two_digits_of(static_cast<unsigned>(date.day()));
-  return seconds == 0 ? day : day + ' ' + time;
+  const auto seconds = static_cast<long>((time - midnight).count());
+  return seconds == 0 ? day
+                      : day + ' ' + two_digits_of(seconds / 3'600) + ':' +
+                            two_digits_of(seconds / 60 % 60) + ':' + two_digits_of(seconds % 60);
+}
+
+std::optional<std::string> serial_date_text(double days, bool counts_from_1904) {
+  if (!(days >= 0)) return std::nullopt;
+  // Day 60 is 29 February 1900, which spreadsheets count although it never was.
+  auto text = calendar_text(days + (counts_from_1904 ? 1462 : days < 60 ? 1 : 0));
+  if (text && days * 86'400 < 86'399.5) return (*text + " 00:00:00").substr(11, 8);
+  return text;
+}
+
+messages::result<std::vector<std::string>, data_error> ranges_with_totals(
+    const zip_archive& archive, const std::string& sheet_part, std::uint64_t bytes_max) {
+  struct totals_reader final : xml_handler {
+    workbook_outcome start(std::string_view name, const xml_attributes& attributes) override {
+      if (name == "table" && attributes["totalsRowCount"] == "1")
+        ranges.emplace_back(attributes["ref"]);
+      return budget.spend(attributes["ref"].size());
+    }
+    std::vector<std::string> ranges;
+    workbook_budget budget;
+  } totals;
+  relationship_reader parts;
+  auto wrong = parts.read(archive, sheet_part, bytes_max);
+  for (const auto& table : parts.tables) {
+    if (!wrong) wrong = read_xml_part(archive, table, bytes_max / parts.tables.size(), totals);
+  }
+  if (wrong) return messages::failure{*wrong};
+  return totals.ranges;
 }
 
 std::string without_cell_escapes(std::string_view text) {

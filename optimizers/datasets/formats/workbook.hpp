@@ -45,4 +45,11 @@ std::optional<std::string> serial_date_text(double days, bool counts_from_1904);
 /// Replaces the escapes of control characters, such as "_x000D_", by blanks.
 std::string without_cell_escapes(std::string_view text);
 
+/// The same for days since 30 December 1899, in the years 1000 to 9999.
+std::optional<std::string> calendar_text(double days);
+
+/// The ranges, such as "A1:C31", of a sheet's tables that declare their last row as totals.
+messages::result<std::vector<std::string>, data_error> ranges_with_totals(
+    const zip_archive& archive, const std::string& sheet_part, std::uint64_t bytes_max);
+
 }  // namespace starling::optimizers

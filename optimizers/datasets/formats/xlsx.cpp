@@ -4,8 +4,10 @@
 #include <charconv>
 #include <cmath>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <sstream>
 #include <utility>
 #include <vector>
@@ -36,24 +38,45 @@ std::size_t column_of_reference(std::string_view reference) {
   return column;
 }
 
+std::size_t row_of_reference(std::string_view reference) {
+  return stored_number<std::size_t>(reference.substr(reference.find_last_not_of("0123456789") + 1))
+      .value_or(0);
+}
+
+/// What a sheet says after its cells, so that only a second reading can apply it.
+struct sheet_layout {
+  std::map<std::pair<std::size_t, std::size_t>, std::size_t>
+      merged;  ///< By first row and column: the last row.
+  std::set<std::size_t> total_rows;
+  bool has_tables = false;
+};
+
 /// Collects the filled cells of a sheet. Rows and columns count from 1.
 class sheet_reader final : public xml_handler {
  public:
-  sheet_reader(const workbook& book, const conversion_options& options)
-      : book_(book), options_(options) {}
+  sheet_reader(const workbook& book, const conversion_options& options, sheet_layout& layout)
+      : book_(book), options_(options), layout_(layout) {}
 
   sheet_outcome start(std::string_view name, const xml_attributes& attributes) override {
     if (name == "row") return start_row(attributes["r"]);
     if (name == "c") return start_cell(attributes);
     if (name == "f") cell_.formula = true;
+    if (name == "is") {
+      cell_.is_inline = true;
+      cell_.value.clear();
+    }
+    if (name == "tablePart") layout_.has_tables = true;
+    if (name == "mergeCell") return add_merge(attributes["ref"]);
     if (name == "rPh") cell_.phonetic = true;
     return std::nullopt;
   }
 
   sheet_outcome end(std::string_view name, std::string_view text) override {
-    if (name == "c") return end_cell();
+    if (name == "c") return layout_.total_rows.contains(row_) ? std::nullopt : end_cell();
+    if (name == "row" && !rows_.empty() && rows_.back().line == row_)
+      return repeat_merged(SIZE_MAX);
     if (name == "rPh") cell_.phonetic = false;
-    if (name == "v" || (name == "t" && !cell_.phonetic)) cell_.value += text;
+    if ((name == "v" && !cell_.is_inline) || (name == "t" && !cell_.phonetic)) cell_.value += text;
     if (cell_.value.size() <= xml_token_bytes_max) return std::nullopt;
     return reject("a cell of at most " + std::to_string(xml_token_bytes_max) + " bytes", "more");
   }
@@ -105,6 +128,7 @@ class sheet_reader final : public xml_handler {
     bool date = false;
     bool formula = false;
     bool phonetic = false;
+    bool is_inline = false;
     std::string value{};
   };
 
@@ -157,19 +181,52 @@ class sheet_reader final : public xml_handler {
     return add(number_as_field(*number, options_.decimal));
   }
 
+  /// A merged cell of the header or a title is not repeated.
+  sheet_outcome add_merge(std::string_view range) {
+    const auto first = row_of_reference(range.substr(0, range.find(':')));
+    if (first > header_row_ && row_of_reference(range) > first)
+      layout_.merged[{first, column_of_reference(range)}] = row_of_reference(range);
+    return layout_.merged.size() <= sheet_rows_max ? std::nullopt
+                                                   : reject("at most 1048576 merged cells", "more");
+  }
+
+  /// Fills the columns before `end` that a merged cell of an earlier row covers.
+  sheet_outcome repeat_merged(std::size_t end) {
+    auto at =
+        repeated_.upper_bound(!rows_.empty() && rows_.back().line == row_ ? rows_.back().last : 0);
+    while (at != repeated_.end() && at->first < end) {
+      if (at->second.first < row_) {
+        at = repeated_.erase(at);
+      } else if (auto wrong = append(at->first, at->second.second)) {
+        return wrong;
+      } else {
+        ++at;
+      }
+    }
+    return std::nullopt;
+  }
+
   sheet_outcome add(std::string_view field) {
     if (field.empty()) return std::nullopt;
+    if (auto wrong = repeat_merged(column_)) return wrong;
+    if (const auto merge = layout_.merged.find({row_, column_}); merge != layout_.merged.end())
+      repeated_[column_] = {merge->second, std::string(field)};
+    return append(column_, field);
+  }
+
+  sheet_outcome append(std::size_t column, std::string_view field) {
     const bool continues = !rows_.empty() && rows_.back().line == row_;
-    if (column_ == 0 || (continues && column_ <= rows_.back().last)) {
+    if (column == 0 || (continues && column <= rows_.back().last)) {
       return reject("cells inside rows", "one inside another cell");
     }
-    if (!continues) rows_.push_back({row_, column_, column_});
+    if (!continues) rows_.push_back({row_, column, column});
+    if (continues && header_row_ == 0) header_row_ = row_;
     auto& row = rows_.back();
-    const std::size_t gap = column_ - row.last;
+    const std::size_t gap = column - row.last;
     const std::size_t quoted_max = 2 * field.size() + 2;
     if (auto wrong = reserve_text(cells_, gap + quoted_max, options_.bytes_max)) return wrong;
     append_field(cells_.append(gap, ','), field);
-    row.last = column_;
+    row.last = column;
     row.end = cells_.size();
     return std::nullopt;
   }
@@ -187,6 +244,10 @@ class sheet_reader final : public xml_handler {
 
   const workbook& book_;
   const conversion_options& options_;
+  sheet_layout& layout_;
+  std::map<std::size_t, std::pair<std::size_t, std::string>>
+      repeated_;  ///< By column: the last row, and the text.
+  std::size_t header_row_ = 0;
   std::size_t row_ = 0;
   std::size_t column_ = 0;
   open_cell cell_;
@@ -205,6 +266,30 @@ std::string sheet_names(const workbook& book) {
     names.append(i == 0 ? "'" : ", '").append(book.sheets[i].name, 0, 40).append("'");
   }
   return book.sheets.size() > shown_max ? names + ", …" : names;
+}
+
+/// `first` has read the sheet once, and found its layout.
+messages::result<converted_table, data_error> table_in_layout(
+    const sheet_reader& first, sheet_layout& layout, const zip_archive& archive,
+    const workbook& book, const std::string& part, const conversion_options& options) {
+  if (layout.has_tables) {
+    const auto ranges = ranges_with_totals(archive, part, options.bytes_max);
+    if (!ranges) return messages::failure{ranges.error()};
+    for (const auto& range : *ranges) layout.total_rows.insert(row_of_reference(range));
+  }
+  if (layout.merged.empty() && layout.total_rows.empty()) return first.table();
+  sheet_reader second(book, options, layout);
+  if (auto wrong = read_xml_part(archive, part, options.bytes_max, second))
+    return messages::failure{*wrong};
+  if (second.empty()) return messages::failure{error_on_line(0, "a table", "only totals")};
+  auto table = second.table();
+  if (!table) return table;
+  if (!layout.merged.empty())
+    table->remarks.emplace_back("a merged cell counts for each of its rows");
+  for (const auto row : layout.total_rows)
+    table->remarks.push_back("left out: line " + std::to_string(row) +
+                             ", the totals of an Excel table");
+  return table;
 }
 
 /// The sheets to try, in order.
@@ -226,8 +311,7 @@ std::vector<workbook::sheet> sheets_to_read(const workbook& book, const std::str
 }  // namespace
 
 bool is_workbook(std::string_view bytes) {
-  return bytes.starts_with("PK\x03\x04") &&
-         bytes.rfind("xl/workbook.xml") != std::string_view::npos;
+  return bytes.starts_with("PK\x03\x04") && bytes.rfind("workbook.xml") != std::string_view::npos;
 }
 
 messages::result<converted_table, data_error> convert_xlsx(std::string bytes,
@@ -247,12 +331,13 @@ messages::result<converted_table, data_error> convert_xlsx(std::string bytes,
   }
   std::optional<converted_table> chosen;
   for (const auto& one : candidates) {
-    sheet_reader cells(*book, options);
+    sheet_layout layout;
+    sheet_reader cells(*book, options, layout);
     if (auto wrong = read_xml_part(*archive, one.part, options.bytes_max, cells)) {
       return messages::failure{*std::move(wrong)};
     }
     if (cells.empty() || (chosen && cells.width() < 2)) continue;
-    auto table = cells.table();
+    auto table = table_in_layout(cells, layout, *archive, *book, one.part, options);
     if (!table) return table;
     chosen = *std::move(table);
     chosen->format = "sheet '" + one.name.substr(0, 40) + "'";

@@ -355,6 +355,7 @@ result<fitted_table, data_error> fit_table(std::string bytes, const table_schema
   out.cell_units = cell_units_of(*table, options);
   if (const auto wrong = check_cell_units(*table, schema, out)) return refuse(*wrong);
   out.remarks.insert(out.remarks.end(), decoded->remarks.begin(), decoded->remarks.end());
+  out.remarks.insert(out.remarks.end(), how.remarks.begin(), how.remarks.end());
   out.empty_rows = fit.empty_rows();
   return out;
 }

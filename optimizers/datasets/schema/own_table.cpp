@@ -10,6 +10,7 @@
 #include "optimizers/core/data/split.hpp"
 #include "optimizers/datasets/schema/schema_bytes.hpp"
 #include "optimizers/datasets/schema/unit_check.hpp"
+#include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 
 namespace starling::optimizers {
@@ -56,9 +57,7 @@ result<own_table, data_error> read_own_table(std::string name,
   own_table out;
   out.options = options;
   out.seed = seed;
-  auto file = input_file::open(options.path);
-  if (!file) return failure{file.error()};
-  auto bytes = file->rest(table_bytes_max);
+  auto bytes = read_table_bytes(options.path);
   if (!bytes) return failure{bytes.error()};
   // The bytes are kept for a second reading, after the sites have agreed.
   if (auto wrong = memory_error(options.path.string(), bytes->size())) return failure{*wrong};

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "optimizers/core/data/input_file.hpp"
+#include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/table/column_roles.hpp"
 #include "optimizers/datasets/table/dialect.hpp"
@@ -59,6 +60,7 @@ result<found_table, table_fault> read_text(std::string bytes,
   if (decoded->encoding != "utf-8") way += ", " + decoded->encoding;
   if (decoded->names.empty()) way += how->header ? ", header" : ", no header";
   if (how->header_rows > 1) way += " of " + std::to_string(how->header_rows) + " rows";
+  decoded->remarks.insert(decoded->remarks.end(), how->remarks.begin(), how->remarks.end());
   return found_table{*std::move(values), *std::move(choice), std::move(way),
                      std::move(decoded->remarks)};
 }
@@ -124,9 +126,7 @@ result<data_split, data_error> load_csv(const starling::dataset::csv& options, s
   const auto refuse = [&options](const data_error& e) {
     return failure{error_in(options, {0, e.expected, e.found})};
   };
-  auto file = input_file::open(options.path);
-  if (!file) return refuse(file.error());
-  auto bytes = file->rest(table_bytes_max);
+  auto bytes = read_table_bytes(options.path);
   if (!bytes) return refuse(bytes.error());
   return read_csv(*std::move(bytes), options, seed);
 }

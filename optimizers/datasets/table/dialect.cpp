@@ -11,6 +11,8 @@
 #include "optimizers/core/data/typed_number.hpp"
 #include "optimizers/datasets/formats/json_lines.hpp"
 #include "optimizers/datasets/formats/xlsx.hpp"
+#include "optimizers/datasets/sources/table_sources.hpp"
+#include "optimizers/datasets/table/left_out_rows.hpp"
 #include "optimizers/datasets/table/separator.hpp"
 
 namespace starling::optimizers {
@@ -141,6 +143,22 @@ bool lacks_a_name(std::span<const record> records, std::size_t width) {
          });
 }
 
+/// Whether a row has a bound such as ">89", or an identifier like that of the next row.
+bool has_data_words(const record& row, const record& next) {
+  const auto stem = [](const std::string& word) {
+    return word.substr(0, word.find_last_not_of("0123456789") + 1);
+  };
+  for (std::size_t i = 0; i < row.fields.size(); ++i) {
+    const auto& word = row.fields[i];
+    const auto number = word.find_first_not_of("<>=~≤≥ ");
+    if (number > 0 && number != word.npos && number_in(word.substr(number))) return true;
+    if (!stem(word).empty() && stem(word) != word && i < next.fields.size() &&
+        stem(word) == stem(next.fields[i]))
+      return true;
+  }
+  return false;
+}
+
 /// How many rows stand above the data, the first of which is a header: below it there may be one
 /// of units, or of further names.
 std::size_t count_header_rows(std::span<const record> records) {
@@ -149,6 +167,7 @@ std::size_t count_header_rows(std::span<const record> records) {
     const auto seen = weigh(records.subspan(rows));
     const bool one_slip = seen.names == 1 && seen.words > 0;
     if (seen.names == 0 || seen.data > 0 || seen.repeated > 0 || one_slip) break;
+    if (has_data_words(records[rows], records[rows + 1])) break;
   }
   return rows;
 }
@@ -161,6 +180,20 @@ const record& row_of_names(std::span<const record> header) {
     return names.size();
   };
   return *std::ranges::max_element(header, {}, different);
+}
+
+/// Accounts for the rows above the data, other than that of the names.
+void note_upper_rows(std::span<const record> titles, std::span<const record> header,
+                     table_dialect& out) {
+  std::vector<std::uint64_t> lines;
+  for (const auto& row : titles) lines.push_back(row.place.line);
+  if (!lines.empty()) out.remarks.push_back("left out: " + lines_text(lines) + ", above the table");
+  for (const auto& row : header) {
+    if (&row == &row_of_names(header)) continue;
+    if (&row > &row_of_names(header)) out.units = row.fields;
+    out.remarks.push_back("left out: line " + std::to_string(row.place.line) +
+                          ", which is taken for a part of the header, such as units");
+  }
 }
 
 std::vector<std::string> names_in(const record& first, bool header, bool one_more) {
@@ -188,7 +221,8 @@ result<table_text, table_fault> text_of_converted(result<converted_table, data_e
   if (options.decimal == '\0' && has_points) options.decimal = '.';
   return table_text{std::move(converted->text),  std::move(encoding),
                     std::move(options),          std::move(converted->format),
-                    std::move(converted->names), std::move(converted->remarks)};
+                    std::move(converted->names), std::move(converted->remarks),
+                    std::move(converted->codes)};
 }
 
 }  // namespace
@@ -197,6 +231,11 @@ result<table_text, table_fault> open_table(std::string bytes,
                                            const starling::dataset::csv& options) {
   const conversion_options limits{table_bytes_max, table_columns_max,
                                   options.decimal == ',' ? ',' : '.'};
+  if (auto converted = convert_by_library(bytes, options.path)) {
+    auto typed = options;
+    typed.decimal = '.';
+    return text_of_converted(*std::move(converted), "utf-8", typed);
+  }
   if (is_workbook(bytes)) {
     auto out =
         text_of_converted(convert_xlsx(std::move(bytes), options.sheet, limits), "utf-8", options);
@@ -260,6 +299,7 @@ result<table_dialect, table_fault> find_dialect(std::string_view text,
   }
   if (out.header && !one_more) out.header_rows = count_header_rows(records);
   out.names = names_in(row_of_names(records.first(out.header_rows)), out.header, one_more);
+  note_upper_rows({sample.records.data(), records.data()}, records.first(out.header_rows), out);
   out.rows = records[0].place;
   if (out.header) {
     table_records above(text, out.separator, out.rows);
@@ -272,6 +312,7 @@ result<table_dialect, table_fault> find_dialect(std::string_view text,
     if (!found) return failure{found.error()};
     out.decimal = *found;
   }
+  find_footer(text, out);
   return out;
 }
 

@@ -6,6 +6,7 @@
 
 #include "messages/types/result.hpp"
 #include "optimizers/core/data/table_records.hpp"
+#include "optimizers/datasets/formats/converted_table.hpp"
 #include "optimizers/options.hpp"
 
 namespace starling::optimizers {
@@ -19,6 +20,9 @@ struct table_dialect {
   std::vector<std::string> names;  ///< Of the columns; by number, from 1, where no header is.
   table_place rows;                ///< Where the first row of data begins.
   bool empty_rows = false;         ///< Whether rows count that have separators and nothing else.
+  std::size_t rows_end = std::string_view::npos;  ///< The offset of a footer.
+  std::vector<std::string> units{};    ///< By column: what the other rows of the header say.
+  std::vector<std::string> remarks{};  ///< On the lines that are not data.
 };
 
 /// Finds out what `options` do not say, from the first rows; the decimal sign from as many as it
@@ -36,9 +40,10 @@ struct table_text {
   std::string format{};              ///< Empty where the file is delimited text itself.
   std::vector<std::string> names{};  ///< Of the columns, where the format keeps them apart.
   std::vector<std::string> remarks{};
+  label_codes codes{};
 };
 
-/// Recognises delimited text, JSON Lines and .xlsx by the bytes, never by the name of the file.
+/// Recognises the format by the bytes, never by the name of the file.
 ///
 /// Errors: as of `decode_text`, `convert_json_lines` and `convert_xlsx`.
 messages::result<table_text, table_fault> open_table(std::string bytes,

@@ -15,6 +15,7 @@
 #include "optimizers/core/data/scaling.hpp"
 #include "optimizers/core/data/split.hpp"
 #include "optimizers/core/data/text_encoding.hpp"
+#include "optimizers/datasets/table/left_out_rows.hpp"
 
 namespace starling::optimizers {
 namespace {
@@ -284,6 +285,15 @@ void scale(const starling::dataset::csv& options, const std::vector<input_column
   }
 }
 
+std::string unlabelled_rows(const table_values& table, std::size_t label, std::size_t end) {
+  std::vector<std::uint64_t> lines;
+  for (std::size_t row = 0; row < end; ++row) {
+    if (std::isnan(table.at(row, label))) lines.push_back(table.lines.at(row));
+  }
+  return "left out: " + std::to_string(lines.size()) + " rows without a label, on " +
+         lines_text(lines);
+}
+
 std::optional<data_error> check_example_size(const starling::dataset::csv& options,
                                              std::uint64_t examples, std::uint64_t features) {
   const std::uint64_t numbers = examples * features;
@@ -365,9 +375,7 @@ result<data_split, data_error> make_examples(const table_values& table, const co
   }
   if (!filled.empty()) out.remarks.push_back(std::move(filled));
   if (total) out.remarks.emplace_back("left out: the last row, which adds up the others");
-  if (const std::size_t without = rows - labelled.size(); without > 0) {
-    out.remarks.push_back("left out: " + std::to_string(without) + " rows without a label");
-  }
+  if (rows > labelled.size()) out.remarks.push_back(unlabelled_rows(table, roles.label, rows));
   return out;
 }
 

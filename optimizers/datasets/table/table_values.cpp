@@ -42,7 +42,7 @@ struct reading {
 class value_reader {
  public:
   value_reader(std::string_view text, const table_dialect& how, const column_choice& choice)
-      : text_(text), ascii_(is_ascii(text)), how_(how) {
+      : text_(text.substr(0, how.rows_end)), ascii_(is_ascii(text)), how_(how) {
     for (std::size_t i = 0; i < how.names.size(); ++i) {
       const auto& said = choice.columns[i];
       if (!said.read) continue;
@@ -103,6 +103,7 @@ class value_reader {
                                  : read_cell(i, one_spelling(field), records.line()));
       }
       if (wrong_) return wrong_;
+      out_.lines.push_back(records.line());
       if (++out_.rows < rows_to_judge_by && out_.cells.size() < cells_to_judge_by) continue;
       if (auto wrong = make_room(records.end().offset)) return wrong;
     }
@@ -197,6 +198,7 @@ class value_reader {
   void start_again() {
     out_.rows = 0;
     out_.cells.clear();
+    out_.lines.clear();
     for (std::size_t i = 0; i < state_.size(); ++i) {
       auto& column = out_.columns[i];
       column = {.position = column.position,

@@ -9,6 +9,7 @@
 #include "optimizers/core/data/input_file.hpp"
 #include "optimizers/core/data/split.hpp"
 #include "optimizers/core/data/text_encoding.hpp"
+#include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 #include "optimizers/datasets/table/dialect.hpp"
 
@@ -147,9 +148,7 @@ result<dataset, data_error> read_sentences(std::string bytes,
 
 result<data_split, data_error> load_sentences(const starling::dataset::sentences& options,
                                               std::uint64_t seed) {
-  auto file = input_file::open(options.path);
-  if (!file) return failure{file.error()};
-  auto bytes = file->rest(table_bytes_max);
+  auto bytes = read_table_bytes(options.path);
   if (!bytes) return failure{bytes.error()};
   const auto all = read_sentences(*std::move(bytes), options);
   if (!all) return failure{all.error()};

@@ -10,6 +10,7 @@
 #include "messages/text/listed.hpp"
 #include "optimizers/core/data/input_file.hpp"
 #include "optimizers/core/data/scaling.hpp"
+#include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/table/csv.hpp"
 #include "optimizers/datasets/table/dialect.hpp"
@@ -34,9 +35,8 @@ std::optional<std::string> model_column(std::vector<std::string> inputs, const s
 
 /// The header of the column at `position`; the position itself where the table is not at hand.
 std::string header_at(const starling::dataset::csv& table, const std::string& position) {
-  auto file = input_file::open(table.path);
-  if (!file) return position;
-  auto bytes = file->rest(table_bytes_max);
+  if (std::error_code absent; !is_regular_file(table.path, absent)) return position;
+  auto bytes = read_table_bytes(table.path);
   if (!bytes) return position;
   const auto text = open_table(*std::move(bytes), table);
   if (!text) return position;

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <functional>
 #include <limits>
@@ -266,7 +267,34 @@ onnx_tensor same(const onnx_call& c) {
   return c.at(0);
 }
 
+onnx_tensor dropout_operation(const onnx_call& c) {
+  const bool trains = c.has(2) && c.at(2).wholes != onnx_shape{0};
+  if (!trains || (c.has(1) && c.at(1).numbers == std::vector<float>{0})) return c.at(0);
+  throw std::runtime_error("Dropout is in training mode; export the model in evaluation mode");
+}
+
+/// The exponent may have another type than the base, whose type the result has.
+onnx_tensor power_operation(const onnx_call& c) {
+  if (c.at(0).element() == c.at(1).element()) return fold<raise>(c);
+  const auto base = converted(c.at(0), onnx_element::float64);
+  const auto exponent = converted(c.at(1), onnx_element::float64);
+  const std::array inputs{&base, &exponent};
+  return converted(fold<raise>({c.node, inputs, c.version}), c.at(0).element());
+}
+
+onnx_tensor clip_integers(const onnx_call& c) {
+  onnx_tensor out = c.at(0);
+  for (const std::size_t i : {1U, 2U}) {
+    if (!c.has(i)) continue;
+    if (c.at(i).wholes.size() != 1) throw std::runtime_error("Clip needs one integer as a bound");
+    const auto bound = c.at(i).wholes[0];
+    for (auto& x : out.wholes) x = i == 1 ? std::max(x, bound) : std::min(x, bound);
+  }
+  return out;
+}
+
 onnx_tensor clip(const onnx_call& c) {
+  if (c.at(0).whole && c.node.attributes.empty()) return clip_integers(c);
   onnx_tensor out = c.reals(0);
   constexpr float all = std::numeric_limits<float>::max();
   const auto bound = [&](std::size_t i, const char* name, float usual) {
@@ -306,7 +334,7 @@ onnx_table elementwise_operations() {
           {"Sub", fold<subtract>},
           {"Mul", fold<multiply>},
           {"Div", fold<divide>},
-          {"Pow", fold<raise>},
+          {"Pow", power_operation},
           {"Max", fold<larger>},
           {"Min", fold<smaller>},
           {"Relu", signed_unary<rectify>},
@@ -320,7 +348,7 @@ onnx_table elementwise_operations() {
           {"Abs", signed_unary<magnitude>},
           {"Reciprocal", unary<reciprocal>},
           {"Identity", same},
-          {"Dropout", same},
+          {"Dropout", dropout_operation},
           {"IsNaN", predicate<holds_nan>},
           {"Clip", clip},
           {"LeakyRelu", leaky_relu},

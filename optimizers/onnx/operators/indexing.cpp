@@ -48,6 +48,36 @@ onnx_tensor gather(const onnx_call& c) {
   return out;
 }
 
+onnx_tensor gather_nd(const onnx_call& c) {
+  const onnx_tensor& from = c.at(0);
+  const onnx_tensor& which = index_input(c);
+  const auto batch = c.whole("batch_dims", 0);
+  const auto depth = which.shape.empty() ? 0 : which.shape.back();
+  if (batch < 0 || batch >= std::ssize(which.shape) || depth < 1 ||
+      batch + depth > std::ssize(from.shape) ||
+      !std::equal(which.shape.begin(), which.shape.begin() + batch, from.shape.begin())) {
+    throw std::runtime_error("GatherND: the indices do not fit the data");
+  }
+  const auto indexed = from.shape.begin() + batch;
+  onnx_shape shape(which.shape.begin(), which.shape.end() - 1);
+  const auto per_batch = numbers_in({shape.begin() + batch, shape.end()});
+  const auto inner = static_cast<std::ptrdiff_t>(numbers_in({indexed + depth, from.shape.end()}));
+  shape.insert(shape.end(), indexed + depth, from.shape.end());
+  onnx_tensor out = zeros_like(from, std::move(shape));
+  const auto copy = [&](const auto& in, auto& to) {
+    auto index = which.wholes.begin();
+    auto next = to.begin();
+    for (std::size_t i = 0; next != to.end(); ++i) {
+      auto at = static_cast<std::ptrdiff_t>(i / per_batch);
+      for (std::int64_t k = 0; k < depth; ++k)
+        at = at * indexed[k] + checked_index(c, *index++, indexed[k]);
+      next = std::copy_n(in.begin() + at * inner, inner, next);
+    }
+  };
+  visit_elements(copy, from, out);
+  return out;
+}
+
 /// For each index of GatherElements or ScatterElements, the offset that it names in the data.
 std::vector<std::size_t> element_offsets(const onnx_call& c) {
   const onnx_shape& shape = c.at(0).shape;
@@ -145,6 +175,7 @@ onnx_tensor range_operation(const onnx_call& c) {
 
 onnx_table indexing_operations() {
   return {{"Gather", gather},
+          {"GatherND", gather_nd},
           {"GatherElements", gather_elements},
           {"ScatterElements", scatter_elements},
           {"Range", range_operation}};

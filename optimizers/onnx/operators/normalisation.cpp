@@ -78,6 +78,7 @@ onnx_tensor layer_normalisation(const onnx_call& c) {
   return out;
 }
 
+template <bool Logarithm>
 onnx_tensor softmax(const onnx_call& c) {
   onnx_tensor out = c.reals(0);
   const bool older = c.version < 13;  // then all axes from this one on were one
@@ -92,33 +93,24 @@ onnx_tensor softmax(const onnx_call& c) {
       for (std::size_t i = 1; i < count; ++i) most = std::max(most, at(i));
       double sum = 0;
       for (std::size_t i = 0; i < count; ++i) {
-        at(i) = std::exp(at(i) - most);
-        sum += static_cast<double>(at(i));
+        at(i) = Logarithm ? at(i) - most : std::exp(at(i) - most);
+        sum += static_cast<double>(Logarithm ? std::exp(at(i)) : at(i));
       }
-      for (std::size_t i = 0; i < count; ++i) at(i) /= static_cast<float>(sum);
+      const auto total = static_cast<float>(Logarithm ? std::log(sum) : sum);
+      for (std::size_t i = 0; i < count; ++i) at(i) = Logarithm ? at(i) - total : at(i) / total;
     }
   }
   return out;
 }
 
-onnx_tensor log_softmax(const onnx_call& c) {
-  onnx_tensor out = softmax(c);
-  for (float& x : out.numbers) x = std::log(x);
-  return out;
-}
-
 onnx_tensor reduce_mean(const onnx_call& c) {
-  const onnx_tensor& from = c.reals(0);
-  auto axes = c.wholes_or_input("axes", 1);
-  if (axes.empty()) {
-    axes.resize(from.shape.size());
-    std::iota(axes.begin(), axes.end(), 0);
-  }
-  std::vector<bool> leaves(from.shape.size());
-  for (const auto axis : axes) leaves[axis_of(axis, leaves.size())] = true;
+  const onnx_tensor& from = c.at(0).exact == onnx_element::float64 ? c.at(0) : c.reals(0);
+  const auto leaves = reduced_axes(c);
   onnx_tensor out = summed(from, leaves);
   const float share = static_cast<float>(out.size()) / static_cast<float>(from.size());
   for (float& x : out.numbers) x *= share;
+  for (double& x : out.doubles)
+    x /= static_cast<double>(from.size()) / static_cast<double>(out.size());
   if (c.whole("keepdims", 1) != 0) return out;
   onnx_shape shape;
   for (std::size_t i = 0; i < leaves.size(); ++i) {
@@ -134,8 +126,8 @@ onnx_table normalisation_operations() {
   return {{"BatchNormalization", batch_normalisation},
           {"InstanceNormalization", instance_normalisation},
           {"LayerNormalization", layer_normalisation},
-          {"Softmax", softmax},
-          {"LogSoftmax", log_softmax},
+          {"Softmax", softmax<false>},
+          {"LogSoftmax", softmax<true>},
           {"ReduceMean", reduce_mean}};
 }
 

@@ -1,4 +1,5 @@
 #include "optimizers/onnx/operators/onnx_runner.hpp"
+#include "optimizers/onnx/operators/signatures.hpp"
 
 #include <algorithm>
 #include <set>
@@ -15,6 +16,8 @@ onnx_runner::onnx_runner(onnx_file file) : file_(std::move(file)) {
     if (!node.domain.empty() || (find_operation(node.operation) == nullptr &&
                                  find_multi_operation(node.operation) == nullptr)) {
       unknown.insert(node.operation);
+    } else {
+      check_onnx_signature(node);
     }
     if (node.outputs.empty()) throw std::runtime_error("an operator has no output");
   }

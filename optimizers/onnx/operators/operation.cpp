@@ -1,4 +1,5 @@
 #include "optimizers/onnx/operators/operation.hpp"
+#include "optimizers/onnx/operators/resampling.hpp"
 
 #include <stdexcept>
 #include <utility>
@@ -91,8 +92,9 @@ onnx_multi_operation find_multi_operation(const std::string& name) {
 onnx_operation find_operation(const std::string& name) {
   static const onnx_table all = [] {
     onnx_table joined = elementwise_operations();
-    for (auto& more : {product_operations(), shape_operations(), indexing_operations(),
-                       reduction_operations(), picture_operations(), normalisation_operations()}) {
+    for (auto& more :
+         {product_operations(), shape_operations(), indexing_operations(), reduction_operations(),
+          picture_operations(), normalisation_operations(), resampling_operations()}) {
       joined.insert(more.begin(), more.end());
     }
     return joined;

@@ -18,10 +18,16 @@ struct walk {
   std::int64_t after = 0;
 
   [[nodiscard]] std::int64_t seen() const { return (window - 1) * apart + 1; }
+  /// The cells of a window within the image and its padding. Rounding up lets the last one
+  /// overhang.
+  [[nodiscard]] std::int64_t padded_cells(std::int64_t place) const {
+    return std::min(window, (size + before + after - place * step + apart - 1) / apart);
+  }
   [[nodiscard]] std::int64_t places(bool round_up) const {
     const auto room = size + before + after - seen();
-    if (room < 0) return 0;
-    auto count = (room + (round_up ? step - 1 : 0)) / step + 1;
+    const auto overhang = round_up ? step - 1 : 0;
+    if (room + overhang < 0) return 0;
+    auto count = (room + overhang) / step + 1;
     // No window begins behind the picture.
     if (round_up && (count - 1) * step >= size + before) --count;
     return count;
@@ -121,6 +127,52 @@ onnx_tensor convolve(const onnx_call& c) {
   return out;
 }
 
+/// Turns a walk over the input into that of the convolution which maps the output back to it.
+walk transposed_walk(walk input, std::int64_t extra) {
+  if (extra < 0 || extra >= std::max(input.step, input.apart)) {
+    throw std::runtime_error("ConvTranspose: output_padding must be below the stride");
+  }
+  input.size = (input.size - 1) * input.step + extra + input.seen() - input.before - input.after;
+  return input;
+}
+
+onnx_tensor transposed_convolution(const onnx_call& c) {
+  const onnx_tensor& w = c.reals(1);
+  const auto extra = c.wholes("output_padding", {0, 0});
+  if (w.shape.size() != 4 || extra.size() != 2) {
+    throw std::runtime_error("ConvTranspose: only one and two dimensions are supported");
+  }
+  const frame f(c, {w.shape[2], w.shape[3]});
+  const auto groups = c.whole("group", 1), filters = w.shape[1];
+  if (groups < 1 || groups > f.channels || w.shape[0] != f.channels || f.channels % groups != 0 ||
+      (c.has(2) && c.reals(2).shape != onnx_shape{groups * filters})) {
+    throw std::runtime_error("ConvTranspose: the weights or biases are for other channels");
+  }
+  const walk down = transposed_walk(f.down, extra[0]), along = transposed_walk(f.along, extra[1]);
+  onnx_tensor out = real_tensor({f.pictures, groups * filters, down.size, along.size});
+  const auto area = down.size * along.size, inputs = f.down.size * f.along.size;
+  for (std::int64_t plane = 0; plane * area < std::ssize(out.numbers); ++plane) {
+    float* const to = out.numbers.data() + plane * area;
+    if (c.has(2))
+      std::fill_n(to, area, c.at(2).numbers[static_cast<std::size_t>(plane % out.shape[1])]);
+    for (std::int64_t k = 0; k < f.channels / groups; ++k) {
+      const auto source = plane / filters * (f.channels / groups) + k;
+      const float* const x = c.at(0).numbers.data() + source * inputs;
+      const float* const weights =
+          w.numbers.data() +
+          (source % f.channels * filters + plane % filters) * down.window * along.window;
+      for (std::int64_t i = 0; i < inputs; ++i) {
+        look(down, i / f.along.size, [&](std::int64_t a, std::int64_t row) {
+          look(along, i % f.along.size, [&](std::int64_t b, std::int64_t column) {
+            to[row * along.size + column] += x[i] * weights[a * along.window + b];
+          });
+        });
+      }
+    }
+  }
+  return out;
+}
+
 /// Pool is given each number that a window sees, and says what becomes of them.
 template <class Pool>
 onnx_tensor pool(const onnx_call& c) {
@@ -140,7 +192,7 @@ onnx_tensor pool(const onnx_call& c) {
             seen.take(picture[row * f.along.size + column]);
           });
         });
-        *to = seen.result(zeros ? f.down.window * f.along.window : 0);
+        *to = seen.result(zeros ? f.down.padded_cells(i) * f.along.padded_cells(j) : 0);
       }
     }
   }
@@ -192,6 +244,8 @@ onnx_tensor in_one_or_two_dimensions(const onnx_call& c) {
       values = {0, values[0], 0, values[1]};
     } else if (name == "kernel_shape" || name == "strides" || name == "dilations") {
       values.insert(values.begin(), 1);
+    } else if (name == "output_padding") {
+      values.insert(values.begin(), 0);
     }
   }
   std::vector<onnx_tensor> raised(c.inputs.size());
@@ -211,6 +265,7 @@ onnx_tensor in_one_or_two_dimensions(const onnx_call& c) {
 
 onnx_table picture_operations() {
   return {{"Conv", in_one_or_two_dimensions<convolve>},
+          {"ConvTranspose", in_one_or_two_dimensions<transposed_convolution>},
           {"MaxPool", in_one_or_two_dimensions<pool<largest>>},
           {"AveragePool", in_one_or_two_dimensions<pool<average>>},
           {"GlobalMaxPool", pool_all<largest>},

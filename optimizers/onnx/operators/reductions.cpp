@@ -20,6 +20,22 @@ struct sum_reducer {
   static auto next(auto sum, auto x) { return wrapping_sum(sum, x); }
 };
 
+struct product_reducer {
+  template <class Number>
+  static Number start() {
+    return 1;
+  }
+  static auto next(auto product, auto x) { return product * x; }
+  static std::int64_t next(std::int64_t product, std::int64_t x) {
+    return static_cast<std::int64_t>(static_cast<std::uint64_t>(product) *
+                                     static_cast<std::uint64_t>(x));
+  }
+};
+
+struct squares_reducer : sum_reducer {
+  static auto next(auto sum, auto x) { return wrapping_sum(sum, product_reducer::next(x, x)); }
+};
+
 /// A NaN wins.
 template <bool Largest>
 struct extreme_reducer {
@@ -70,6 +86,23 @@ onnx_tensor reduce_operation(const onnx_call& c) {
   for (std::size_t i = 0; i < axes.size(); ++i) {
     if (!axes[i]) out.shape.push_back(c.at(0).shape[i]);
   }
+  return out;
+}
+
+template <bool Largest>
+onnx_tensor reduce_extreme(const onnx_call& c) {
+  auto out = reduce_operation<extreme_reducer<Largest>>(c);
+  // The result is the limit of the type, and inference stores all integers alike.
+  if (c.float32_only && out.whole && c.at(0).size() == 0 && out.size() != 0) {
+    throw std::runtime_error(c.node.operation + " of an empty set needs real numbers");
+  }
+  return out;
+}
+
+onnx_tensor reduce_l2(const onnx_call& c) {
+  (void)c.reals(0);
+  auto out = reduce_operation<squares_reducer>(c);
+  for (float& x : out.numbers) x = std::sqrt(x);
   return out;
 }
 
@@ -138,8 +171,10 @@ onnx_tensor summed(const onnx_tensor& from, const std::vector<bool>& axes) {
 
 onnx_table reduction_operations() {
   return {{"ReduceSum", reduce_operation<sum_reducer>},
-          {"ReduceMax", reduce_operation<extreme_reducer<true>>},
-          {"ReduceMin", reduce_operation<extreme_reducer<false>>},
+          {"ReduceMax", reduce_extreme<true>},
+          {"ReduceMin", reduce_extreme<false>},
+          {"ReduceProd", reduce_operation<product_reducer>},
+          {"ReduceL2", reduce_l2},
           {"ArgMax", arg_extreme<true>},
           {"ArgMin", arg_extreme<false>},
           {"CumSum", cumulative_sum}};

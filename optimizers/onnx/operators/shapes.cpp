@@ -157,7 +157,7 @@ onnx_tensor slice(const onnx_call& c) {
       return step > 0 ? std::clamp<std::int64_t>(x, 0, size)
                       : std::clamp<std::int64_t>(x, -1, size - 1);
     };
-    const auto begin = bound(starts[i]), end = bound(ends[i]);
+    const auto begin = std::max<std::int64_t>(0, bound(starts[i])), end = bound(ends[i]);
     const auto length =
         step > 0 ? (end - begin + step - 1) / step : (begin - end - step - 1) / -step;
     shape[axis] = std::max<std::int64_t>(0, length);

@@ -141,6 +141,7 @@ class stage_run {
       const auto value = step.nodes[i].outputs.front();
       if (const auto smallest = sums[i].smallest_cell()) {
         result_.small_cells.emplace(plan_.names[value], *smallest);
+        result_.small_cell_positions.emplace(plan_.names[value], sums[i].smallest_position());
       }
       owned_[value] = std::move(sums[i]).take();
     }

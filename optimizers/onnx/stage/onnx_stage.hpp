@@ -42,6 +42,7 @@ struct stage_result {
   /// that contribute a non-zero term to a cell that has any. Sums whose non-empty cells all reach
   /// `count_max` are absent.
   std::map<std::string, std::size_t> small_cells{};
+  std::map<std::string, std::size_t> small_cell_positions{};  ///< Of those cells, row-major.
 };
 
 /// Evaluates a list of pure nodes. Chains of row-wise nodes and the sums that end them run on

@@ -52,26 +52,52 @@ column_masks masks_of_rows(const double* x, std::size_t rows, std::size_t width)
 }  // namespace
 
 bool row_sum::accepts(const onnx_node& node) {
-  if (node.domain.empty()) return node.operation == "ReduceSum";
+  if (node.domain.empty()) return node.operation == "ReduceSum" || node.operation == "ReduceMean";
   return node.domain == "starling" && (node.operation == "Cross" || node.operation == "SumBy");
 }
 
 void row_sum::add(const onnx_call& block) {
   if (block.node.operation == "Cross") {
+    skips_pairs_ = block.whole("pairs", 1) == 0;
     add_weighted_cross(block);
   } else if (block.node.operation == "SumBy") {
     add_groups(block);
   } else {
+    if (block.node.operation == "ReduceMean")
+      mean_of_ = mean_of_.value_or(0) + static_cast<double>(block.at(0).size());
     add_reduction(block);
   }
 }
 
-std::optional<std::size_t> row_sum::smallest_cell() const {
-  std::size_t smallest = count_max_;
-  for (const auto rows : counts_) {
-    if (rows > 0) smallest = std::min(smallest, rows);
+std::size_t row_sum::smallest_position() const {
+  const bool is_square = total_.shape.size() == 2 && total_.shape[0] == total_.shape[1];
+  const auto side = skips_pairs_ && is_square ? static_cast<std::size_t>(total_.shape[0]) : 0;
+  const auto has_enough = [&](std::size_t column) {
+    return counts_[column * (side + 1)] >= count_max_;
+  };
+  std::size_t smallest = count_max_, position = SIZE_MAX;
+  for (std::size_t i = 0; i < counts_.size(); ++i) {
+    if (counts_[i] == 0 || counts_[i] >= smallest ||
+        (side > 0 && has_enough(i / side) && has_enough(i % side)))
+      continue;
+    smallest = counts_[i];
+    position = i;
   }
-  return smallest < count_max_ ? std::optional(smallest) : std::nullopt;
+  return position;
+}
+
+std::optional<std::size_t> row_sum::smallest_cell() const {
+  const auto position = smallest_position();
+  return position == SIZE_MAX ? std::nullopt : std::optional(counts_[position]);
+}
+
+onnx_tensor row_sum::take() && {
+  if (mean_of_) {
+    const double count = *mean_of_ / static_cast<double>(total_.size());
+    for (auto& x : total_.doubles) x /= count;
+    for (auto& x : total_.numbers) x /= static_cast<float>(count);
+  }
+  return std::move(total_);
 }
 
 void row_sum::start(const onnx_tensor& like, const onnx_shape& shape) {

@@ -9,15 +9,15 @@
 
 namespace starling::optimizers {
 
-/// A sum over axis 0 (ReduceSum, Cross or SumBy) that takes its rows block by block, and counts the
-/// rows that contribute a non-zero term to each cell. A row counts once in a cell, however many of
-/// its numbers go there, and NaN is not zero.
+/// A sum over axis 0 (ReduceSum, ReduceMean, Cross or SumBy) that takes its rows block by block,
+/// and counts the rows that contribute a non-zero term to each cell. A row counts once in a cell,
+/// however many of its numbers go there, and NaN is not zero.
 class row_sum {
  public:
   /// Cells are counted until they reach `count_max`. With 0, nothing is counted.
   explicit row_sum(std::size_t count_max) : count_max_(count_max) {}
 
-  /// Whether the node is one of the three operators.
+  /// Whether the node is one of these operators.
   static bool accepts(const onnx_node& node);
 
   /// A third input of Cross, which only the planner adds, is multiplied with the second.
@@ -27,8 +27,10 @@ class row_sum {
 
   /// The smallest count above 0; none if there is none below `count_max`.
   [[nodiscard]] std::optional<std::size_t> smallest_cell() const;
+  /// Where that cell is.
+  [[nodiscard]] std::size_t smallest_position() const;
   /// The sum, after at least one block.
-  [[nodiscard]] onnx_tensor take() && { return std::move(total_); }
+  [[nodiscard]] onnx_tensor take() &&;
 
  private:
   void start(const onnx_tensor& like, const onnx_shape& shape);
@@ -41,6 +43,9 @@ class row_sum {
 
   std::size_t count_max_;
   bool started_ = false;
+  /// A Cross with the attribute `pairs` = 0: two columns that both have enough rows make no cell.
+  bool skips_pairs_ = false;
+  std::optional<double> mean_of_;  ///< ReduceMean: how many numbers were added in all.
   onnx_tensor total_;
   std::vector<std::size_t> counts_;    ///< By cell.
   std::size_t open_cells_ = 0;         ///< Those below `count_max_`. At 0, counting stops.

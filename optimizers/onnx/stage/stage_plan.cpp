@@ -8,6 +8,7 @@
 
 #include "optimizers/onnx/stage/row_sum.hpp"
 #include "optimizers/onnx/stage/statistics.hpp"
+#include "optimizers/onnx/stage/withholding.hpp"
 
 namespace starling::optimizers {
 
@@ -221,6 +222,10 @@ std::optional<custom_operator> built_in_operator(const onnx_node& node) {
   if (node.domain != "starling") return std::nullopt;
   if (row_sum::accepts(node)) return custom_operator{sum_of_one_block};
   if (name == "RiskSums") return custom_operator{risk_sums_operation};
+  if (name == "Concordance") return custom_operator{concordance_operation};
+  if (name == "Coarsen") return custom_operator{coarsen_operation};
+  if (name == "SmallCells") return custom_operator{small_cells_operation};
+  if (name == "SmallGroups") return custom_operator{small_groups_operation};
   if (name == "Solve") return custom_operator{solve_operation};
   if (name == "Eigh") return custom_operator{eigh_operation};
   return std::nullopt;

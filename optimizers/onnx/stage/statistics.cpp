@@ -11,7 +11,9 @@
 #include <armadillo>
 #include <cmath>
 #include <limits>
+#include <numeric>
 #include <stdexcept>
+#include <tuple>
 #include <utility>
 
 #include "optimizers/core/kernels/blas_threads_driver.hpp"
@@ -43,12 +45,26 @@ std::size_t side_of_square(const onnx_call& c) {
 
 enum class risk_rows : std::int64_t { at_risk, tied, tied_before, not_later };
 
-/// Pairs of time and row, in the order in which the running sum passes them.
-std::vector<std::pair<double, std::size_t>> risk_order(const onnx_tensor& time, risk_rows over) {
-  std::vector<std::pair<double, std::size_t>> order;
-  for (std::size_t row = 0; row < time.doubles.size(); ++row) {
-    const double t = time.doubles[row];
-    if (!std::isnan(t)) order.emplace_back(over == risk_rows::at_risk ? -t : t, row);
+/// Input `index` if the call has it, or else `fallback`; one number for each row.
+std::vector<double> per_row_input(const onnx_call& call, std::size_t index,
+                                  std::vector<double> fallback) {
+  if (!call.has(index)) return fallback;
+  if (call.at(index).size() != fallback.size())
+    throw std::runtime_error(call.node.operation + " needs inputs with the same rows");
+  return converted(call.at(index), onnx_element::float64).doubles;
+}
+
+/// Stratum, time and row.
+using risk_entry = std::tuple<double, double, std::size_t>;
+
+/// In the order in which the running sum passes them.
+std::vector<risk_entry> risk_order(const std::vector<double>& time,
+                                   const std::vector<double>& stratum, risk_rows over) {
+  std::vector<risk_entry> order;
+  for (std::size_t row = 0; row < time.size(); ++row) {
+    const double t = time[row];
+    if (!std::isnan(t) && !std::isnan(stratum[row]))
+      order.emplace_back(stratum[row], over == risk_rows::at_risk ? -t : t, row);
   }
   std::ranges::sort(order);
   return order;
@@ -67,20 +83,25 @@ std::vector<onnx_tensor> risk_sums_operation(const onnx_call& call) {
     throw std::runtime_error("RiskSums: over must be 0, 1, 2 or 3");
   }
   const auto width = layout_around(x.shape, 0).inner;
-  const auto order = risk_order(time, over);
+  const auto strata = per_row_input(call, 2, std::vector<double>(time.size()));
+  const auto order = risk_order(time.doubles, strata, over);
+  const auto askers =
+      call.has(3) ? risk_order(per_row_input(call, 3, time.doubles), strata, over) : order;
   onnx_tensor out = zeros_like(x, x.shape);
   std::ranges::fill(out.doubles, undefined_result);
-  std::vector<double> sum(order.empty() ? 0 : width);
-  const auto write = [&](std::size_t i) {
-    std::ranges::copy(sum, out.doubles.data() + order[i].second * width);
-  };
-  for (std::size_t first = 0, end = 0; first < order.size(); first = end) {
-    if (over == risk_rows::tied || over == risk_rows::tied_before) std::ranges::fill(sum, 0);
-    for (; end < order.size() && order[end].first == order[first].first; ++end) {
-      if (over == risk_rows::tied_before) write(end);
-      for (std::size_t k = 0; k < width; ++k) sum[k] += x.doubles[order[end].second * width + k];
+  std::vector<double> sum(askers.empty() ? 0 : width);
+  const bool only_ties = over == risk_rows::tied || over == risk_rows::tied_before;
+  auto next = order.begin();
+  risk_entry set_start{};
+  for (const auto& [stratum, t, row] : askers) {
+    const risk_entry start{stratum, only_ties ? t : -HUGE_VAL, 0};
+    if (std::exchange(set_start, start) != start) std::ranges::fill(sum, 0);
+    const risk_entry end{stratum, t, over == risk_rows::tied_before ? row : SIZE_MAX};
+    for (; next != order.end() && *next < end; ++next) {
+      if (*next < start) continue;
+      for (std::size_t k = 0; k < width; ++k) sum[k] += x.doubles[std::get<2>(*next) * width + k];
     }
-    for (std::size_t i = first; i < end && over != risk_rows::tied_before; ++i) write(i);
+    std::ranges::copy(sum, out.doubles.data() + row * width);
   }
   std::vector<onnx_tensor> results;
   results.push_back(in_type_of(call.at(0), std::move(out)));
@@ -130,6 +151,49 @@ std::vector<onnx_tensor> eigh_operation(const onnx_call& call) {
       vectors.doubles[i] *= -1;
   }
   return {in_type_of(call.at(0), std::move(values)), in_type_of(call.at(0), std::move(vectors))};
+}
+
+std::vector<onnx_tensor> concordance_operation(const onnx_call& call) {
+  const auto score = widened_input(call, 0).doubles;
+  const auto strata = per_row_input(call, 2, score), event = per_row_input(call, 3, score);
+  const auto by_score = risk_order(score, strata, risk_rows::not_later);
+  const auto by_time = risk_order(per_row_input(call, 1, score), strata, risk_rows::at_risk);
+  if (by_score.size() != score.size())
+    throw std::runtime_error("Concordance needs a score for each row");
+  std::vector<double> tree(score.size() + 1);  // Fenwick's, of the rows that last longer
+  const auto rank = [&](const risk_entry& of) {
+    return static_cast<std::size_t>(std::ranges::lower_bound(by_score, of) - by_score.begin());
+  };
+  const auto before = [&](const risk_entry& end) {
+    double count = 0;
+    for (auto i = rank(end); i > 0; i &= i - 1) count += tree[i];
+    return count;
+  };
+  auto out = zero_tensor(onnx_element::float64, {std::ssize(score), 2});
+  for (auto first = by_time.begin(); first != by_time.end();) {
+    const double stratum = std::get<0>(*first);
+    const auto end =
+        std::ranges::lower_bound(by_time, risk_entry{stratum, std::get<1>(*first), SIZE_MAX});
+    const auto for_each = [&](bool events, const auto& use) {
+      for (auto at = first; at != end; ++at) {
+        if ((event[std::get<2>(*at)] != 0) == events) use(std::get<2>(*at));
+      }
+    };
+    const auto insert = [&](std::size_t row) {
+      for (auto i = rank({stratum, score[row], row}) + 1; i < tree.size(); i += i & (~i + 1))
+        ++tree[i];
+    };
+    for_each(false, insert);
+    for_each(true, [&](std::size_t row) {
+      const double others = before({stratum, -HUGE_VAL, 0});
+      out.doubles[2 * row] =
+          (before({stratum, score[row], 0}) + before({stratum, score[row], SIZE_MAX})) / 2 - others;
+      out.doubles[2 * row + 1] = before({stratum, HUGE_VAL, SIZE_MAX}) - others;
+    });
+    for_each(true, insert);
+    first = end;
+  }
+  return {out};
 }
 
 }  // namespace starling::optimizers

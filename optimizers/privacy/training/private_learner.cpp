@@ -26,7 +26,7 @@ class private_learner final : public wrapping_strategy<> {
  public:
   using unit_of_round = std::function<double(messages::round_number)>;
   /// `unit`: empty unless the noise is shared.
-  private_learner(std::unique_ptr<strategy> inner, std::shared_ptr<private_model> noisy,
+  private_learner(std::unique_ptr<strategy> inner, std::shared_ptr<private_steps> noisy,
                   messages::sample_count declared, unit_of_round unit)
       : wrapping_strategy(std::move(inner)),
         noisy_(std::move(noisy)),
@@ -34,13 +34,13 @@ class private_learner final : public wrapping_strategy<> {
         unit_(std::move(unit)) {}
 
   proposal propose(messages::round_number round) override {
-    const std::uint64_t steps_before = noisy_->steps_taken();
+    const std::uint64_t steps_before = noisy_->taken();
     proposal out = inner_->propose(round);
     out.samples = declared_;
     out.score = 0;
     out.withheld = out.withheld || noisy_->exhausted();
     if (!unit_ || out.withheld) return out;
-    STARLING_ASSERT(noisy_->steps_taken() == steps_before + 1,
+    STARLING_ASSERT(noisy_->taken() == steps_before + 1,
                     "shared noise needs exactly one step for each update");
     out.exact = std::make_shared<const integer_update>(
         integer_update{noisy_->take_integers(), unit_(round)});
@@ -52,10 +52,25 @@ class private_learner final : public wrapping_strategy<> {
   }
 
  private:
-  std::shared_ptr<private_model> noisy_;
+  std::shared_ptr<private_steps> noisy_;
   messages::sample_count declared_;
   unit_of_round unit_;
 };
+
+std::optional<private_rejection> check_batch_statistics(const model& learned) {
+  if (const auto* part = dynamic_cast<const partial_model*>(&learned)) {
+    return check_batch_statistics(part->whole());  // frozen layers mix examples as well
+  }
+  for (const auto& block : learned.layout()) {
+    if (!block.observed) continue;
+    return private_rejection{"model", "'" + block.name +
+                                          "' holds batch statistics, which mix examples and get no "
+                                          "noise: replace batch_norm by group_norm"};
+  }
+  return std::nullopt;
+}
+
+}  // namespace
 
 std::optional<private_rejection> check_private_numbers(const private_options& privacy) {
   if (!(privacy.clip >= 1e-6 && privacy.clip <= 1e6)) {
@@ -78,21 +93,6 @@ std::optional<private_rejection> check_private_numbers(const private_options& pr
   }
   return std::nullopt;
 }
-
-std::optional<private_rejection> check_batch_statistics(const model& learned) {
-  if (const auto* part = dynamic_cast<const partial_model*>(&learned)) {
-    return check_batch_statistics(part->whole());  // frozen layers mix examples as well
-  }
-  for (const auto& block : learned.layout()) {
-    if (!block.observed) continue;
-    return private_rejection{"model", "'" + block.name +
-                                          "' holds batch statistics, which mix examples and get no "
-                                          "noise: replace batch_norm by group_norm"};
-  }
-  return std::nullopt;
-}
-
-}  // namespace
 
 std::optional<private_rejection> check_private_training(const model& learned,
                                                         const starling::strategy::gradient& how,
@@ -177,8 +177,15 @@ std::unique_ptr<strategy> make_private_learner(const learner_maker& make,
                              .micro_batches = work.micro_batches,
                              .threads = options.device ? nullptr : options.threads});
   task.learned = noisy;
-  return std::make_unique<private_learner>(make(std::move(task), options), noisy, declared,
-                                           std::move(unit));
+  return std::make_unique<private_learner>(make(std::move(task), options),
+                                           std::shared_ptr<private_steps>(noisy, &noisy->steps()),
+                                           declared, std::move(unit));
+}
+
+std::unique_ptr<strategy> with_public_figures(std::unique_ptr<strategy> inner,
+                                              const std::shared_ptr<private_steps>& steps) {
+  return std::make_unique<private_learner>(std::move(inner), steps, steps->options().samples,
+                                           nullptr);
 }
 
 }  // namespace starling::optimizers

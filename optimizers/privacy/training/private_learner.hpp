@@ -11,11 +11,17 @@
 
 namespace starling::optimizers {
 
+class private_steps;
+
 /// A setting that private training cannot work with.
 struct private_rejection {
   std::string key;     ///< In the swarm file: "model", "strategy.class_weights".
   std::string reason;  ///< What is wrong, and what is accepted.
 };
+
+/// Returns why the numbers are out of range, if they are.
+[[nodiscard]] std::optional<private_rejection> check_private_numbers(
+    const private_options& privacy);
 
 /// Returns why `learned` cannot be trained privately with these settings, if it cannot.
 [[nodiscard]] std::optional<private_rejection> check_private_training(
@@ -53,5 +59,9 @@ using learner_maker =
 [[nodiscard]] std::unique_ptr<strategy> make_private_learner(
     const learner_maker& make, const starling::strategy::gradient& how, learning_task task,
     const learner_options& options, private_options privacy);
+
+/// For a strategy that takes `steps` itself: its proposals and checkpoints are as described above.
+[[nodiscard]] std::unique_ptr<strategy> with_public_figures(
+    std::unique_ptr<strategy> inner, const std::shared_ptr<private_steps>& steps);
 
 }  // namespace starling::optimizers

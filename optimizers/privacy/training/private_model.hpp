@@ -8,18 +8,11 @@
 
 #include "optimizers/core/gradient/stepping_model.hpp"
 #include "optimizers/privacy/noise/gaussian_mechanism.hpp"
+#include "optimizers/privacy/training/private_steps.hpp"
 #include "optimizers/private_options.hpp"
 #include "optimizers/state.hpp"
 
 namespace starling::optimizers {
-
-/// The largest expected batch. At this size the margin for rounding takes 41 % of the clipping
-/// norm.
-inline constexpr double private_batch_max = 250'000;
-
-/// Returns the grid of the noise for a model of `dimension` parameters, or why there is none.
-[[nodiscard]] messages::result<noise_grid, std::string> private_noise_grid(
-    const private_options& privacy, std::size_t dimension);
 
 /// A model whose gradient is one step of DP-SGD on the rows that it holds: a Poisson sample of
 /// them, clipped per example, summed, with noise, and divided by the expected batch size.
@@ -42,12 +35,13 @@ class private_model final : public model {
                   std::span<float> gradient) const override;
 
   /// Whether a charge has been denied.
-  [[nodiscard]] bool exhausted() const { return exhausted_; }
-  [[nodiscard]] std::uint64_t steps_taken() const { return step_; }
+  [[nodiscard]] bool exhausted() const { return steps_.exhausted(); }
+  [[nodiscard]] std::uint64_t steps_taken() const { return steps_.taken(); }
   /// With shared noise: moves out the integers of the last gradient.
-  [[nodiscard]] std::vector<std::int32_t> take_integers();
+  [[nodiscard]] std::vector<std::int32_t> take_integers() { return steps_.take_integers(); }
   /// Stores or restores the step counter, which never decreases, so no noise is used twice.
-  void exchange(state& s);
+  void exchange(state& s) { steps_.exchange(s); }
+  [[nodiscard]] private_steps& steps() { return steps_; }
 
   [[nodiscard]] std::size_t dimension() const override { return plain_->dimension(); }
   [[nodiscard]] std::size_t features() const override { return plain_->features(); }
@@ -67,22 +61,16 @@ class private_model final : public model {
     /// Returns the i-th of `parts` parts of nearly equal size.
     [[nodiscard]] sampled_rows part(std::size_t i, std::size_t parts) const;
   };
-  [[nodiscard]] bool pay_for_step() const;
+
   void add_micro_batches(std::span<const float> parameters, const sampled_rows& sample,
                          std::span<float> sum) const;
   void add_rows(std::span<const float> parameters, const sampled_rows& sample,
                 std::span<float> sum) const;
-  void add_step_noise(messages::key_stream& stream, std::span<float> sum) const;
 
   std::shared_ptr<const model> plain_;
   shard rows_;
-  messages::stream_key key_;
   options o_;
-  noise_grid grid_;
-  mutable std::uint64_t step_ = 0;  ///< Selects the key streams of the next step.
-  mutable std::size_t steps_paid_ = 0;
-  mutable bool exhausted_ = false;
-  mutable std::vector<std::int32_t> integers_;
+  mutable private_steps steps_;
 };
 
 }  // namespace starling::optimizers

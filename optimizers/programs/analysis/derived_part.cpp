@@ -81,7 +81,8 @@ double operations_of(const node& each, const type_table& types, axis_sizes axes)
   if (is_starling(each, "SumBy"))
     return moved + count(each.inputs[1]) * (first.size() == 2 ? length(first[1]) : 1);
   if (is_starling(each, "Solve") || is_starling(each, "Eigh")) return 10 * moved * length(first[0]);
-  if (is_starling(each, "RiskSums")) return moved * std::log2(2 + length(first[0]));
+  if (is_starling(each, "RiskSums") || is_starling(each, "Concordance") || is_withholding(each))
+    return moved * std::log2(2 + length(first[0]));
   return moved;
 }
 

@@ -1,12 +1,16 @@
 #include "optimizers/programs/analysis/disclosure.hpp"
 
 #include <algorithm>
+#include <cmath>
+#include <map>
 #include <sstream>
 #include <utility>
 
 #include "messages/text/listed.hpp"
 #include "messages/text/number_format.hpp"
 #include "messages/text/printable.hpp"
+#include "optimizers/privacy/accounting/accountant.hpp"
+#include "optimizers/programs/graph/data_calls.hpp"
 #include "optimizers/programs/graph/program_error.hpp"
 
 namespace starling::programs {
@@ -82,6 +86,41 @@ std::string totals_of(const disclosure& leaves) {
   return text + (leaves.reveals_rows() ? "" : "; nothing per row");
 }
 
+/// Replaces derived columns by their sources, and adds up the noise.
+void add_data_calls(const std::vector<node>& part, disclosure& leaves) {
+  std::map<std::string, optimizers::cohort> cohorts;
+  std::set<std::string> texts;
+  const auto note = [&](const std::string& text) {
+    if (texts.insert(text).second) leaves.cohorts.push_back(text);
+  };
+  for_each_node(part, [&](const node& each) {
+    if (role_of(each) != role::data || each.operation != "Cohort") return;
+    const auto& own = cohorts[text_of(each, "slot")] = cohort_of(each);
+    leaves.columns.merge(own.sources());
+    leaves.names_site = leaves.names_site || own.names_site();
+    for (const auto& [column, codes] : own.missing_codes)
+      note(column + " is missing for " + messages::listed(codes));
+    for (std::size_t i = 0; i < own.derived.size(); ++i) {
+      const auto& text = texts_of(each, "derive")[2 * i + 1];
+      note(own.derived[i].first == text ? text : own.derived[i].first + " = " + text);
+    }
+    if (own.filter) note("only rows where " + text_of(each, "where"));
+  });
+  double precision = 0;
+  for_each_repeated(part, [&](const node& each, double times) {
+    const bool is_data = role_of(each) == role::data;
+    if (!role_of(each) || (is_data && each.operation == "Cohort")) return;
+    if (is_data && each.operation == "NoisySums")
+      precision += times / std::pow(noise_of(each), 2);
+    else
+      leaves.reads_exactly = true;
+    for (const auto& column : texts_of(each, "columns"))
+      if (is_data && cohorts[text_of(each, "slot")].find(column) == nullptr)
+        leaves.columns.insert(column);
+  });
+  if (precision > 0) leaves.noise = 1 / std::sqrt(precision);
+}
+
 std::int64_t widest_cross(const std::vector<node>& part, const type_table& types,
                           const std::set<std::string>& sums) {
   std::int64_t widest = 0;
@@ -127,7 +166,7 @@ disclosure derive_disclosure(const std::vector<node>& part, const type_table& ty
     if (role_of(each) == role::protocol) leaves.protocols.insert(text_of(each, "slot"));
     if (role_of(each) == role::data) {
       const auto& columns = texts_of(each, "columns");
-      leaves.columns.insert(columns.begin(), columns.end());
+
       const bool reads = std::any_of(each.outputs.begin(), each.outputs.end(),
                                      [&](auto& name) { return grades.of(name) == grade::rows; });
       if (reads && columns.empty() && each.operation != "Design") leaves.columns.insert("*");
@@ -137,7 +176,8 @@ disclosure derive_disclosure(const std::vector<node>& part, const type_table& ty
     for (std::size_t i = 0; transmits && i < each.inputs.size(); ++i) {
       const auto& name = each.inputs[i];
       auto origin = grades.provenance_of(name);
-      names += origin.columns.size() + origin.components.size() + origin.sums.size();
+      names += origin.columns.size() + origin.components.size() + origin.sums.size() +
+               origin.reads.size();
       if (leaves.values.size() == exits_max || names > provenance_names_max)
         throw program_error(fault::malformed, describe(each) + ": a part sends at most " +
                                                   std::to_string(exits_max) + " values, from " +
@@ -147,6 +187,7 @@ disclosure derive_disclosure(const std::vector<node>& part, const type_table& ty
                                std::move(origin)});
     }
   });
+  add_data_calls(part, leaves);
   leaves.parameters = widest_cross(part, types, leaves.origin().sums);
   return leaves;
 }
@@ -156,7 +197,14 @@ std::string to_text(const disclosure& leaves, const std::string& rows_read) {
   write_values(text, leaves, true);
   const auto columns = leaves.columns.empty() ? "no column" : listed_names(leaves.columns);
   write_line(text, "reads", rows_read.empty() ? columns : columns + " (" + rows_read + ')');
+  for (const auto& line : leaves.cohorts) write_line(text, "cohort", line);
   write_values(text, leaves, false);
+  if (leaves.noise > 0) {
+    text.precision(4);
+    text << "noise   epsilon " << optimizers::epsilon_spent({leaves.noise, 1, 1}, 1e-5)
+         << " at delta 1e-5 for each row"
+         << (leaves.reads_exactly ? ", but it ALSO READS WITHOUT NOISE\n" : "\n");
+  }
   if (!leaves.protocols.empty())
     write_line(text, "sends",
                "the own messages of the protocols " + listed_names(leaves.protocols));

@@ -28,6 +28,13 @@ struct disclosure {
   /// The widest operand of a `Cross` over rows that reaches an exit, for the rule on parameters
   /// per row.
   std::int64_t parameters = 0;
+  std::vector<std::string>
+      cohorts{};            ///< The filters, derived columns and missing-value codes, as text.
+  bool names_site = false;  ///< A column says which site a row is from.
+  /// The noise multiplier of one Gaussian mechanism that equals all its `NoisySums`; 0: it has
+  /// none.
+  double noise = 0;
+  bool reads_exactly = false;  ///< It calls a component in any other way.
 
   /// The most numbers that leave in a whole run.
   [[nodiscard]] double numbers(axis_sizes axes) const;

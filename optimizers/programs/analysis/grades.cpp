@@ -100,6 +100,10 @@ void grade_table::add_component_call(const node& call, role kind, bool is_privat
     connect(slot, index);
     if (result.has_rows)
       for (const auto& input : call.inputs) connect(index_.at(input), index);
+    if (kind == role::data && call.operation == "NoisySums" && !result.has_rows) {
+      result.floor = grade::summary;
+      continue;
+    }
     if (kind == role::data) {
       result.floor = grade::rows;
       result.selects_rows = !reads_all_rows(call) || !call.inputs.empty();
@@ -176,9 +180,12 @@ provenance grade_table::provenance_of(const std::string& value) const {
     seen[index] = true;
     ahead.insert(ahead.end(), at.sources.begin(), at.sources.end());
     if (at.is_row_sum && at.highest_source == grade::rows) found.sums.insert(at.name);
+    if (at.producer == nullptr) continue;
+    found.withholds = found.withholds || is_withholding(*at.producer);
     if (at.floor == grade::open) continue;
     const auto kind = role_of(*at.producer);
     const auto& columns = texts_of(*at.producer, "columns");
+    for (const auto& column : columns) found.reads.emplace(text_of(*at.producer, "slot"), column);
     if (kind != role::data)
       found.components.insert(kind ? text_of(*at.producer, "slot") : at.producer->operation);
     else if (columns.empty() && at.producer->operation != "Design")

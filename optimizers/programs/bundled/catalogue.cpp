@@ -4,6 +4,7 @@
 #include <stdexcept>
 
 #include "messages/text/listed.hpp"
+#include "optimizers/programs/bundled/analysis.hpp"
 #include "optimizers/programs/graph/passport.hpp"
 #include "optimizers/programs/graph/program_error.hpp"
 
@@ -34,9 +35,9 @@ result_table table_of_outputs(const program_outputs& outputs) {
 
 const std::vector<bundled_program>& bundled_programs() {
   static const std::vector<bundled_program> all{
-      summary_program(), crosstab_program(),      glm_program(),    kaplan_meier_program(),
-      cox_program(),     boosted_trees_program(), kmeans_program(), pca_program(),
-      fedavg_program(),  split_program()};
+      summary_program(), crosstab_program(),      glm_program(),      kaplan_meier_program(),
+      cox_program(),     boosted_trees_program(), kmeans_program(),   pca_program(),
+      fedavg_program(),  split_program(),         validate_program(), study_program()};
   return all;
 }
 
@@ -96,7 +97,9 @@ program_results results_of(const optimizers::onnx_file& file, const program_outp
   if (origin.name.empty()) return {.tables = {table_of_outputs(outputs)}};
   const auto& program = find_bundled(origin.name);
   program_results results{origin.name, complete_options(program.options, origin.options)};
-  program.interpret(outputs, results);
+  interpret_analysis(program, outputs, results);
+  if (!outputs.sites.empty())
+    results.facts.emplace_back("site_names", messages::listed(outputs.sites));
   return results;
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "optimizers/onnx/format/onnx_file.hpp"
+#include "optimizers/programs/recorder/graph.hpp"
 #include "optimizers/programs/statistics/options.hpp"
 #include "optimizers/programs/statistics/results.hpp"
 
@@ -21,6 +22,8 @@ struct bundled_program {
   optimizers::onnx_file (*build)(const bundled_options& options);
   /// Fills in the facts, tables, warnings and failure of `results`, which has the options.
   void (*interpret)(const program_outputs& outputs, program_results& results);
+  /// Null unless it can be an analysis of a study.
+  void (*record)(graph& g, const bundled_options& options) = nullptr;
 };
 
 bundled_program summary_program();
@@ -33,6 +36,8 @@ bundled_program kmeans_program();
 bundled_program pca_program();
 bundled_program fedavg_program();
 bundled_program split_program();
+bundled_program validate_program();
+bundled_program study_program();
 
 const std::vector<bundled_program>& bundled_programs();
 const bundled_program& find_bundled(std::string_view name);
@@ -53,5 +58,11 @@ bool matches_origin(const optimizers::onnx_file& file);
 
 /// Returns what an analyst reads. A program that is not bundled gets one table of all outputs.
 program_results results_of(const optimizers::onnx_file& file, const program_outputs& outputs);
+
+/// Adds to the options of `validate` those that define a model of `glm` or `cox`, without its
+/// filter.
+void add_model_options(const bundled_origin& model, bundled_options& to);
+/// The same with the coefficients.
+void add_fitted_model(const program_results& fitted, bundled_options& to);
 
 }  // namespace starling::programs

@@ -3,9 +3,10 @@
 #include <numeric>
 #include <stdexcept>
 
-#include "optimizers/programs/bundled/catalogue.hpp"
+#include "optimizers/programs/bundled/analysis.hpp"
 #include "optimizers/programs/statistics/distributions.hpp"
-#include "optimizers/programs/statistics/model_frame.hpp"
+#include "optimizers/programs/statistics/merged_bins.hpp"
+#include "optimizers/programs/statistics/private_sums.hpp"
 
 namespace starling::programs {
 namespace {
@@ -26,25 +27,35 @@ struct crosstab_layout {
   }
 };
 
-program_file build_crosstab(const bundled_options& options) {
+void record_crosstab(graph& g, const bundled_options& options) {
   const crosstab_layout layout(options);
-  return compile_for_tables(module("crosstab", [&](graph& g) {
-    const auto table = g.data(complete_rows_slot);
-    count_rows(g, layout.columns[0], layout.levels, sum_of_all_sites(g));
-    const auto row = table.category(layout.columns[0], layout.down);
-    const auto column = table.category(layout.columns[1], layout.across);
-    const auto cell = row * static_cast<double>(layout.across.size()) + column;
-    const auto cells = std::ssize(layout.down) * std::ssize(layout.across);
-    g.output("counts", g.sum("counts", sum_by(table.ones(), cell, cells)));
-  }));
+  if (wants_privacy(options))
+    return g.output(
+        "released_counts",
+        private_sums(options, 1, layout.columns[0], layout.levels).histogram(g, layout.columns[1]));
+  const auto table = g.data(complete_rows_slot);
+  count_rows(g, sum_of_all_sites(g));
+  const auto row = table.category(layout.columns[0], layout.down);
+  const auto column = table.category(layout.columns[1], layout.across);
+  const auto cell = row * static_cast<double>(layout.across.size()) + column;
+  const auto cells = std::ssize(layout.down) * std::ssize(layout.across);
+  const auto withheld =
+      reshape(small_cells(cell, std::ssize(layout.down), std::ssize(layout.across)), {cells});
+  g.output("released_counts",
+           g.sum("counts", sum_by(table.ones(), released_groups(cell, withheld), cells)));
+  g.output("withheld", g.sum("withheld", withheld));
 }
 
 /// Pearson's test, without a continuity correction, over the categories that have rows.
 void interpret_crosstab(const program_outputs& outputs, program_results& results) {
   const crosstab_layout layout(results.options);
-  if (!report_rows(outputs, results)) return;
+  if (!wants_privacy(results.options) && !report_rows(outputs, results)) return;
   const auto width = layout.across.size();
-  const auto counts = outputs.numbers("counts", layout.down.size() * width);
+  const auto counts = outputs.numbers(outputs.has("counts") ? "counts" : "released_counts",
+                                      layout.down.size() * width);
+  const auto withheld = outputs.has("withheld") ? outputs.numbers("withheld", counts.size())
+                                                : std::vector<double>(counts.size());
+  result_table incomplete{"withheld", {"row", "column", "at_least"}};
   std::vector<double> row_totals(layout.down.size());
   std::vector<double> column_totals(width);
   result_table table{"counts", {layout.columns[0]}};
@@ -53,9 +64,20 @@ void interpret_crosstab(const program_outputs& outputs, program_results& results
     row_totals[i / width] += counts[i];
     column_totals[i % width] += counts[i];
     if (i % width == 0) table.rows.push_back({layout.down[i / width]});
-    table.rows.back().emplace_back(counts[i]);
+    table.rows.back().emplace_back(withheld[i] > 0 ? std::nan("") : counts[i]);
+    if (withheld[i] > 0)
+      incomplete.rows.push_back({layout.down[i / width], layout.across[i % width], counts[i]});
   }
   results.tables = {table};
+  if (wants_privacy(results.options))
+    return private_sums(results.options, 1, "", {}).report(outputs, results);
+  if (!incomplete.rows.empty()) {
+    results.tables.push_back(incomplete);
+    results.warnings.emplace_back(
+        "a site withholds small cells and those that would reveal them, so there is no test; "
+        "--derive can merge categories");
+    return;
+  }
   const double all = std::accumulate(counts.begin(), counts.end(), 0.0);
   double statistic = 0;
   bool sparse = false;
@@ -78,11 +100,13 @@ void interpret_crosstab(const program_outputs& outputs, program_results& results
 }  // namespace
 
 bundled_program crosstab_program() {
-  return {"crosstab",
-          "A contingency table of two columns, with the chi-squared test",
-          {columns_option(), levels_option()},
-          build_crosstab,
-          interpret_crosstab};
+  return analysis_program<crosstab_program>(
+      {"crosstab",
+       "A contingency table of two columns, with the chi-squared test",
+       {columns_option(), levels_option(), epsilon_option(), delta_option()},
+       nullptr,
+       interpret_crosstab,
+       record_crosstab});
 }
 
 }  // namespace starling::programs

@@ -8,6 +8,7 @@
 #include "optimizers/programs/recorder/slots.hpp"
 #include "optimizers/programs/statistics/model_frame.hpp"
 #include "optimizers/programs/statistics/network_training.hpp"
+#include "optimizers/programs/statistics/site_units.hpp"
 
 // In each round the sites take steps of stochastic gradient descent from the common parameters, and
 // a rule combines their results, weighted by their rows.
@@ -91,11 +92,12 @@ void record_fedavg(graph& g, const bundled_options& options) {
 
   const auto table = g.data(complete_rows_slot);
   const auto own_rows = total(table.ones());
-  const auto rows = maximum(count_rows(g, columns.front(), {}, sum_of_all_sites(g)), 1);
+  const auto rows = maximum(count_rows(g, sum_of_all_sites(g)), 1);
   const auto x = table.matrix(columns);
   const auto y = is_regression ? table.column(target.column)
                                : cast(table.category(target.column, target.classes));
   const bool robust = fedavg_is_robust(options);
+  if (scale && !robust) record_unit_check(x);
   const fedavg_scaling inputs("input", x, rows, scale, robust ? &own_rows : nullptr);
   const fedavg_scaling targets("target", y, rows, scale && is_regression,
                                robust ? &own_rows : nullptr);
@@ -179,6 +181,7 @@ void interpret_fedavg(const program_outputs& outputs, program_results& results) 
                                  ? "lower --rate, or look for extreme values in the tables"
                                  : "lower --rate, or add --scale";
   if (!report_rows(outputs, results)) return;
+  report_unit_check(columns, outputs, results);
   if (!(outputs.number("diverged") < 0.5)) {
     const auto text = "training diverged at a site; " + remedy;
     if (option_integer(results.options, "byzantine", 0, 1'000'000) == 0) {

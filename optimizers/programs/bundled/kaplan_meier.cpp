@@ -1,14 +1,15 @@
-#include "optimizers/programs/bundled/kaplan_meier.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <limits>
 #include <numeric>
 #include <stdexcept>
 
-#include "optimizers/programs/bundled/catalogue.hpp"
+#include "optimizers/programs/bundled/analysis.hpp"
 #include "optimizers/programs/statistics/distributions.hpp"
-#include "optimizers/programs/statistics/model_frame.hpp"
+#include "optimizers/programs/statistics/merged_bins.hpp"
+#include "optimizers/programs/statistics/survival_counts.hpp"
 
 // Survival curves on a public time grid. A time is rounded up to the next point of the grid, and a
 // row that outlasts the grid is censored at its last point.
@@ -20,13 +21,16 @@ namespace {
 
 struct survival_layout {
   model_terms terms;
-  std::vector<double> grid;
+  std::vector<double> grid;  ///< Without the option, in steps that the sites agree on.
   std::string by;
   std::vector<std::string> groups{"all"};
 
   explicit survival_layout(const bundled_options& options)
       : terms(options, model_family::survival, false),
-        grid(parse_grid("grid", option_text(options, "grid"))) {
+        grid(parse_grid("grid",
+                        options.contains("grid") ? option_text(options, "grid") : "1:64:1")) {
+    if (!terms.formula.start.empty() || !terms.formula.strata.empty())
+      throw std::invalid_argument("--formula: start times and strata() are for cox");
     if (grid.front() < 0) throw std::invalid_argument("--grid: a time cannot be negative");
     const auto columns = terms.formula.predictors();
     if (columns.empty()) return;
@@ -37,198 +41,204 @@ struct survival_layout {
     groups = terms.levels.at(by);
     if (groups.size() > 100) throw std::invalid_argument("--levels: expected at most 100 groups");
   }
-  /// The place of a count: censored rows, then events.
-  [[nodiscard]] std::size_t cell(std::size_t group, std::size_t point) const {
-    return 2 * (group * grid.size() + point);
-  }
-  [[nodiscard]] std::size_t cells() const { return cell(groups.size(), 0); }
 };
 
-program_file build_kaplan_meier(const bundled_options& options) {
+/// A step with one significant digit, so that the grid reaches four standard deviations beyond the
+/// mean.
+value agreed_time_step(const value& time, const value& rows, double points) {
+  auto& g = time.owner();
+  const auto average = g.sum("time_sum", total(time)) / rows;
+  const auto spread =
+      sqrt(abs(g.sum("time_squares", total(time * time)) / rows - average * average));
+  const auto least = maximum((average + 4 * spread) / points, 1e-9);
+  const auto decade = pow(10, floor(log(least) / std::log(10)));
+  return -floor(-least / decade) * decade;
+}
+
+void record_kaplan_meier(graph& g, const bundled_options& options) {
   const survival_layout layout(options);
-  return compile_for_tables(module("kaplan_meier", [&](graph& g) {
-    model_frame frame(g, layout.terms);
-    frame.count(sum_of_all_sites(g));
-    const auto points = static_cast<double>(layout.grid.size());
-    const auto point = count_edges(frame.response(), layout.grid, false);
-    const auto event = cast((point < points) & (frame.event() > 0), element::int64);
-    auto cell = 2 * minimum(point, points - 1) + event;
-    if (!layout.by.empty()) cell = cell + frame.category(layout.by) * (2 * points);
-    const auto ones = g.data(complete_rows_slot).ones();
-    const auto counts = sum_by(ones, cell, static_cast<std::int64_t>(layout.cells()));
-    g.output("counts", g.sum("censored_and_events", counts));
-  }));
+  model_frame frame(g, layout.terms);
+  const auto rows = maximum(frame.count(sum_of_all_sites(g), false), 1);
+  const auto points = static_cast<double>(layout.grid.size());
+  auto time = frame.response();
+  record_unit_check(unsqueeze(time, 1));
+  if (!options.contains("grid")) {
+    const auto step = agreed_time_step(time, rows, points);
+    g.output("step", step);
+    time = time / g.broadcast(step);
+  }
+  const auto point = count_edges(time, layout.grid, false);
+  auto series = cast((point < points) & (frame.event() > 0), element::int64);
+  if (!layout.by.empty()) series = series + 2 * frame.category(layout.by);
+  const auto ones = g.data(complete_rows_slot).ones();
+  const auto groups = std::ssize(layout.groups);
+  // A group's rows may be known, so its events and its censored rows are withheld together.
+  const auto withheld = max(reshape(small_groups(ones, series, 2 * groups), {groups, 2}), {1});
+  series = where(gather(withheld, series / 2) > 0, -1, series);
+  const merged_bins bins(minimum(point, points - 1), std::ssize(layout.grid), series, 2 * groups);
+  const auto output = [&](const char* name, const value& own) { g.output(name, g.sum(name, own)); };
+  output("left_at_least", bins.cumulative(ones, bins.last));
+  output("left_at_most", bins.cumulative(ones, bins.first));
+  output("left_estimate", bins.spread());
+  output("outlasting",
+         sum_by(cast(coarsen(cast(point >= points), bins.block())[0] > 0), series / 2, groups));
+  output("withheld", withheld);
+}
+
+/// `series` is twice the group for its censored rows, and one more for its events.
+cumulative_count read_series(const survival_layout& layout, const program_outputs& outputs,
+                             std::size_t series) {
+  const auto points = layout.grid.size();
+  const auto read = [&](const char* name) {
+    const bool plain = outputs.has("counts");  // as files without merged intervals have them
+    const auto all = outputs.numbers(plain ? "counts" : name, 2 * layout.groups.size() * points);
+    std::vector<double> own(points);
+    for (std::size_t i = 0; i < points; ++i)
+      own[i] = all[plain ? 2 * (series / 2 * points + i) + series % 2 : series * points + i];
+    if (plain) std::partial_sum(own.begin(), own.end(), own.begin());
+    return own;
+  };
+  cumulative_count count{read("left_estimate"), read("left_at_least"), read("left_at_most")};
+  for (std::size_t i = 0; i < points; ++i) {
+    if (!(count.least[i] <= count.most[i]))
+      throw std::invalid_argument("a site has sent impossible counts");
+    count.estimate[i] = std::round(count.estimate[i] * 1e6) / 1e6;
+  }
+  return count;
 }
 
 /// Appends one group's curve, with Greenwood's error and an interval for its logarithm, as in R.
-/// Returns the median: the first point at which the curve is at most one half.
-double append_survival_curve(const survival_layout& layout, std::size_t group,
-                             const std::vector<double>& counts, double at_risk,
-                             result_table& table) {
+/// Returns the first point at which the curve is at most one half, and bounds on the true median.
+std::array<double, 3> append_survival_curve(const std::string& group,
+                                            const std::vector<double>& grid,
+                                            const survival_counts& counts, result_table& table) {
   const double none = std::nan("");
   const double critical = two_sided_critical_value(0.05, std::numeric_limits<double>::infinity());
-  double survival = 1;
-  double variance = 0;
-  double median = none;
-  for (std::size_t point = 0; point < layout.grid.size() && at_risk > 0; ++point) {
-    const double censored = counts[layout.cell(group, point)];
-    const double events = counts[layout.cell(group, point) + 1];
+  const auto bounds = counts.bounds();
+  double survival = 1, variance = 0;
+  std::array median{none, 0.0, none};
+  for (std::size_t point = 0; point < grid.size(); ++point) {
+    const auto [low, high] = bounds[point];
+    if (low > 0.5 + 1e-12) median[1] = grid[point];
+    if (std::isnan(median[2]) && high < 0.5 - 1e-12) median[2] = grid[point];
+    const double at_risk = counts.at_risk(point),
+                 events = std::min(counts.events.within(point), at_risk);
+    // The curve ends where follow-up may have ended.
+    const bool all_gone =
+        point > 0 && counts.outlasting == 0 &&
+        counts.events.most[point - 1] + counts.censored.most[point - 1] >= counts.rows();
+    if (at_risk < 1e-6 || all_gone) continue;
     survival *= (at_risk - events) / at_risk;
     variance += events < at_risk ? events / (at_risk * (at_risk - events)) : none;
     const double factor = std::exp(critical * std::sqrt(variance));
-    table.rows.push_back({layout.groups[group], layout.grid[point], at_risk, events, censored,
-                          survival, survival * std::sqrt(variance), survival / factor,
-                          std::min(survival * factor, 1.0)});
-    if (std::isnan(median) && survival <= 0.5 + 1e-12) median = layout.grid[point];
-    at_risk -= events + censored;
+    const auto exactly = [&](const cumulative_count& of) {
+      return of.is_known(point) && of.is_known(point + 1) ? of.within(point) : none;
+    };
+    table.rows.push_back(
+        {group, grid[point],
+         counts.events.is_known(point) && counts.censored.is_known(point) ? at_risk : none,
+         exactly(counts.events), exactly(counts.censored), survival, survival * std::sqrt(variance),
+         survival / factor, std::min(survival * factor, 1.0), low, high});
+    if (std::isnan(median[0]) && survival <= 0.5 + 1e-12) median[0] = grid[point];
   }
   return median;
 }
 
-struct log_rank_test {
-  std::vector<double> observed;
-  std::vector<double> expected;
-  double statistic = 0;
-  int degrees = 0;
-};
-
-log_rank_test log_rank(const survival_layout& layout, const std::vector<double>& counts,
-                       std::vector<double> at_risk) {
-  const auto k = at_risk.size();
-  log_rank_test test{std::vector<double>(k), std::vector<double>(k)};
-  std::vector<double> covariance(k * k);
-  for (std::size_t point = 0; point < layout.grid.size(); ++point) {
-    const double n = std::accumulate(at_risk.begin(), at_risk.end(), 0.0);
-    double d = 0;
-    for (std::size_t i = 0; i < k; ++i) d += counts[layout.cell(i, point) + 1];
-    for (std::size_t i = 0; i < k && d > 0; ++i) {
-      test.observed[i] += counts[layout.cell(i, point) + 1];
-      test.expected[i] += d * at_risk[i] / n;
-      const double weight = d * (n - d) / std::max(n - 1, 1.0) * at_risk[i] / n;
-      covariance[i * k + i] += weight;
-      for (std::size_t j = 0; j < k; ++j) covariance[i * k + j] -= weight * at_risk[j] / n;
-    }
-    for (std::size_t i = 0; i < k; ++i) {
-      at_risk[i] -= counts[layout.cell(i, point)] + counts[layout.cell(i, point) + 1];
-    }
+/// Adds the exact curves on the points at which no site has merged intervals, unless that is all of
+/// them.
+void report_common_grid(const survival_layout& layout, const std::vector<survival_counts>& groups,
+                        program_results& results) {
+  std::vector<std::size_t> points;
+  std::vector<double> grid;
+  for (std::size_t i = 0; i < layout.grid.size(); ++i) {
+    if (!std::ranges::all_of(groups, [&](const auto& one) {
+          return one.events.is_known(i + 1) && one.censored.is_known(i + 1);
+        }))
+      continue;
+    points.push_back(i);
+    grid.push_back(layout.grid[i]);
   }
-  // The covariance is singular, so the quadratic form is taken over the groups that add to its
-  // rank, by elimination.
-  std::vector<double> excess(k);
-  for (std::size_t i = 0; i < k; ++i) excess[i] = test.observed[i] - test.expected[i];
-  for (std::size_t i = 0; i < k; ++i) {
-    const double pivot = covariance[i * k + i];
-    if (pivot <= 1e-9 * test.expected[i]) continue;
-    test.statistic += excess[i] * excess[i] / pivot;
-    ++test.degrees;
-    for (auto row = i + 1; row < k; ++row) {
-      const double factor = covariance[row * k + i] / pivot;
-      excess[row] -= factor * excess[i];
-      for (auto j = i; j < k; ++j) covariance[row * k + j] -= factor * covariance[i * k + j];
-    }
-  }
-  return test;
+  if (grid.size() == layout.grid.size()) return;
+  results.warnings.emplace_back(
+      "sites have merged intervals with few rows, so the curves and the log-rank test are "
+      "approximate; the bounds in brackets hold for the rows that are counted");
+  result_table common{"common_grid", results.tables[0].columns};
+  for (std::size_t i = 0; i < groups.size(); ++i)
+    append_survival_curve(layout.groups[i], grid, groups[i].only_at(points), common);
+  if (grid.size() > 1) results.tables.push_back(common);
 }
 
 void interpret_kaplan_meier(const program_outputs& outputs, program_results& results) {
-  const survival_layout layout(results.options);
+  survival_layout layout(results.options);
   if (!report_model_rows(layout.terms, outputs, results)) return;
-  auto counts = outputs.numbers("counts", layout.cells());
-  std::vector<double> rows(layout.groups.size());
-  for (std::size_t i = 0; i < counts.size(); ++i) {
-    counts[i] = std::max(0.0, std::round(counts[i]));  // they may carry noise
-    rows[i / layout.cell(1, 0)] += counts[i];
+  report_unit_check({layout.terms.formula.response.column}, outputs, results);
+  for (auto& time : layout.grid) {
+    if (outputs.has("step")) time = std::round(time * outputs.number("step") * 1e9) / 1e9;
   }
-  const auto test = log_rank(layout, counts, rows);
+  const auto by_group = [&](const char* name) {
+    return outputs.has(name) ? outputs.numbers(name, layout.groups.size())
+                             : std::vector<double>(layout.groups.size());
+  };
+  std::vector<survival_counts> counts;
   result_table curves{"survival",
                       {"group", "time", "at_risk", "events", "censored", "survival",
-                       "standard_error", "lower", "upper"}};
-  result_table groups{"groups", {"group", "rows", "events", "expected", "median"}};
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    const double median = append_survival_curve(layout, i, counts, rows[i], curves);
-    groups.rows.push_back({layout.groups[i], rows[i], test.observed[i], test.expected[i], median});
-    if (rows[i] == 0) results.warnings.push_back("no row is in the group " + layout.groups[i]);
+                       "standard_error", "lower", "upper", "survival_min", "survival_max"}};
+  result_table groups{"groups",
+                      {"group", "rows", "events", "expected", "median", "median_min", "median_max",
+                       "sites_left_out"}};
+  for (std::size_t i = 0; i < layout.groups.size(); ++i)
+    counts.push_back({read_series(layout, outputs, 2 * i), read_series(layout, outputs, 2 * i + 1),
+                      by_group("outlasting")[i]});
+  const auto test = log_rank(counts);
+  double outlasting = 0;
+  for (std::size_t i = 0; i < counts.size(); ++i) {
+    const auto& name = layout.groups[i];
+    auto median = append_survival_curve(name, layout.grid, counts[i], curves);
+    if (median[1] < median[0] / 2) {
+      results.warnings.push_back(
+          "the intervals are too wide for a median of the group " + name +
+          ", and can overstate survival; use a finer --grid if the sites have enough rows");
+      median[0] = std::nan("");
+    }
+    const double withheld = by_group("withheld")[i];
+    groups.rows.push_back({name, counts[i].rows(), counts[i].events.most.back(), test.expected[i],
+                           median[0], median[1], median[2], withheld});
+    if (withheld > 0)
+      results.warnings.push_back("the curve of the group " + name + " LEAVES OUT " +
+                                 number_text(withheld) +
+                                 " of the sites, for too few events or censored rows");
+    if (counts[i].rows() == 0 && withheld == 0)
+      results.warnings.push_back("no row is in the group " + name);
+    outlasting += counts[i].outlasting;
   }
+  if (outlasting > 0 ||
+      (!outputs.has("step") && counts[0].censored.within(layout.grid.size() - 1) > 0))
+    results.warnings.push_back(
+        "the grid cuts follow-up at " + number_text(layout.grid.back()) +
+        ": later events are not counted" +
+        (outlasting > 0 ? ", and at least " + number_text(outlasting) + " rows last longer" : ""));
   results.tables = {curves, groups};
+  report_common_grid(layout, counts, results);
   if (test.degrees == 0) return;
   results.facts.emplace_back("log_rank", test.statistic);
   results.facts.emplace_back("degrees", static_cast<double>(test.degrees));
   results.facts.emplace_back("p_value", chi_squared_p(test.statistic, test.degrees));
 }
 
-/// The counts that a site with this table would send.
-std::vector<std::size_t> local_survival_counts(const survival_layout& layout,
-                                               const optimizers::column_table& table) {
-  const auto& formula = layout.terms.formula;
-  std::vector<optimizers::column_request> requests;
-  for (const auto& name : {formula.response.column, formula.event, layout.by}) {
-    if (!name.empty()) requests.push_back({name, option_values(layout.terms.levels, name)});
-  }
-  auto read = table.read(requests);
-  if (!read) throw std::invalid_argument(optimizers::to_string(read.error()));
-  optimizers::drop_incomplete_rows(*read);
-  std::vector<std::size_t> counts(layout.cells());
-  for (std::size_t row = 0; row < read->rows; ++row) {
-    const auto& grid = layout.grid;
-    const auto point = static_cast<std::size_t>(
-        std::ranges::lower_bound(grid, read->columns[0][row]) - grid.begin());
-    const auto group = layout.by.empty() ? 0 : static_cast<std::size_t>(read->columns[2][row]);
-    const bool event = point < grid.size() && read->columns[1][row] != 0;
-    ++counts[layout.cell(group, std::min(point, grid.size() - 1)) + (event ? 1 : 0)];
-  }
-  return counts;
-}
-
 }  // namespace
 
-std::vector<double> propose_time_grid(const bundled_options& options,
-                                      const std::vector<optimizers::column_table>& tables,
-                                      std::size_t smallest_cell) {
-  const survival_layout layout(options);
-  // For each table, group and kind of count, in pairs: the rows before each point, and all.
-  std::vector<std::vector<std::size_t>> before;
-  for (const auto& table : tables) {
-    const auto counts = local_survival_counts(layout, table);
-    for (std::size_t series = 0; series < 2 * layout.groups.size(); ++series) {
-      auto& sums = before.emplace_back(1, 0);
-      for (std::size_t point = 0; point < layout.grid.size(); ++point) {
-        sums.push_back(sums.back() + counts[layout.cell(series / 2, point) + series % 2]);
-      }
-    }
-  }
-  // The last interval also censors all later rows.
-  const auto passes = [&](std::size_t begin, std::size_t end, bool is_last) {
-    for (std::size_t i = 0; i < before.size(); ++i) {
-      auto count = before[i][end] - before[i][begin];
-      if (is_last && i % 2 == 0) {
-        count += before[i].back() - before[i][end] + before[i + 1].back() - before[i + 1][end];
-      }
-      if (count > 0 && count < smallest_cell) return false;
-    }
-    return true;
-  };
-  std::vector<double> grid;
-  std::size_t begin = 0;
-  for (std::size_t end = 1; end <= layout.grid.size(); ++end) {
-    if (!passes(begin, end, false) || !passes(end, end, true)) continue;
-    grid.push_back(layout.grid[end - 1]);
-    begin = end;
-  }
-  auto end = layout.grid.size();
-  while (end > begin && !passes(begin, end, true)) --end;
-  if (end > begin) grid.push_back(layout.grid[end - 1]);
-  return grid;
-}
-
 bundled_program kaplan_meier_program() {
-  return {"kaplan_meier",
-          "Survival curves with the log-rank test",
-          {formula_option(),
-           {"grid", "GRID", "The times at which to count, as `365,730,1825` or `FIRST:LAST:STEP`",
-            "", option_description::use::required},
-           levels_option()},
-          build_kaplan_meier,
-          interpret_kaplan_meier};
+  return analysis_program<kaplan_meier_program>(
+      {"kaplan_meier",
+       "Survival curves with the log-rank test",
+       {formula_option(),
+        {"grid", "GRID",
+         "The times at which to count, as `365,730,1825` or `FIRST:LAST:STEP`. Default: the sites "
+         "agree on one"},
+        levels_option()},
+       nullptr,
+       interpret_kaplan_meier,
+       record_kaplan_meier});
 }
 
 }  // namespace starling::programs

@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "optimizers/programs/bundled/catalogue.hpp"
+#include "optimizers/programs/bundled/analysis.hpp"
 #include "optimizers/programs/statistics/newton.hpp"
 
 namespace starling::programs {
@@ -13,30 +13,31 @@ std::size_t pca_components(const bundled_options& options) {
                                         : columns;
 }
 
-program_file build_pca(const bundled_options& options) {
+void record_pca(graph& g, const bundled_options& options) {
   const auto columns = option_names(options, "columns");
   pca_components(options);
-  return compile_for_tables(module("pca", [&](graph& g) {
-    const auto x = g.data(complete_rows_slot).matrix(columns);
-    const auto rows = count_rows(g, columns.front(), {}, sum_of_all_sites(g));
-    const auto mean = g.sum("column_sums", total(x, {0})) / maximum(rows, 1);
-    const auto centred = x - g.broadcast(mean);
-    const auto covariance = g.sum("products", cross(centred, centred)) / maximum(rows - 1, 1);
-    const auto spread = sqrt(abs(diagonal_of(covariance)));
-    // A constant column deviates from its rounded mean by about 1e-16 of it, and is not scaled.
-    const auto unit = option_flag(options, "scale") ? where(spread > 1e-13 * abs(mean), spread, 1)
-                                                    : spread * 0 + 1;
-    const auto eigen = eigh(covariance / (unsqueeze(unit, 1) * unit));
-    g.output("mean", mean);
-    g.output("units", unit);
-    g.output("variances", maximum(eigen.first, 0));
-    g.output("directions", eigen.second);
-  }));
+  const auto x = g.data(complete_rows_slot).matrix(columns);
+  const auto rows = count_rows(g, sum_of_all_sites(g));
+  record_unit_check(x);
+  g.label("column_sums", columns);
+  const auto mean = g.sum("column_sums", total(x, {0})) / maximum(rows, 1);
+  const auto centred = x - g.broadcast(mean);
+  const auto covariance = g.sum("products", cross(centred, centred)) / maximum(rows - 1, 1);
+  const auto spread = sqrt(abs(diagonal_of(covariance)));
+  // A constant column deviates from its rounded mean by about 1e-16 of it, and is not scaled.
+  const auto unit =
+      option_flag(options, "scale") ? where(spread > 1e-13 * abs(mean), spread, 1) : spread * 0 + 1;
+  const auto eigen = eigh(covariance / (unsqueeze(unit, 1) * unit));
+  g.output("mean", mean);
+  g.output("units", unit);
+  g.output("variances", maximum(eigen.first, 0));
+  g.output("directions", eigen.second);
 }
 
 void interpret_pca(const program_outputs& outputs, program_results& results) {
   if (!report_rows(outputs, results)) return;
   const auto columns = option_names(results.options, "columns");
+  report_unit_check(columns, outputs, results);
   const auto p = columns.size();
   const auto mean = outputs.numbers("mean", p);
   const auto units = outputs.numbers("units", p);
@@ -61,14 +62,16 @@ void interpret_pca(const program_outputs& outputs, program_results& results) {
 }  // namespace
 
 bundled_program pca_program() {
-  return {"pca",
-          "Principal component analysis",
-          {columns_option(),
-           {"components", "K", "The number of components to report. Default: all"},
-           {"scale", "", "Divide each column by its standard deviation", "",
-            option_description::use::flag}},
-          build_pca,
-          interpret_pca};
+  return analysis_program<pca_program>(
+      {"pca",
+       "Principal component analysis",
+       {columns_option(),
+        {"components", "K", "The number of components to report. Default: all"},
+        {"scale", "", "Divide each column by its standard deviation", "",
+         option_description::use::flag}},
+       nullptr,
+       interpret_pca,
+       record_pca});
 }
 
 }  // namespace starling::programs

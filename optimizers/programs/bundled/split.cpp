@@ -7,6 +7,7 @@
 #include "messages/types/random.hpp"
 #include "optimizers/programs/bundled/catalogue.hpp"
 #include "optimizers/programs/recorder/control.hpp"
+#include "optimizers/programs/statistics/cohort_options.hpp"
 #include "optimizers/programs/statistics/model_frame.hpp"
 #include "optimizers/programs/statistics/network_training.hpp"
 
@@ -79,17 +80,31 @@ std::vector<split_site> all_split_sites(const bundled_options& options) {
   return all;
 }
 
-/// Stops the run unless all tables have the same length. Returns a value at the centre that only
-/// arrives if they do.
+/// Stops the run unless all tables have the same length and ids. Returns a value at the centre that
+/// only arrives if they do.
 value split_length_check(graph& g, const bundled_options& options) {
-  values lengths;
+  values lengths, checksums;
   for (const auto& site : all_split_sites(options)) {
     const auto rows = total(g.data(site.slot, site.name).ones());
     lengths.push_back(unsqueeze(g.send("table_rows", rows, centre), 0));
+    if (!options.contains("id")) continue;
+    const auto table = g.data(site.slot, site.name);
+    cohort_texts(options).record(table);
+    const auto id =
+        table.column(hashed_column(option_text(options, "id")), table_slot::missing::keep);
+    const auto mixed = where(is_nan(id), 0, id) / 0x1p52 *
+                       (risk_sums(table.ones(), table.ones(), risk_set::tied_before) + 1009);
+    checksums.push_back(
+        unsqueeze(g.send("id_checksum", total(floor((mixed - floor(mixed)) * 0x1p24)), centre), 0));
   }
   const auto all = concat(lengths, 0);
   g.output("table_rows", all);
-  return control::after(control::stop(max(all) > min(all)), std::chrono::milliseconds(1));
+  auto differ = max(all) > min(all);
+  if (!checksums.empty()) {
+    differ = differ | (max(concat(checksums, 0)) > min(concat(checksums, 0)));
+    g.output("ids_differ", cast(differ));
+  }
+  return control::after(control::stop(differ), std::chrono::milliseconds(1));
 }
 
 value split_inputs(graph& g, const split_site& site) {
@@ -211,9 +226,7 @@ void record_split(graph& g, const bundled_options& options) {
 }
 
 program_file build_split(const bundled_options& options) {
-  std::vector<std::string> slots;
-  for (const auto& site : all_split_sites(options)) slots.push_back(site.slot);
-  return compile_for_tables(module("split", [&](graph& g) { record_split(g, options); }), slots);
+  return compile_for_tables(module("split", [&](graph& g) { record_split(g, options); }));
 }
 
 void interpret_split(const program_outputs& outputs, program_results& results) {
@@ -227,6 +240,13 @@ void interpret_split(const program_outputs& outputs, program_results& results) {
     }
     return;
   }
+  if (outputs.has("ids_differ") && outputs.number("ids_differ") != 0) {
+    results.failure = "the tables have other ids, or the same in another order; sort each by '" +
+                      option_text(results.options, "id") + "'";
+    return;
+  }
+  if (!outputs.has("ids_differ") && sites.size() > 1)
+    results.warnings.emplace_back("rows are matched by their order, which only --id can check");
   results.facts.emplace_back("rows", outputs.number("rows"));
   if (outputs.number("rows") == 0) {
     results.failure = "no row has a target";
@@ -257,6 +277,8 @@ bundled_program split_program() {
             use::required},
            {"target-site", "NAME", "The site that has the target", "", use::required},
            levels_option(),
+           {"id", "COLUMN",
+            "A column that all tables have, to check that their rows are in the same order"},
            {"hidden", "N", "The width of the hidden layer", "8"},
            {"rounds", "N", "The number of rounds", "200"},
            {"rate", "X", "The learning rate", "0.5"},

@@ -1,217 +1,187 @@
+#include "optimizers/programs/bundled/summary.hpp"
+
 #include <algorithm>
 #include <cmath>
-#include <limits>
-#include <numeric>
-#include <span>
-#include <stdexcept>
 
-#include "optimizers/programs/bundled/catalogue.hpp"
-#include "optimizers/programs/statistics/distributions.hpp"
-#include "optimizers/programs/statistics/model_frame.hpp"
+#include "optimizers/programs/statistics/merged_bins.hpp"
+#include "optimizers/programs/statistics/quartiles.hpp"
+
+namespace starling::programs {
 
 // Each column with all the values that it has. Squares are taken around the pooled mean in a second
 // round, because the one-pass formula loses the variance of a column with a large mean.
-
-namespace starling::programs {
 namespace {
 
-struct summary_layout {
-  std::string by;
-  std::vector<std::string> groups{"all"};
-  declared_levels levels;
-  std::map<std::string, std::vector<double>> breaks;
-  std::vector<std::string> numeric;
-  std::vector<std::string> columns;
-  std::map<std::string, std::size_t> first_bin;  ///< Of each column that has bins, within a group.
-  std::size_t bins = 0;
+/// Added to the upper bound of a count that a site withholds.
+constexpr double withheld_count = 1e12;
 
-  explicit summary_layout(const bundled_options& options)
-      : by(option_text(options, "by")), columns(option_names(options, "columns")) {
-    auto used = columns;
-    if (!by.empty()) used.push_back(by);
-    levels = option_levels(options, used);
-    if (!by.empty() && !levels.contains(by)) {
-      throw std::invalid_argument("--by needs the categories: add --levels " + by + "=a,b");
+class summary_recorder {
+ public:
+  summary_recorder(graph& g, const summary_layout& layout)
+      : graph_(g),
+        layout_(layout),
+        table_(g.data(complete_rows_slot)),
+        groups_(std::ssize(layout.groups)),
+        ones_(table_.ones()) {}
+
+  void record() {
+    auto& g = graph_;
+    const auto group = layout_.by.empty() ? cast(ones_, element::int64) * 0
+                                          : table_.category(layout_.by, layout_.groups, keep);
+    const auto withheld = small_groups(ones_, group, groups_);
+    group_ = released_groups(group, withheld);
+    withheld_groups_ = unsqueeze(withheld, 1);
+    const auto rows = sum_by(ones_, group_, groups_);
+    g.output("all_rows", g.sum("all_rows", total(ones_)));
+    g.output("rows", g.sum("rows", total(rows) + total(cast(group > group_))));
+    const auto pooled = g.sum("group_rows", rows);
+    g.output("group_rows", where(g.sum("withheld_groups", withheld) > 0, std::nan(""), pooled));
+    if (!layout_.numeric.empty()) record_moments();
+    for (const auto& column : layout_.columns) {
+      if (layout_.levels.contains(column)) add_categories(column);
+      if (std::ranges::count(layout_.ranked, column) > 0) add_ranked(column);
     }
-    if (!by.empty()) groups = levels.at(by);
-    for (const auto& column : columns) {
-      if (!levels.contains(column)) numeric.push_back(column);
-    }
-    breaks = option_breaks(options, numeric);
-    for (const auto& column : columns) {
-      if (bins_of(column) > 0) first_bin[column] = bins;
-      bins += bins_of(column);
-    }
+    if (!lower_.empty())
+      g.output("quartiles", record_quartiles(concat(lower_, 1), concat(upper_, 1), group_,
+                                             concat(ranked_counts_, 1)));
+    if (layout_.bins == 0) return;
+    const auto least = g.sum("histograms_min", concat(least_, 1));
+    const auto most = g.sum("histograms_max", concat(most_, 1) + withheld_groups_ * withheld_count);
+    g.output("histograms", where(equal(least, most), least, std::nan("")));
+    g.output("histograms_min", least);
+    g.output("histograms_max", where(most < withheld_count, most, std::nan("")));
   }
-  [[nodiscard]] std::size_t bins_of(const std::string& column) const {
-    if (levels.contains(column)) return levels.at(column).size();
-    return breaks.contains(column) ? breaks.at(column).size() + 1 : 0;
+
+ private:
+  static constexpr auto keep = table_slot::missing::keep;
+
+  void record_moments() {
+    auto& g = graph_;
+    values columns;
+    for (const auto& name : layout_.numeric)
+      columns.push_back(unsqueeze(table_.column(name, keep), 1));
+    const auto all = concat(columns, 1);
+    const auto own = maximum(group_, 0);
+    withheld_ = small_groups(all, group_, groups_);
+    x_ = where((gather(withheld_, own) > 0) | (group_ < 0), std::nan(""), all);
+    const auto missing = is_nan(x_);
+    const auto by_group = [&](const std::string& name, const value& rows) {
+      return g.sum(name, sum_by(where(missing, 0, rows), group_, groups_));
+    };
+    counts_ = by_group("counts", cast(!missing));
+    const auto means = by_group("sums", x_) / maximum(counts_, 1);
+    const auto deviation = x_ - gather(g.broadcast(means), own);
+    const auto incomplete = g.sum("withheld", withheld_ + withheld_groups_) > 0;
+    g.output("count", where(incomplete, std::nan(""), counts_));
+    g.output("mean", where(incomplete, std::nan(""), means));
+    g.output("squares", where(incomplete, std::nan(""),
+                              by_group("squared_deviations", deviation * deviation)));
+    record_unit_check(x_);
   }
+
+  void add_categories(const std::string& column) {
+    const auto width = std::ssize(layout_.levels.at(column));
+    const auto level = table_.category(column, layout_.levels.at(column), keep);
+    const auto cell = where(level < 0, -1, group_ * static_cast<double>(width) + level);
+    const auto withheld = small_cells(cell, groups_, width);
+    const auto released = released_groups(cell, reshape(withheld, {groups_ * width}));
+    least_.push_back(reshape(sum_by(ones_, released, groups_ * width), {groups_, width}));
+    most_.push_back(least_.back() + withheld * withheld_count);
+  }
+
+  void add_ranked(const std::string& column) {
+    const auto at = std::ranges::find(layout_.numeric, column) - layout_.numeric.begin();
+    const auto x = pick(x_, 1, at);
+    const auto edges =
+        layout_.breaks.contains(column) ? layout_.breaks.at(column) : std::vector<double>();
+    const auto width = std::ssize(edges) + 1;
+    const merged_bins bins(group_ * 0 + count_edges(x, edges, true), width,
+                           where(is_nan(x), -1, group_), groups_);
+    const auto bounds = bins.refine(x, edges);
+    lower_.push_back(unsqueeze(bounds.first, 1));
+    upper_.push_back(unsqueeze(bounds.second, 1));
+    ranked_counts_.push_back(slice(counts_, 1, at, at + 1));
+    if (edges.empty()) return;
+    const auto covering = [&](const value& rows) {
+      const auto begun = bins.cumulative(rows, bins.first);
+      return begun - bins.cumulative(rows, bins.last + 1);
+    };
+    least_.push_back(covering(cast(equal(bins.first, bins.last))));
+    most_.push_back(covering(ones_) + slice(withheld_, 1, at, at + 1) * withheld_count);
+  }
+
+  graph& graph_;
+  const summary_layout& layout_;
+  table_slot table_;
+  std::int64_t groups_;
+  value ones_, group_, withheld_groups_;
+  value x_, withheld_, counts_;           ///< Of the numeric columns.
+  values least_, most_;                   ///< Bounds on the counts of each column that has bins.
+  values lower_, upper_, ranked_counts_;  ///< Of each column that gets quartiles.
 };
 
-void record_summary_moments(const summary_layout& layout, const table_slot& table,
-                            const value& group) {
-  auto& g = table.owner();
-  values columns;
-  for (const auto& name : layout.numeric) {
-    columns.push_back(unsqueeze(table.column(name, table_slot::missing::keep), 1));
+void record_private_summary(graph& g, const summary_layout& layout,
+                            const bundled_options& options) {
+  for (const auto& column : layout.numeric) {
+    if (!layout.breaks.contains(column) &&
+        (option_flag(options, "quartiles") || !layout.bounds.contains(column)))
+      throw std::invalid_argument(
+          "--epsilon: '" + column +
+          "' needs --bounds for a mean, --breaks for quartiles, or --levels");
   }
-  const auto x = concat(columns, 1);
-  const auto missing = is_nan(x);
-  const auto by_group = [&](const std::string& name, const value& rows) {
-    return g.sum(name, sum_by(where(missing, 0, rows), group, std::ssize(layout.groups)));
-  };
-  const auto count = by_group("counts", cast(!missing));
-  const auto mean = by_group("sums", x) / maximum(count, 1);
-  const auto deviation = x - gather(g.broadcast(mean), maximum(group, 0));
-  g.output("count", count);
-  g.output("mean", mean);
-  g.output("squares", by_group("squared_deviations", deviation * deviation));
-}
-
-void record_summary_bins(const summary_layout& layout, const table_slot& table,
-                         const value& group) {
-  const auto keep = table_slot::missing::keep;
-  values cells;
-  for (const auto& [name, first] : layout.first_bin) {
-    value bin;
-    if (layout.levels.contains(name)) {
-      bin = table.category(name, layout.levels.at(name), keep);
-    } else {
-      const auto x = table.column(name, keep);
-      bin = where(is_nan(x), -1, count_edges(x, layout.breaks.at(name), true));
-    }
-    const auto cell = group * static_cast<double>(layout.bins) + bin + static_cast<double>(first);
-    cells.push_back(unsqueeze(where(minimum(bin, group) < 0, -1, cell), 1));
-  }
-  const auto size = static_cast<std::int64_t>(layout.groups.size() * layout.bins);
-  auto& g = table.owner();
-  g.output("histograms", g.sum("histograms", sum_by(table.ones(), concat(cells, 1), size)));
-}
-
-program_file build_summary(const bundled_options& options) {
-  const summary_layout layout(options);
-  const module summary("summary", [&](graph& g) {
-    const auto table = g.data(complete_rows_slot);
-    const auto ones = table.ones();
-    const auto group = layout.by.empty()
-                           ? cast(ones, element::int64) * 0
-                           : table.category(layout.by, layout.groups, table_slot::missing::keep);
-    g.output("all_rows", g.sum("all_rows", total(ones)));
-    g.output("group_rows", g.sum("group_rows", sum_by(ones, group, std::ssize(layout.groups))));
-    if (!layout.numeric.empty()) record_summary_moments(layout, table, group);
-    if (layout.bins > 0) record_summary_bins(layout, table, group);
-  });
-  return compile_for_tables(summary, {complete_rows_slot});
-}
-
-/// Interpolates within a bin. NaN in the first and last bin, which have no outer edge.
-double histogram_quantile(const std::vector<double>& edges, std::span<const double> counts,
-                          double fraction) {
-  double left = fraction * std::accumulate(counts.begin(), counts.end(), 0.0) - counts.front();
-  for (std::size_t bin = 1; bin < edges.size() && left > 0; left -= counts[bin++]) {
-    if (left <= counts[bin]) return std::lerp(edges[bin - 1], edges[bin], left / counts[bin]);
-  }
-  return std::nan("");
-}
-
-void append_histogram_rows(const summary_layout& layout, const std::string& column,
-                           const std::string& group, std::span<const double> counts,
-                           result_table& table) {
-  for (std::size_t bin = 0; bin < counts.size(); ++bin) {
-    std::string label;
-    if (layout.levels.contains(column)) {
-      label = layout.levels.at(column)[bin];
-    } else {
-      const auto& edges = layout.breaks.at(column);
-      label = bin == 0              ? "< "
-              : bin == edges.size() ? ">= "
-                                    : number_text(edges[bin - 1]) + " to < ";
-      label += number_text(edges[std::min(bin, edges.size() - 1)]);
-    }
-    table.rows.push_back({column, group, label, counts[bin]});
-  }
-}
-
-/// Welch's test of each numeric column between two groups, whose rows alternate in `summary`.
-result_table welch_tests(const summary_layout& layout, const result_table& summary) {
-  const auto n = summary.numbers("count");
-  const auto mean = summary.numbers("mean");
-  const auto deviation = summary.numbers("standard_deviation");
-  result_table tests{"t_tests", {"column", "difference", "statistic", "degrees", "p_value"}};
-  for (std::size_t i = 0; i < n.size(); i += 2) {
-    if (layout.levels.contains(layout.columns[i / 2])) continue;
-    const double a = deviation[i] * deviation[i] / n[i];
-    const double b = deviation[i + 1] * deviation[i + 1] / n[i + 1];
-    const double t = (mean[i + 1] - mean[i]) / std::sqrt(a + b);
-    const double degrees = (a + b) * (a + b) / (a * a / (n[i] - 1) + b * b / (n[i + 1] - 1));
-    tests.rows.push_back(
-        {layout.columns[i / 2], mean[i + 1] - mean[i], t, degrees, two_sided_p(t, degrees)});
-  }
-  return tests;
-}
-
-void interpret_summary(const program_outputs& outputs, program_results& results) {
-  const summary_layout layout(results.options);
-  const auto groups = layout.groups.size();
-  const auto read = [&](const char* name, std::size_t each) {
-    return each == 0 ? std::vector<double>() : outputs.numbers(name, groups * each);
-  };
-  const auto rows = read("group_rows", 1);
-  const auto count = read("count", layout.numeric.size());
-  const auto mean = read("mean", layout.numeric.size());
-  const auto squares = read("squares", layout.numeric.size());
-  const auto bins = read("histograms", layout.bins);
-  auto totals = outputs;
-  totals.values["rows"] =
-      make_tensor(element::float64, {}, {std::accumulate(rows.begin(), rows.end(), 0.0)});
-  if (!report_rows(totals, results)) return;
-  result_table summary{"summary",
-                       {"column", "group", "count", "missing", "mean", "standard_deviation"}};
-  if (!layout.breaks.empty()) {
-    summary.columns.insert(summary.columns.end(), {"lower_quartile", "median", "upper_quartile"});
-  }
-  result_table histogram{"histogram", {"column", "group", "bin", "count"}};
-  const double none = std::nan("");
-  std::size_t number = 0;
+  const auto sums = layout.privacy(options);
+  values histograms, counts, means, squares;
   for (const auto& column : layout.columns) {
-    const bool numeric = !layout.levels.contains(column);
-    for (std::size_t group = 0; group < groups; ++group) {
-      std::span<const double> own;
-      if (const auto size = layout.bins_of(column); size > 0) {
-        own = std::span(bins).subspan(group * layout.bins + layout.first_bin.at(column), size);
-      }
-      append_histogram_rows(layout, column, layout.groups[group], own, histogram);
-      const auto at = group * layout.numeric.size() + number;
-      const double n = numeric ? count[at] : std::accumulate(own.begin(), own.end(), 0.0);
-      summary.rows.push_back({column, layout.groups[group], n, rows[group] - n,
-                              numeric && n > 0 ? mean[at] : none,
-                              numeric && n > 1 ? std::sqrt(squares[at] / (n - 1)) : none});
-      for (double fraction = 0.25; summary.rows.back().size() < summary.columns.size();) {
-        const bool binned = layout.breaks.contains(column);
-        summary.rows.back().emplace_back(
-            binned ? histogram_quantile(layout.breaks.at(column), own, fraction) : none);
-        fraction += 0.25;
-      }
+    if (layout.levels.contains(column)) {
+      histograms.push_back(sums.histogram(g, column));
+      continue;
     }
-    if (numeric) ++number;
+    values moments(3, g.full({std::ssize(layout.groups), 1}, std::nan("")));
+    if (layout.breaks.contains(column))
+      moments[0] = unsqueeze(
+          total(histograms.emplace_back(sums.histogram(g, column, layout.breaks.at(column))), {1}),
+          1);
+    if (layout.bounds.contains(column))
+      moments = sums.moments(g, column, parse_numbers("bounds", layout.bounds.at(column)));
+    counts.push_back(moments[0]);
+    means.push_back(moments[1]);
+    squares.push_back(moments[2]);
   }
-  results.tables = {summary};
-  if (layout.bins > 0) results.tables.push_back(histogram);
-  if (groups == 2 && number > 0) results.tables.push_back(welch_tests(layout, summary));
+  for (const auto& [name, parts] : {std::pair{"histograms", histograms},
+                                    {"count", counts},
+                                    {"mean", means},
+                                    {"squares", squares}}) {
+    if (!parts.empty()) g.output(name, concat(parts, 1));
+  }
+}
+
+void record_summary(graph& g, const bundled_options& options) {
+  const summary_layout layout(options);
+  if (wants_privacy(options)) return record_private_summary(g, layout, options);
+  summary_recorder(g, layout).record();
 }
 
 }  // namespace
 
 bundled_program summary_program() {
-  return {"summary",
-          "Counts, missing values, means, standard deviations, histograms, quartiles and t-tests",
-          {columns_option(),
-           levels_option(),
-           breaks_option(),
-           {"by", "COLUMN", "Summarise each category of this column. Two get Welch's t-test"}},
-          build_summary,
-          interpret_summary};
+  using use = option_description::use;
+  return analysis_program<summary_program>(
+      {"summary",
+       "Counts, missing values, means, standard deviations, histograms, quartiles and t-tests",
+       {columns_option(),
+        levels_option(),
+        breaks_option(),
+        {"by", "COLUMN", "Summarise each category of this column. Two get Welch's t-test"},
+        {"quartiles", "",
+         "Find the quartiles of all numeric columns, not only of those with `--breaks`", "",
+         use::flag},
+        epsilon_option(),
+        delta_option(),
+        {"bounds", "COLUMN=LOW,HIGH",
+         "With `--epsilon`: the range to which values are cut for a mean", "", use::repeated}},
+       nullptr,
+       interpret_summary,
+       record_summary});
 }
 
 }  // namespace starling::programs

@@ -125,9 +125,53 @@ tensor_type risk_sums_type(const typed_call& call) {
   require_real_matrices(call);
   require_same_length(call);
   if (call.input(1).shape.size() != 1) call.reject("the times have one axis");
+  for (std::size_t i = 2; i < call.inputs.size(); ++i)
+    if (call.input(i) != call.input(1))
+      call.reject("its inputs after the first must have one type");
   const auto over = integer_of(call.call, "over");
   if (over < 0 || over > 3) call.reject("the attribute over is 0, 1, 2 or 3");
   return call.input(0);
+}
+
+tensor_type reduce_mean_type(const typed_call& call) {
+  if (!is_real_type(call.input(0))) call.reject("it takes float32 or float64; use cast");
+  return reduce_extreme_type(call);
+}
+
+tensor_type concordance_type(const typed_call& call) {
+  for (const auto& input : call.inputs)
+    if (input != tensor_type{element::float64, {rows_axis}}) call.reject("it takes float64[rows]");
+  return {element::float64, {rows_axis, 2}};
+}
+
+void require_grouped_rows(const typed_call& call) {
+  const auto& x = call.input(0);
+  const auto& group = call.input(1);
+  if (x.elements != element::float64 || !x.has_rows() || x.shape.size() > 2 ||
+      group.elements != element::int64 ||
+      (group.shape != x.shape && group.shape != sizes{rows_axis}))
+    call.reject("it takes float64[rows] or [rows,k], and an int64 group for each row or value");
+}
+
+std::vector<tensor_type> coarsen_types(const typed_call& call) {
+  call.require_inputs(2, 2);
+  require_attributes(call, {});
+  require_grouped_rows(call);
+  return {call.input(0), call.input(0), call.input(0)};
+}
+
+tensor_type small_groups_type(const typed_call& call) {
+  require_grouped_rows(call);
+  return sum_by_type(call);
+}
+
+tensor_type small_cells_type(const typed_call& call) {
+  tensor_type type{element::float64,
+                   {integer_of(call.call, "groups"), integer_of(call.call, "categories")}};
+  if (call.input(0) != tensor_type{element::int64, {rows_axis}} || type.shape[0] < 1 ||
+      type.shape[1] < 1 || number_count(type) > 1e6)
+    call.reject("it takes int64[rows], and has 1 to 1,000,000 cells");
+  return type;
 }
 
 std::int64_t square_size(const typed_call& call) {
@@ -162,7 +206,15 @@ void add_algebra_signatures(operator_table& table) {
   table.add(starling_domain, "Cross", standard_signature(2, 2, {}, cross_type, flow::sums_rows));
   table.add(starling_domain, "SumBy",
             standard_signature(2, 2, {"groups"}, sum_by_type, flow::sums_rows));
-  table.add(starling_domain, "RiskSums", standard_signature(2, 2, {"over"}, risk_sums_type));
+  table.add(starling_domain, "RiskSums", standard_signature(2, 4, {"over"}, risk_sums_type));
+  table.add("", "ReduceMean",
+            standard_signature(1, 1, {"axes", "keepdims"}, reduce_mean_type, flow::sums_rows));
+  table.add(starling_domain, "Concordance", standard_signature(4, 4, {}, concordance_type));
+  table.add(starling_domain, "Coarsen", {coarsen_types});
+  table.add(starling_domain, "SmallCells",
+            standard_signature(1, 1, {"groups", "categories"}, small_cells_type, flow::sums_rows));
+  table.add(starling_domain, "SmallGroups",
+            standard_signature(2, 2, {"groups"}, small_groups_type, flow::sums_rows));
   table.add(starling_domain, "Solve", standard_signature(2, 2, {}, solve_type));
   table.add(starling_domain, "Eigh", {eigh_types});
 }

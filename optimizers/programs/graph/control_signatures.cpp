@@ -108,6 +108,23 @@ control_types named_effect_types(const typed_call& call) {
   return {call.call.operation == "Count" ? tensor_type{element::int64, {}} : trigger_type()};
 }
 
+control_types permit_types(const typed_call& call) {
+  require_control_name(call);
+  if (call.call.operation == "Acquire") require_control_range(call, "count", 1, control_length_max);
+  return call.inputs;
+}
+
+control_types peer_gate_types(const typed_call& call) {
+  require_control_scalar(call, 1, element::int64);
+  if (call.call.operation == "BackOff") {
+    require_control_scalar(call, 2, element::boolean);
+    require_control_range(call, "time_ms", 1, control_delay_ms_max);
+    require_control_range(call, "longest_ms", integer_of(call.call, "time_ms"),
+                          control_delay_ms_max);
+  }
+  return {call.input(0)};
+}
+
 control_types stop_types(const typed_call& call) {
   require_control_scalar(call, 0, element::boolean);
   return {trigger_type()};
@@ -144,6 +161,10 @@ void add_control_signatures(operator_table& table) {
       {"Stop", 1, 1, stop_types, flow::passes, {0}},
       {"Gate", 2, 2, [](const typed_call& call) { return control_types{call.input(0)}; }},
       {"FirstOf", 2, bundle_values_max, first_of_types, flow::local},
+      {"Acquire", 1, 1, permit_types},
+      {"Release", 1, 1, permit_types},
+      {"WhenAlive", 2, 2, peer_gate_types, flow::passes, {1}},
+      {"BackOff", 3, 3, peer_gate_types, flow::passes, {1, 2}},
       {"Queue", 2, 2, queue_types},
       {"Hold", 2, 2, hold_types},
       {"Bundle", 1, bundle_values_max, bundle_types},

@@ -160,4 +160,9 @@ bool is_identifier(std::string_view name) {
          name.find_first_not_of(allowed) == std::string_view::npos;
 }
 
+bool is_withholding(const node& which) {
+  return is_starling(which, "Coarsen") || is_starling(which, "SmallCells") ||
+         is_starling(which, "SmallGroups");
+}
+
 }  // namespace starling::programs

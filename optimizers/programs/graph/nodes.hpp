@@ -82,6 +82,8 @@ bool is_standard(const node& which, std::string_view operation);
 bool is_starling(const node& which, std::string_view operation);
 /// Broadcast, Sum, Combine or Send.
 bool is_exchange(const node& which);
+/// Coarsen, SmallCells or SmallGroups.
+bool is_withholding(const node& which);
 
 /// Visits each node before the nodes of its subgraphs.
 void for_each_node(const std::vector<node>& nodes, const std::function<void(const node&)>& visit);

@@ -113,4 +113,24 @@ value peer_lookup(const value& key, line at) {
   return record_control("PeerLookup", {key}, at)[0];
 }
 
+value acquire(const std::string& name, const value& x, std::int64_t permits, line at) {
+  return record_control("Acquire", {x}, at,
+                        {{"name", text_attribute(name)}, {"count", integer_attribute(permits)}})[0];
+}
+
+value release(const std::string& name, const value& x, line at) {
+  return record_control("Release", {x}, at, {{"name", text_attribute(name)}})[0];
+}
+
+value when_alive(const value& x, const value& site, line at) {
+  return record_control("WhenAlive", {x, site}, at)[0];
+}
+
+value back_off(const value& x, const value& site, const value& failed, milliseconds first,
+               milliseconds longest, line at) {
+  auto attributes = timed(first);
+  attributes["longest_ms"] = integer_attribute(longest.count());
+  return record_control("BackOff", {x, site, failed}, at, std::move(attributes))[0];
+}
+
 }  // namespace starling::programs::control

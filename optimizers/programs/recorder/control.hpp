@@ -70,4 +70,17 @@ value peer_insert(const value& key, const value& site, line at = line::here());
 /// The position that is stored under the key, or -1.
 value peer_lookup(const value& key, line at = line::here());
 
+/// `x`, once fewer than `permits` (up to 1,024) of this name are held at its peer. It takes one.
+value acquire(const std::string& name, const value& x, std::int64_t permits = 1,
+              line at = line::here());
+/// `x`. It returns a permit; the run fails if none is held.
+value release(const std::string& name, const value& x, line at = line::here());
+/// `x`, once the protocol `membership` at its peer holds the site to be alive. `site` is a public
+/// int64.
+value when_alive(const value& x, const value& site, line at = line::here());
+/// `x`. If the public boolean `failed` is true, it waits `first`, doubled for each failure of this
+/// site in a row, and at most `longest`.
+value back_off(const value& x, const value& site, const value& failed, milliseconds first,
+               milliseconds longest, line at = line::here());
+
 }  // namespace starling::programs::control

@@ -1,5 +1,7 @@
 #include "optimizers/programs/recorder/graph.hpp"
 
+#include <utility>
+#include "optimizers/programs/graph/setting_note.hpp"
 #include "optimizers/programs/recorder/recording.hpp"
 
 namespace starling::programs {
@@ -77,15 +79,18 @@ value graph::zeros(const sizes& shape, element elements, line at) {
 }
 
 table_slot graph::data(const std::string& slot, const std::string& place) {
-  return {*this, slot, place};
+  return {*this, state_->slot_prefix + slot, place};
 }
 
 value graph::broadcast(const value& from, line at) {
+  if (state_->at_each_site) return from;
   return record(starling_domain, "Broadcast", {from}, {}, 1, at)[0];
 }
 
 value graph::sum(const std::string& name, const value& from, line at) {
-  return record(starling_domain, "Sum", {from}, {{"name", text_attribute(name)}}, 1, at)[0];
+  if (state_->at_each_site) return from;
+  return record(starling_domain, "Sum", {from},
+                {{"name", text_attribute(state_->name_prefix + name)}}, 1, at)[0];
 }
 
 value graph::combine(const std::string& name, const std::string& slot, const value& from,
@@ -100,7 +105,7 @@ value graph::send(const std::string& name, const value& from, const std::string&
 }
 
 value graph::collect(const std::string& name, const value& from, line at) {
-  const attribute_map with{{"name", text_attribute(name)},
+  const attribute_map with{{"name", text_attribute(state_->name_prefix + name)},
                            {"from", text_attribute(all_sites)},
                            {"to", text_attribute(centre)}};
   return record(starling_domain, "Send", {from}, with, 1, at)[0];
@@ -115,7 +120,39 @@ value graph::reveal(const value& rows, line at) {
 }
 
 void graph::output(const std::string& name, const value& result, line at) {
-  record(starling_domain, "Output", {result}, {{"name", text_attribute(name)}}, 0, at);
+  const auto whole_name = state_->name_prefix + name;
+  const auto& kept = state_->outputs[whole_name] =
+      state_->at_each_site ? collect(name, result, at) : result;
+  record(starling_domain, "Output", {kept}, {{"name", text_attribute(whole_name)}}, 0, at);
+}
+
+value graph::broadcast_output(const std::string& name, line at) {
+  return record(starling_domain, "Broadcast", {state_->outputs.at(name)}, {}, 1, at)[0];
+}
+
+void graph::with_prefix(const std::string& prefix, const std::function<void()>& records) {
+  for (auto* names : {&state_->slot_prefix, &state_->name_prefix}) *names += prefix;
+  records();
+  for (auto* names : {&state_->slot_prefix, &state_->name_prefix})
+    names->resize(names->size() - prefix.size());
+}
+
+void graph::at_each_site(const std::string& prefix, const std::function<void()>& records) {
+  const auto outer_prefix = std::exchange(state_->name_prefix, state_->name_prefix + prefix);
+  const bool outer = std::exchange(state_->at_each_site, true);
+  records();
+  state_->at_each_site = outer;
+  state_->name_prefix = outer_prefix;
+}
+
+bool graph::is_at_each_site() const {
+  return state_->at_each_site;
+}
+
+void graph::label(const std::string& sum_name, const std::vector<std::string>& positions) {
+  std::string lines;
+  for (const auto& one : positions) lines.append(one) += '\n';
+  note(labels_note_prefix + state_->name_prefix + sum_name, lines);
 }
 
 void graph::note(const std::string& key, const std::string& text) {

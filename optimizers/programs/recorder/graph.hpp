@@ -96,6 +96,18 @@ class graph {
   /// Records another module as a function, and its setup graph once, before everything else.
   values call(const module& callee, const values& arguments = {}, line at = line::here());
   values call(const slot_call& request, line at = line::here());
+  /// Records `records` with `prefix` before the names of its data slots, sums and outputs.
+  void with_prefix(const std::string& prefix, const std::function<void()>& records);
+  /// Records `records` for each site alone: `sum` and `broadcast` move nothing, and the centre
+  /// collects the outputs, with `prefix` before their names. Loops take all their iterations.
+  void at_each_site(const std::string& prefix, const std::function<void()>& records);
+  [[nodiscard]] bool is_at_each_site() const;
+  /// An earlier output, by its whole name, sent from the centre to the sites. Throws:
+  /// std::out_of_range.
+  value broadcast_output(const std::string& name, line at = line::here());
+  /// Names the positions of a sum, for the message of a site whose cell rule stops it.
+  void label(const std::string& sum_name, const std::vector<std::string>& positions);
+
   /// Records any operator.
   values record(const std::string& domain, const std::string& operation, const values& inputs,
                 attribute_map attributes = {}, std::size_t results = 1, line at = line::here());

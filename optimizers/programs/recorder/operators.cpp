@@ -269,4 +269,22 @@ value range(graph& owner, std::int64_t count, source_line at) {
   return record_standard("Range", inputs, at);
 }
 
+value mean(const value& x, const sizes& axes, source_line at) {
+  return record_extreme("ReduceMean", x, axes, at);
+}
+
+values coarsen(const value& x, const value& group, source_line at) {
+  return x.owner().record(starling_domain, "Coarsen", {x, group}, {}, 3, at);
+}
+
+value small_cells(const value& cell, std::int64_t groups, std::int64_t categories, source_line at) {
+  return record_algebra(
+      "SmallCells", {cell}, at,
+      {{"groups", integer_attribute(groups)}, {"categories", integer_attribute(categories)}});
+}
+
+value small_groups(const value& x, const value& group, std::int64_t groups, source_line at) {
+  return record_algebra("SmallGroups", {x, group}, at, {{"groups", integer_attribute(groups)}});
+}
+
 }  // namespace starling::programs

@@ -48,6 +48,8 @@ value cast(const value& x, element to = element::float64, source_line at = sourc
 value total(const value& x, const sizes& axes = {}, source_line at = source_line::here());
 value max(const value& x, const sizes& axes = {}, source_line at = source_line::here());
 value min(const value& x, const sizes& axes = {}, source_line at = source_line::here());
+/// ReduceMean. One over rows may leave a site, as a sum may.
+value mean(const value& x, const sizes& axes = {}, source_line at = source_line::here());
 /// ArgMax, ArgMin: the first position, as int64. CumSum. None of them along the row axis.
 value argmax(const value& x, std::int64_t axis, source_line at = source_line::here());
 value argmin(const value& x, std::int64_t axis, source_line at = source_line::here());
@@ -72,6 +74,18 @@ enum class risk_set : std::uint8_t {
 /// RiskSums(x, time): for each row, the sum of `x`, [n] or [n, k], over its set. `time` is [n].
 value risk_sums(const value& x, const value& time, risk_set over = risk_set::at_risk,
                 source_line at = source_line::here());
+/// Coarsen: divides each group's values of `x`, [n] or [n, k], into intervals that pass the site's
+/// cell rule. Gives each value's lower bound, upper bound and interval mean; NaN in too small a
+/// group.
+values coarsen(const value& x, const value& group, source_line at = source_line::here());
+/// SmallCells: [groups, categories], with 1 for each count that the site withholds. `cell` is
+/// int64[n].
+value small_cells(const value& cell, std::int64_t groups, std::int64_t categories,
+                  source_line at = source_line::here());
+/// SmallGroups: as `sum_by`, with 1 for each sum that the site withholds.
+value small_groups(const value& x, const value& group, std::int64_t groups,
+                   source_line at = source_line::here());
+
 /// Solve: x with A x = b, for [p, p] and [p] or [p, q]. All NaN if A is singular or not finite.
 value solve(const value& a, const value& b, source_line at = source_line::here());
 /// Eigh: the eigenvalues of a symmetric matrix in ascending order, and the eigenvectors as columns,

@@ -27,6 +27,10 @@ struct graph::recording {
   std::map<std::string, tensor> integer_constants{};
   program_file file{};  ///< Its nodes are the calls of setup graphs until the module is built.
   std::set<std::string> modules_set_up{};
+  std::string slot_prefix{};
+  std::string name_prefix{};
+  bool at_each_site = false;
+  std::map<std::string, value> outputs{};
 
   [[nodiscard]] std::string source_of(source_line at) const;
   /// Makes a value of the innermost scope.

@@ -22,6 +22,8 @@ values graph::repeat(std::int64_t count, const values& start,
   values inputs{constant(tensor{.wholes = {count}, .whole = true}, at),
                 scalar(1, element::boolean, at)};
   inputs.insert(inputs.end(), start.begin(), start.end());
+  // A site's rows may not end its loop, so a further value says that the others stay as they are.
+  if (state_->at_each_site) inputs.push_back(scalar(0, element::boolean, at));
   node loop{.operation = "Loop",
             .inputs = state_->names_of(inputs, *this, at),
             .source = state_->source_of(at)};
@@ -30,17 +32,27 @@ values graph::repeat(std::int64_t count, const values& start,
   values given;
   for (const auto& name : loop.inputs)
     given.push_back(state_->add_input(*this, state_->types.at(name)));
-  const auto next = step({given.begin() + 2, given.end()}, given[0]);
+  auto next = step({given.begin() + 2, given.begin() + 2 + std::ssize(start)}, given[0]);
   if (next.carried.size() != start.size())
     throw program_error(fault::type, loop.source + ": the loop starts with " +
                                          std::to_string(start.size()) + " values and returns " +
                                          std::to_string(next.carried.size()));
+  if (state_->at_each_site) {
+    for (std::size_t i = 0; i < start.size(); ++i)
+      next.carried[i] =
+          record("", "Where", {given.back(), given[i + 2], next.carried[i]}, {}, 1, at)[0];
+    next.carried.push_back(
+        record("", "Or", {given.back(), next.done.value_or(given.back())}, {}, 1, at)[0]);
+    next.done.reset();
+  }
   values results{next.done ? record("", "Not", {*next.done}, {}, 1, at)[0] : given[1]};
   results.insert(results.end(), next.carried.begin(), next.carried.end());
   loop.attributes["body"] = graph_attribute(state_->close_scope(*this, results, at));
 
   const std::vector<std::string> carried(loop.inputs.begin() + 2, loop.inputs.end());
-  return state_->append_like(*this, std::move(loop), carried);
+  auto last = state_->append_like(*this, std::move(loop), carried);
+  last.resize(start.size());
+  return last;
 }
 
 values graph::branch(const value& condition, const std::function<values()>& then,

@@ -1,4 +1,5 @@
 #include "optimizers/programs/statistics/formula.hpp"
+#include "optimizers/datasets/columns/row_expression.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -44,14 +45,23 @@ std::vector<formula_term> formula_interactions(const std::vector<formula_term>& 
 
 class formula_parser {
  public:
-  explicit formula_parser(std::string_view text) : text_(text) {}
+  formula_parser(std::string_view text, const std::vector<std::string>& all_columns)
+      : text_(text), all_columns_(all_columns) {}
 
   model_formula parse() {
-    model_formula formula;
+    auto& formula = formula_;
     if (take_call("Surv")) {
-      formula.response.column = name();
+      formula.response.column = argument();
       expect(",");
-      formula.event = name();
+      formula.event = argument();
+      if (take(","))
+        formula.start =
+            std::exchange(formula.response.column, std::exchange(formula.event, argument()));
+      expect(")");
+    } else if (take_call("cbind")) {
+      formula.response.column = argument();
+      expect(",");
+      formula.failures = argument();
       expect(")");
     } else {
       formula.response = variable();
@@ -106,38 +116,102 @@ class formula_parser {
     if (found.empty() || (!quoted && found.find_first_not_of("0123456789.") == std::string::npos)) {
       fail("the name of a column (in `backticks` if it is not one word)");
     }
-    if (!quoted && text_.substr(end).starts_with('(')) {
-      fail("a column, log(x), sqrt(x), I(x^2), C(x) or offset(x)");
-    }
+
     at_ = end;
     if (quoted) expect("`");
     return found;
   }
 
+  /// The text up to one of `ends` outside parentheses and quotes.
+  std::string balanced_text(std::string_view ends) {
+    skip_blanks();
+    const auto start = at_;
+    for (int depth = 0; at_ < text_.size() && (depth > 0 || ends.find(text_[at_]) == ends.npos);
+         ++at_) {
+      const char c = text_[at_];
+      depth += c == '(' ? 1 : c == ')' ? -1 : 0;
+      if (c == '`' || c == '"' || c == '\'')
+        at_ = std::min(text_.find(c, at_ + 1), text_.size() - 1);
+    }
+    const auto found = text_.substr(start, at_ - start);
+    return std::string(found.substr(0, found.find_last_not_of(' ') + 1));
+  }
+
+  static optimizers::row_expression expression_of(const std::string& text) {
+    try {
+      return optimizers::parse_row_expression(text);
+    } catch (const std::invalid_argument& error) {
+      throw std::invalid_argument(std::string("--formula: ") + error.what());
+    }
+  }
+
+  /// Makes a derived column of it, unless it is one column.
+  formula_variable variable_of(const std::string& text, bool as_column) {
+    using kind = optimizers::row_expression::kind;
+    if (!text.empty() && std::ranges::all_of(text, in_name)) return {text};
+    const auto x = expression_of(text);
+    if (x.what == kind::column) return {x.name};
+    if (!as_column && !x.arguments.empty() && x.arguments[0].what == kind::column) {
+      const auto& column = x.arguments[0].name;
+      if (x.is("log") || x.is("sqrt"))
+        return {column, x.is("log") ? variable_function::log : variable_function::sqrt};
+      const double power = x.is("^") ? x.arguments[1].number : 0;
+      if (power >= 2 && power <= 9 && power == static_cast<int>(power))
+        return {column, variable_function::power, static_cast<int>(power)};
+    }
+    formula_.derived[text] = text;
+    return {text};
+  }
+
+  std::string argument() { return variable_of(balanced_text(",)"), true).column; }
+
   formula_variable variable() {
-    formula_variable found;
-    if (take_call("log") || take_call("np.log")) {
-      found.applied = variable_function::log;
-    } else if (take_call("sqrt") || take_call("np.sqrt")) {
-      found.applied = variable_function::sqrt;
-    } else if (take_call("C") || take_call("factor")) {
-      found.applied = variable_function::category;
-    } else if (take_call("I")) {
-      found.applied = variable_function::power;
+    if (take_call("C") || take_call("factor") || take_call("as.factor")) {
+      formula_variable found{argument(), variable_function::category};
+      expect(")");
+      return found;
     }
-    found.column = name();
-    if (found.applied == variable_function::power) {
-      if (!take("**")) expect("^");
-      found.exponent = 2;
-      while (!take(std::to_string(found.exponent))) {
-        if (++found.exponent > 9) fail("an exponent from 2 to 9");
-      }
+    auto text = name();
+    if (!take("(")) return {text};
+    text += '(' + balanced_text(")") + ')';
+    expect(")");
+    return variable_of(text, false);
+  }
+
+  std::vector<formula_term> spline_columns() {
+    const auto x = balanced_text(",)");
+    const auto call = "ns(" + x + balanced_text(")");
+    expect(")");
+    std::vector<formula_term> terms;
+    for (const auto knots = expression_of(call + ')').arguments[1].increasing_numbers();
+         terms.size() <= knots.size();) {
+      const auto number = std::to_string(terms.size() + 1);
+      const auto column = ("ns(" + x + ')').append(number),
+                 definition = (call + ", ").append(number) + ')';
+      if (formula_.derived.emplace(column, definition).first->second != definition)
+        fail("one spline of a column");
+      terms.push_back({{column}});
     }
-    if (found.applied != variable_function::none) expect(")");
-    return found;
+    return terms;
+  }
+
+  std::vector<formula_term> other_columns() {
+    if (all_columns_.empty())
+      throw std::invalid_argument("--formula: --columns must say which columns `.` stands for");
+    std::set used{formula_.response.column, formula_.event, formula_.start, formula_.failures};
+    for (const auto& [column, text] : formula_.derived) {
+      if (used.contains(column)) expression_of(text).add_columns(used);
+    }
+    std::vector<formula_term> terms;
+    for (const auto& column : all_columns_) {
+      if (!used.contains(column)) add_formula_terms(terms, {formula_term{{column}}});
+    }
+    return terms;
   }
 
   std::vector<formula_term> operand(int depth) {
+    if (take(".")) return other_columns();
+    if (take_call("ns")) return spline_columns();
     if (!take("(")) return {{variable()}};
     if (depth == depth_max) fail("fewer nested parentheses");
     auto terms = product(depth + 1);
@@ -171,7 +245,11 @@ class formula_parser {
       std::erase_if(formula.terms,
                     [&](const auto& term) { return has_formula_term(removed, term); });
     } else if (take_call("offset")) {
-      formula.offsets.push_back(variable());
+      formula.offsets.push_back(variable_of(balanced_text(")"), false));
+      expect(")");
+    } else if (take_call("strata")) {
+      formula.strata.push_back(argument());
+      while (take(",")) formula.strata.push_back(argument());
       expect(")");
     } else {
       add_formula_terms(formula.terms, product(0));
@@ -179,50 +257,13 @@ class formula_parser {
   }
 
   std::string_view text_;
+  const std::vector<std::string>& all_columns_;
   std::size_t at_ = 0;
+  model_formula formula_;
 };
 
 void add_column_once(std::vector<std::string>& columns, const std::string& column) {
   if (!column.empty() && std::ranges::count(columns, column) == 0) columns.push_back(column);
-}
-
-/// Returns the categories of a variable; none for a number.
-std::vector<std::string> levels_of_variable(const formula_variable& variable,
-                                            const declared_levels& levels) {
-  const auto found = levels.find(variable.column);
-  const bool category = variable.applied == variable_function::category;
-  if (found == levels.end() && category) {
-    throw std::invalid_argument("--formula: " + variable.name() + " needs its categories: add " +
-                                "--levels " + variable.column + "=a,b");
-  }
-  if (found == levels.end()) return {};
-  if (!category && variable.applied != variable_function::none) {
-    throw std::invalid_argument("--formula: " + variable.name() + " needs numbers, but --levels " +
-                                "declares categories for this column");
-  }
-  return found->second;
-}
-
-/// Multiplies each column by a number, or by each indicator from the category `first` on.
-std::vector<design_column> design_times(const std::vector<design_column>& columns,
-                                        formula_variable variable,
-                                        const std::vector<std::string>& categories,
-                                        std::size_t first) {
-  std::vector<design_column> products;
-  for (auto i = first; i < std::max(categories.size(), first + 1); ++i) {
-    auto name = variable.name();
-    if (!categories.empty()) {
-      name.append(first == 0 ? "[" : "[T.").append(categories[i]).append("]");
-      variable.level = i;
-    }
-    for (auto column : columns) {
-      column.name.append(column.name.empty() ? "" : ":").append(name);
-      column.variables.push_back(variable);
-      products.push_back(std::move(column));
-    }
-    if (products.size() > design_columns_max) break;
-  }
-  return products;
 }
 
 }  // namespace
@@ -246,17 +287,18 @@ std::vector<std::string> model_formula::predictors() const {
 
 std::vector<std::string> model_formula::columns() const {
   std::vector<std::string> all{response.column};
-  add_column_once(all, event);
+  for (const auto& column : {event, start, failures}) add_column_once(all, column);
+  for (const auto& column : strata) add_column_once(all, column);
   for (const auto& column : predictors()) add_column_once(all, column);
   return all;
 }
 
-model_formula parse_formula(std::string_view text) {
+model_formula parse_formula(std::string_view text, const std::vector<std::string>& all_columns) {
   constexpr std::size_t characters_max = 20'000;
   if (text.size() > characters_max) {
     throw std::invalid_argument("--formula: it has more than 20,000 characters");
   }
-  auto formula = formula_parser(text).parse();
+  auto formula = formula_parser(text, all_columns).parse();
   for (const auto& column : formula.predictors()) {
     if (column == formula.response.column || column == formula.event) {
       throw std::invalid_argument("--formula: '" + column + "' is on both sides of ~");
@@ -265,35 +307,10 @@ model_formula parse_formula(std::string_view text) {
   return formula;
 }
 
-std::vector<design_column> design_columns(const model_formula& formula,
-                                          const declared_levels& levels) {
-  std::vector<design_column> all;
-  if (formula.intercept) all.push_back({"Intercept", {}});
-  bool spans_constant = formula.intercept;
-  for (const auto& term : formula.terms) {
-    std::vector<design_column> columns(1);
-    for (const auto& variable : term) {
-      const auto categories = levels_of_variable(variable, levels);
-      auto margin = term;
-      std::erase(margin, variable);
-      // The reference category is left out if the model has the term without this variable.
-      const bool spanned =
-          margin.empty() ? spans_constant : has_formula_term(formula.terms, margin);
-      columns = design_times(columns, variable, categories, spanned ? 1 : 0);
-      spans_constant = spans_constant || (margin.empty() && !categories.empty());
-    }
-    all.insert(all.end(), columns.begin(), columns.end());
-    if (all.size() > design_columns_max) {
-      throw std::invalid_argument("--formula: the model has more than 1,000 coefficients");
-    }
-  }
-  for (const auto& offset : formula.offsets) {
-    if (!levels_of_variable(offset, levels).empty()) {
-      throw std::invalid_argument("--formula: an offset needs numbers, not categories");
-    }
-  }
-  if (all.empty()) throw std::invalid_argument("--formula: the model has no coefficient");
-  return all;
+model_formula option_formula(const bundled_options& options) {
+  return parse_formula(option_text(options, "formula"), options.contains("columns")
+                                                            ? option_names(options, "columns")
+                                                            : std::vector<std::string>());
 }
 
 }  // namespace starling::programs

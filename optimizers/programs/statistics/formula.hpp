@@ -38,6 +38,10 @@ struct model_formula {
   bool intercept = true;
   std::vector<formula_term> terms{};  ///< Main effects first, then interactions by degree.
   std::vector<formula_variable> offsets{};
+  std::string start{};     ///< In `Surv(start, stop, event)`.
+  std::string failures{};  ///< In `cbind(successes, failures)`.
+  std::vector<std::string> strata{};
+  std::map<std::string, std::string> derived{};  ///< The expression behind each column that is one.
 
   /// The columns on the right of `~`, and all columns: each once, in the order of first use.
   [[nodiscard]] std::vector<std::string> predictors() const;
@@ -45,7 +49,11 @@ struct model_formula {
 };
 
 /// Throws: std::invalid_argument with the position and what is accepted there.
-model_formula parse_formula(std::string_view text);
+/// `all_columns`: what `.` stands for.
+model_formula parse_formula(std::string_view text,
+                            const std::vector<std::string>& all_columns = {});
+/// Reads the options `formula` and `columns`.
+model_formula option_formula(const bundled_options& options);
 
 /// A column of the design matrix: the product of its variables. The intercept has none.
 struct design_column {
@@ -56,10 +64,11 @@ struct design_column {
 inline constexpr std::size_t design_columns_max = 1000;
 
 /// Expands categories to indicators with R's treatment contrasts. The intercept comes first.
+/// `independent`: interactions leave out what earlier terms span.
 ///
 /// Throws: std::invalid_argument for a function of a category, `C(x)` without levels, no column
 ///         or too many.
 std::vector<design_column> design_columns(const model_formula& formula,
-                                          const declared_levels& levels);
+                                          const declared_levels& levels, bool independent = true);
 
 }  // namespace starling::programs

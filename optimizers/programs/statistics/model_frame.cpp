@@ -8,6 +8,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "optimizers/programs/analysis/validation.hpp"
 #include "optimizers/programs/compiler/compiler.hpp"
 
 namespace starling::programs {
@@ -33,21 +34,32 @@ std::map<std::string, column_domain> column_domains(const model_terms& terms) {
   }
   if (terms.family == model_family::survival) require(formula.event, column_domain::binary);
   if (terms.family != model_family::gaussian) {
-    const bool binary = terms.family == model_family::binomial;
+    const bool binary = terms.family == model_family::binomial && formula.failures.empty();
     require(formula.response.column, binary ? column_domain::binary : column_domain::non_negative);
   }
+  if (!formula.failures.empty()) require(formula.failures, column_domain::non_negative);
+  if (!terms.weights.empty()) require(terms.weights, column_domain::positive);
   return domains;
 }
 
 void check_model_response(const model_terms& terms) {
   using function = formula_variable::function;
-  const auto& [response, event, intercept, all, offsets] = terms.formula;
+  const auto& response = terms.formula.response;
+  const auto& event = terms.formula.event;
   const bool survival = terms.family == model_family::survival;
   if (survival == event.empty()) {
     throw std::invalid_argument(survival ? "--formula: expected Surv(TIME, EVENT) before ~"
                                          : "--formula: Surv() is for cox and kaplan_meier");
   }
   const bool binomial = terms.family == model_family::binomial;
+  if (!survival && !terms.formula.strata.empty())
+    throw std::invalid_argument("--formula: strata() is for cox");
+  if (!terms.formula.failures.empty() && (!binomial || terms.keeps_missing))
+    throw std::invalid_argument("--formula: cbind() is for glm --family binomial");
+  for (const auto& column : {terms.formula.start, terms.formula.failures, terms.weights}) {
+    if (terms.levels.contains(column))
+      throw std::invalid_argument("--levels: '" + column + "' must hold numbers");
+  }
   if (response.applied == function::category ||
       (response.applied != function::none && terms.family != model_family::gaussian)) {
     throw std::invalid_argument("--formula: the response must be a plain column here, not " +
@@ -66,37 +78,53 @@ void check_model_response(const model_terms& terms) {
 
 /// Counts the rows of each category of each term, and of each outcome, which puts them under the
 /// cell rule. The design omits the reference, but its sums are the total minus the others.
-values count_categories(model_frame& frame, const model_terms& terms, const table_slot& table) {
-  values counts;
+std::optional<value> count_categories(model_frame& frame, const model_terms& terms,
+                                      const table_slot& table) {
+  values cells;
+  std::vector<std::string> labels;
+  const auto add = [&](const value& cell, const std::vector<std::string>& names) {
+    cells.push_back(unsqueeze(where(cell < 0, -1, cell + static_cast<double>(labels.size())), 1));
+    labels.insert(labels.end(), names.begin(), names.end());
+  };
   for (const auto& term : terms.formula.terms) {
     std::optional<value> cell;
-    std::int64_t cells = 1;
+    std::vector<std::string> names(1);
     for (const auto& factor : term) {
-      const auto levels = terms.levels.find(factor.column);
-      if (levels == terms.levels.end()) continue;
+      if (!terms.levels.contains(factor.column)) continue;
       const auto level = frame.category(factor.column);
-      cell = cell ? *cell + level * static_cast<double>(cells) : level;
-      cells *= std::ssize(levels->second);
+      cell = cell ? where(minimum(*cell, level) < 0, -1,
+                          *cell + level * static_cast<double>(names.size()))
+                  : level;
+      const auto earlier = std::exchange(names, {});
+      for (const auto& text : terms.levels.at(factor.column)) {
+        for (const auto& name : earlier)
+          names.push_back((name + (name.empty() ? "" : " with "))
+                              .append(factor.column)
+                              .append("=")
+                              .append(text));
+      }
     }
-    if (cell) counts.push_back(sum_by(table.ones(), *cell, cells));
+    if (cell) add(*cell, names);
   }
-  if (terms.family == model_family::binomial) {
-    const auto y = frame.response();
-    counts.push_back(unsqueeze(total(y), 0));
-    counts.push_back(unsqueeze(total(1 - y), 0));
-  } else if (terms.family == model_family::poisson) {
-    counts.push_back(unsqueeze(total(cast(frame.response() > 0)), 0));
+  if (terms.family != model_family::gaussian && terms.family != model_family::survival) {
+    const auto positive = cast(frame.response() > 0, element::int64);
+    const bool both = terms.family == model_family::binomial && terms.formula.failures.empty();
+    add(both ? positive : 2 * positive - 1, {"rows without the outcome", "rows with the outcome"});
   }
-  return counts;
+  if (cells.empty()) return std::nullopt;
+  table.owner().label("category_check", labels);
+  return sum_by(table.ones(), concat(cells, 1), std::ssize(labels));
 }
 
 }  // namespace
 
-program_file compile_for_tables(const module& program, const std::vector<std::string>& slots) {
+program_file compile_for_tables(const module& program) {
   try {
     compiler tables;
-    for (const auto& slot : slots) tables.bind(role::data, slot, "csv_table");
-    const auto compiled = tables.compile(program.build());
+    const auto recorded = program.build();
+    for (const auto& slot : slots_of(read_program(recorded).nodes))
+      tables.bind(role::data, slot.first, "csv_table");
+    const auto compiled = tables.compile(recorded);
     if (!compiled) throw std::invalid_argument(compiled.error().what());
     return read_program(*compiled);
   } catch (const program_error& error) {
@@ -108,15 +136,8 @@ site_total sum_of_all_sites(graph& g) {
   return [&g](const std::string& name, const value& at_sites) { return g.sum(name, at_sites); };
 }
 
-value count_rows(graph& g, const std::string& column, const declared_levels& levels,
-                 const site_total& pooled) {
-  const auto every = g.data(all_rows_slot);
-  const auto declared = levels.find(column);
-  const auto keep = table_slot::missing::keep;
-  const auto missing = declared == levels.end()
-                           ? is_nan(every.column(column, keep))
-                           : every.category(column, declared->second, keep) < 0;
-  g.output("all_rows", pooled("all_rows", total(cast(missing | !missing))));
+value count_rows(graph& g, const site_total& pooled) {
+  g.output("all_rows", pooled("all_rows", total(g.data(all_rows_slot).ones())));
   auto rows = pooled("rows", total(g.data(complete_rows_slot).ones()));
   g.output("rows", rows);
   return rows;
@@ -127,6 +148,8 @@ bool report_rows(const program_outputs& outputs, program_results& results) {
   const double dropped = std::round(outputs.number("all_rows")) - rows;
   results.facts.emplace_back("rows", rows);
   results.facts.emplace_back("dropped_rows", dropped);
+  if (outputs.has("unfiltered_rows"))
+    results.facts.emplace_back("excluded_rows", outputs.number("unfiltered_rows") - rows - dropped);
   if (dropped > 0) {
     results.warnings.push_back("dropped " + number_text(dropped) + " of " +
                                number_text(rows + dropped) + " rows because a value is missing");
@@ -146,6 +169,7 @@ value count_edges(const value& x, const value& edges, value start, std::size_t c
 }
 
 value count_edges(const value& x, std::vector<double> edges, bool at_or_below) {
+  for (auto& edge : edges) edge += (at_or_below ? -1e-11 : 1e-11) * std::min(std::abs(edge), 1.0);
   edges.resize(std::bit_ceil(edges.size() + 1), std::numeric_limits<double>::max());
   auto& g = x.owner();
   const auto padded = g.constant({std::ssize(edges)}, edges);
@@ -154,19 +178,23 @@ value count_edges(const value& x, std::vector<double> edges, bool at_or_below) {
 
 model_terms::model_terms(const bundled_options& options, model_family of, bool keep_intercept)
     : family(of),
-      formula(parse_formula(option_text(options, "formula"))),
+      formula(option_formula(options)),
       levels(option_levels(options, formula.columns())),
-      columns(design_columns(formula, levels)) {
+      columns(design_columns(formula, levels)),
+      weights(option_text(options, "weights")),
+      keeps_missing(options.contains("trees")) {
   check_model_response(*this);
   if (keep_intercept) return;
   formula.intercept = true;
-  columns = design_columns(formula, levels);
+  columns = design_columns(formula, levels, !keeps_missing);
   columns.erase(columns.begin());
 }
 
 model_family option_family(const bundled_options& options) {
   const auto name =
-      option_choice(options, "family", {"gaussian", "binomial", "poisson", "linear", "logistic"});
+      option_choice(options, "family",
+                    {"gaussian", "binomial", "poisson", "negative_binomial", "linear", "logistic"});
+  if (name == "negative_binomial") return model_family::negative_binomial;
   if (name == "poisson") return model_family::poisson;
   return name == "gaussian" || name == "linear" ? model_family::gaussian : model_family::binomial;
 }
@@ -174,10 +202,11 @@ model_family option_family(const bundled_options& options) {
 model_frame::model_frame(graph& g, const model_terms& terms)
     : graph_(g), terms_(terms), table_(g.data(complete_rows_slot)) {
   for (const auto& [column, domain] : column_domains(terms)) {
-    const auto x = table_.column(column);
-    const auto valid = domain == column_domain::binary     ? equal(x * (1 - x), 0)
-                       : domain == column_domain::positive ? x > 0
-                                                           : x >= 0;
+    const auto x = table_.column(column, missing_in(column));
+    auto valid = domain == column_domain::binary     ? equal(x * (1 - x), 0)
+                 : domain == column_domain::positive ? x > 0
+                                                     : x >= 0;
+    if (terms.keeps_missing) valid = valid | is_nan(x);
     numbers_[column] = where(valid, x, 1);
     valid_.push_back(unsqueeze(cast(valid), 1));
   }
@@ -185,15 +214,20 @@ model_frame::model_frame(graph& g, const model_terms& terms)
 
 value model_frame::category(const std::string& column) {
   if (!categories_.contains(column)) {
-    categories_[column] = table_.category(column, terms_.levels.at(column));
+    categories_[column] = table_.category(column, terms_.levels.at(column), missing_in(column));
   }
   return categories_[column];
 }
 
 value model_frame::variable(const formula_variable& of) {
-  if (of.level) return cast(equal(category(of.column), static_cast<double>(*of.level)));
+  if (of.level) {
+    const auto indicator = cast(equal(category(of.column), static_cast<double>(*of.level)));
+    return terms_.keeps_missing ? where(category(of.column) < 0, std::nan(""), indicator)
+                                : indicator;
+  }
   if (terms_.levels.contains(of.column)) return cast(category(of.column));
-  if (!numbers_.contains(of.column)) numbers_[of.column] = table_.column(of.column);
+  if (!numbers_.contains(of.column))
+    numbers_[of.column] = table_.column(of.column, missing_in(of.column));
   const auto& x = numbers_[of.column];
   if (of.applied == formula_variable::function::log) return log(x);
   if (of.applied == formula_variable::function::sqrt) return sqrt(x);
@@ -205,7 +239,8 @@ value model_frame::design() {
     return column.variables.empty() ||
            (column.variables.size() == 1 && column.name == column.variables.front().column);
   };
-  if (!terms_.formula.terms.empty() && std::ranges::all_of(terms_.columns, is_plain)) {
+  if (!terms_.keeps_missing && !terms_.formula.terms.empty() &&
+      std::ranges::all_of(terms_.columns, is_plain)) {
     std::vector<std::string> names;
     for (const auto& term : terms_.formula.terms) names.push_back(term.front().column);
     return names.size() < terms_.columns.size() ? table_.design(names) : table_.matrix(names);
@@ -225,15 +260,16 @@ value model_frame::plus_offsets(value predictor) {
   return predictor;
 }
 
-value model_frame::count(const site_total& pooled) {
+value model_frame::count(const site_total& pooled, bool check_categories) {
   if (!valid_.empty()) {
     graph_.output("valid_rows", pooled("valid_rows", total(concat(valid_, 1), {0})));
   }
-  if (const auto counts = count_categories(*this, terms_, table_); !counts.empty()) {
+  if (const auto counts =
+          check_categories ? count_categories(*this, terms_, table_) : std::nullopt) {
     // The site checks each count, and sends only a 0 that depends on them.
-    graph_.output("category_check", pooled("category_check", total(concat(counts, 0)) * 0));
+    graph_.output("category_check", pooled("category_check", total(*counts) * 0));
   }
-  return count_rows(graph_, terms_.formula.response.column, terms_.levels, pooled);
+  return count_rows(graph_, pooled);
 }
 
 bool report_model_rows(const model_terms& terms, const program_outputs& outputs,
@@ -247,9 +283,10 @@ bool report_model_rows(const model_terms& terms, const program_outputs& outputs,
     if (invalid <= 0) continue;
     auto& text = results.failure;
     text.append("'").append(column).append("' is ");
-    text += domain == column_domain::binary     ? "neither 0 nor 1"
-            : domain == column_domain::positive ? "not positive, as its logarithm requires,"
-                                                : "negative";
+    text += domain == column_domain::binary ? "neither 0 nor 1"
+            : domain == column_domain::positive
+                ? "not positive, as a logarithm or a weight requires,"
+                : "negative";
     text.append(" in ").append(number_text(invalid)).append(invalid == 1 ? " row" : " rows");
     if (domain == column_domain::binary) {
       text.append("; declare two other values with --levels ").append(column).append("=NO,YES");
@@ -278,6 +315,23 @@ option_description breaks_option() {
   return {"breaks", "COLUMN=GRID",
           "The edges between a column's bins, as `age=40,50,65` or `age=FIRST:LAST:STEP`", "",
           option_description::use::repeated};
+}
+
+option_description dot_columns_option() {
+  return {"columns", "A,B",
+          "What `.` stands for in the formula. Default in a local run: all columns"};
+}
+
+std::vector<std::string> model_terms::names() const {
+  std::vector<std::string> all(columns.size());
+  std::ranges::transform(columns, all.begin(), &design_column::name);
+  return all;
+}
+
+table_slot::missing model_frame::missing_in(const std::string& column) const {
+  return terms_.keeps_missing && column != terms_.formula.response.column
+             ? table_slot::missing::keep
+             : table_slot::missing::drop;
 }
 
 }  // namespace starling::programs

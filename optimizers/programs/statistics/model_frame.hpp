@@ -15,19 +15,16 @@ namespace starling::programs {
 inline constexpr const char* complete_rows_slot = "table";
 inline constexpr const char* all_rows_slot = "all_rows";
 
-/// Builds and compiles a module, with each of `slots` bound to the site's table.
+/// Builds and compiles a module, with each data slot bound to the site's table.
 /// Throws: std::invalid_argument if it exceeds a limit of the compiler.
-program_file compile_for_tables(const module& program, const std::vector<std::string>& slots = {
-                                                           complete_rows_slot, all_rows_slot});
+program_file compile_for_tables(const module& program);
 
 /// Adds the sites' values at the centre, like `graph::sum`.
 using site_total = std::function<value(const std::string& name, const value& at_sites)>;
 site_total sum_of_all_sites(graph& g);
 
 /// Records the outputs `rows` (complete) and `all_rows`, and returns the former.
-/// `column` is any that the program reads.
-value count_rows(graph& g, const std::string& column, const declared_levels& levels,
-                 const site_total& pooled);
+value count_rows(graph& g, const site_total& pooled);
 /// Adds the facts `rows` and `dropped_rows`. Returns false, with a failure, if no row is complete.
 bool report_rows(const program_outputs& outputs, program_results& results);
 
@@ -37,10 +34,11 @@ bool report_rows(const program_outputs& outputs, program_results& results);
 /// last of these entries is not read. With `at_or_below`, an equal edge counts too.
 value count_edges(const value& x, const value& edges, value start, std::size_t count,
                   bool at_or_below);
-/// The same for fixed edges of any number, from 0.
+/// The same for fixed edges of any number, from 0. A value within rounding error of an edge equals
+/// it.
 value count_edges(const value& x, std::vector<double> edges, bool at_or_below);
 
-enum class model_family : std::uint8_t { gaussian, binomial, poisson, survival };
+enum class model_family : std::uint8_t { gaussian, binomial, poisson, survival, negative_binomial };
 
 /// A formula with its categories.
 struct model_terms {
@@ -48,6 +46,10 @@ struct model_terms {
   model_formula formula;
   declared_levels levels;
   std::vector<design_column> columns{};
+  std::string weights{};
+  bool keeps_missing = false;  ///< Trees: a missing predictor is NaN, and its row stays.
+
+  [[nodiscard]] std::vector<std::string> names() const;
 
   /// Reads the options `formula` and `levels`. Without `keep_intercept`, categories are coded as
   /// if there were one. Throws: std::invalid_argument.
@@ -72,9 +74,11 @@ class model_frame {
   value category(const std::string& column);
   value plus_offsets(value predictor);
   /// As `count_rows`, and the output `valid_rows`.
-  value count(const site_total& pooled);
+  value count(const site_total& pooled, bool check_categories = true);
 
  private:
+  [[nodiscard]] table_slot::missing missing_in(const std::string& column) const;
+
   graph& graph_;
   const model_terms& terms_;
   table_slot table_;
@@ -92,5 +96,7 @@ option_description formula_option();
 option_description levels_option();
 option_description columns_option();
 option_description breaks_option();
+
+option_description dot_columns_option();
 
 }  // namespace starling::programs

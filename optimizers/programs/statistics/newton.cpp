@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "messages/text/listed.hpp"
+#include "optimizers/programs/statistics/cohort_options.hpp"
 #include "optimizers/programs/statistics/distributions.hpp"
 
 namespace starling::programs {
@@ -75,9 +76,9 @@ value diagonal_of(const value& matrix) {
   return total(matrix * identity_matrix(matrix.owner(), matrix.shape().front()), {1});
 }
 
-value maximise_likelihood(const bundled_options& options, const value& start,
-                          const value& magnitudes, bool linear,
-                          const std::function<likelihood_derivatives(const value&)>& at) {
+model_estimate maximise_likelihood(const bundled_options& options, const value& start,
+                                   const value& magnitudes, bool linear,
+                                   const std::function<likelihood_derivatives(const value&)>& at) {
   auto& g = start.owner();
   const auto iterations =
       static_cast<std::int64_t>(option_integer(options, "max-iterations", 1, 1000));
@@ -115,8 +116,7 @@ value maximise_likelihood(const bundled_options& options, const value& start,
                    where(worse, now[covariance], variances), length, now[count] + 1});
       });
   const auto eigen = eigh(last[first]);
-  g.output("beta", last[trial]);
-  g.output("variances", diagonal_of(last[covariance]));
+
   g.output("variance_growth", diagonal_of(last[covariance]) / diagonal_of(inverse(eigen)));
   g.output("first_eigenvalues", eigen.first);
   g.output("first_eigenvectors", eigen.second);
@@ -124,15 +124,17 @@ value maximise_likelihood(const bundled_options& options, const value& start,
            concat({unsqueeze(last[first_best], 0), unsqueeze(last[best], 0)}, 0));
   g.output("last_step", last[distance]);
   g.output("iterations", last[count]);
-  return last[trial];
+  return {last[trial], last[covariance]};
 }
 
 bool report_coefficients(const model_terms& terms, const coefficient_scale& scale,
                          const program_outputs& outputs, program_results& results) {
   results.facts.emplace_back("iterations", outputs.number("iterations"));
-  results.failure = why_no_estimate(terms, scale.degrees.has_value(), outputs, results.options);
+  auto fitted = terms;
+  if (terms.family == model_family::negative_binomial) fitted.columns.push_back({"theta", {}});
+  results.failure = why_no_estimate(fitted, scale.degrees.has_value(), outputs, results.options);
   if (!results.failure.empty()) return false;
-  if (const auto near = dependent_columns(terms, outputs, imprecise_eigenvalue); !near.empty()) {
+  if (const auto near = dependent_columns(fitted, outputs, imprecise_eigenvalue); !near.empty()) {
     results.warnings.push_back("nearly collinear: " + messages::listed(near) +
                                "; their standard errors have fewer than eight correct digits");
   }
@@ -156,6 +158,16 @@ bool report_coefficients(const model_terms& terms, const coefficient_scale& scal
     table.rows.back().resize(table.columns.size());
   }
   results.tables.push_back(std::move(table));
+  if (!outputs.has("covariance")) return true;
+  const auto covariance = outputs.numbers("covariance", beta.size() * beta.size());
+  result_table matrix{"covariance", {"(term)"}, {}, false};
+  for (std::size_t i = 0; i < beta.size(); ++i) {
+    matrix.columns.push_back(terms.columns[i].name);
+    matrix.rows.push_back({terms.columns[i].name});
+    for (std::size_t j = 0; j < beta.size(); ++j)
+      matrix.rows[i].emplace_back(scale.dispersion * covariance[i * beta.size() + j]);
+  }
+  results.tables.push_back(std::move(matrix));
   return true;
 }
 
@@ -165,6 +177,53 @@ option_description iterations_option() {
 
 option_description tolerance_option() {
   return {"tolerance", "X", "Stop when a step is shorter than this many standard errors", "1e-9"};
+}
+
+std::vector<option_description> with_regression_options(std::vector<option_description> own) {
+  own.insert(own.end(),
+             {dot_columns_option(),
+              {"weights", "COLUMN", "A positive weight for each row"},
+              {"robust", "", "Sandwich standard errors (HC0)", "", option_description::use::flag},
+              {"cluster", "COLUMN",
+               "Sandwich standard errors for rows that share this column's value at a site"}});
+  return own;
+}
+
+bool wants_robust_errors(const bundled_options& options) {
+  return option_flag(options, "robust") || options.contains("cluster");
+}
+
+void model_estimate::output() const {
+  auto& g = beta.owner();
+  g.output("beta", beta);
+  g.output("variances", diagonal_of(covariance));
+  if (!g.is_at_each_site()) g.output("covariance", covariance);
+}
+
+void model_estimate::make_robust(const bundled_options& options, const value& scores,
+                                 const site_total& pooled) {
+  auto clusters = scores;
+  if (options.contains("cluster")) {
+    const auto cluster = beta.owner()
+                             .data(complete_rows_slot)
+                             .column(hashed_column(option_text(options, "cluster")));
+    clusters = risk_sums(scores, cluster, risk_set::tied);
+  }
+  covariance =
+      matmul(matmul(covariance, pooled("score_products", cross(scores, clusters))), covariance);
+}
+
+value centring_shift(const value& means, const value& mean_squares) {
+  const auto variances = mean_squares - means * means;
+  return where((variances < 1e-4 * mean_squares) & (variances > 1e-12 * mean_squares), means, 0);
+}
+
+site_total with_term_labels(const model_terms& terms, site_total pooled) {
+  return
+      [names = terms.names(), add = std::move(pooled)](const std::string& name, const value& own) {
+        if (!own.shape().empty()) own.owner().label(name, names);
+        return add(name, own);
+      };
 }
 
 }  // namespace starling::programs

@@ -20,14 +20,32 @@ struct likelihood_derivatives {
 value identity_matrix(graph& g, std::int64_t size);
 value diagonal_of(const value& matrix);
 
+struct model_estimate {
+  value beta;
+  value covariance;
+
+  /// Records the outputs that `report_coefficients` reads besides those of `maximise_likelihood`.
+  void output() const;
+  /// The sandwich estimator, from each row's score. It reads the option `cluster`.
+  void make_robust(const bundled_options& options, const value& scores, const site_total& pooled);
+};
+
+bool wants_robust_errors(const bundled_options& options);
+
+/// The mean of each column that is so far from 0 that rounding would hide its variation; else 0.
+value centring_shift(const value& means, const value& mean_squares);
+
+/// `pooled`, with the terms' names for the site's messages.
+site_total with_term_labels(const model_terms& terms, site_total pooled);
+
 /// Records Newton's method and returns the estimate. It reads the options `max-iterations` and
 /// `tolerance`, and records the outputs that `report_coefficients` reads.
 ///
 /// `magnitudes` is about the diagonal of the information; it makes the method independent of the
 /// columns' units. `linear`: one step is exact.
-value maximise_likelihood(const bundled_options& options, const value& start,
-                          const value& magnitudes, bool linear,
-                          const std::function<likelihood_derivatives(const value&)>& at);
+model_estimate maximise_likelihood(const bundled_options& options, const value& start,
+                                   const value& magnitudes, bool linear,
+                                   const std::function<likelihood_derivatives(const value&)>& at);
 
 struct coefficient_scale {
   double dispersion = 1;
@@ -42,5 +60,8 @@ bool report_coefficients(const model_terms& terms, const coefficient_scale& scal
 
 option_description iterations_option();
 option_description tolerance_option();
+
+/// Adds the options that `glm` and `cox` share.
+std::vector<option_description> with_regression_options(std::vector<option_description> own);
 
 }  // namespace starling::programs

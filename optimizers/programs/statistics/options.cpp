@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "messages/text/listed.hpp"
+#include "optimizers/programs/statistics/cohort_options.hpp"
 #include "optimizers/programs/statistics/results.hpp"
 
 namespace starling::programs {
@@ -64,25 +65,6 @@ double finite_number_in(std::string_view text) {
   return read && std::isfinite(number) ? number : std::nan("");
 }
 
-/// The values of an option that reads COLUMN=TEXT, by column.
-std::map<std::string, std::string> option_by_column(const bundled_options& options,
-                                                    const std::string& name,
-                                                    const std::vector<std::string>& used) {
-  std::map<std::string, std::string> found;
-  for (const auto& text : option_values(options, name)) {
-    const auto equals = text.find('=');
-    if (equals == std::string::npos) reject_option(name, "COLUMN=a,b", text);
-    const auto column = without_outer_blanks(text.substr(0, equals));
-    if (std::ranges::count(used, column) == 0) {
-      reject_option(name, "one of the columns " + messages::listed(used), column);
-    }
-    if (!found.emplace(column, text.substr(equals + 1)).second) {
-      reject_option(name, "each column once", column);
-    }
-  }
-  return found;
-}
-
 }  // namespace
 
 bundled_options complete_options(const std::vector<option_description>& accepted,
@@ -102,7 +84,7 @@ bundled_options complete_options(const std::vector<option_description>& accepted
     if (count == 0 && !option.default_value.empty()) given[option.name] = {option.default_value};
   }
   for (const auto& option : given) {
-    if (std::ranges::count(names, option.first) == 0) {
+    if (option.first != study_levels && std::ranges::count(names, option.first) == 0) {
       throw std::invalid_argument("--" + option.first + " is not an option of this program " +
                                   "(accepted: " + messages::listed(names) + ")");
     }
@@ -198,7 +180,14 @@ std::vector<double> parse_grid(const std::string& option, std::string_view text)
 declared_levels option_levels(const bundled_options& options,
                               const std::vector<std::string>& used) {
   declared_levels levels;
-  for (const auto& [column, text] : option_by_column(options, "levels", used)) {
+  const cohort_texts cohort(options);
+  for (const auto& [column, expression] : cohort.parsed.derived) {
+    if (std::ranges::count(used, column) > 0 && !expression.texts().empty())
+      levels[column] = expression.texts();
+  }
+  auto declared = option_by_column(options, "levels", used);
+  declared.merge(option_by_column(options, study_levels, used));
+  for (const auto& [column, text] : declared) {
     levels[column] = distinct_option_items("levels", text);
     if (levels[column].size() < 2) reject_option("levels", "at least two categories", text);
   }
@@ -212,6 +201,28 @@ std::map<std::string, std::vector<double>> option_breaks(const bundled_options& 
     breaks[column] = parse_grid("breaks", text);
   }
   return breaks;
+}
+
+std::map<std::string, std::string> option_by_column(const bundled_options& options,
+                                                    const std::string& name,
+                                                    const std::vector<std::string>& used) {
+  std::map<std::string, std::string> found;
+  for (const auto& text : option_values(options, name)) {
+    auto equals = text.find('=');
+    for (auto at = equals; at != text.npos; at = text.find('=', at + 1)) {
+      if (std::ranges::count(used, without_outer_blanks(text.substr(0, at))) > 0) equals = at;
+    }
+    if (equals == std::string::npos) reject_option(name, "COLUMN=a,b", text);
+    const auto column = without_outer_blanks(text.substr(0, equals));
+    if (std::ranges::count(used, column) == 0) {
+      if (name == study_levels) continue;
+      reject_option(name, "one of the columns " + messages::listed(used), column);
+    }
+    if (!found.emplace(column, text.substr(equals + 1)).second) {
+      reject_option(name, "each column once", column);
+    }
+  }
+  return found;
 }
 
 }  // namespace starling::programs

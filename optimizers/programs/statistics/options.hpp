@@ -51,10 +51,19 @@ std::vector<double> parse_grid(const std::string& option, std::string_view text)
 /// The categories of each categorical column. The first is the reference.
 using declared_levels = std::map<std::string, std::vector<std::string>>;
 
-/// Reads `--levels COLUMN=a,b`. Each column must be one of `used`.
+/// The `levels` of a whole study. An analysis takes those of the columns that it uses.
+inline constexpr const char* study_levels = "study-levels";
+
+/// Reads `--levels COLUMN=a,b`. Each column must be one of `used`. A derived column of texts needs
+/// none.
 declared_levels option_levels(const bundled_options& options, const std::vector<std::string>& used);
 /// Reads `--breaks COLUMN=GRID`. Each column must be one of `used`.
 std::map<std::string, std::vector<double>> option_breaks(const bundled_options& options,
                                                          const std::vector<std::string>& used);
+
+/// The values of an option that reads COLUMN=TEXT, by column. A column's name may contain =.
+std::map<std::string, std::string> option_by_column(const bundled_options& options,
+                                                    const std::string& name,
+                                                    const std::vector<std::string>& used);
 
 }  // namespace starling::programs

@@ -6,6 +6,9 @@
 #include <numeric>
 #include <stdexcept>
 
+#include "optimizers/datasets/table/column_choice.hpp"
+#include "optimizers/datasets/table/left_out_rows.hpp"
+#include "optimizers/programs/statistics/cohort_options.hpp"
 #include "optimizers/programs/statistics/model_frame.hpp"
 #include "optimizers/programs/statistics/network_training.hpp"
 
@@ -20,6 +23,7 @@ struct row_predictor {
   declared_levels levels;
   std::vector<std::string> outputs;
   std::function<number_row(const number_row&)> apply;
+  bool takes_missing = false;
 };
 
 [[noreturn]] void reject_fitted(const std::string& table) {
@@ -33,9 +37,10 @@ double product_in_row(const formula_term& variables, const std::vector<std::stri
   double product = 1;
   for (const auto& of : variables) {
     double x = row[static_cast<std::size_t>(std::ranges::find(inputs, of.column) - inputs.begin())];
+    if (std::isnan(x)) return x;
     if (of.level) x = x == static_cast<double>(*of.level) ? 1 : 0;
-    if (of.applied == function::log) x = std::log(x);
-    if (of.applied == function::sqrt) x = std::sqrt(x);
+    if (of.applied == function::log) x = x < 0 ? HUGE_VAL : std::log(x);
+    if (of.applied == function::sqrt) x = x < 0 ? HUGE_VAL : std::sqrt(x);
     product *= of.applied == function::power ? std::pow(x, of.exponent) : x;
   }
   return product;
@@ -52,20 +57,16 @@ row_predictor formula_predictor(const model_terms& terms,
             number_row design;
             for (const auto& column : terms.columns) {
               design.push_back(product_in_row(column.variables, inputs, row));
-              if (!std::isfinite(design.back())) return number_row{std::nan("")};
+              if (std::isinf(design.back())) return number_row{std::nan("")};
             }
             double eta = margin(design);
             for (const auto& one : terms.formula.offsets) eta += product_in_row({one}, inputs, row);
             if (terms.family == model_family::binomial) eta = 1 / (1 + std::exp(-eta));
-            return number_row{terms.family == model_family::poisson ? std::exp(eta) : eta};
+            return number_row{terms.family == model_family::poisson ||
+                                      terms.family == model_family::negative_binomial
+                                  ? std::exp(eta)
+                                  : eta};
           }};
-}
-
-std::vector<std::string> design_names(const model_terms& terms) {
-  std::vector<std::string> names;
-  names.reserve(terms.columns.size());
-  for (const auto& column : terms.columns) names.push_back(column.name);
-  return names;
 }
 
 row_predictor regression_predictor(const program_results& fitted) {
@@ -73,10 +74,43 @@ row_predictor regression_predictor(const program_results& fitted) {
   const model_terms terms(fitted.options,
                           cox ? model_family::survival : option_family(fitted.options), !cox);
   const auto& table = fitted.table("coefficients");
-  if (table.texts("name") != design_names(terms)) reject_fitted(table.name);
+  if (table.texts("name") != terms.names()) reject_fitted(table.name);
   return formula_predictor(terms, [beta = table.numbers("estimate")](const number_row& design) {
     return std::inner_product(beta.begin(), beta.end(), design.begin(), 0.0);
   });
+}
+
+/// Adds the survival at each time of the baseline hazard of `site`, or of every site.
+void add_survival(const program_results& fitted, const std::string& site, row_predictor& model) {
+  const auto& table = fitted.table("baseline");
+  const auto sites = table.texts("site"), strata = table.texts("stratum");
+  const auto times = table.numbers("time"), hazards = table.numbers("hazard");
+  if (!site.empty() && std::ranges::count(sites, site) == 0)
+    throw std::invalid_argument("it has no baseline hazard for the site " + site);
+  const auto by = option_formula(fitted.options).strata;
+  const auto levels =
+      by.empty() ? std::vector<std::string>{"all"} : option_values(model.levels, by[0]);
+  if (levels.empty()) reject_fitted(table.name);
+  if (!by.empty()) model.inputs.push_back(by[0]);
+  std::map<std::string, number_row> curves;
+  for (std::size_t i = 0; i < sites.size(); ++i) {
+    if (!site.empty() && sites[i] != site) continue;
+    curves[strata[i]].push_back(hazards[i]);
+    if (strata[i] == levels[0])
+      model.outputs.push_back("survival_" + number_text(times[i]) +
+                              (site.empty() && sites[0] != sites.back() ? '_' + sites[i] : ""));
+  }
+  for (const auto& level : levels) {
+    if (curves[level].size() + 1 != model.outputs.size()) reject_fitted(table.name);
+  }
+  model.apply = [=, linear = model.apply,
+                 reference = fitted.number("baseline_predictor")](const number_row& row) {
+    auto result = linear(row);
+    for (const double hazard :
+         curves.at(levels[by.empty() ? 0 : static_cast<std::size_t>(row.back())]))
+      result.push_back(std::exp(-hazard * std::exp(result[0] - reference)));
+    return result;
+  };
 }
 
 row_predictor trees_predictor(const program_results& fitted) {
@@ -87,13 +121,16 @@ row_predictor trees_predictor(const program_results& fitted) {
     std::size_t left = 0;  ///< The right child follows it. 0 in a leaf.
   };
   const model_terms terms(fitted.options, option_family(fitted.options), false);
-  const auto columns = design_names(terms);
+  const auto columns = terms.names();
   const auto& table = fitted.table("nodes");
   const auto tree = table.numbers("tree");
   const auto number = table.numbers("node");
   const auto name = table.texts("name");
   const auto threshold = table.numbers("threshold");
   const auto leaf = table.numbers("value");
+  const auto missing = std::ranges::count(table.columns, "missing") > 0
+                           ? table.texts("missing")
+                           : std::vector<std::string>(name.size());
   std::vector<tree_node> nodes;
   std::vector<std::size_t> roots;
   std::size_t next_child = 0;  // each tree lists its nodes level by level
@@ -113,16 +150,22 @@ row_predictor trees_predictor(const program_results& fitted) {
     next_child += 2;
   }
   if (roots.size() != option_integer(fitted.options, "trees", 1, 2000)) reject_fitted(table.name);
-  return formula_predictor(terms, [=, base = fitted.number("base_margin")](const number_row& x) {
-    double margin = base;
-    for (auto at : roots) {
-      while (nodes[at].left != 0) {
-        at = nodes[at].left + (x[nodes[at].column] >= nodes[at].threshold ? 1 : 0);
-      }
-      margin += nodes[at].leaf;
-    }
-    return margin;
-  });
+  auto model =
+      formula_predictor(terms, [=, base = fitted.number("base_margin")](const number_row& x) {
+        double margin = base;
+        for (auto at : roots) {
+          while (nodes[at].left != 0) {
+            const double cell = x[nodes[at].column];
+            at =
+                nodes[at].left +
+                ((std::isnan(cell) ? missing[at] == "right" : cell >= nodes[at].threshold) ? 1 : 0);
+          }
+          margin += nodes[at].leaf;
+        }
+        return margin;
+      });
+  model.takes_missing = std::ranges::count(missing, "") < std::ssize(missing);
+  return model;
 }
 
 /// The columns of a table whose names start with `prefix`.
@@ -198,6 +241,8 @@ row_predictor network_predictor(const program_results& fitted) {
 
 row_predictor predictor_of(const program_results& fitted) {
   if (!fitted.failure.empty()) throw std::invalid_argument("its run failed: " + fitted.failure);
+  if (fitted.program == "study")
+    throw std::invalid_argument("it is a study; give the file ANALYSIS.results.json of its report");
   if (fitted.program == "glm" || fitted.program == "cox") return regression_predictor(fitted);
   if (fitted.program == "boosted_trees") return trees_predictor(fitted);
   if (fitted.program == "kmeans") return cluster_predictor(fitted);
@@ -210,10 +255,13 @@ row_predictor predictor_of(const program_results& fitted) {
 
 }  // namespace
 
-predicted_rows predict_rows(const program_results& fitted, const optimizers::column_table& table) {
+predicted_rows predict_rows(const program_results& fitted, const optimizers::column_table& table,
+                            const std::string& site, const std::string& id) {
   row_predictor model;
   try {
     model = predictor_of(fitted);
+    if (fitted.program == "cox" && fitted.options.contains("grid"))
+      add_survival(fitted, site, model);
   } catch (const std::invalid_argument& error) {
     throw std::invalid_argument(std::string("the model: ") + error.what());
   }
@@ -222,27 +270,52 @@ predicted_rows predict_rows(const program_results& fitted, const optimizers::col
   for (const auto& name : model.inputs) {
     requests.push_back({name, option_values(model.levels, name)});
   }
-  const auto read = table.read(requests);
-  if (!read) throw std::invalid_argument(optimizers::to_string(read.error()));
-  predicted_rows predicted{{"predictions", model.outputs}, read->remarks};
+  auto cohort = cohort_texts(fitted.options).parsed;
+  cohort.filter.reset();
+  std::erase_if(cohort.missing_codes, [&](const auto& codes) {
+    return !optimizers::find_column(table.names(), codes.first);
+  });
+  if (!site.empty() && !cohort.names_site() && !fitted.options.contains("grid"))
+    throw std::invalid_argument(
+        "--site: the model is the same at every site, and has no unit factors");
+  optimizers::cohort_reading reading{site};
+  const auto rows = table.with_every_row();
+  const auto read = optimizers::read_cohort(cohort, rows, requests, reading);
+  predicted_rows predicted{{"predictions", model.outputs}, read.remarks};
   const auto finite = [](const number_row& row) {
     return std::ranges::all_of(row, [](double x) { return std::isfinite(x); });
   };
-  std::size_t empty = 0;
+  std::vector<std::uint64_t> empty;
+  bool has_gaps = false;
   number_row row(model.inputs.size());
-  for (std::size_t i = 0; i < read->rows; ++i) {
-    for (std::size_t j = 0; j < row.size(); ++j) row[j] = read->columns[j][i];
-    auto result = finite(row) ? model.apply(row) : number_row{std::nan("")};
-    if (!finite(result)) {
+  for (std::size_t i = 0; i < read.rows; ++i) {
+    for (std::size_t j = 0; j < row.size(); ++j) row[j] = read.columns[j][i];
+    auto result = model.takes_missing || finite(row) ? model.apply(row) : number_row{std::nan("")};
+    if (!std::isfinite(result[0]) || (fitted.program != "cox" && !finite(result))) {
       result.assign(model.outputs.size(), std::nan(""));
-      ++empty;
+      empty.push_back(read.line(i));
+    } else {
+      has_gaps = has_gaps || !finite(result);
     }
     predicted.table.rows.emplace_back(result.begin(), result.end());
   }
-  if (empty > 0) {
-    predicted.warnings.push_back(std::to_string(empty) + " of " + std::to_string(read->rows) +
-                                 " rows have no prediction: a value is missing or out of range");
+  if (!empty.empty()) {
+    predicted.warnings.push_back(
+        std::to_string(empty.size()) + " of " + std::to_string(read.rows) +
+        " rows have no prediction: a value is missing or out of range on " +
+        optimizers::lines_text(empty));
   }
+  if (has_gaps)
+    predicted.warnings.emplace_back(
+        "survival is empty at times around which the site has too few events");
+  if (id.empty()) return predicted;
+  const auto ids = rows.texts(id);
+  if (!ids) throw std::invalid_argument("--id: " + optimizers::to_string(ids.error()));
+  if (std::ranges::count(model.outputs, id) > 0)
+    throw std::invalid_argument("--id: the predictions have a column of this name");
+  predicted.table.columns.insert(predicted.table.columns.begin(), id);
+  for (std::size_t i = 0; i < read.rows; ++i)
+    predicted.table.rows[i].emplace(predicted.table.rows[i].begin(), ids->at(i));
   return predicted;
 }
 

@@ -13,9 +13,11 @@ struct predicted_rows {
   std::vector<std::string> warnings{};
 };
 
-/// Applies the results of glm, cox, boosted_trees, kmeans or pca to a local table.
+/// Applies the results of glm, cox, boosted_trees, kmeans or pca to a local table. `site` chooses
+/// the baseline hazard and the value of `site()`. The column `id` is copied.
 ///
 /// Throws: std::invalid_argument for other or damaged results, or a table that does not fit.
-predicted_rows predict_rows(const program_results& fitted, const optimizers::column_table& table);
+predicted_rows predict_rows(const program_results& fitted, const optimizers::column_table& table,
+                            const std::string& site = {}, const std::string& id = {});
 
 }  // namespace starling::programs

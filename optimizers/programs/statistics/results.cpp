@@ -89,4 +89,12 @@ std::string to_csv(const result_table& table) {
   return csv;
 }
 
+program_outputs program_outputs::below(const std::string& prefix) const {
+  program_outputs part{{}, sites};
+  for (const auto& [name, value] : values) {
+    if (name.starts_with(prefix)) part.values[name.substr(prefix.size())] = value;
+  }
+  return part;
+}
+
 }  // namespace starling::programs

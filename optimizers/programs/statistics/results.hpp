@@ -34,6 +34,8 @@ struct program_results {
   std::vector<result_table> tables{};                        ///< The first is the main one.
   std::vector<std::string> warnings{};
   std::string failure{};  ///< Why there is no answer, such as separation. Then there is no table.
+  std::vector<program_results> analyses{};  ///< Of a study.
+  std::string analysis{};                   ///< Its name in a study.
 
   /// Throws: std::invalid_argument if there is none of that name.
   [[nodiscard]] const result_table& table(std::string_view name) const;
@@ -50,6 +52,10 @@ struct program_outputs {
   /// Throws: std::invalid_argument unless it exists and has `size` elements.
   [[nodiscard]] std::vector<double> numbers(const std::string& name, std::size_t size) const;
   [[nodiscard]] double number(const std::string& name) const { return numbers(name, 1).front(); }
+  /// A file from an earlier release lacks the newer outputs.
+  [[nodiscard]] bool has(const std::string& name) const { return values.contains(name); }
+  /// Those whose names have this prefix, without it.
+  [[nodiscard]] program_outputs below(const std::string& prefix) const;
 };
 
 /// The shortest text that reads back as the same number; whole numbers have no exponent.

@@ -38,7 +38,7 @@ results_json table_as_json(const result_table& table) {
 }
 
 result_table table_from_json(const std::string& name, const results_json& rows) {
-  result_table table{.name = name};
+  result_table table{.name = name, .printed = name != "covariance" && name != "nodes"};
   for (const auto& object : rows) {
     if (table.rows.empty()) {
       for (const auto& cell : object.items()) table.columns.push_back(cell.key());
@@ -71,7 +71,10 @@ program_results results_from_json(const results_json& json) {
         key == "warnings" || key == "failure") {
       continue;
     }
-    if (item.value().is_array()) {
+    if (key == "analyses") {
+      for (const auto& one : item.value().items())
+        results.analyses.emplace_back(results_from_json(one.value())).analysis = one.key();
+    } else if (item.value().is_array()) {
       results.tables.push_back(table_from_json(key, item.value()));
     } else {
       results.facts.emplace_back(key, cell_from_json(item.value()));
@@ -93,6 +96,8 @@ std::string to_json(const program_results& results) {
   if (!results.failure.empty()) json["failure"] = results.failure;
   for (const auto& [name, cell] : results.facts) json[name] = cell_as_json(cell);
   for (const auto& table : results.tables) json[table.name] = table_as_json(table);
+  for (const auto& one : results.analyses)
+    json["analyses"][one.analysis] = results_json::parse(to_json(one));
   return results_json_text(json);
 }
 
@@ -105,7 +110,7 @@ bool is_results_json(std::string_view text) {
 
 program_results read_results(std::string_view json) {
   const auto shallow = [](int depth, results_json::parse_event_t, const results_json&) {
-    if (depth > 4) throw std::invalid_argument("its JSON is nested too deeply");
+    if (depth > 6) throw std::invalid_argument("its JSON is nested too deeply");
     return true;
   };
   try {

@@ -3,71 +3,30 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
-#include <nlohmann/json.hpp>
 #include <stdexcept>
 #include <utility>
 
 #include "messages/text/printable.hpp"
 #include "messages/types/content_hash.hpp"
 #include "optimizers/core/data/whole_file.hpp"
-#include "optimizers/datasets/text/json_settings.hpp"
 #include "optimizers/onnx/format/external_data.hpp"
 #include "optimizers/onnx/operators/onnx_runner.hpp"
 #include "optimizers/registry.hpp"
+#include "optimizers/vectors/text/sentence_settings.hpp"
 #include "optimizers/vectors/text/word_piece.hpp"
 
 namespace starling::optimizers {
 
 namespace {
 
-constexpr std::size_t sentence_tokens_max = 512;
-
-struct sentence_settings {
-  word_piece::options tokenizer{};
-  std::size_t tokens_max = sentence_tokens_max;
-};
-
-sentence_settings read_sentence_settings(const std::filesystem::path& folder) {
-  const auto read = [&](const char* name) {
-    return parse_settings(read_settings_file(folder / name), name);
-  };
-  const auto tokenizer = read("tokenizer_config.json");
-  const std::string where = "tokenizer_config.json: ";
-  require_setting(tokenizer, where, "do_lower_case", {"true", "false"});
-  require_setting(tokenizer, where, "strip_accents", {"true", "false"});
-  require_setting(tokenizer, where, "tokenize_chinese_chars", {"true"});
-  require_setting(tokenizer, where, "do_basic_tokenize", {"true"});
-  require_setting(tokenizer, where, "tokenizer_class",
-                  {R"("BertTokenizer")", R"("BertTokenizerFast")", R"("DistilBertTokenizer")",
-                   R"("DistilBertTokenizerFast")"});
-  const auto pooling = read("1_Pooling/config.json");
-  require_setting(pooling, "1_Pooling/config.json: ", "pooling_mode_mean_tokens", {"true"});
-  require_setting(pooling, "1_Pooling/config.json: ", "pooling_mode", {R"("mean")"});
-
-  sentence_settings all;
-  all.tokenizer.lower_case = setting(tokenizer, "do_lower_case") != false;
-  const auto& accents = setting(tokenizer, "strip_accents");
-  all.tokenizer.strip_accents = accents.is_null() ? all.tokenizer.lower_case : accents == true;
-  const auto limit = [&](const char* file, const char* key) {
-    const nlohmann::json value = setting(read(file), key);
-    if (value.is_null()) return;
-    if (!value.is_number() || value < 3) {
-      throw bad_settings(std::string(file) + ": " + key + " must be a number of at least 3");
-    }
-    if (value < all.tokens_max) all.tokens_max = value.get<std::size_t>();
-  };
-  limit("tokenizer_config.json", "model_max_length");
-  limit("config.json", "max_position_embeddings");
-  limit("sentence_bert_config.json", "max_seq_length");
-  return all;
-}
-
 class sentence_model final : public text_embedder {
  public:
-  sentence_model(onnx_file file, word_piece tokenizer, std::size_t tokens_max, std::string name)
+  sentence_model(onnx_file file, word_piece tokenizer, const sentence_settings& settings,
+                 std::string name)
       : runner_(std::move(file)),
         tokenizer_(std::move(tokenizer)),
-        tokens_max_(tokens_max),
+        tokens_max_(settings.tokens_max),
+        pooling_error_(settings.pooling_error),
         name_(std::move(name)),
         dimension_(pooled(tokenizer_.encode("a")).size()) {}
 
@@ -128,6 +87,7 @@ class sentence_model final : public text_embedder {
       throw std::runtime_error(
           "its first output must be float32 of shape 1 × width or 1 × tokens × width");
     }
+    if (per_token && !pooling_error_.empty()) throw std::runtime_error(pooling_error_);
     std::vector<double> sums(static_cast<std::size_t>(shape.back()));
     for (std::size_t row = 0; row < output.numbers.size(); row += sums.size()) {
       for (std::size_t i = 0; i < sums.size(); ++i) sums[i] += output.numbers[row + i];
@@ -144,6 +104,7 @@ class sentence_model final : public text_embedder {
   onnx_runner runner_;
   word_piece tokenizer_;
   std::size_t tokens_max_;
+  std::string pooling_error_;
   std::string name_;
   std::size_t dimension_;
 };
@@ -157,24 +118,12 @@ std::filesystem::path sentence_model_file(const std::filesystem::path& path) {
   throw std::runtime_error("the folder has neither model.onnx nor onnx/model.onnx");
 }
 
-/// Hugging Face keeps ONNX files in onnx/, below the tokenizer's files.
-std::filesystem::path sentence_settings_folder(const std::filesystem::path& file) {
-  auto folder = std::filesystem::absolute(file).lexically_normal().parent_path();
-  if (folder.filename() == "onnx" && std::filesystem::exists(folder.parent_path() / "vocab.txt")) {
-    return folder.parent_path();
-  }
-  if (std::filesystem::exists(folder / "vocab.txt")) return folder;
-  throw std::runtime_error(
-      "vocab.txt is missing; put it next to the ONNX file, or next to its folder onnx/");
-}
-
 std::shared_ptr<const text_embedder> read_sentence_model(const std::filesystem::path& path) {
   const auto file = sentence_model_file(path);
-  const auto folder = sentence_settings_folder(file);
-  const auto settings = read_sentence_settings(folder);
-  auto vocabulary = read_settings_file(folder / "vocab.txt");
+  auto settings = read_sentence_settings(file);
+  auto& vocabulary = settings.vocabulary;
   auto tokenizer = word_piece::read(vocabulary, settings.tokenizer);
-  if (!tokenizer) throw std::runtime_error("vocab.txt: " + tokenizer.error());
+  if (!tokenizer) throw std::runtime_error("the vocabulary: " + tokenizer.error());
   const auto bytes = read_whole(file);
   if (!bytes) throw std::runtime_error(bytes.error());
   if (is_lfs_pointer(*bytes)) throw std::runtime_error(lfs_pointer_advice);
@@ -196,8 +145,7 @@ std::shared_ptr<const text_embedder> read_sentence_model(const std::filesystem::
     add(data);
     return data;
   });
-  return std::make_shared<const sentence_model>(std::move(model), *std::move(tokenizer),
-                                                settings.tokens_max,
+  return std::make_shared<const sentence_model>(std::move(model), *std::move(tokenizer), settings,
                                                 "onnx:" + hash.hex().substr(0, 32));
 }
 

@@ -186,7 +186,7 @@ TEST_CASE("settings that would leak are rejected") {
        [](auto& o) {
          o.model = model::network{{"batch_norm", "dense auto"}};
        }},
-      {"compute the gradients", [](auto& o) { o.strategy = strategy::process{{"train"}}; }},
+      {"only whole updates", [](auto& o) { o.strategy = strategy::process{{"train"}}; }},
       {"clipped sum",
        [](auto& o) {
          o.privacy.unit = privacy_unit::member;

@@ -70,3 +70,9 @@ TEST_CASE("combinations: a program is warned of settings without effect before t
   CHECK(
       warnings[1].starts_with("strategy.kind, strategy.mu have no effect with the program's own"));
 }
+
+TEST_CASE("combinations: the features of each kind of node follow from the rules") {
+  const std::string text = deploy::combinations_markdown();
+  CHECK(text.find("| Personal layers | yes | yes | yes | yes |") != std::string::npos);
+  CHECK(text.find("| Row privacy | yes | yes | no (1) | no (1) |") != std::string::npos);
+}

@@ -130,11 +130,10 @@ class Results(Patients):
         self.fit("summary", "--columns", "age", "--report", "report")
         self.fit(*LOGISTIC, "died ~ age", "--report", "report")
         self.assertEqual(sorted(os.listdir(self.folder / "report")),
-                         ["coefficients.csv", "report.html", "results.json"])
+                         ["coefficients.csv", "covariance.csv", "report.html", "results.json"])
         self.assertEqual(self.call("predict", "report", "-", stdin="age\n40\n70\n").stdout.count(
             "\n0."), 2)
-        self.assertIn("only `starling predict`",
-                      self.call("evaluate", "report", "sites/s0.csv", status=2).stderr)
+        self.assertIn("auc", self.call("evaluate", "report", "sites/s0.csv").stdout)
 
 
 class NoAnswer(Patients):
@@ -222,6 +221,7 @@ class NoAnswer(Patients):
                 self.assertTrue(count >= 0 and count == round(count), count)
                 self.assertAlmostEqual(count, self.count(row["arm"], died), delta=9)  # 10 sigma
         self.assertNotIn("dropped", json.dumps(found))
+        self.assertEqual((found["p_value"], round(found["epsilon"])), (None, 20))
 
     def test_wrong_input_is_rejected_with_what_is_accepted(self):
         (self.folder / "cut.onnx").write_bytes(b"\x08\x08\x3a\xff")
@@ -280,11 +280,10 @@ class Review(Patients):
             self.assertIn(says, self.show("--data", "sites", "--policy", "policy.yaml", status=1))
             self.assertIn(says, self.rejected("study.onnx", "--policy", "policy.yaml", status=1))
 
-    def test_show_proposes_a_time_grid_that_passes(self):
+    def test_a_fine_time_grid_passes_by_merging(self):
         self.build(*CURVES, "1:36:1")
-        self.assertIn("fewer than 5 rows", self.rejected("study.onnx", status=1))
-        grid = re.search(r"--grid (\S+) passes", self.show("--data", "sites", status=1))[1]
-        self.assertGreater(len(self.fit(*CURVES, grid)["survival"]), 2)
+        self.assertIn("allows it", self.show("--data", "sites"))
+        self.assertEqual(len(self.fit("study.onnx")["survival"]), 36)
 
 
 class Guide(ProgramCase):

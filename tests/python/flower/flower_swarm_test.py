@@ -67,7 +67,9 @@ def test_the_server_app_gives_keys_and_configs_and_then_stops(tmp_path, caplog):
                 ConfigRecord({"loss": 1.5}), evaluate_fn=lambda *_: 1 / 0)
             raise AssertionError("it would save its model here")
         """)
-    result = flower.train(app, swarm())
+    with pytest.raises(ValueError, match="not the mean.*server.kind"):
+        flower.train(app, swarm())
+    result = flower.train(app, swarm(server={"kind": "plain"}))
     assert result.arrays()["w"] == pytest.approx([3 * (1 + 2) * (0 * 1 + 1 * 2 + 2 * 3) / 6])
     expected = dict(loss=1.5, eval_loss=1.5, accuracy=0.75, eval_acc=0.75, auc=0.125,
                     train_loss=0.25, train_acc=0.5)
@@ -100,7 +102,7 @@ def test_a_loop_of_the_apps_own_with_queries_and_several_records(tmp_path):
             raise AssertionError("it would aggregate here")
         """, config="num-server-rounds = 2")
     with pytest.warns(UserWarning, match="No evaluate function"):
-        arrays = flower.train(app, swarm()).arrays()
+        arrays = flower.train(app, swarm(), replace_strategy=True).arrays()
     assert arrays["body/0"] == pytest.approx([4]) and arrays["head/0"] == pytest.approx([5, 5])
 
 
@@ -129,7 +131,12 @@ def test_client_side_clipping_applies_and_the_missing_noise_is_named(tmp_path):
         """, ADDING_CLIENT, averaging_server("strategy.DifferentialPrivacyClientSideFixedClipping("
                                              "strategy.FedAvg(fraction_evaluate=0.0), 1, 1, 3)"))
     with pytest.warns(UserWarning, match="NOT differentially private"):
-        assert flower.train(app, swarm()).parameters[0] == pytest.approx([2 ** 0.5] * 2)
+        result = flower.train(app, swarm(), replace_strategy=True)
+    assert result.parameters[0] == pytest.approx([2 ** 0.5] * 2)
+    with pytest.raises(ValueError, match="NOT differentially private"):
+        flower.train(app, swarm())
+    private = swarm("star", privacy={"epsilon": 8, "unit": "member"})
+    assert flower.train(app, private).figures["privacy"]["steps"] == 2
 
 
 @pytest.mark.parametrize("metrics, warning", [

@@ -10,7 +10,7 @@ def test_the_example_runs(case, tmp_path):
 
 
 def test_every_python_block_is_run_in_one_folder():
-    pages = [page for folder in ("numpy", "flower", "torch", "extras")
+    pages = [page for folder in ("numpy", "flower", "torch", "extras", "federation")
              for page in snippets.pages(folder)]
     documents = [snippets.SOURCE / "README.md", *(snippets.SOURCE / "docs").rglob("*.md")]
     fences = sum(path.read_text(encoding="utf-8").count("```python") for path in documents)

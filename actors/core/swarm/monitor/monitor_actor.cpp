@@ -3,6 +3,8 @@
 #include <exception>
 
 #include "actors/core/checkpoint/archive.hpp"
+#include "actors/core/identity/agreement_message.hpp"
+#include "actors/core/identity/run_identity.hpp"
 #include "actors/core/link/batches_actor.hpp"
 #include "actors/core/plan/handover.hpp"
 #include "actors/core/plan/run_clock_actor.hpp"
@@ -103,7 +105,12 @@ void monitor_actor::publish(std::vector<round_report> closed) {
     for (auto& message : progress_.settle(step_time(*plan_, clock()), closed))
       to_hosts_(std::move(message));
   }
-  for (const auto& round : closed) {
+  for (auto& round : closed) {
+    if (const auto agreed = plan_->counters->run_id.load()) {
+      round.run_id = *agreed;
+    } else if (plan_->agreement) {
+      round.run_id = run_id_of(plan_->agreement->settings, plan_->agreement->nonce);
+    }
     if (on_round_) call_listener(*plan_, round.round, [&] { on_round_(round); });
   }
   while (const auto due = progress_.take_checkpoint()) {

@@ -248,6 +248,10 @@ void progress::describe_model(run_result& into) const {
       into.best_round == 0 && into.model == plan_->model_in(plan_->initial)) {
     into.warnings.emplace_back("no round improved on the starting model, so that is the result");
   }
+  if (plan_->external && plan_->external->shared_part()) {
+    into.model_scope = "the shared layers; the figures are of each node's personal model";
+    return;
+  }
   if (has_one_model(*plan_) && (plan_->home || !models_differed_)) {
     into.model_scope =
         plan_->home && !into.succeeded() ? "this host's last model" : "the swarm's one model";
@@ -291,6 +295,7 @@ run_result progress::result(time_point now) const {
   messages::content_hash hash;
   hash.add(r.model.bytes());
   r.model_hash = hash.hex();
+  if (plan_->external) plan_->external->describe_sites(*plan_, r);
   if (plan_->examine) r.held_out = plan_->examine(r.model);
   if (plan_->replay) r.replay = plan_->replay(r.model);
   if (plan_->backdoor) r.backdoor_success = plan_->backdoor(r.model).accuracy;

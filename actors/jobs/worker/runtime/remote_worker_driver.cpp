@@ -89,6 +89,7 @@ struct running_worker {
 peer_options remote_peer_options(const remote_worker_options& options) {
   auto peer = worker_peer_options(
       options.identity ? options.identity : identity_from(fresh_entropy()), fresh_entropy());
+  peer.invitation = options.invitation;
   if (options.ticket) use_ticket(peer, *options.ticket);
   return peer;
 }
@@ -97,7 +98,11 @@ connect_options remote_connect_options(const remote_worker_options& options, wor
   connect_options connect{options.urls, options.token, options.authority};
   if (!options.ticket) connect.terms.role = "server";
   connect.terms.expected = options.signer;
-  connect.on_report = [&watch](const connect_report& report) { watch.on_report(report); };
+  connect.on_report = [&watch, tell = options.on_connection](const connect_report& report) {
+    if (tell && report.what != connect_report::kind::polling)
+      tell(report.what == connect_report::kind::joined);
+    watch.on_report(report);
+  };
   return connect;
 }
 

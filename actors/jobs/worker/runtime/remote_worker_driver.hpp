@@ -22,6 +22,8 @@ struct remote_worker_options {
   std::shared_ptr<const messages::identity> identity{};  ///< Null: a new key.
   std::optional<messages::peer_id> signer{};  ///< The server to work for. None: the first seen.
   std::chrono::seconds idle_max{};            ///< It ends after this long without work; 0: never.
+  std::optional<messages::peer_invitation> invitation{};  ///< For `identity`; replaces the token.
+  std::function<void(bool connected)> on_connection{};    ///< On any thread.
 };
 
 /// Works for a server until `stop` is set or it has been idle. It waits for a server that is away.

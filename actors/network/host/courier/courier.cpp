@@ -59,7 +59,9 @@ void courier::carry_out(courier_order order) {
     connect();
   } else if (const auto* refused = std::get_if<update_refused>(&order)) {
     evidence_.refuse(*refused);
-    if (!refused->proof.empty()) offend(refused->proof);
+    const bool forgotten = refused->proof == to_string(messages::refusal::double_vote) &&
+                           peer_.totals().rounds_closed < votes_unproven_until_;
+    if (!refused->proof.empty() && !forgotten) offend(refused->proof);
   } else if (const auto* disputed = std::get_if<list_disputed>(&order)) {
     evidence_.forward_list(*disputed);
   } else if (auto& list = std::get<list_in_transit>(order); list.signer == peer_.host) {
@@ -183,6 +185,7 @@ void courier::welcome(connection_id from, const messages::greeting& said,
 
 void courier::begin() {
   count(peer_.totals().connections);
+  if (gone_ != 0) votes_unproven_until_ = peer_.totals().rounds_closed + 3;
   stream_.open(gate_.line());
   const bool speaks_v2 = stream_.speaks_v2();
   if (const auto& presence = peer_.run->presence)
@@ -376,7 +379,9 @@ void courier::deliver(messages::letter what) {
     return offend("it sends messages for another host's nodes");
   }
   if (const auto round = proposed_round(what.what)) {
-    if (auto* own = peer_.counted()) own->round = round->value;
+    if (auto* own = peer_.counted();
+        own != nullptr && own->round.exchange(round->value) != round->value)
+      own->update_arrived = static_cast<std::uint64_t>(peer_.io->now().time_since_epoch().count());
     if (run.presence->gone(peer_.host)) peer_.io->to_muster(host_proposed{peer_.host, *round});
   }
   peer_.io->deliver(std::move(what));

@@ -79,6 +79,8 @@ class courier {
   connection_id pending_ = 0;  ///< A channel on which nobody has answered the greeting yet.
   connection_id gone_ = 0;
   connection_id lingering_ = 0;  ///< Carries a rejection, and is closed later.
+  /// Until this host has closed so many rounds, the other may have restarted and lost its votes.
+  std::uint64_t votes_unproven_until_ = 0;
   bool dials_;
   bool connecting_ = false;
   bool unanswered_ = false;  ///< The last greeting has led to no connection.

@@ -87,6 +87,7 @@ void host_stream::close() {
   is_private_ = false;
   cutter_.forget_bases();
   meter_ = {};
+  filter_.close();
   count(peer_.totals().frames_dropped, queue_.clear() + outbox_.clear());
 }
 
@@ -116,6 +117,9 @@ void host_stream::post(messages::letter what) {
   if (needs_v2(what.what) && !speaks_v2_) return count(peer_.totals().frames_dropped);
   // A peer whose deadline has passed asks again for what is merely slow.
   if (needs_v2(what.what) && outbox_.holds(what)) return;
+  if (filter_.contradicts(what) ||
+      filter_.repeats(what, meter_.bytes_sent(), meter_.bytes_arrived_max()))
+    return;
   show(what);
   note_model_size(*peer_.run, what.what);
   fit_to_model();

@@ -9,6 +9,7 @@
 #include "actors/network/host/bulk/dispatch_queue.hpp"
 #include "actors/network/host/courier/courier_context.hpp"
 #include "actors/network/host/wire/frame_queue.hpp"
+#include "actors/network/host/wire/letter_filter.hpp"
 #include "actors/network/host/wire/link_meter.hpp"
 #include "actors/network/host/wire/sealed_line.hpp"
 #include "actors/network/host/wire/transfer_progress.hpp"
@@ -61,6 +62,7 @@ class host_stream {
   frame_queue queue_{frame_limits{}};  ///< The frame that is being sent.
   frame_assembly assembly_{frame_limits{}};
   link_meter meter_;
+  letter_filter filter_;
   transfer_progress progress_;
   bulk_sender cutter_;
   bulk_receiver gatherer_{0};

@@ -41,4 +41,14 @@ std::vector<host_figure> figures(const host_counters& c) {
   return all;
 }
 
+void note_slowest_host(host_counters& counters, std::uint64_t round) {
+  std::uint64_t latest = 0;
+  for (std::size_t i = 0; i < counters.each.size(); ++i) {
+    const auto& host = counters.each[i];
+    if (host.round != round || host.update_arrived <= latest) continue;
+    latest = host.update_arrived;
+    counters.slowest = i;
+  }
+}
+
 }  // namespace starling::actors

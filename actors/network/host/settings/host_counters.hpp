@@ -67,13 +67,16 @@ struct host_counters {
     counter bans_this_host{0};  ///< 1 while it reports that it has banned this one.
     bool direct = true;         ///< False for this host itself and for those behind a gateway.
     bool seat = false;
-    counter in_transit{0};  ///< Bytes that must be under way to fill the link to it.
-    counter rate{0};        ///< Bytes per second to it, as measured.
+    counter in_transit{0};      ///< Bytes that must be under way to fill the link to it.
+    counter rate{0};            ///< Bytes per second to it, as measured.
+    counter update_arrived{0};  ///< When its update of `round` began to arrive: steady nanoseconds.
   };
   std::deque<one_host> each{};  ///< By number; empty, or filled before the hosts begin.
   /// Bytes of the largest message of a member here; kept where the plan has no dimension.
   counter largest_message{0};
   counter rounds_closed{0};
+  counter slowest{
+      ~std::uint64_t{0}};  ///< The host whose update of the last closed round came last.
   std::array<counter, connection_failure::names.size()> failures{};
   counter certificate_expiry{0};  ///< Unix time; 0 without TLS.
   counter chunks_bare{0};         ///< Sent without an envelope, on a private connection.
@@ -91,5 +94,8 @@ std::vector<host_figure> figures(const host_counters& counters);
 inline void count(std::atomic<std::uint64_t>& what, std::uint64_t by = 1) {
   what.fetch_add(by, std::memory_order_relaxed);
 }
+
+/// Sets `slowest`, when this round has closed.
+void note_slowest_host(host_counters& counters, std::uint64_t round);
 
 }  // namespace starling::actors

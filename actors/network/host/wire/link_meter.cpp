@@ -50,4 +50,8 @@ std::size_t link_meter::in_transit() const {
   return static_cast<std::size_t>(rate() * std::chrono::duration<double>(delay_).count());
 }
 
+std::uint64_t link_meter::bytes_arrived_max() const {
+  return delivered_ + (prompt_credit_ ? parcel_min : 2 * messages::parcel_max);
+}
+
 }  // namespace starling::actors

@@ -38,6 +38,9 @@ class link_meter {
   [[nodiscard]] std::size_t parcel_size() const;
   /// Enough to fill the link, and little enough that other messages do not queue behind it.
   [[nodiscard]] std::size_t window() const;
+  [[nodiscard]] std::uint64_t bytes_sent() const { return sent_; }
+  /// If more of them have arrived, credit is on its way.
+  [[nodiscard]] std::uint64_t bytes_arrived_max() const;
 
  private:
   struct parcel_record {

@@ -59,15 +59,20 @@ messages::result<peer_ticket, std::string> issue_ticket(const messages::identity
     return ticket_failure("a ticket's network and role must each be 1 to " +
                           std::to_string(peer_name_max) + " bytes of printable text");
   }
-  peer_ticket ticket{secret,
-                     {.network = terms.network,
-                      .guest = identity_from(secret)->id(),
-                      .role = terms.role,
-                      .expires_seconds = terms.expires.time_since_epoch().count(),
-                      .inviter = inviter.signing().public_key(),
-                      .signature = {}}};
-  messages::sign(invitation_tag, ticket.invitation, inviter);
-  return ticket;
+  return peer_ticket{secret, issue_invitation(inviter, terms, identity_from(secret)->id())};
+}
+
+messages::peer_invitation issue_invitation(const messages::identity& inviter,
+                                           const ticket_terms& terms,
+                                           const messages::peer_id& guest) {
+  messages::peer_invitation invitation{.network = terms.network,
+                                       .guest = guest,
+                                       .role = terms.role,
+                                       .expires_seconds = terms.expires.time_since_epoch().count(),
+                                       .inviter = inviter.signing().public_key(),
+                                       .signature = {}};
+  messages::sign(invitation_tag, invitation, inviter);
+  return invitation;
 }
 
 bool has_valid_signature(const messages::peer_invitation& invitation) {

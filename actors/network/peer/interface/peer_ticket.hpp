@@ -40,6 +40,11 @@ inline constexpr std::size_t peer_ticket_text_max = 4096;  ///< Bytes.
 messages::result<peer_ticket, std::string> issue_ticket(const messages::identity& inviter,
                                                         const ticket_terms& terms,
                                                         const peer_entropy& secret);
+/// The public part of a ticket, for a guest that has its own key.
+messages::peer_invitation issue_invitation(const messages::identity& inviter,
+                                           const ticket_terms& terms,
+                                           const messages::peer_id& guest);
+
 /// Whether the key that the invitation names has signed it.
 [[nodiscard]] bool has_valid_signature(const messages::peer_invitation& invitation);
 

@@ -36,7 +36,8 @@ std::vector<key> program_keys() {
                "rejected. A site without `file` receives it from the centre.",
                [](auto& o) { return &o.program.hash; }),
       make_key("program.policy", path(true),
-               "The policy file of the sites in this process. A host uses the policy that it has "
+               "The policy file of the sites in this process, or `standard`. A host uses the "
+               "policy that it has "
                "approved, and rejects another.",
                [](auto& o) { return &o.program.policy; }),
       make_key("program.approvals", path(true),

@@ -1,16 +1,19 @@
 """A client as the runtime calls it: with one flat vector."""
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import json
-from typing import Any, Callable
+from typing import Any, Callable, ContextManager
 
 import numpy as np
 
 from starling._members import returns, tensor_format
 from starling._members.factory import defines
+from starling._members.failures import Failures
 from starling._members.layout import Layout, Memory
 from starling._members.module_hooks import ModuleHooks
+from starling._members.random_states import RandomStates
 from starling._members.tensors import Tensor, to_tensor
 from starling._members.torch_threads import ThreadLimit
 from starling.client import Array, NumPyClient
@@ -25,8 +28,14 @@ class Shared:
     config: Callable[[int, int, bool], dict[str, Any]]  # of node, round, and whether it is for fit
     threads: ThreadLimit
     warn: Callable[[str], None]
+    states: RandomStates
+    failures: Failures
+    turns: ContextManager[Any] = contextlib.nullcontext()  # held during each call
     # The round in which an integer array first came back as floats.
     floats_since: dict[str, int] = dataclasses.field(default_factory=dict)
+
+
+_FAILED = object()
 
 
 class FlatMember:
@@ -38,13 +47,30 @@ class FlatMember:
         self.memory = Memory()
         self._shared = shared
 
-    def fit(self, vector: Array, number: int) -> tuple[Array, int, dict[str, float]]:
+    def fit(self, vector: Array, number: int, private_steps: dict[str, Any] | None = None
+            ) -> tuple[Array, int, dict[str, float]] | tuple[()] | None:
+        """With SCAFFOLD, a correction follows the model, and the mean gradient the update."""
+        with self._shared.turns:  # the returned arrays may be those of a shared module
+            return self._fit(vector, number, private_steps)
+
+    def _fit(self, vector: Array, number: int, private_steps: dict[str, Any] | None
+             ) -> tuple[Array, int, dict[str, float]] | tuple[()] | None:
         shared, source = self._shared, f"fit of node {self.node}"
-        shared.threads.apply()
-        returned = self.client.fit(self._decode(vector, number - 1),
-                                   shared.config(self.node, number, True))
+        layout, config = shared.layout, shared.config(self.node, number, True)
+        vector, correction = vector[:layout.size], vector[layout.size:]
+        gradient = np.zeros_like(correction)
+        if correction.size:
+            config.update(gradient_correction=layout.views(correction),
+                          mean_gradient=layout.views(gradient))
+        if private_steps:
+            config["private_steps"] = private_steps
+        returned = self._call("fit", self._decode(vector, number - 1), config)
+        if returned is _FAILED:
+            return () if shared.failures.passes_model_on else None
+        if private_steps and not private_steps.get("taken"):
+            raise ValueError(f"{source} has not passed its config to Member.fit, so its update "
+                             "would not be private")
         parameters, examples, metrics = returns.triple(returned, "parameters", source)
-        layout = shared.layout
         tensors = returns.in_order(parameters, layout.names, layout.shapes, shared.by_name, source)
         update = layout.encode(tensors, vector, self.memory)
         for name in self.memory.floats:
@@ -52,15 +78,18 @@ class FlatMember:
         self._warn_of_losses(update)
         if examples == 0:
             shared.warn(f"{source} has trained on 0 examples")
+        if correction.size:
+            update = np.concatenate([update, gradient])
         return update, examples, returns.numeric_metrics(metrics, "fit", shared.warn)
 
     def evaluate(self, vector: Array, number: int) -> tuple[int, dict[str, float]]:
         shared, source = self._shared, f"evaluate of node {self.node}"
         if not defines(self.client, "evaluate"):
             return 0, {}
-        shared.threads.apply()
-        returned = self.client.evaluate(self._decode(vector, number),
-                                        shared.config(self.node, number, False))
+        returned = self._call("evaluate", self._decode(vector, number),
+                              shared.config(self.node, number, False))
+        if returned is _FAILED:
+            return 0, {}
         loss, examples, metrics = returns.triple(returned, "loss", source)
         numbers = returns.numeric_metrics(metrics, "evaluate", shared.warn)
         if loss is not None:
@@ -105,6 +134,19 @@ class FlatMember:
                             f"{type(self.client).__name__} does not define load_state")
         if own:
             self.client.load_state(own)
+
+    def _call(self, method: str, parameters: Any, config: dict[str, Any]) -> Any:
+        shared, number = self._shared, config["round"]
+        shared.threads.apply()
+        try:
+            with shared.turns, shared.states.of(self.node):
+                returned = getattr(self.client, method)(parameters, config)
+        except Exception as error:
+            if shared.failures.tolerate(self.node, method, number, error):
+                return _FAILED
+            raise
+        shared.failures.clear(self.node, method)
+        return returned
 
     def _decode(self, vector: Array, rounds_in_it: int) -> Any:
         since = self._shared.floats_since.copy()

@@ -150,10 +150,22 @@ class Layout:
         """Returns the names of the arrays in whose part of `vector` any entry passes `test`."""
         return [name for name, part in zip(self.names, self._parts(vector)) if test(part).any()]
 
-    def ranges_of(self, names: set[str]) -> list[tuple[int, int]]:
-        """Returns the offset and the size in the vector of each of these arrays."""
+    def blocks(self) -> list[tuple[str, int, int]]:
+        """Returns the name, the offset and the size in the vector of each array with entries."""
         parts = zip(self.names, self._ends, self._ends[1:])
-        return [(begin, end - begin) for name, begin, end in parts if name in names]
+        return [(name, begin, end - begin) for name, begin, end in parts if end > begin]
+
+    def views(self, vector: Array) -> dict[str, Array]:
+        """Returns each array's part of `vector`, in its shape."""
+        return dict(zip(self.names, self._parts(vector)))
+
+    def completed(self, shared: Array, personal: list[str]) -> Array:
+        """Returns the first vector with `shared` in the places of all but the personal arrays."""
+        vector, travels = self.first_vector(), np.ones(self.size, bool)
+        for name, part in self.views(travels).items():
+            part[...] = not any(one in name for one in personal)
+        vector[travels] = shared
+        return vector
 
     @functools.cached_property
     def digest(self) -> str:

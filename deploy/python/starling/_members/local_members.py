@@ -3,45 +3,29 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import threading
 from typing import Any, Callable, Iterator, Mapping
 
 import numpy as np
 
 from starling._members import start as starts
 from starling._members.factory import defines
+from starling._members.failures import Failures
 from starling._members.flat_member import FlatMember, Shared
 from starling._members.layout import Layout, Memory
-from starling._members.matching import Source, has_fractions
+from starling._members.matching import Source, has_fractions, is_positional
 from starling._members.module_hooks import ModuleHooks
+from starling._members.plan import Plan
+from starling._members.random_states import RandomStates
 from starling._members.returns import shortened
+from starling._members.shared_modules import share_a_module
 from starling._members.statistics import running_statistics
 from starling._members.tensor_file import hash_of_tensors
 from starling._members.tensors import Tensor
 from starling._members.torch_threads import ThreadLimit, usable_cores
 from starling.client import Array, NumPyClient
 
-SUPPORTED = ("fedprox", "label_flip")
-
-
-@dataclasses.dataclass(frozen=True)
-class Plan:
-    """What the members need to know about the run."""
-
-    info: Mapping[str, Any]  # from _native.describe
-    threads: int  # of the runtime; 0: one for each core
-    shares_model: bool  # members in C++ train the same vector
-    config: Any  # the user's: a mapping, a function of the round, or None
-    warn: Callable[[str], None]
-    share_all: bool = False  # every floating-point entry of a module travels
-
-    def config_for(self, node: int, number: int, fitting: bool) -> dict[str, Any]:
-        own = self.config(number) if callable(self.config) else self.config
-        config = {**(own or {}), "round": number, "node": node}
-        if fitting and self.info["strategy"] == "fedprox":
-            config["proximal_mu"] = self.info["mu"]
-        if fitting and self.info["attack"] == "label_flip" and node in self.info["adversaries"]:
-            config["flip_labels"] = True
-        return config
+SUPPORTED = ("fedprox", "label_flip", "scaffold", "row_privacy")
 
 
 class LocalMembers:
@@ -50,19 +34,39 @@ class LocalMembers:
     def __init__(self, factory: Callable[[int], NumPyClient], plan: Plan) -> None:
         self._factory, self._plan = factory, plan
         self.shares_model = plan.shares_model
-        self._clients = {node: factory(node) for node in plan.info["local_nodes"]}
+        self._alone = threading.Event()  # set where members never work at the same time
+        self.failures = Failures(plan.info, plan.warn)
+        self._clients: dict[int, NumPyClient] = {}
+        self._hooks: dict[int, ModuleHooks | None] = {}
+        for node in plan.info["local_nodes"]:  # one by one, so that frozen weights exist once
+            self._clients[node] = factory(node)
+            self._hooks[node] = self._hooks_of(self._clients[node], node)
+        self._lone = {node: self._lone_client(node) for node in self._clients
+                      if plan.info["alone"]}
         cores = plan.info.get("cores") or usable_cores()
         # Clients that take turns of their own accord, as Flower's do, say how many run at once.
         limits = [getattr(one, "members_at_once", None) for one in self._clients.values()]
         self._at_once = min(plan.threads or cores, len(limits), *filter(None, limits))
+        plain = [one for one in self._clients.values() if not hasattr(one, "_join_run")]
+        # Private steps seed the global generator in secret, for dropout.
+        self._take_turns = self._at_once > 1 and (plan.info["private_rows"]
+                                                  or share_a_module(plain))
+        if self._take_turns:
+            self._at_once = 1
+        if self._at_once <= 1:
+            self._alone.set()
+        self._states = RandomStates(with_torch=bool(plain))
+        self._states.follow_caller()
         self.threads = ThreadLimit(self._at_once, cores)
-        self._hooks = {node: self._hooks_of(one, node) for node, one in self._clients.items()}
         self._first = min(self._clients, default=-1)
         self._members: dict[int, FlatMember] = {}
         self._resumes = False
         self._has_grown = False
         self._public_local: dict[str, Tensor] = {}  # local buffers, before any training
         self._check_that_nothing_is_shared()
+        if plan.adapters_only and not all(one and one.has_adapter for one in self._hooks.values()):
+            raise ValueError("adapters_only needs a Member whose module is a PEFT model with one "
+                             "adapter")
 
     def agree_on_start(self, source: Source | None,
                        exchange: Callable[[bytes], bytes | None] | None) -> None:
@@ -87,13 +91,22 @@ class LocalMembers:
         if layout.size == 0:
             raise ValueError("the members have no parameters to train: all are empty or frozen")
         self._shared = Shared(layout, self._start.by_name, self._plan.config_for, self.threads,
-                              warn)
+                              warn, self._states, self.failures)
+        if self._take_turns:
+            self._shared.turns = threading.RLock()
+        for node, (_, lone) in self._lone.items():
+            self._align(lone, node)
 
     def options(self) -> dict[str, Any]:
         """Returns the members' options for `_native.run`."""
         layout, start = self._shared.layout, self._start
-        return {"member": self._member, "start": layout.first_vector(),
-                "statistics": layout.ranges_of(running_statistics(start.shared, start.buffers)),
+        statistics = running_statistics(start.shared, start.buffers)
+        if self._plan.info["personal"] and is_positional(start.shared):
+            raise ValueError("strategy.personal needs names: let get_parameters return a dict")
+        return {"member": self._member, "lone_member": self._lone_member,
+                "start": layout.first_vector(),
+                "rows": lambda node: getattr(self._clients.get(node), "_rows", 0),
+                "layout": [(*block, block[0] in statistics) for block in layout.blocks()],
                 "shares_model": self.shares_model, "supports": start.supports}
 
     def prepare_to_resume(self) -> None:
@@ -109,6 +122,7 @@ class LocalMembers:
         """Returns the same clients with all their floats in the vector; None if they are now."""
         if self._members or len(self._start.names) <= len(self._start.shared):
             return None
+        self.release()
         unused = dict(self._clients)
         return LocalMembers(lambda node: unused.pop(node) if node in unused
                             else self._factory(node),
@@ -131,17 +145,41 @@ class LocalMembers:
                 self._hooks.pop(node, None)
             raise
 
-    def final_model(self, vector: Array) -> dict[str, Tensor]:
-        """Returns the whole model. What does not travel is that of the first member.
+    def release(self) -> None:
+        """After the run, the user may change each module by itself."""
+        for hooks in filter(None, self._hooks.values()):
+            hooks.release()
 
-        In a private run that has no noise, so it keeps its initial value instead.
+    def trained_names(self) -> list[str]:
+        return self._shared.layout.names
+
+    def adapter_files(self, model: Mapping[str, Tensor], metadata: Mapping[str, str]
+                      ) -> dict[str, bytes]:
+        hooks = self._hooks.get(self._first)
+        if hooks is None:
+            self._plan.warn("this host has no member, so its report lacks PEFT's adapter files")
+        return hooks.adapter_files(model, metadata) if hooks else {}
+
+    def final_model(self, vector: Array, node: int | None = None,
+                    joint: Mapping[str, Tensor] | None = None) -> dict[str, Tensor]:
+        """Returns the whole model. What does not travel is that of `node`, or of the first member.
+
+        In a private run that has no noise, so it keeps its initial value instead. Frozen
+        parameters are those of `joint`, if it is given.
         """
+        if vector.size < self._shared.layout.size:
+            vector = self._shared.layout.completed(vector, self._plan.info["personal"])
         # Only members that the runtime has used have loaded their state from a checkpoint.
-        start, hooks = self._start, self._hooks.get(min(self._members, default=self._first))
+        node = min(self._members, default=self._first) if node is None else node
+        start, hooks = self._start, self._hooks.get(node)
         self._warn_if_frozen_differ()
         tensors = self._shared.layout.decode(vector, self._final_memory(vector))
-        unshared = hooks.read(hooks.frozen + hooks.local) if hooks else start.unshared
-        tensors.update({name: one.copy() for name, one in unshared.items()})
+        if hooks is None:
+            tensors.update({name: one.copy() for name, one in start.unshared.items()})
+        else:
+            tensors.update({name: joint[name] for name in hooks.frozen if joint})
+            rest = [name for name in hooks.frozen + hooks.local if name not in tensors]
+            tensors.update({name: one.copy() for name, one in hooks.read(rest).items()})
         tensors.update(self._public_local)
         sources = {name: start.aliases.get(name, name) for name in start.names or tensors}
         missing = [name for name, source in sources.items() if source not in tensors]
@@ -181,13 +219,28 @@ class LocalMembers:
         self._members[node] = member
         return member
 
+    def _lone_client(self, node: int) -> tuple[NumPyClient, ModuleHooks | None]:
+        client, used = self._factory(node), self._clients[node]
+        if client is used or getattr(client, "module", client) is getattr(used, "module", used):
+            raise ValueError("evaluation.alone needs a second, untrained client for each node: "
+                             "pass a function that makes a new one each time")
+        return client, self._hooks_of(client, node)
+
+    def _lone_member(self, node: int) -> FlatMember:
+        client, hooks = self._lone.pop(node) if node in self._lone else self._lone_client(node)
+        getattr(client, "forget_state", lambda: None)()
+        return FlatMember(client, node, hooks, dataclasses.replace(
+            self._shared, failures=self.failures.while_alone(),
+            config=lambda node, number, _: self._plan.config_for(node, number, False)))
+
     def _hooks_of(self, client: NumPyClient, node: int) -> ModuleHooks | None:
         join = getattr(client, "_join_run", None)
         if join is None:
             return None
-        hooks: ModuleHooks | None = join(seed=(self._plan.info["seed"], node),
-                                         alone=self._at_once <= 1,
-                                         share_all=self.shares_model or self._plan.share_all)
+        hooks: ModuleHooks | None = join(self._plan, node, self._alone.is_set)
+        for other in filter(None, list(self._hooks.values())[:len(self._plan.devices) or 1]):
+            if hooks and hooks.share_frozen_with(other):
+                break
         return hooks
 
     def _own_start(self, node: int, source: Source | None) -> starts.Start:
@@ -197,6 +250,8 @@ class LocalMembers:
                                    self._plan.warn)
         start.supports = [name for name in SUPPORTED
                           if all(name in getattr(one, "supports", ()) for one in clients)]
+        if not all(self._hooks.values() if self._clients else [hooks]):  # Member's own loop
+            start.supports = [name for name in start.supports if name in SUPPORTED[:2]]
         return start
 
     def _adopt(self, start: starts.Start | None, first: starts.Start, source: Source | None

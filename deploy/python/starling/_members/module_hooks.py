@@ -20,6 +20,7 @@ class ModuleHooks(abc.ABC):
     frozen: list[str]  # parameters that are not trained
     local: list[str]  # buffers that cannot be averaged
     aliases: dict[str, str]  # a tied entry, and the first entry with the same memory
+    has_adapter: bool  # it is a PEFT model with one adapter
 
     @abc.abstractmethod
     def read(self, names: list[str]) -> dict[str, Tensor]:
@@ -32,6 +33,19 @@ class ModuleHooks(abc.ABC):
     @abc.abstractmethod
     def copy_unshared_from(self, first: Any) -> None:
         """Takes over the frozen and local entries from the hooks of another member."""
+
+    @abc.abstractmethod
+    def share_frozen_with(self, first: Any) -> bool:
+        """Lets large frozen entries use another member's memory. Returns whether any does."""
+
+    @abc.abstractmethod
+    def release(self) -> None:
+        """From now on, a change of its frozen entries affects no other member."""
+
+    @abc.abstractmethod
+    def adapter_files(self, model: Mapping[str, Tensor], metadata: Mapping[str, str]
+                      ) -> dict[str, bytes]:
+        """Returns the files from which PEFT loads the adapters in `model`."""
 
     @abc.abstractmethod
     def frozen_are_small(self) -> bool:

@@ -7,16 +7,17 @@ import numbers
 import os
 from typing import Any, Callable, Mapping
 
+from starling._members.devices import read_devices
 from starling.callbacks import Callback
 
 HOST_KEYWORDS = ("key", "listen", "data", "certificate", "tls_key", "authority", "ledger")
 RUN_KEYWORDS = ("on_round", "on_news", "virtual_time", "threads", "report", "metrics", "resume",
                 "start_from", "callbacks", "progress", "initial_parameters", "config", "run_config",
-                "signing_key")
+                "signing_key", "devices", "adapters_only")
 _PATHS = ("report", "resume", "start_from", "key", "data", "certificate", "tls_key", "authority",
           "ledger", "signing_key")
 _TEXTS = ("metrics", "host", "listen", "ticket")
-_NEED_CLIENT = ("initial_parameters", "config", "run_config")
+_NEED_CLIENT = ("initial_parameters", "config", "run_config", "devices", "adapters_only")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -30,6 +31,8 @@ class Options:
     initial_parameters: Any
     config: Any
     run_config: Mapping[str, Any]
+    devices: list[str]
+    adapters_only: bool
 
 
 def read_options(keywords: Mapping[str, Any], has_client: bool) -> Options:
@@ -45,7 +48,8 @@ def read_options(keywords: Mapping[str, Any], has_client: bool) -> Options:
         native["on_news"] = given["on_news"]
     return Options(native, given.get("on_round"), _callbacks(given.get("callbacks", ())),
                    given.get("progress"), given.get("initial_parameters"), given.get("config"),
-                   given.get("run_config", {}))
+                   given.get("run_config", {}), read_devices(given.get("devices")),
+                   bool(given.get("adapters_only")))
 
 
 def read_bounds(low: Any, high: Any) -> tuple[list[float], list[float]]:
@@ -88,6 +92,8 @@ def _check_combinations(given: Mapping[str, Any], has_client: bool) -> None:
             raise ValueError(f"{name} is for Python members: pass a client too")
     if "signing_key" in given and ("host" in given or "ticket" in given):
         raise ValueError("signing_key is for a single process: a host signs with its own key")
+    if given.get("adapters_only") and "report" not in given:
+        raise ValueError("adapters_only is for the report: pass report=FOLDER too")
     if "signing_key" in given and "report" not in given:
         raise ValueError("signing_key signs the report: pass report=FOLDER too")
     if "initial_parameters" in given and "start_from" in given:

@@ -3,20 +3,20 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import os
 import sys
 import warnings
 from typing import Any, Callable, Mapping
 
-import numpy as np
-
 from starling import _native, calls, progress
 from starling._gymnasium import adapters_for
-from starling._members import tensor_file
 from starling._members.factory import Factory
-from starling._members.local_members import LocalMembers, Plan
+from starling._members.local_members import LocalMembers
 from starling._members.options import Options
+from starling._members.outcome import Outcome
+from starling._members.plan import Plan
+from starling._members.rule import Rule
 from starling._members.start import source_of
-from starling._members.tensors import Tensor
 from starling.callbacks import Callback
 from starling.result import Result, RunFailed
 
@@ -50,6 +50,7 @@ class Run:
     text: str
     file: str
     options: Options
+    rule: Callable[..., Any] | None = None
     warn: Warner = dataclasses.field(default_factory=Warner)
 
     def execute(self, client: Any, make_environment: Callable[[], Any] | None = None) -> Result:
@@ -66,6 +67,8 @@ class Run:
     def complete(self, info: Mapping[str, Any], members: LocalMembers | None,
                  make_environment: Callable[[], Any] | None = None) -> Result:
         native = {**self.options.native, "on_warning": self.warn}
+        if self.rule:
+            native["rule"] = Rule(self.rule, info["byzantine"])
         if members:
             self._prepare(members, native)
         callbacks = list(self.options.callbacks)
@@ -81,6 +84,8 @@ class Run:
             def end(callback: Callback) -> None:
                 callback.on_end(result)
 
+            if members:
+                stack.callback(members.release)
             if adapters := adapters_for(make_environment, info, self.warn):
                 native["environment"] = adapters
                 stack.callback(adapters.close)
@@ -88,13 +93,23 @@ class Run:
                 stack.callback(end, callback)
                 callback.on_start(info)
             with members.threads if members else contextlib.nullcontext():
-                result = self._checked(self._run_or_migrate(native, members), members is not None)
+                result = self._checked(self._run_or_migrate(native, members), members)
         return result
 
     def _make_members(self, client: Any, info: Mapping[str, Any]) -> LocalMembers:
         options = self.options
         threads = 1 if options.native["virtual_time"] else options.native["threads"]
-        plan = Plan(info, threads, self._shares_model(info), options.config, self.warn)
+        plan = Plan(info, threads, self._shares_model(info), options.config, self.warn,
+                    options.devices, options.adapters_only)
+        if info["personal"] and "start_from" in options.native:
+            self.warn("start_from gives all nodes the same personal layers, which in a run's model "
+                      "are untrained; resume continues with each node's own")
+        if info["personal"] and options.adapters_only:
+            self.warn("PEFT's adapter file has the personal layers untrained; each node's own are "
+                      "in personal-NODE.safetensors")
+        if "resume" in options.native and "report" in options.native and not options.adapters_only \
+                and os.path.exists(f"{options.native['report']}/adapter_model.safetensors"):
+            self.warn("the report's adapter files are not updated without adapters_only")
         known = {**info, "resumes": "resume" in options.native}
         return LocalMembers(Factory(client, known, options.run_config), plan)
 
@@ -136,35 +151,19 @@ class Run:
         return self._run(native, members)
 
     def _run(self, native: Mapping[str, Any], members: LocalMembers | None) -> Result:
-        model: dict[str, Tensor] = {}
+        outcome = Outcome(members, self.options.adapters_only)
+        files = outcome.files if members is not None and not members.shares_model else None
+        return outcome.result(_native.run(self.text, self.file, {**native, "report_files": files}))
 
-        def finish(figures: dict[str, Any]) -> Result:
-            vector, history = figures.pop("model"), figures.pop("history")
-            if members is None or not vector.size:
-                return Result(figures["loss"], figures["accuracy"], [np.array(vector)], history,
-                              figures)
-            model.update(model or members.final_model(vector))
-            return Result(figures["loss"], figures["accuracy"],
-                          [one.array for one in model.values()], history, figures,
-                          {name: one.dtype for name, one in model.items()})
-
-        def model_file(figures: dict[str, Any]) -> bytes:
-            """The runtime writes it into the report, before it signs that."""
-            result = finish(figures)
-            return b"".join(tensor_file.pieces(*result._file_content())) if model else b""
-
-        has_own_file = members is not None and not members.shares_model
-        return finish(_native.run(self.text, self.file,
-                                  {**native, "model_file": model_file if has_own_file else None}))
-
-    def _checked(self, result: Result, has_members: bool) -> Result:
+    def _checked(self, result: Result, members: LocalMembers | None) -> Result:
         figures = result.figures
         detail = f": {figures['detail']}" if figures["detail"] else ""
         after = f"after {figures['rounds']} rounds ({figures['stopped_by']}){detail}"
         refused = sum(one["refused"] for one in result.history)
         ended = figures["succeeded"] or figures["stopped_by"] == "nothing_trained"
-        if ended and has_members and refused and not any(one["accepted"] for one in result.history):
+        if ended and members and refused and not any(one["accepted"] for one in result.history):
             raise RunFailed(f"the run trained nothing: all {refused} updates were rejected", result)
         if not figures["succeeded"]:
-            raise RunFailed(f"the run failed {after}", result)
+            cause = members.failures.last if members else None
+            raise RunFailed(f"the run failed {after}", result) from cause
         return result

@@ -2,27 +2,35 @@
 from __future__ import annotations
 
 import hashlib
-from typing import Any, Mapping
+import importlib
+import json
+import warnings
+from typing import Any, Iterable, Mapping
 
 import torch
 
 from starling._members.layout import TRAVELLING_FLOAT_MAX
 from starling._members.module_hooks import FROZEN_BYTES_MAX, ModuleHooks
 from starling._members.returns import require_names, shortened
-from starling._members.tensor_file import hash_of_tensors
+from starling._members.tensor_file import hash_of_tensors, pieces
 from starling._members.tensors import Tensor, to_tensor, to_torch
 
 _SAMPLES = 61  # entries of each frozen tensor that are watched for changes
 
 
 class ModuleState(ModuleHooks):
-    """With `share_all`, every floating-point entry travels."""
+    """With `share_all`, every floating-point entry travels. `fixed` buffers count as frozen."""
 
-    def __init__(self, module: torch.nn.Module, optimizer: Any, share_all: bool) -> None:
+    def __init__(self, module: torch.nn.Module, optimizer: Any, share_all: bool,
+                 fixed: Iterable[torch.Tensor] = ()) -> None:
         self._module, self._optimizer = module, optimizer
         entries = self.entries()
         self.names = list(entries)
         self.shared, self.frozen, self.local, self.aliases = [], [], [], {}
+        self.has_adapter = len(getattr(module, "peft_config", ())) == 1
+        self._borrowed: dict[str, torch.Tensor] = {}  # the other member's parameter, by name
+        self._lends = False
+        constant = set(map(id, fixed))
         first_with: dict[Any, str] = {}
         for name, tensor in entries.items():
             _require_plain(name, tensor)
@@ -31,7 +39,7 @@ class ModuleState(ModuleHooks):
                 self.shared.append(name)
             elif first != name:
                 self.aliases[name] = first
-            elif isinstance(tensor, torch.nn.Parameter):
+            elif isinstance(tensor, torch.nn.Parameter) or id(tensor) in constant:
                 (self.shared if tensor.requires_grad else self.frozen).append(name)
             else:
                 (self.shared if _can_be_averaged(tensor) else self.local).append(name)
@@ -75,6 +83,49 @@ class ModuleState(ModuleHooks):
                     own[name].copy_(theirs[name])
         self._hash, self._samples = first._hash, self._sample_frozen()
 
+    def share_frozen_with(self, first: ModuleState) -> bool:
+        if self.frozen_are_small() or self.frozen != first.frozen:
+            return False
+        own, theirs = self.entries(), first.entries()
+        frozen = set(self.frozen)
+        for name, tensor in own.items():
+            other = theirs.get(name, tensor)
+            if (self.aliases.get(name, name) in frozen and type(tensor) is torch.nn.Parameter
+                    and (tensor.device, tensor.dtype, tensor.shape)
+                    == (other.device, other.dtype, other.shape)
+                    and _identity(tensor) != _identity(other)):
+                tensor.data = other.data
+                self._borrowed[name], first._lends = other, True
+        return bool(self._borrowed)
+
+    def release(self) -> None:
+        """The copies are made on the first write, where PyTorch can do that."""
+        entries = self.entries()
+        copy = getattr(torch, "_lazy_clone", torch.clone)
+        for name, other in self._borrowed.items():
+            try:
+                entries[name].data = copy(other.data)
+            except RuntimeError:  # its memory is a mapped file
+                other.data = other.data.clone()
+                entries[name].data = copy(other.data)
+        self._borrowed = {}
+
+    def adapter_files(self, model: Mapping[str, Tensor], metadata: Mapping[str, str]
+                      ) -> dict[str, bytes]:
+        module: Any = self._module
+        (adapter, config), = module.peft_config.items()
+        saved = importlib.import_module("peft").get_peft_model_state_dict(
+            module, {name: _as_torch(one) for name, one in model.items()}, adapter,
+            save_embedding_layers=False)
+        if sum(one.numel() for one in saved.values()) < sum(
+                model[name].array.size for name in self.shared if name not in self.buffers):
+            warnings.warn("PEFT's adapter file lacks some trained parameters, which are only in "
+                          "model.safetensors: list them in modules_to_save", stacklevel=2)
+        settings = {**config.to_dict(), "inference_mode": True}
+        return {"adapter_config.json": json.dumps(settings, indent=2, default=sorted).encode(),
+                "adapter_model.safetensors": b"".join(pieces(
+                    {name: to_tensor(one) for name, one in saved.items()}, metadata))}
+
     def frozen_are_small(self) -> bool:
         entries = self.entries()
         return sum(entries[name].numel() * entries[name].element_size()
@@ -88,8 +139,12 @@ class ModuleState(ModuleHooks):
         return self._hash[0]
 
     def changed_frozen(self) -> list[str]:
-        return [name for name, sample in self._sample_frozen().items()
-                if sample != self._samples[name]]
+        changed = [name for name, sample in self._sample_frozen().items()
+                   if sample != self._samples[name]]
+        if changed and (self._lends or self._borrowed):
+            raise ValueError(f"{shortened(changed)} were frozen at the start, so the members share "
+                             "their memory, but they have changed: pass share_all=True to Member")
+        return changed
 
     def exclusive_objects(self) -> dict[int, str]:
         entries = self.entries()

@@ -4,9 +4,11 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import itertools
+import random
 import threading
 from typing import Any, Iterator, cast
 
+import numpy as np
 import torch
 
 _SHUFFLING = threading.Lock()
@@ -25,6 +27,18 @@ def seeded(key: tuple[Any, ...] | None) -> Iterator[None]:
         yield
     finally:
         torch.set_rng_state(before)
+
+
+@contextlib.contextmanager
+def secret(seed: int, device: torch.device) -> Iterator[None]:
+    """For a private step. Known dropout masks would shift with each added row, and reveal it."""
+    random.seed(seed)  # these two are the client's own
+    np.random.seed(divmod(seed, 2**32))
+    if device.type != "cpu":
+        backend = getattr(torch, device.type)
+        getattr(backend, "manual_seed_all", backend.manual_seed)(seed)
+    with seeded((seed,)):
+        yield
 
 
 def one_pass(loader: Any, key: tuple[Any, ...] | None) -> Iterator[Any]:

@@ -3,14 +3,16 @@ from __future__ import annotations
 
 import contextlib
 import functools
-from typing import Any, Callable, ContextManager, Mapping, NamedTuple
+from typing import Any, Callable, ContextManager, Mapping, NamedTuple, cast
 
 import torch
 
 from starling._torch.batches import TARGET_KEYS, USE_STEP, Call, Splitter, examples_in
+from starling._torch.lightning import LightningStep
 from starling._torch.losses import IGNORED, DefaultLoss, flipped, loss_of, scores_of
 
 _UNWATCHED = contextlib.nullcontext()
+_MEANS_OF_ROWS = (torch.nn.CrossEntropyLoss, torch.nn.NLLLoss, torch.nn.BCEWithLogitsLoss)
 
 
 class Outcome(NamedTuple):
@@ -32,6 +34,7 @@ class Task:
         self._module, self._loss, self._step = module, loss, step
         self._splitter = Splitter(module)
         self._default_loss = DefaultLoss()
+        self._output_axes: int | None = None  # of a bare tensor, for more than one example
         self._ignored = self._option_of_loss("ignore_index", IGNORED)
 
     def run(self, batch: Any, flip: bool = False, watcher: ContextManager[Any] = _UNWATCHED
@@ -50,13 +53,61 @@ class Task:
                 (call.targets == self._ignored).all()):
             return None
         outputs, targets = self._forward(call, flip, watcher)
+        if isinstance(outputs, torch.Tensor) and targets is not None and call.targets_as is None:
+            outputs = self._with_batch_axis(outputs, examples_in(batch))
         scores = scores_of(outputs)
+        if (self._loss is None and call.targets_as is None and targets is not None
+                and scores is not None and loss_of(outputs) is not None):
+            raise ValueError("pass loss= to Member: the module returns predictions and a single "
+                             "number, which cannot be their loss because it has not seen the "
+                             "targets. A loss function gets both, and the targets")
         with watcher:
             loss = _as_loss(self._compute_loss(outputs, scores, targets), "the loss function")
         examples = _count(targets, examples_in(batch))
         summed = self._option_of_loss("reduction", "mean") == "sum"
         mean = loss.item() / examples if summed else loss.item()
         return Outcome(loss, examples, {"loss": mean}, scores, targets, summed)
+
+    def sum_of_row_losses(self, batch: Any, flip: bool) -> torch.Tensor | None:
+        """Adds what `run` gives for each row alone. None: only `run` can compute that.
+
+        A batch's mean would not do: with class weights or padding, one row changes the weights
+        of the others.
+        """
+        call = None if self._step else self._splitter.split(batch)
+        if call is None or call.targets_as or not isinstance(call.targets, torch.Tensor):
+            return None
+        scores, targets = self._forward(call, flip, _UNWATCHED)
+        if not isinstance(scores, torch.Tensor) or scores.shape[:1] != targets.shape[:1]:
+            return None
+        is_plain = self._loss is None or (type(self._loss) in _MEANS_OF_ROWS
+                                          and self._option_of_loss("weight", None) is None
+                                          and self._option_of_loss("reduction", "") == "mean")
+        if is_plain and targets.ndim == 1 and not (targets == self._ignored).any():
+            return _as_loss(self._compute_loss(scores, scores, targets), "loss") * len(targets)
+        return torch.stack([_as_loss(self._compute_loss(one, one, target), "loss")
+                            for one, target in zip(scores[:, None], targets[:, None])]).sum()
+
+    def begin_batch(self, index: int, **progress: int) -> None:
+        """Lightning's steps take the batch's index, and may read the trainer's counters."""
+        if isinstance(self._step, LightningStep):
+            self._step.index = index
+            vars(self._step.progress).update(progress)
+
+    def to(self, device: str) -> None:
+        if isinstance(self._loss, torch.nn.Module):
+            self._loss.to(device)
+
+    def _with_batch_axis(self, outputs: torch.Tensor, examples: int | None) -> torch.Tensor:
+        """Undoes a `squeeze()` of a batch with one example."""
+        if examples != 1:
+            self._output_axes = outputs.ndim
+        elif self._output_axes == outputs.ndim + 1:
+            return outputs[None]
+        elif self._output_axes is None and outputs.ndim == 0 and self._loss is None:
+            raise ValueError("pass loss= to Member: for a batch of one example the module returns "
+                             "one number, which could be its prediction or its loss")
+        return outputs
 
     def _forward(self, call: Call, flip: bool, watcher: ContextManager[Any]) -> tuple[Any, Any]:
         forward = functools.partial(self._module, *call.args, **call.kwargs)
@@ -112,6 +163,8 @@ def _from_step(returned: Any, batch: Any) -> Outcome:
 
 
 def _as_loss(value: Any, source: str) -> torch.Tensor:
+    if type(value).__module__.startswith("opacus."):  # of ghost clipping: it has `backward`
+        return cast(torch.Tensor, value)
     if not isinstance(value, torch.Tensor):
         raise TypeError(f"{source} must return the loss as a tensor, found {type(value).__name__}")
     return value.mean() if value.ndim else value

@@ -10,6 +10,7 @@ import logging
 import os
 from typing import TYPE_CHECKING, Any, Mapping, Sequence, Union
 
+from starling._members.devices import read_devices
 from starling._members.keywords import reject_unknown
 from starling.flower._dependency import require_flwr
 from starling.flower._project import read_project
@@ -28,13 +29,14 @@ _Config = Union[Mapping[str, Any], str, Sequence[str], None]
 _DEFAULT_NODES = 2  # as in Flower
 _HOST_KEYWORDS = ("key", "listen", "certificate", "tls_key", "authority")
 _RUN_KEYWORDS = ("nodes", "run_config", "node_config", "threads", "processes", "hosts", "host",
-                 "ticket", "settings", *_HOST_KEYWORDS)
+                 "ticket", "settings", "devices", *_HOST_KEYWORDS)
 
 
 def run(app_dir: _Path, *, nodes: int | None = None, run_config: _Config = None,
         node_config: _Config = None, threads: int = 1, processes: int = 0,
         hosts: _Path | None = None, host: str | None = None, ticket: str | None = None,
-        settings: Mapping[str, Any] | None = None, **as_host: _Path) -> Context | None:
+        settings: Mapping[str, Any] | None = None, devices: Sequence[Any] | str | None = None,
+        **as_host: _Path) -> Context | None:
     """Runs an app as written: its ServerApp reaches the ClientApps through Starling's actors.
 
     Args:
@@ -52,6 +54,8 @@ def run(app_dir: _Path, *, nodes: int | None = None, run_config: _Config = None,
         host: The name of this process in that file's `hosts.list`.
         ticket: Instead of `hosts` and `host`, what `starling invite` has printed.
         settings: Dotted keys that override `hosts`, such as {"hosts.start_within": "5min"}.
+        devices: Such as ["cuda:0", "cuda:1"], assigned in turn. A node finds its device in
+            `context.node_config["device"]`. A worker process sees only its own GPU.
         **as_host: `key`, `listen`, `certificate`, `tls_key` and `authority`, as for `starling
             node`.
 
@@ -67,6 +71,7 @@ def run(app_dir: _Path, *, nodes: int | None = None, run_config: _Config = None,
     reject_unknown("run", as_host, _RUN_KEYWORDS)
     check_threads(threads)
     project = read_project(app_dir, run_config, node_config)
+    assigned = read_devices(devices)
     spans_hosts = hosts is not None or ticket is not None
     if not spans_hosts and (host or settings or as_host):
         raise ValueError("a host's name, keys and settings need hosts (--hosts FILE) or a ticket")
@@ -82,20 +87,20 @@ def run(app_dir: _Path, *, nodes: int | None = None, run_config: _Config = None,
     from starling.flower import _as_written
 
     if processes and nodes:
-        return _as_written.run_with_workers(project, nodes, processes, threads)
-    return _as_written.run_here(project, threads, dict(
+        return _as_written.run_with_workers(project, nodes, processes, threads, assigned)
+    return _as_written.run_here(project, threads, assigned, dict(
         as_host, nodes=nodes, file=hosts, host=host, ticket=ticket, settings=settings,
         on_news=logging.getLogger(__name__).warning))
 
 
 def train(app_dir: _Path, swarm: Swarm | _Path | None = None, *, run_config: _Config = None,
           node_config: _Config = None, threads: int = 1, rounds: int | None = None,
-          ticket: str | None = None, **options: Any) -> Result:
+          ticket: str | None = None, replace_strategy: bool = False, **options: Any) -> Result:
     """Trains an app without a server: its ClientApp runs on each node of a swarm.
 
-    The ServerApp runs only up to its first round. It provides the initial arrays, the train and
-    evaluate configs and the number of rounds. Its aggregation, its sampling, its later changes
-    to the configs, its central evaluation and whatever it does after training are not used.
+    The ServerApp has a dry run on made-up replies. It provides the initial arrays, each round's
+    configs and the number of rounds, and shows whether it aggregates as the swarm does. Its
+    sampling, its central evaluation and whatever it does after training are not used.
 
     Args:
         app_dir: The directory with the app's pyproject.toml.
@@ -105,6 +110,7 @@ def train(app_dir: _Path, swarm: Swarm | _Path | None = None, *, run_config: _Co
         threads: As in `run`.
         rounds: Default: `rounds.max` if the swarm sets it, else as many as the ServerApp runs.
         ticket: Instead of `swarm`, what `starling invite` has printed.
+        replace_strategy: Accepts an app whose algorithm the swarm does not reproduce.
         **options: Keywords of `Swarm.train`, such as `report`, `resume`, `start_from`,
             `virtual_time`, `callbacks`, `host` and `key`.
 
@@ -115,7 +121,7 @@ def train(app_dir: _Path, swarm: Swarm | _Path | None = None, *, run_config: _Co
         ImportError: `flwr` is missing, or its version is not supported.
         ValueError: The app or a setting is wrong, or the app cannot train without its server.
         RunFailed: The run ended before its work was done. What the ClientApp raises also ends
-            the run, and is passed on.
+            the run, and is passed on, unless `rounds.quorum` can do without that node.
     """
     for name in "client", "config", "data":
         if name in options:
@@ -129,4 +135,4 @@ def train(app_dir: _Path, swarm: Swarm | _Path | None = None, *, run_config: _Co
     from starling.flower import _serverless
 
     described = swarm if isinstance(swarm, Swarm) else Swarm(swarm)
-    return _serverless.train(project, described, threads, rounds, ticket, options)
+    return _serverless.train(project, described, threads, rounds, ticket, replace_strategy, options)

@@ -19,7 +19,8 @@ from starling.swarm import Swarm
 
 _log = logging.getLogger("starling.flower")
 _AS_HOST = ("host", "ticket", "key", "listen", "certificate", "tls_key", "authority")
-_SWARM_ONLY = ("rounds", "report", "metrics", "resume", "start_from", "virtual_time")
+_SWARM_ONLY = ("rounds", "report", "metrics", "resume", "start_from", "virtual_time",
+               "replace_strategy")
 _PROGRESS_SECONDS = 3.0
 
 
@@ -37,6 +38,7 @@ def _parser() -> argparse.ArgumentParser:
         help="entries for context.node_config of this machine's nodes")
     add("--threads", type=int, default=1, metavar="N",
         help="clients at once in each process (default 1); they share the app's globals")
+    add("--devices", metavar="cuda:0,cuda:1", help="assigned to nodes or worker processes in turn")
     add("--set", action="append", default=[], metavar="KEY=VALUE",
         help="overrides a key of the file of --swarm or --hosts")
     add = parser.add_argument_group("as written").add_argument
@@ -51,6 +53,8 @@ def _parser() -> argparse.ArgumentParser:
     add("--resume", metavar="FILE", help="continue from a checkpoint")
     add("--start-from", metavar="MODEL", help="a run's folder or a safetensors file")
     add("--virtual-time", action="store_const", const=True, help="use a simulated clock")
+    add("--replace-strategy", action="store_const", const=True,
+        help="accept an app whose algorithm the swarm does not reproduce")
     add = parser.add_argument_group("as one of several hosts").add_argument
     add("--as", dest="host", metavar="NAME", help="this host's name in hosts.list")
     add("--key", metavar="FILE", help="its secret key")
@@ -141,7 +145,7 @@ def _is_own(error: BaseException) -> bool:
 def main(words: Sequence[str] | None = None) -> int:
     arguments = _parse(words)
     settings = dict(setting.split("=", 1) for setting in arguments.set)
-    options = _given(arguments, ("run_config", "node_config", "threads", *_AS_HOST))
+    options = _given(arguments, ("run_config", "node_config", "threads", "devices", *_AS_HOST))
     try:
         if arguments.swarm is None:
             flower.run(arguments.app_dir, settings=settings, **options,

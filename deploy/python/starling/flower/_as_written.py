@@ -22,10 +22,11 @@ from starling.flower._workers import Workers
 _log = logging.getLogger("starling.flower")
 
 
-def run_here(project: Project, threads: int, network_options: dict[str, Any]) -> Context | None:
+def run_here(project: Project, threads: int, devices: list[str], network_options: dict[str, Any]
+             ) -> Context | None:
     """Runs this process's nodes, and the ServerApp if this process is the coordinator."""
     with importable(project):
-        clients = Clients(project, threads)
+        clients = Clients(project, threads, devices)
         with ThreadLimit(threads) as limit, limit_blas(threads):
             clients.prepare_thread = limit.apply
             transport = Transport(clients, threads=threads, **network_options)
@@ -39,9 +40,10 @@ def run_here(project: Project, threads: int, network_options: dict[str, Any]) ->
                 return _run_server(app, NetworkGrid(project, transport))
 
 
-def run_with_workers(project: Project, nodes: int, processes: int, threads: int) -> Context:
+def run_with_workers(project: Project, nodes: int, processes: int, threads: int, devices: list[str]
+                     ) -> Context:
     """Runs the ServerApp here, and the nodes in worker processes."""
-    with importable(project), Workers(project, nodes, processes, threads) as workers:
+    with importable(project), Workers(project, nodes, processes, threads, devices) as workers:
         app = load_component(project, "serverapp", ServerApp)
         workers.connect_when_loaded()
         transport = Transport(None, **workers.server_options)

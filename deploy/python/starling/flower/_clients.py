@@ -5,13 +5,15 @@ import copy
 import logging
 import threading
 import time
-from typing import Callable
+from typing import Any, Callable, Sequence
 
 from flwr.app import Context, Message, RecordDict
 from flwr.clientapp import ClientApp
 
+from starling._members.devices import device_for
+from starling._members.random_states import RandomStates
 from starling.flower import _codec, _messages
-from starling.flower._internals import ErrorCode
+from starling.flower._internals import ErrorCode, adds_local_noise
 from starling.flower._messages import FIRST_NODE_ID, Request
 from starling.flower._project import Project, load_component
 
@@ -22,15 +24,19 @@ class Clients:
     """Thread-safe, given that each node handles one message at a time.
 
     At most `threads` nodes are inside the app at once. With one, apps may keep a model in a
-    global variable or seed the global random generators, as they may in Flower's processes.
+    global variable, and each node has its own state of the global random generators.
     """
 
-    def __init__(self, project: Project, threads: int) -> None:
+    def __init__(self, project: Project, threads: int, devices: Sequence[str] = ()) -> None:
         self.size = 0  #: The number of nodes on all hosts; set before the first message.
         self.prepare_thread: Callable[[], None] = lambda: None
         self.clock_skew_max = 0.0  #: Seconds by which the server's clock may be behind.
-        self._project = project
+        self.omitted: list[str] | None = None  #: Without a server: the arrays that replies lack.
+        self.run_app: Callable[..., Any] = lambda app, *arguments: app(*arguments)
+        self.states = RandomStates()
+        self._project, self._devices = project, devices
         self._app: ClientApp = load_component(project, "clientapp", ClientApp)
+        self.states.secret = adds_local_noise(self._app)
         self._slots = threading.BoundedSemaphore(threads)
         self._contexts: dict[int, Context] = {}
         self._states: dict[int, RecordDict] = {}
@@ -38,13 +44,13 @@ class Clients:
 
     def call(self, node: int, request: Request, message: Message) -> _codec.Packet:
         """The reply. What the app raises is passed on, and leaves the node's state as it was."""
-        with self._slots:
+        with self._slots, self.states.of(node):
             self.prepare_thread()
             context = self._context(node, request)
             state = self._states.get(node)
             context.state = copy.deepcopy(state) if state else RecordDict()
             try:
-                reply = self._app(message, context)
+                reply = self.run_app(self._app, message, context)
             except SystemExit as request_to_exit:
                 raise RuntimeError(f"the ClientApp called exit({request_to_exit.code!r})"
                                    ) from request_to_exit
@@ -76,10 +82,16 @@ class Clients:
         return _messages.pack_reply(_messages.error_reply(request, node, code, reason))
 
     def save_state(self, node: int) -> bytes:
-        return _codec.to_bytes(_codec.pack({}, self._states.get(node, RecordDict())))
+        fields = {"omitted": self.omitted} if self.omitted else {}
+        return _codec.to_bytes(_codec.pack(fields, self._states.get(node, RecordDict())))
 
     def load_state(self, node: int, data: bytes) -> None:
-        self._states[node] = _codec.unpack(_codec.from_bytes(data))[1] or RecordDict()
+        fields, state = _codec.unpack(_codec.from_bytes(data))
+        self._states[node] = state or RecordDict()
+        self.omitted = fields.get("omitted", self.omitted)
+
+    def forget_state(self, node: int) -> None:
+        self._states.pop(node, None)
 
     def _context(self, node: int, request: Request) -> Context:
         context = self._contexts.get(node)
@@ -90,7 +102,7 @@ class Clients:
             context = self._contexts[node] = Context(
                 run_id=request.run_id, node_id=FIRST_NODE_ID + node, state=RecordDict(),
                 node_config={"partition-id": node, "num-partitions": self.size,
-                             **self._project.node_config},
+                             **device_for(self._devices, node), **self._project.node_config},
                 run_config=dict(request.run_config))
         return context
 

@@ -29,6 +29,8 @@ DEFAULT_TTL: float = _find("DEFAULT_TTL", "flwr.app", "flwr.common")
 _LEGACY_RECORDS = "flwr.compat.common.recorddict_compat", "flwr.common.recorddict_compat"
 _fit_records = _find("fitins_to_recorddict", *_LEGACY_RECORDS)
 _evaluate_records = _find("evaluateins_to_recorddict", *_LEGACY_RECORDS)
+to_parameters = _find("arrayrecord_to_parameters", *_LEGACY_RECORDS)
+from_parameters = _find("parameters_to_arrayrecord", *_LEGACY_RECORDS)
 _FitIns = _find("FitIns", "flwr.common")
 
 # The records in which messages of the legacy API carry their parts.
@@ -48,17 +50,24 @@ def legacy_failure(content: RecordDict) -> str | None:
     return None
 
 
-def legacy_messages(instructions: Iterable[tuple[Any, Any]] | None) -> Iterator[Message]:
-    """The first round's messages for what a legacy strategy has configured."""
+def legacy_messages(instructions: Iterable[tuple[Any, Any]] | None, number: int
+                    ) -> Iterator[Message]:
+    """A round's messages for what a legacy strategy has configured."""
     for proxy, instruction in instructions or ():
         trains = isinstance(instruction, _FitIns)
         records = (_fit_records if trains else _evaluate_records)(instruction, True)
-        yield Message(records, proxy.node_id, "train" if trains else "evaluate", group_id="1")
+        yield Message(records, proxy.node_id, "train" if trains else "evaluate",
+                      group_id=str(number))
 
 
 def initial_parameters(legacy_server: Any) -> Any:
     """Those of its strategy, or else of a client."""
     return legacy_server._get_initial_parameters(server_round=0, timeout=None)
+
+
+def adds_local_noise(client_app: Any) -> bool:
+    mods = getattr(client_app, "_mods", ())
+    return any("LocalDp" in type(mod).__name__ for mod in mods)
 
 
 def apply_telemetry_setting() -> None:

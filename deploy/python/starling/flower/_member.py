@@ -13,7 +13,7 @@ from starling.flower._internals import NO_EVALUATE_FUNCTION
 from starling.flower._metrics import MetricReader
 from starling.flower._outcomes import failure_of
 from starling.flower._recording import Recording
-from starling.flower._template import Template, as_evaluation, named_arrays
+from starling.flower._template import Schedule, named_arrays
 
 
 class Session:
@@ -23,13 +23,11 @@ class Session:
                  warn_once: Callable[[str], None]) -> None:
         self.clients, self.warn_once = clients, warn_once
         self.metrics = MetricReader(recording.weighted_by, warn_once)
-        self.train = Template(recording.train, clients.size)
-        self.initial_arrays = self.train.initial_arrays()
-        self.guesses_evaluation = recording.evaluate is None
-        packets = recording.evaluate
-        if packets is None:
-            packets = {node: as_evaluation(packet) for node, packet in recording.train.items()}
-        self.evaluate = Template(packets, clients.size) if packets else None
+        self.train = recording.train
+        self.initial_arrays = self.train.at(1).initial_arrays()
+        self.guesses_evaluation = recording.guesses_evaluation
+        self.evaluate = recording.evaluate if recording.evaluate.templates else None
+        self.drops_missing = recording.drops_missing
 
 
 class AppMember(NumPyClient):
@@ -38,7 +36,7 @@ class AppMember(NumPyClient):
     def __init__(self, node: int, session: Session, members_at_once: int) -> None:
         self._node, self._session = node, session
         self.members_at_once = members_at_once
-        self.supports = frozenset(["fedprox"] if session.train.has_proximal_mu() else [])
+        self.supports = frozenset(["fedprox"] if session.train.at(1).has_proximal_mu() else [])
 
     def get_parameters(self, config: Config) -> Mapping[str, Any]:
         return self._session.initial_arrays
@@ -46,7 +44,15 @@ class AppMember(NumPyClient):
     def fit(self, parameters: Any, config: Config
             ) -> tuple[Mapping[str, Any], int, Mapping[str, Any]]:
         reply = self._call(self._session.train, parameters, config)
-        return named_arrays(reply), *self._session.metrics.of_training(reply)
+        arrays, clients = named_arrays(reply), self._session.clients
+        missing = [name for name in parameters if name not in arrays]
+        if arrays and self._session.drops_missing:  # as in FedBN: the clients keep the others
+            if clients.omitted is None:
+                clients.omitted = missing
+            if missing != clients.omitted:
+                raise ValueError("the train replies differ in which arrays they have")
+            arrays = {**parameters, **arrays}
+        return arrays, *self._session.metrics.of_training(reply)
 
     def evaluate(self, parameters: Any, config: Config) -> tuple[float, int, Mapping[str, Any]]:
         session, template = self._session, self._session.evaluate
@@ -68,9 +74,15 @@ class AppMember(NumPyClient):
     def load_state(self, data: bytes) -> None:
         self._session.clients.load_state(self._node, data)
 
-    def _call(self, template: Template, arrays: Mapping[str, Any], config: Config) -> RecordDict:
-        request, message = template.message(self._node, config["round"], arrays,
-                                            config.get("proximal_mu"))
+    def forget_state(self) -> None:
+        self._session.clients.forget_state(self._node)
+
+    def _call(self, schedule: Schedule, arrays: Mapping[str, Any], config: Config) -> RecordDict:
+        number, session = config["round"], self._session
+        is_first = number == 1 and schedule is session.train
+        request, message = schedule.at(number).message(
+            self._node, number, arrays, config.get("proximal_mu"),
+            () if is_first else session.clients.omitted or ())
         packet = self._session.clients.call(self._node, request, message)
         reply = _messages.unpack_reply(packet, request, self._node)
         failure = failure_of(reply)

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import dataclasses
+import logging
 import math
 import threading
 import time
@@ -46,8 +47,22 @@ class NetworkGrid(BaseGrid):
         self._calls: dict[str, _Call] = {}  # by message id, until the reply is pulled
         self._in_flight: dict[int, _Call] = {}  # by the network's id, until the reply arrives
         self._outcomes = Outcomes()
+        self._warned = False
 
     def push_messages(self, messages: Iterable[Message]) -> list[str]:
+        message_ids = self._push(messages)
+        with self._changed:
+            self._warn_of_overlap(self._in_flight.values())
+        return message_ids
+
+    def _warn_of_overlap(self, calls: Iterable[_Call]) -> None:
+        if not self._warned and any(self._transport.is_local(one.node) for one in calls):
+            self._warned = True
+            logging.getLogger("starling.flower").warning(
+                "the ServerApp goes on while clients of its process work, and meanwhile shares "
+                "their global random generators; --processes separates them")
+
+    def _push(self, messages: Iterable[Message]) -> list[str]:
         # All are copied before the first is sent: a client may share globals with the server.
         packed = []
         for message in messages:
@@ -71,7 +86,7 @@ class NetworkGrid(BaseGrid):
     def send_and_receive(self, messages: Iterable[Message], *,
                          timeout: float | None = None) -> list[Message]:
         """The replies are in the order of the nodes, so that sums over them are reproducible."""
-        message_ids = self.push_messages(messages)
+        message_ids = self._push(messages)
         deadline = time.monotonic() + (math.inf if timeout is None else timeout)
         with self._changed:
             waiting = [self._calls[key] for key in reversed(message_ids) if key in self._calls]
@@ -83,6 +98,7 @@ class NetworkGrid(BaseGrid):
                     self._receive(min(remaining, lifetime, _STOP_CHECK_SECONDS))
             for call in waiting:
                 call.timed_out = True
+            self._warn_of_overlap(waiting)
             return self._take(message_ids)
 
     def finish(self) -> None:

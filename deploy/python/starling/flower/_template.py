@@ -1,11 +1,12 @@
-"""Makes the messages of any round from those that the ServerApp sent in its first."""
+"""Makes the messages of any round from those that the ServerApp sent in a dry run."""
 from __future__ import annotations
 
 import dataclasses
 import re
 import time
-from typing import Any, Mapping
+from typing import Any, Collection, Mapping
 
+import numpy as np
 from flwr.app import Array, ArrayRecord, ConfigRecord, Message, RecordDict
 
 from starling.flower import _codec, _messages
@@ -19,10 +20,10 @@ _RUN_AS_WRITTEN = "run the app as written, with its server"
 
 
 class Template:
-    """The recorded messages of one type. A node that has none of its own gets the common one."""
+    """The recorded messages of one type and round. A node without its own gets the common one."""
 
-    def __init__(self, packets: Mapping[int, _codec.Packet], nodes: int) -> None:
-        self._packets = packets
+    def __init__(self, packets: Mapping[int, _codec.Packet], nodes: int, number: int = 1) -> None:
+        self._packets, self._round = packets, number
         self._first = min(packets)
         contents = [_messages.unpack_request(packet, 0)[1].content for packet in packets.values()]
         self._content = contents[0]
@@ -31,7 +32,7 @@ class Template:
                              f"one model; {_RUN_AS_WRITTEN}")
         if len(packets) < nodes and any(other != self._content for other in contents[1:]):
             raise ValueError(f"the ServerApp configures each node differently, but only "
-                             f"{len(packets)} of {nodes} in its first round; {_RUN_AS_WRITTEN}")
+                             f"{len(packets)} of {nodes} in round {number}; {_RUN_AS_WRITTEN}")
 
     def initial_arrays(self) -> dict[str, Any]:
         arrays = named_arrays(self._content)
@@ -46,30 +47,92 @@ class Template:
         return {key: value for record in self._content.values()
                 if isinstance(record, ConfigRecord) for key, value in record.items()}
 
+    def drop_arrays(self) -> Template:
+        """Keeps only their names, to save memory."""
+        blank = dict.fromkeys(named_arrays(self._content), Array(np.zeros(0)))
+        packets = {}
+        for node, packet in self._packets.items():
+            request, message = _messages.unpack_request(packet, node)
+            self._content = with_arrays(message.content, blank)
+            packets[node] = _messages.pack_request(request, self._content)
+        self._packets = packets
+        return self
+
+    def settings(self, node: int, round_number: int) -> tuple[str, _codec.Packet]:
+        """All of a message but its arrays and its identity."""
+        request, content = self._for_round(node, round_number, None)
+        for name in _models(content):
+            content[name] = ArrayRecord()
+        return request.message_type, _codec.pack({}, content)
+
     def has_proximal_mu(self) -> bool:
         return any(key in self.config() for key in _MU_KEYS)
 
     def message(self, node: int, round_number: int, arrays: Mapping[str, Any],
-                proximal_mu: float | None = None) -> tuple[Request, Message]:
+                proximal_mu: float | None = None, omitted: Collection[str] = ()
+                ) -> tuple[Request, Message]:
+        request, content = self._for_round(node, round_number, proximal_mu)
+        with_arrays(content, {name: Array(one) for name, one in arrays.items()}, omitted)
+        return request, _messages.request_message(request, node, content)
+
+    def _for_round(self, node: int, round_number: int, proximal_mu: float | None
+                   ) -> tuple[Request, RecordDict]:
         packet = self._packets.get(node) or self._packets[self._first]
         request, recorded = _messages.unpack_request(packet, node)
         content = recorded.content
-        models = _models(content)
-        for name, model in models.items():
-            prefix = f"{name}/" if len(models) > 1 else ""
-            for key in model:
-                if prefix + key not in arrays:
-                    raise ValueError(f"the {request.message_type} message has the array "
-                                     f"{prefix}{key}, which is not trained; {_RUN_AS_WRITTEN}")
-                model[key] = Array(arrays[prefix + key])
         for record in content.values():
             if isinstance(record, ConfigRecord):
-                _update_config(record, round_number, proximal_mu)
+                _update_config(record, self._round, round_number, proximal_mu)
         request = dataclasses.replace(
             request, message_id=f"{request.message_type}-{round_number}-{node}",
-            group_id=str(round_number) if request.group_id == "1" else request.group_id,
+            group_id=str(round_number if request.group_id == str(self._round)
+                         else request.group_id),
             created_at=time.time(), ttl=DEFAULT_TTL)
-        return request, _messages.request_message(request, node, content)
+        return request, content
+
+
+class Schedule:
+    """The templates of one type. Each holds from its round on, until the settings change."""
+
+    def __init__(self, nodes: int) -> None:
+        self.templates: dict[int, Template] = {}
+        self._nodes = nodes
+
+    def add(self, number: int, packets: Mapping[int, _codec.Packet]) -> None:
+        new = Template(packets, self._nodes, number)
+        if not self.templates:
+            self.templates[number] = new
+        elif any(self.at(number).settings(node, number) != new.settings(node, number)
+                 for node in packets):
+            self.templates[number] = new.drop_arrays()
+
+    def at(self, number: int) -> Template:
+        return self.templates[max((one for one in self.templates if one <= number),
+                                  default=min(self.templates))]
+
+    def first_difference(self, other: Schedule) -> int | None:
+        """The first round with other settings."""
+        if not (self.templates and other.templates):
+            return None
+        return next((number for number in sorted({*self.templates, *other.templates})
+                     for node in range(self._nodes) if self.at(number).settings(node, number)
+                     != other.at(number).settings(node, number)), None)
+
+
+def with_arrays(content: RecordDict, arrays: Mapping[str, Array], omitted: Collection[str] = ()
+                ) -> RecordDict:
+    """Replaces the arrays of `content`. The names are those of `named_arrays`."""
+    models = _models(content)
+    for name, model in models.items():
+        prefix = f"{name}/" if len(models) > 1 else ""
+        for key in list(model):
+            if prefix + key not in arrays:
+                raise ValueError(f"a message of the ServerApp has the array {prefix}{key}, which "
+                                 f"is not trained; {_RUN_AS_WRITTEN}")
+            model[key] = arrays[prefix + key]
+            if prefix + key in omitted:
+                del model[key]
+    return content
 
 
 def as_evaluation(train_packet: _codec.Packet) -> _codec.Packet:
@@ -100,9 +163,11 @@ def _models(content: RecordDict) -> dict[str, ArrayRecord]:
     return {name: record for name, record in content.items() if isinstance(record, ArrayRecord)}
 
 
-def _update_config(config: ConfigRecord, round_number: int, proximal_mu: float | None) -> None:
+def _update_config(config: ConfigRecord, recorded: int, round_number: int,
+                   proximal_mu: float | None) -> None:
     for key, value in config.items():
-        if _ROUND_KEY.fullmatch(key) and value in (1, "1") and not isinstance(value, bool):
+        if (_ROUND_KEY.fullmatch(key) and value in (recorded, str(recorded))
+                and not isinstance(value, bool)):
             config[key] = type(value)(round_number)
         elif key in _MU_KEYS and proximal_mu is not None:
             config[key] = proximal_mu

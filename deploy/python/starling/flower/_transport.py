@@ -35,7 +35,12 @@ class Transport:
             self._ready.set()
 
     def send(self, node: int, packet: _codec.Packet) -> int:
+        if self._clients is not None:
+            self._clients.states.follow_caller()  # the ServerApp has seeded them by now
         return self.network.send(node, self._wrap(node, packet))
+
+    def is_local(self, node: int) -> bool:
+        return node in self._local
 
     def packet_of(self, reply: Reply) -> _codec.Packet:
         """Once for each reply that has a payload. Raises ValueError if it is malformed."""

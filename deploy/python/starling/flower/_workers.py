@@ -15,6 +15,7 @@ import threading
 from typing import Any, Callable
 
 from starling import calls
+from starling._members.devices import for_worker
 from starling._members.torch_threads import usable_cores
 from starling.flower._project import Project
 
@@ -30,7 +31,9 @@ class Workers:
     however this process ends.
     """
 
-    def __init__(self, project: Project, nodes: int, processes: int, threads: int) -> None:
+    def __init__(self, project: Project, nodes: int, processes: int, threads: int,
+                 devices: list[str]) -> None:
+        self._devices = [for_worker(devices, index) for index in range(processes)]
         self._project, self._nodes, self._count, self._threads = project, nodes, processes, threads
         self._processes: list[subprocess.Popen[bytes]] = []
         self._loaded_pipes: list[int] = []
@@ -87,7 +90,8 @@ class Workers:
         share = str(max(1, usable_cores() // (self._count * self._threads)))
         limits = {} if set(_THREAD_VARIABLES) & set(os.environ) else dict.fromkeys(
             _THREAD_VARIABLES, share)
-        environment = {**os.environ, **limits, "PYTHONUNBUFFERED": "1",
+        devices, visible = self._devices[len(self._processes)]
+        environment = {**os.environ, **limits, **visible, "PYTHONUNBUFFERED": "1",
                        "PYTHONPATH": os.pathsep.join(map(os.path.abspath, sys.path))}
         loaded, loaded_writer = os.pipe()
         self._loaded_pipes.append(loaded)
@@ -101,7 +105,7 @@ class Workers:
         self._processes.append(process)
         assert process.stdin is not None
         task = {"project": dataclasses.asdict(self._project), "threads": self._threads,
-                "network": network_options, "loaded": loaded_writer}
+                "network": network_options, "loaded": loaded_writer, "devices": devices}
         with open(process.stdin.fileno(), "w", closefd=False) as stream:
             print(json.dumps(task, default=os.fspath), file=stream)
 

@@ -20,7 +20,7 @@ from starling.programs._operators import (
     abs, argmax, argmin, cast, concat, cross, cumsum, eigh, exp, floor, gather, gather_elements,
     is_nan, log, matmul, max, maximum, min, minimum, pick, relu, reshape, risk_sums,
     scatter_elements, sigmoid, slice, solve, split, sqrt, squeeze, sum_by, tanh, total, transpose,
-    unsqueeze, where)
+    unsqueeze, where, mean, coarsen, small_cells, small_groups)
 from starling.programs._program import Program, bundled, graph_hash, load
 from starling.programs._recorder import Graph, Module, Table, Until, until
 from starling.programs._results import Results, SiteReport
@@ -36,4 +36,4 @@ __all__ = [
     "gather", "gather_elements", "is_nan", "log", "matmul", "max", "maximum", "min", "minimum",
     "pick", "relu", "reshape", "risk_sums", "scatter_elements", "sigmoid", "slice", "solve",
     "split", "sqrt", "squeeze", "sum_by", "tanh", "total", "transpose", "unsqueeze", "where",
-    "control", "slots"]
+    "mean", "coarsen", "small_cells", "small_groups", "control", "slots"]

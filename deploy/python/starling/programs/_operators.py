@@ -204,3 +204,23 @@ def gather_elements(x: Value, positions: Value, axis: int) -> Value:
 def scatter_elements(x: Value, positions: Value, updates: Value, axis: int) -> Value:
     """A copy of x with the updates stored as by `numpy.put_along_axis`."""
     return record("scatter_elements", x, positions, updates, axis)
+
+
+def mean(x: Value, axis: int | Sequence[int] | None = None) -> Value:
+    """The mean over these axes, or over all. One over rows may leave a site."""
+    return record("mean", x, _axes(axis))
+
+
+def coarsen(x: Value, group: Value) -> list[Value]:
+    """For each value, the bounds and the mean of an interval that passes the site's cell rule."""
+    return record_all("coarsen", x, group)
+
+
+def small_cells(cell: Value, groups: int, categories: int) -> Value:
+    """A table with 1 for each count that the site withholds."""
+    return record("small_cells", cell, groups, categories)
+
+
+def small_groups(x: Value, group: Value, groups: int) -> Value:
+    """As `sum_by`, with 1 for each sum that the site withholds."""
+    return record("small_groups", x, group, groups)

@@ -17,7 +17,7 @@ from starling.client import Array
 from starling.programs._errors import ProgramRejected
 from starling.programs._results import Results
 from starling.programs._tables import check_format, is_path, native_table
-from starling.programs._values import unpack
+from starling.programs._values import pack, unpack
 
 _FILE_BYTES_MAX = 64 << 20
 
@@ -70,19 +70,23 @@ class Program:
             table_format: Mapping[str, Any] | None = None,
             slot_tables: Mapping[str, Mapping[str, Any]] | None = None,
             settings: Mapping[str, Mapping[str, Mapping[str, Any]]] | None = None, seed: int = 7,
-            on_emit: Callable[[str, str, Array], object] | None = None) -> Results:
+            on_emit: Callable[[str, str, Array], object] | None = None,
+            on_event: Callable[[str, str], Any] | None = None) -> Results:
         """Runs the centre and all sites in this process, on virtual time. Ctrl-C stops it.
 
         Args:
             sites: The table of each site, by name: a path, a DataFrame, a dict of columns, or
                 None. Sums are added in this order. Or a folder with a file for each site.
-            policy: The policy of every site, as a file or as its keys: `{"smallest_cell": 3}`.
+            policy: The policy of every site, as "standard", a file or its keys:
+                `{"smallest_cell": 3}`.
             table_format: For files whose format is ambiguous, the keys separator, decimal, header,
                 encoding, sheet and columns of a swarm file's section `data`.
             slot_tables: Further tables as `{PLACE: {SLOT: TABLE}}`. A place is a site or "centre".
             settings: Settings of components as `{PLACE: {SLOT: {NAME: VALUE}}}`.
             seed: Of the program's random numbers.
             on_emit: Is called with the place, name and array of each `control.emit`.
+            on_event: Is called with the place and name of a `control.event` that waits. Returns
+                its value, or None if there is none.
 
         Raises:
             ProgramRejected: The program or a table does not pass a site's checks.
@@ -95,8 +99,12 @@ class Program:
             if on_emit:
                 on_emit(place, name, unpack(packed))
 
+        def event(place: str, name: str, type: str) -> tuple[str, bytes] | None:
+            given = on_event(place, name) if on_event else None
+            return None if given is None else pack(given, type.partition("[")[0])
+
         results = Results(_native.program_run(self._file, peers[:-1], peers[-1][1],
-                                              emit if on_emit else None))
+                                              emit if on_emit else None, event))
         if self._false_name:
             results.warnings.append(f"the file is not the {self._false_name!r} that this release "
                                     "builds")
@@ -109,8 +117,8 @@ def bundled(name: str, /, **options: Any) -> Program:
     """Builds a program that comes with Starling. `starling program build` gives the same file.
 
     Args:
-        name: summary, crosstab, glm, kaplan_meier, cox, boosted_trees, kmeans, pca, fedavg or
-            split.
+        name: summary, crosstab, glm, kaplan_meier, cox, boosted_trees, kmeans, pca, validate,
+            fedavg or split; or the name of a study file, which ends in `.yaml`.
         **options: Those of the command, with `_` for `-`. Lists stand for items with commas, and
             dicts for COLUMN=ITEMS, as in `levels={"sex": ["f", "m"]}`. Write `lambda_` for
             `--lambda`.
@@ -118,7 +126,7 @@ def bundled(name: str, /, **options: Any) -> Program:
     Raises:
         ValueError: An option is unknown, missing or not accepted.
     """
-    repeated = _native.program_repeated_options(name)
+    repeated = _native.program_repeated_options(name) if options else []
     table = []
     for keyword, value in options.items():
         option = keyword.rstrip("_").replace("_", "-")
@@ -158,6 +166,8 @@ def setting_text(value: Any) -> str:
 
 
 def _items(value: Any) -> str:
+    if isinstance(value, os.PathLike):
+        return os.fsdecode(value)
     if isinstance(value, (str, numbers.Real, np.bool_)):
         return setting_text(value)
     if isinstance(value, (set, frozenset)):
@@ -176,12 +186,11 @@ def _site_tables(sites: Any) -> Mapping[str, Any]:
                         f"found {type(sites).__name__}")
     folder = os.fsdecode(sites)
     files = _native.program_site_files(folder) if os.path.isdir(folder) else []
-    paths = [Path(os.fsdecode(file)) for file in files]
-    if not paths:
+    if not files:
         raise ValueError(f"sites: {folder} is not a folder with tables")
-    tables = {path.name.partition(".")[0]: path for path in paths}
-    if len(tables) < len(paths):
-        raise ValueError(f"sites: two files in {folder} have the same name before the first dot")
+    tables = {os.fsdecode(name): os.fsdecode(path) for name, path in files}
+    if len(tables) < len(files):
+        raise ValueError(f"sites: two files in {folder} have the same name before the last dot")
     return tables
 
 
@@ -215,6 +224,8 @@ def _policy_text(policy: Any) -> tuple[str, str]:
     """The policy as YAML, and its name in errors."""
     if policy is None:
         return "", "policy"
+    if policy == "standard" and not os.path.exists(policy):
+        return "base: standard", "policy"
     if is_path(policy):
         return Path(policy).read_text(encoding="utf-8-sig"), os.fsdecode(policy)
     keys = {key: "unlimited" if isinstance(value, float) and value == math.inf else value

@@ -52,6 +52,7 @@ class Results:
         facts: Single numbers and texts, such as "rows" and "messages_per_site".
         outputs: The program's outputs at the centre.
         sites: By name.
+        analyses: The results of each analysis of a study, by name.
         warnings: What `run` has also issued as Python warnings.
     """
 
@@ -59,6 +60,7 @@ class Results:
     facts: dict[str, float | str]
     outputs: dict[str, Array]
     sites: dict[str, SiteReport]
+    analyses: dict[str, Results]
     warnings: list[str]
 
     def __init__(self, run: Mapping[str, Any]) -> None:
@@ -66,10 +68,11 @@ class Results:
         self._handle = run["handle"]
         self.tables = {name: _columns(table) for name, table in run["tables"].items()}
         self.facts = run["facts"]
-        self.outputs = _arrays(run["outputs"])
+        self.outputs = _arrays(run.get("outputs", {}))
+        self.analyses = {name: Results(one) for name, one in run["analyses"].items()}
         self.warnings = run["warnings"]
         self.sites = {}
-        for name, (outputs, tables, sent, allowed) in run["sites"].items():
+        for name, (outputs, tables, sent, allowed) in run.get("sites", {}).items():
             self.sites[name] = SiteReport(
                 _arrays(outputs), {slot: read[0] for slot, read in tables.items()},
                 {slot: read[1] for slot, read in tables.items()}, sent, allowed)
@@ -90,16 +93,28 @@ class Results:
         for name, contents in files.items():
             Path(directory, name).write_bytes(contents)
 
-    def predict(self, table: Any, table_format: Mapping[str, Any] | None = None
-                ) -> dict[str, Array]:
+    def predict(self, table: Any, table_format: Mapping[str, Any] | None = None, *,
+                site: str = "", id: str = "") -> dict[str, Array]:
         """Applies a fitted glm, cox, boosted_trees, kmeans or pca to a local table.
+
+        `site` chooses the baseline hazard and the value of `site()`. The column `id` is copied.
 
         Returns:
             Columns with an entry for each row, which is NaN where there is no prediction.
         """
         check_format(table_format, [table])
-        columns, remarks = _native.program_predict(self._handle,
-                                                   native_table("table", table, table_format))
+        columns, remarks = _native.program_predict(
+            self._handle, native_table("table", table, table_format), site, id)
         for remark in remarks:
             warnings.warn(remark, stacklevel=2)
         return _columns(columns)
+
+    def evaluate(self, table: Any, table_format: Mapping[str, Any] | None = None, *,
+                 site: str = "") -> Results:
+        """The results of `validate` for a fitted glm, cox or boosted_trees on a local table."""
+        check_format(table_format, [table])
+        results = Results(_native.program_evaluate(
+            self._handle, native_table("table", table, table_format), site))
+        for text in results.warnings:
+            warnings.warn(text, stacklevel=2)
+        return results

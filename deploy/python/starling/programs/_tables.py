@@ -1,6 +1,7 @@
 """A site's table in the form that the native module reads."""
 from __future__ import annotations
 
+import importlib.util
 import os
 from typing import Any, Mapping
 
@@ -27,6 +28,9 @@ def check_format(table_format: Mapping[str, Any] | None, tables: list[Any]) -> N
 
 def native_table(name: str, table: Any, table_format: Mapping[str, Any] | None) -> tuple[str, Any]:
     """A path with a swarm file that has its format, or the name with a list of columns."""
+    if (is_path(table) and os.fsdecode(table).endswith(".parquet") and not table_format
+            and importlib.util.find_spec("pyarrow")):
+        table = importlib.import_module("pyarrow.parquet").read_table(table).to_pydict()
     if is_path(table):
         data = {"kind": "csv", "path": "table", **(table_format or {})}
         return os.fsdecode(table), to_text({"data": data}, beside_file=False)

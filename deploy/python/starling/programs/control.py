@@ -23,7 +23,7 @@ def stop(condition: Value) -> Value:
 
 
 def event(g: Graph, name: str, type: str, place: str = "centre") -> Value:
-    """Waits for a value that a C++ application posts to its part. `Program.run` posts none."""
+    """Waits for a value from the `on_event` of `Program.run`, or from a swarm's input."""
     return g._one("event", g, name, type, place)
 
 
@@ -110,3 +110,24 @@ def peer_insert(key: Value, site: Value) -> Value:
 def peer_lookup(key: Value) -> Value:
     """The position that is stored under the key, or -1."""
     return record("peer_lookup", key)
+
+
+def acquire(name: str, x: Value, permits: int = 1) -> Value:
+    """x, once fewer than `permits` of this name are held at its peer. It takes one."""
+    return record("acquire", name, x, permits)
+
+
+def release(name: str, x: Value) -> Value:
+    """x. It returns a permit; the run fails if none is held."""
+    return record("release", name, x)
+
+
+def when_alive(x: Value, site: Value) -> Value:
+    """x, once the protocol `membership` holds the site at this position to be alive."""
+    return record("when_alive", x, site)
+
+
+def back_off(x: Value, site: Value, failed: Value, first: float | timedelta,
+             longest: float | timedelta) -> Value:
+    """x. If `failed`, it waits `first`, doubled for each failure of this site in a row."""
+    return record("back_off", x, site, failed, milliseconds(first), milliseconds(longest))

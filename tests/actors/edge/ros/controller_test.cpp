@@ -157,6 +157,12 @@ TEST_CASE("the controller stops for each invalid input, and gives the reason") {
     CHECK_MESSAGE(robot.logged(reason), robot.log);
   };
   check_stops("no valid reading ahead", [](rig& r) { r.scan.ranges.assign(63, NAN); });
+  check_stops("no valid reading ahead", [](rig& r) { r.scan.ranges.assign(63, 11); });
+  check_stops("contact", [](rig& r) { r.scan.ranges[30] = -INFINITY; });
+  check_stops("a quarter", [](rig& r) {
+    r.scan.ranges.assign(63, NAN);
+    r.scan.ranges[0] = 5;
+  });
   check_stops("has 0 ranges", [](rig& r) { r.scan.ranges.clear(); });
   check_stops("scan's frame 'laser'", [](rig& r) { r.scan.header.frame = "laser"; });
   check_stops("stamps", [](rig& r) { r.pose.header.stamp += 1s; });

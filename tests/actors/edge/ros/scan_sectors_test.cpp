@@ -55,7 +55,7 @@ TEST_CASE("special ranges of a scan mean contact, free space or no measurement")
   auto scan = sweep(0, 30, 0);
   scan.ranges = {-INFINITY, INFINITY, 10, 11, NAN, 0, 0.05F, -1};
   check_only_obstacle(*to_sectors(scan, {}, {}), 0, 0);
-  CHECK(to_sectors(scan, {}, {})->measured.to_ulong() == 0x0f);
+  CHECK(to_sectors(scan, {}, {})->measured.to_ulong() == 0x07);
   CHECK(to_sectors(scan, {}, {.invalid_is_free = true})->measured.to_ulong() == 0xff);
 }
 

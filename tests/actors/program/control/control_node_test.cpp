@@ -160,3 +160,36 @@ TEST_CASE("random numbers follow the seed, and differ between sites and iteratio
   CHECK(with_seed(1) == with_seed(1));
   CHECK(with_seed(1) != with_seed(2));
 }
+
+TEST_CASE("a permit admits one holder at a time, and back-off doubles until a success") {
+  const auto times = emitted_by([](graph& g) {
+    for (int i = 0; i < 3; ++i) {
+      const auto held = control::acquire("disk", control::start(g), 2);
+      control::emit("done", control::clock(control::release("disk", control::after(held, 5s))));
+    }
+  });
+  CHECK(times.at("done") == numbers{5, 5, 10});
+  const auto retries = compiled(
+      [](graph& g) {
+        g.output("times", g.repeat(6, {g.zeros({6})}, [&](const values& now, const value& i) {
+          const auto waited =
+              control::back_off(i, g.scalar(0, element::int64), !equal(i, 4), 1s, 5s);
+          return where(equal(range(g, 6), i), control::clock(waited), now[0]);
+        })[0]);
+      },
+      {});
+  CHECK(output_of(must_run(retries, {{"a"}}), "times") == numbers{1, 3, 7, 12, 12, 13});
+}
+
+TEST_CASE("when_alive waits for the site's announcement") {
+  const auto file = compiled(
+      [](graph& g) {
+        protocol_slot(g, "members", all_sites)
+            .call("Announce", {control::after(control::start(g, all_sites), 3s)});
+        const auto ready = protocol_slot(g, "members", centre).announce();
+        g.output("time", control::clock(control::when_alive(ready, g.scalar(0, element::int64))));
+      },
+      {{role::protocol, "members", "membership"}});
+  CHECK(output_of(must_run(file, {{"a", {.policy = site_policy::permissive()}}}), "time") ==
+        numbers{3});
+}

@@ -25,3 +25,16 @@ TEST_CASE("operators that are not known are told before anything is computed") {
   CHECK_THROWS_WITH_AS(onnx_runner(read_onnx(file)),
                        "it has operators that are not known here: Loop", std::runtime_error);
 }
+
+TEST_CASE("an ONNX attribute, value or input that would be ignored is rejected by name") {
+  const auto load = [](const onnx_node& node) {
+    onnx_file file;
+    file.nodes = {node};
+    return onnx_runner(file);
+  };
+  CHECK_THROWS_WITH(load({"Add", {"a", "b"}, {"y"}, {{"axis", {}}}}),
+                    "Add: the attribute axis is not supported");
+  CHECK_THROWS_WITH(load({"Resize", {"a"}, {"y"}, {{"mode", {.text = "cubic"}}}}),
+                    "Resize: the attribute mode is cubic (accepted: nearest|linear)");
+  CHECK_THROWS_WITH(load({"Sub", {"a", "b", "c"}, {"y"}}), "Sub takes at most 2 inputs");
+}

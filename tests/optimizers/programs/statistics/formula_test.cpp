@@ -39,8 +39,8 @@ TEST_CASE("a formula expands to the columns of R's treatment contrasts") {
 
 TEST_CASE("a formula that cannot be read is rejected") {
   for (const std::string text :
-       {"", "y", "y ~", "y ~ x +", "y ~ .", "y ~ x | g", "y ~ (x", "y ~ exp(x)", "y ~ y", "y ~ 0",
-        "y ~ `x", "y ~ C(x)", "y ~ log(g)", "y ~ I(x^10)", "y ~ offset(g)"}) {
+       {"", "y", "y ~", "y ~ x +", "y ~ .", "y ~ x | g", "y ~ (x", "y ~ sin(x)", "y ~ y", "y ~ 0",
+        "y ~ `x", "y ~ C(x)", "y ~ log(g)", "y ~ I(x^)", "y ~ offset(g)"}) {
     CAPTURE(text);
     CHECK_THROWS_AS(design_of(text), std::invalid_argument);
   }

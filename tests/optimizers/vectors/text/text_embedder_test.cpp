@@ -104,3 +104,32 @@ TEST_CASE("a sentence model that would give wrong vectors is rejected with the c
   CHECK(mentions(error(), "tokenizer_class"));
   CHECK(mentions(optimizers::load_text_embedder({.model = file / "x"}).error(), "no such file"));
 }
+
+TEST_CASE("a sentence model's vocabulary may be in tokenizer.json, under the same embedder name") {
+  const support::scratch_folder folder;
+  const auto file = folder.write("model.onnx", tiny_model());
+  (void)folder.write("tokenizer.json", R"({"normalizer": {"lowercase": false}, "model": {"vocab":
+      {"[UNK]": 0, "[CLS]": 1, "[SEP]": 2, "door": 3, "Door": 4}}})");
+  const auto model = *optimizers::load_text_embedder({.model = file});
+  const auto vector = *model->embed("Door");
+  CHECK(vector[0] / vector[1] == doctest::Approx(7.0 / 3));
+  (void)folder.write("vocab.txt", "[UNK]\n[CLS]\n[SEP]\ndoor\nDoor\n");
+  CHECK((*optimizers::load_text_embedder({.model = file}))->name() == model->name());
+}
+
+TEST_CASE("modules, prompts and tokens that a sentence model would ignore are rejected by name") {
+  const auto check_rejected = [](const char* name, const char* text, const char* cause) {
+    const support::scratch_folder folder;
+    const auto file = folder.write("model.onnx", tiny_model());
+    (void)folder.write("vocab.txt", vocabulary);
+    (void)folder.write(name, text);
+    const auto error = optimizers::load_text_embedder({.model = file}).error();
+    CHECK_MESSAGE((mentions(error, name) && mentions(error, cause)), error);
+  };
+  check_rejected("modules.json", R"([{"type": "sentence_transformers.models.Dense"}])", "Dense");
+  check_rejected("config_sentence_transformers.json",
+                 R"({"default_prompt_name": "q", "prompts": {"q": "query: "}})", "query: ");
+  check_rejected("tokenizer.json", R"({"added_tokens": [{"content": "hinge"}]})", "hinge");
+  check_rejected("tokenizer.json", R"({"model": {"type": "BPE"}})", "BPE");
+  check_rejected("added_tokens.json", R"({"hinge": 9})", "added tokens");
+}

@@ -1,0 +1,56 @@
+"""From the runtime's figures to a result, and to the model files of its report."""
+from __future__ import annotations
+
+import dataclasses
+import math
+from typing import Any
+
+import numpy as np
+
+from starling._members import tensor_file
+from starling._members.local_members import LocalMembers
+from starling._members.tensors import Tensor
+from starling.result import Result
+
+
+class Outcome:
+    """Decodes each model once, for both the report and the result."""
+
+    def __init__(self, members: LocalMembers | None, adapters_only: bool) -> None:
+        self._members, self._adapters_only = members, adapters_only
+        self._models: dict[int | None, dict[str, Tensor]] = {}
+
+    def result(self, figures: dict[str, Any]) -> Result:
+        vector, history = figures.pop("model"), figures.pop("history")
+
+        def of(node: int | None, vector: Any, measured: dict[str, Any]) -> Result:
+            loss, accuracy = (math.nan if measured[name] is None else float(measured[name])
+                              for name in ("loss", "accuracy"))
+            if self._members is None or not vector.size:
+                return Result(loss, accuracy, [np.array(vector)], history, figures)
+            if node not in self._models:
+                self._models[node] = self._members.final_model(vector, node, self._models.get(None))
+            model = self._models[node]
+            return Result(loss, accuracy, [one.array for one in model.values()], history, figures,
+                          {name: one.dtype for name, one in model.items()})
+
+        personal = zip(figures.get("personal", ()), figures.pop("personal_models", ()))
+        return dataclasses.replace(
+            of(None, vector, figures),
+            personal={own["node"]: of(own["node"], model, own) for own, model in personal})
+
+    def files(self, figures: dict[str, Any]) -> dict[str, bytes]:
+        """The runtime writes them into the report, before it signs that."""
+        result = self.result(figures)
+        if self._members is None or not self._models:
+            return {}
+        files = {}
+        for name, one in {"model": result, **{f"personal-{node}": own for node, own
+                                              in result.personal.items()}}.items():
+            tensors, metadata = one._file_content()
+            if self._adapters_only:
+                if one is result:
+                    files.update(self._members.adapter_files(tensors, metadata))
+                tensors = {key: tensors[key] for key in self._members.trained_names()}
+            files[f"{name}.safetensors"] = b"".join(tensor_file.pieces(tensors, metadata))
+        return files

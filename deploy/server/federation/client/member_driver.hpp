@@ -1,0 +1,83 @@
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <memory>
+
+#include "actors/system/descriptor_driver.hpp"
+#include "deploy/server/api/web_client_driver.hpp"
+#include "deploy/server/api/web_json.hpp"
+#include "deploy/server/federation/plan/run_plan.hpp"
+
+namespace starling::deploy::federation {
+
+namespace fs = std::filesystem;
+
+inline constexpr const char* api_prefix = "/api/v1/federation/";
+inline constexpr const char* session_path = "/api/v1/federation/session";
+inline constexpr const char* link_path = "/api/v1/federation/link";
+
+/// Takes the run or nothing, its round or 0, and a line. Any thread may call it.
+using log_function = std::function<void(const std::string&, std::uint64_t, const std::string&)>;
+
+// These throw std::runtime_error.
+std::string read_file(const fs::path& path);
+/// An empty object if the file is missing.
+json read_json(const fs::path& path);
+/// Creates its folder. The file is on the disk, and only its owner can read it.
+void write_file(const fs::path& path, std::string_view content);
+/// Held until the result is destroyed.
+actors::descriptor lock_file(const fs::path& path, bool wait);
+/// Creates the key if it is missing and `create` is set.
+std::shared_ptr<const messages::identity> key_in(const fs::path& path, bool create = false);
+std::string id_of(const messages::identity& key);
+
+/// The folder of a hub, an authority, a site or a researcher.
+struct member {
+  int version = 1;
+  std::string name;
+  std::string role;
+  std::string url;
+  std::string authority;
+  std::string hub;
+
+  NLOHMANN_DEFINE_TYPE_INTRUSIVE(member, version, name, role, url, authority, hub)
+
+  fs::path folder;
+  std::shared_ptr<const messages::identity> key;
+
+  static member open(const fs::path& folder, const names& roles);
+
+  /// Empty: the system's authorities are trusted.
+  [[nodiscard]] std::string ca_file() const;
+  [[nodiscard]] roster stored_roster() const;
+  /// Stores a newer roster, and rejects an older one.
+  roster accept_roster(const json& document) const;
+  /// A bearer token for the hub's REST API.
+  [[nodiscard]] std::string token(std::chrono::seconds valid_for) const;
+};
+
+/// The hub's REST API, for one thread. Throws as `web_client` does.
+class hub_client {
+ public:
+  explicit hub_client(member self)
+      : self_(std::move(self)), client_(self_.url, "", self_.ca_file()) {}
+
+  json ask(const char* method, const std::string& path, const json& body = nullptr);
+  /// Sends the pieces that the hub lacks.
+  void upload(const fs::path& folder, const file_list& files);
+  /// Checks each piece against its hash.
+  void download(const file_list& files, const fs::path& folder);
+
+ private:
+  std::string send(const char* method, const std::string& path, std::string body = {});
+
+  member self_;
+  web_client client_;
+};
+
+names hashes_of(const fs::path& file);
+/// Without hidden files and Python's caches.
+file_list files_in(const fs::path& folder);
+
+}  // namespace starling::deploy::federation

@@ -1,0 +1,174 @@
+#include "deploy/server/federation/client/membership_driver.hpp"
+
+#include "actors/network/host/wire/address.hpp"
+#include "deploy/config/document.hpp"
+#include "deploy/fleet/provision/certificate_driver.hpp"
+#include "deploy/server/api/stamps_driver.hpp"
+#include "deploy/server/federation/plan/plan_settings.hpp"
+#include "transports/http/tls_driver.hpp"
+
+namespace starling::deploy::federation {
+
+namespace {
+
+constexpr const char* site_template =
+    R"(# What this site offers, and to whom. Changes apply at once. As it is, it denies every run.
+datasets:
+  # patients: {path: patients.csv}
+policy:
+  researchers: []   # by name
+  approve: manual   # or automatic
+  allow: []         # training, statistics, jobs, code
+  # statistics: standard   # DataSHIELD's thresholds; the default stops many ordinary studies
+)";
+
+template <class T>
+T value_of(messages::result<T, std::string> made) {
+  if (!made) throw std::invalid_argument(made.error());
+  return *std::move(made);
+}
+
+std::shared_ptr<const messages::identity> authority_key(const member& by) {
+  require(fs::exists(by.folder / "authority.key"),
+          by.folder.string() + " has no authority.key; run this on the authority's folder");
+  return key_in(by.folder / "authority.key");
+}
+
+void write_member(const member& self, const std::string& ca) {
+  if (!ca.empty()) write_file(self.folder / "ca.pem", ca);
+  write_file(self.folder / "member.json", json(self).dump(2) + '\n');
+}
+
+}  // namespace
+
+void init_hub(const fs::path& folder, const std::string& address, const fs::path& authority,
+              const std::string& ca) {
+  const auto host = value_of(actors::parse_address(address)).host;
+  require(!host.empty() && host != "0.0.0.0" && host != "::",
+          "--address is the HOST:PORT that the sites dial");
+  const auto keys = authority.empty() ? folder : authority;
+  for (const auto& one : {folder, keys})
+    require(!one.empty() && (!fs::exists(one) || fs::is_empty(one)),
+            "'" + one.string() + "' must be a new or empty folder");
+  if (!ca.empty() && ca != "system") transports::https_client_context(ca);
+  member hub;
+  hub.name = hub.role = "hub";
+  hub.url = "https://" + address;
+  hub.folder = folder;
+  hub.hub = id_of(*key_in(folder / "gateway.key", true));
+  const auto key = key_in(keys / "authority.key", true);
+  hub.authority = id_of(*key);
+  const auto now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
+  const auto issuer_key = fresh_tls_key();
+  const auto issuer = value_of(authority_certificate(
+      issuer_key,
+      {"Starling federation", {}, now - std::chrono::days(1), now + std::chrono::years(50)}));
+  write_file(folder / "issuer.key", issuer_key);
+  write_file(folder / "issuer.pem", issuer);
+  write_file(folder / "tls.key", fresh_tls_key());
+  write_file(folder / "token", fresh_id() + fresh_id() + '\n');
+  renew_certificate(hub, now);
+  roster first;
+  first.sign(*key);
+  const auto trusted = ca.empty() ? issuer : ca == "system" ? "" : read_file(ca);
+  hub.accept_roster(first.document);
+  write_member(hub, trusted);
+  if (fs::equivalent(keys, folder)) return;
+  hub.name = hub.role = "authority";
+  hub.folder = keys;
+  hub.accept_roster(first.document);
+  write_member(hub, trusted);
+}
+
+std::chrono::sys_seconds renew_certificate(const member& hub, std::chrono::sys_seconds now) {
+  using std::chrono::days;
+  const auto file = hub.folder / "tls.pem";
+  if (const auto until = expiry(fs::exists(file) ? read_file(file) : "");
+      until && *until > now + days(30))
+    return *until;
+  const auto host = value_of(actors::parse_address(hub.url.substr(hub.url.rfind('/') + 1))).host;
+  const certificate_terms terms{
+      "Starling hub", {host, "localhost", "127.0.0.1"}, now - days(1), now + days(90)};
+  write_file(file, value_of(host_certificate(read_file(hub.folder / "tls.key"), terms,
+                                             {read_file(hub.folder / "issuer.pem"),
+                                              read_file(hub.folder / "issuer.key")})));
+  return terms.until;
+}
+
+std::string invite(const member& by, const std::string& name, const std::string& role,
+                   std::chrono::days valid_for) {
+  require_name(name);
+  const auto known = by.stored_roster().members;
+  require(!known.contains(name) || known.at(name).role == "removed",
+          name + " is a member; remove it first");
+  auto guest = by;
+  guest.name = name;
+  guest.role = role;
+  const auto now = milliseconds_since_1970();
+  const json terms{{"member", guest},
+                   {"issued", now},
+                   {"expires", now + valid_for / std::chrono::milliseconds(1)},
+                   {"ca", by.ca_file().empty() ? "" : read_file(by.ca_file())}};
+  return as_text(signed_json("invitation 1", terms, *authority_key(by)));
+}
+
+void change_roster(const member& by, const std::function<void(roster&)>& change) {
+  const auto key = authority_key(by);
+  const auto lock = lock_file(by.folder / "roster.lock", true);
+  auto next = by.stored_roster();
+  const json before = next.members;
+  change(next);
+  if (before != json(next.members)) next.sign(*key);
+  write_file(by.folder / "roster.json", as_text(next.document));
+  if (by.role != "hub") hub_client(by).ask("PUT", "roster", next.document);
+}
+
+member join(const fs::path& ticket, const fs::path& folder) {
+  const auto parsed = parse_document_file(ticket, "a ticket");  // this reader takes any encoding
+  if (!parsed && parsed.error().line == 0) throw std::invalid_argument(to_string(parsed.error()));
+  const json document = parsed ? json_of(*parsed) : json();
+  json terms;
+  try {
+    terms = verified_json("invitation 1", document);
+  } catch (const job_error&) {
+    throw std::invalid_argument(
+        ticket.string() + " is not a ticket from `starling federation invite`, or it was changed");
+  }
+  auto self = terms.at("member").get<member>();
+  require(terms.at("signer") == self.authority,
+          "the federation's authority has not signed the ticket");
+  const auto earlier = read_json(folder / "member.json");
+  require(!folder.empty() && (earlier.empty() || earlier == json(self)),
+          "'" + folder.string() + "' belongs to another member");
+  self.folder = folder;
+  self.key = key_in(folder / "member.key", true);
+  if (!terms.value("ca", "").empty()) write_file(folder / "ca.pem", terms.value("ca", ""));
+  const auto answer = hub_client(self).ask(
+      "POST", "join", signed_json("join request 1", {{"ticket", document}}, *self.key));
+  if (answer.contains("roster")) self.accept_roster(answer.at("roster"));
+  if (self.role == "site" && !fs::exists(folder / "site.yaml"))
+    write_file(folder / "site.yaml", site_template);
+  write_member(self, "");
+  return self;
+}
+
+json answer_join(const member& hub, const json& request) {
+  const auto asked = verified_json("join request 1", request);
+  const auto terms = verified_json("invitation 1", asked.at("ticket"));
+  const auto now = milliseconds_since_1970();
+  require(terms.at("signer") == hub.authority, "the ticket is for another federation");
+  require(terms.at("expires") > now, "the ticket has expired; ask for a new one");
+  const auto guest = terms.at("member").get<member>();
+  const auto admit = [&](roster& next) {
+    next.admit(guest.name, {asked.at("signer"), guest.role, now}, terms.at("issued"));
+  };
+  if (fs::exists(hub.folder / "authority.key")) {
+    change_roster(hub, admit);
+    return {{"roster", hub.stored_roster().document}};
+  }
+  auto trial = hub.stored_roster();
+  admit(trial);
+  return json::object();
+}
+
+}  // namespace starling::deploy::federation

@@ -1,0 +1,75 @@
+#include "deploy/server/federation/links/sessions_driver.hpp"
+
+#include <caf/actor_system.hpp>
+#include <caf/actor_system_config.hpp>
+#include <caf/send.hpp>
+
+#include "actors/network/peer/host/host_events_actor.hpp"
+#include "actors/network/peer/runtime/peer_runtime_driver.hpp"
+
+namespace starling::deploy::federation {
+
+struct peer_sessions::state {
+  struct one_thread : caf::actor_system_config {
+    one_thread() {
+      set("scheduler.policy", caf::atom("sharing"));
+      set("scheduler.max-threads", std::size_t{1});
+    }
+  };
+
+  explicit state(const member& self)
+      : system(config),
+        runtime(system, {.peer = {.identity = self.key,
+                                  .network = self.authority,
+                                  .forwards_publications = false},
+                         .backlog_max = {2 * active_runs_max * plan_bytes_max}}) {}
+
+  one_thread config;
+  caf::actor_system system;
+  actors::peer_runtime runtime;
+  std::optional<actors::connection_id> connection;
+};
+
+peer_sessions::peer_sessions(const member& self, std::function<void(actors::peer_event)> receive)
+    : state_(std::make_unique<state>(self)) {
+  caf::anon_send(state_->runtime.peer(), actors::set_application{actors::spawn_event_receiver(
+                                             state_->system, std::move(receive))});
+}
+
+peer_sessions::~peer_sessions() = default;
+
+transports::channel_events peer_sessions::accept(std::unique_ptr<transports::channel> channel) {
+  return state_->runtime.accept(std::move(channel), {.role = "site"});
+}
+
+void peer_sessions::connect(const member& self,
+                            std::function<void(const actors::connect_report&)> on_report) {
+  if (state_->connection) state_->runtime.disconnect(*state_->connection);
+  state_->connection = state_->runtime.connect(
+      {.urls = {self.url},
+       .authority = self.ca_file(),
+       .terms = {.expected = messages::octets_from_hex<messages::peer_id>(self.hub)},
+       .on_report = std::move(on_report),
+       .path = session_path});
+}
+
+void peer_sessions::send(actors::session_id to, const json& message) {
+  const auto text = as_text(message);
+  const auto bytes = std::as_bytes(std::span(text));
+  caf::anon_send(state_->runtime.peer(),
+                 actors::to_peer{actors::send_message{to, {bytes.begin(), bytes.end()}}});
+}
+
+void peer_sessions::disconnect(actors::session_id session, const std::string& why) {
+  caf::anon_send(state_->runtime.peer(), actors::to_peer{actors::disconnect_session{session, why}});
+}
+
+void peer_sessions::stop() {
+  state_->runtime.stop();
+}
+
+json message_in(const actors::message_received& event) {
+  return parse_object({reinterpret_cast<const char*>(event.payload.data()), event.payload.size()});
+}
+
+}  // namespace starling::deploy::federation

@@ -1,0 +1,170 @@
+#include "deploy/server/federation/plan/plan_settings.hpp"
+
+#include <algorithm>
+
+#include "deploy/config/key.hpp"
+#include "messages/text/printable.hpp"
+
+namespace starling::deploy::federation {
+
+bool is_submittable(std::string_view path) {
+  static const std::map<std::string, std::string> by_section{
+      {"swarm", "nodes seed"},
+      {"topology", "kind fanout pull adaptive layers branching rows columns degree"},
+      {"rounds",
+       "max mode quorum deadline deadlines_missed_max sample until_loss_below until_accuracy "
+       "patience min_delta staleness_max staleness_exponent buffer mixing deadline_deviations "
+       "fedbuff"},
+      {"coordination", "mode byzantine wait"},
+      {"model", "kind recompute stack precision layers hidden"},
+      {"strategy",
+       "kind learning_rate mu momentum beta1 beta2 epsilon weight_decay batch local_steps "
+       "local_epochs micro_batches clip trainable class_weights schedule step_size gamma t_max "
+       "eta_min warmup_rounds alpha local_steps_max"},
+      {"data",
+       "kind length vocabulary side colour label test_fraction regression scale columns given"},
+      {"aggregation",
+       "rule byzantine chosen byzantine_ratio before bucket norm_max iterations smoothing radius "
+       "coordinates filter trusted detect"},
+      {"aggregation.weights", "samples staleness reputation topology"},
+      {"aggregation.reputation", "enabled quarantine_below parole forgetting"},
+      {"aggregation.by_loss", "drop examples step penalty leave_one_out"},
+      {"server", "kind learning_rate momentum beta1 beta2 epsilon every_level"},
+      {"exchange", "fragments overlap shards compression compression_down"},
+      {"secure_aggregation", "enabled bucket_size threshold colluders range"},
+      {"privacy",
+       "epsilon delta unit clip clip_quantile sample_rate rows noise_multiplier shared_noise "
+       "classes columns"},
+      {"adversaries", "count attack nodes from_round claims scale"},
+      {"checkpoint", "every"},
+      {"evaluation", "every samples threshold positive alone"},
+      {"program", "noise"}};
+  const key* known = find_key(path);
+  return known != nullptr && by_section.contains(known->section) &&
+         (' ' + by_section.at(known->section) + ' ').find(' ' + known->name + ' ') !=
+             std::string::npos;
+}
+
+namespace {
+
+void require_submittable(const std::string& path, const std::string& place) {
+  if (is_submittable(path)) return;
+  const auto shown = place + messages::printable(path.substr(0, 100));
+  const auto near = nearest_key(path);
+  require(find_key(path) != nullptr,
+          shown + ": unknown key" + (near.empty() ? "" : "; did you mean " + near + '?'));
+  throw std::invalid_argument(shown +
+                              ": a plan cannot set this key; the sites decide on paths, commands, "
+                              "addresses and file formats" +
+                              (path == "data.path" ? " (name a data set with data.name)" : ""));
+}
+
+void set_in_plan(run_plan& plan, const std::string& path, const node& value,
+                 const std::string& place) {
+  if (path == "data.name" || path == "swarm.name") {
+    require(value.what == node::kind::scalar,
+            place + path + ": " + describe(value) + " is not a name");
+    (path == "data.name" ? plan.dataset : plan.label) = value.text;
+    return;
+  }
+  require_submittable(path, place);
+  plan.settings[path] = json_of(value);
+}
+
+void add_section(run_plan& plan, const node& section, const std::string& prefix,
+                 const std::string& file) {
+  const auto place = [&](const node& at) {
+    return file + ':' + std::to_string(std::max<std::size_t>(at.key_line, 1)) + ": ";
+  };
+  require(section.what == node::kind::map || section.what == node::kind::null,
+          place(section) + describe(section) + " stands where a map of keys is expected");
+  for (const auto& child : section.children) {
+    const auto path = prefix + child.key;
+    if (find_section(path) != nullptr) {
+      add_section(plan, child, path + '.', file);
+    } else {
+      set_in_plan(plan, path, child, place(child));
+    }
+  }
+}
+
+}  // namespace
+
+json json_of(const node& value) {
+  if (value.what == node::kind::null) return nullptr;
+  if (value.what == node::kind::scalar) return value.text;
+  auto all = value.what == node::kind::map ? json::object() : json::array();
+  for (const auto& one : value.children)
+    (all.is_object() ? all[one.key] : all[all.size()]) = json_of(one);
+  return all;
+}
+
+void add_settings(run_plan& plan, const node& document, const std::string& file) {
+  add_section(plan, document, "", file);
+}
+
+void add_setting(run_plan& plan, const override_value& value) {
+  const auto parsed = parse_document(value.value, value.origin);
+  if (!parsed) throw std::invalid_argument(to_string(parsed.error()));
+  set_in_plan(plan, value.key, *parsed, "");
+  for (const auto& other : keys()) {  // as in a swarm file, the keys of a replaced kind are dropped
+    if (other.chooser == value.key && other.path != value.key &&
+        std::ranges::count(other.defaults, parsed->text, &key::kind_default::kind) == 0)
+      plan.settings.erase(other.path);
+  }
+}
+
+swarm_options options_in(const json& settings) {
+  auto file = read_swarm_text(actors::as_text(settings), "the plan", "/");
+  if (file) return std::move(file->options);
+  const auto& error = file.error();
+  throw std::invalid_argument(
+      messages::printable(error.key + ": " + error.message +
+                          (error.accepted.empty() ? "" : " (accepted: " + error.accepted + ')')));
+}
+
+json swarm_settings(const run_plan& plan, const names& sites) {
+  auto all = plan.settings;
+  std::size_t nodes_each = 1;
+  if (all.contains("swarm.nodes")) {
+    const auto nodes = options_in({{"swarm.nodes", all["swarm.nodes"]}}).nodes;
+    nodes_each = nodes / plan.sites.size();
+    require(nodes % plan.sites.size() == 0 && nodes_each <= 64,
+            "swarm.nodes: leave it out, or give 1 to 64 nodes for each of the " +
+                std::to_string(plan.sites.size()) + " sites");
+  }
+  all["swarm.name"] = plan.id;  // hosts of different plans then reject each other
+  all["swarm.nodes"] = nodes_each * sites.size();
+  auto& hosts = all["hosts.list"];
+  for (const auto& site : sites)
+    hosts.push_back({{"name", site},
+                     {"peer", plan.peers.at(site)},
+                     {"nodes", nodes_each},
+                     {"address", "tcp://127.0.0.1:" + std::to_string(hosts.size() + 1)}});
+  if (plan.trains_in_swarm()) {
+    all["hosts.minimum"] = plan.minimum;
+    all.emplace("checkpoint.every", 1);
+    all.emplace("topology.kind", "star");
+  }
+  if (!plan.has_code()) {
+    all.emplace("data.kind", "csv");
+    all["data.path"] = "{host}";
+  }
+  return all;
+}
+
+swarm_options options_of(const run_plan& plan) {
+  for (const auto& setting : plan.settings.items()) {
+    const auto& path = setting.key();
+    require_submittable(path, "");
+    const bool applies = plan.kind == "training" ? !path.starts_with("program.")
+                         : plan.kind == "client"
+                             ? !path.starts_with("program.") && !path.starts_with("data.")
+                             : plan.kind == "statistics" && (path == "program.noise" ||
+                                                             path == "secure_aggregation.enabled");
+    require(applies, path + ": it does not apply to a run of the kind " + plan.kind);
+  }
+  return options_in(swarm_settings(plan, plan.sites));
+}
+
+}  // namespace starling::deploy::federation

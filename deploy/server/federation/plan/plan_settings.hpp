@@ -1,0 +1,26 @@
+#pragma once
+
+#include "deploy/config/document.hpp"
+#include "deploy/config/swarm_file.hpp"
+#include "deploy/server/federation/plan/run_plan.hpp"
+
+namespace starling::deploy::federation {
+
+/// Whether a plan may set this key. A key that is not listed may not be set.
+bool is_submittable(std::string_view path);
+
+/// Scalars stay text, as they do for the reader of swarm files.
+json json_of(const node& value);
+
+/// Puts a swarm file, or one override, into a plan.
+void add_settings(run_plan& plan, const node& document, const std::string& file);
+void add_setting(run_plan& plan, const override_value& value);
+
+/// The swarm file of these sites, by dotted keys. Each site adds its addresses and paths.
+json swarm_settings(const run_plan& plan, const names& sites);
+
+/// Checks all keys and values.
+swarm_options options_of(const run_plan& plan);
+swarm_options options_in(const json& settings);
+
+}  // namespace starling::deploy::federation

@@ -1,0 +1,48 @@
+#pragma once
+
+#include <filesystem>
+
+#include "deploy/config/document.hpp"
+#include "deploy/server/federation/plan/run_plan.hpp"
+
+namespace starling::deploy::federation {
+
+struct site_dataset {
+  std::filesystem::path path;
+  std::string kind = "csv";
+  double epsilon = 0;            ///< The budget of all runs together; 0: none.
+  names columns;                 ///< Empty: all may be used.
+  json format = json::object();  ///< Keys of `data` that say how the file is read.
+  json factors = json::array();  ///< As in `data.columns`.
+};
+
+/// The defaults deny every run.
+struct site_rules {
+  names researchers;
+  names allow;
+  bool automatic = false;
+  bool automatic_members = true;
+  bool secure_aggregation = false;
+  double epsilon_max = 0;  ///< Of one run; 0: runs need not be private.
+  double delta = 1e-5;
+  std::size_t minimum_sites = 2;
+  std::size_t smallest_cell = 5;
+  std::string statistics = "default";  ///< The base of the policy for programs.
+  std::size_t statistics_cell = 5;
+  std::size_t parallel_runs = 2;
+  std::size_t cores = 0;
+  std::size_t memory_mb = 0;
+  std::filesystem::path python;
+};
+
+/// site.yaml; see docs/reference/site-file.md.
+struct site_file {
+  std::map<std::string, site_dataset> datasets;
+  site_rules policy;
+  std::string direct;  ///< HOST:PORT at which other sites reach this one; empty: through the hub.
+
+  /// Paths are relative to the folder of `file`.
+  static site_file read(const node& document, const std::filesystem::path& file);
+};
+
+}  // namespace starling::deploy::federation

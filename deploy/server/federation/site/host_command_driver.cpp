@@ -1,0 +1,128 @@
+
+#include "actors/privacy/ledger/ledger_file_driver.hpp"
+#include "actors/program/site/approval_review_driver.hpp"
+#include "actors/system/bounded_child_driver.hpp"
+#include "deploy/config/key.hpp"
+#include "deploy/library/state/key_file_driver.hpp"
+#include "deploy/programs/policy_file.hpp"
+#include "deploy/programs/program_swarm.hpp"
+#include "deploy/server/federation/plan/plan_review.hpp"
+#include "deploy/server/federation/plan/plan_settings.hpp"
+#include "deploy/server/federation/site/run_process_driver.hpp"
+
+namespace starling::deploy::federation {
+
+namespace {
+
+/// All private runs on a data set share its ledger. Without a budget, that only counts.
+void use_ledger(const run_task& task, const swarm_options& options, json& settings) {
+  // Epsilons for members and for rows do not add up.
+  actors::ledger_file ledger(ledger_of(
+      task.self, task.plan.dataset + (options.privacy.protects_members() ? ".members" : "")));
+  const auto limited = ledger.set_limit(optimizers::privacy_budget{
+      task.data.epsilon > 0 ? task.data.epsilon : 1e6, task.rules.delta});
+  if (!limited) throw std::runtime_error(limited.error().message);
+  if (options.privacy.protects_members())
+    std::ignore = ledger.set_unit(optimizers::ledger_unit::member);
+  settings["privacy.ledger"] = ledger.path().string();
+}
+
+void approve_program(const run_task& task, json& settings) {
+  const auto file = task.folder() / "files/program.onnx";
+  settings.update({{"program.file", file.string()},
+                   {"program.approvals", (task.folder() / "approvals").string()},
+                   {"data.columns", task.data.factors}});
+  json policy{{"base", task.rules.statistics}, {"smallest_cell", task.rules.statistics_cell}};
+  if (program_noise(read_file(file), task.self.name) > 0) use_ledger(task, {}, settings);
+  if (!task.data.columns.empty()) policy["columns"] = task.data.columns;
+  const auto text = as_text(policy);
+  programs::approve_in_swarm({file, task.self.folder / "member.key", 1, text},
+                             parse_site_policy(text, "site.yaml").value(),
+                             plan_program(options_in(settings), {}).options, *task.self.key);
+}
+
+void write_swarm_file(const run_task& task) {
+  const auto& plan = task.plan;
+  auto settings = swarm_settings(plan, task.sites);
+  for (std::size_t i = 0; i < task.sites.size(); ++i) {
+    auto& host = settings["hosts.list"][i];
+    host["address"] = task.addresses.at(i);
+    if (plan.kind == "training" && task.sites[i] == task.self.name)
+      host["columns"] = task.data.factors;
+  }
+  if (!plan.has_code()) settings.update(task.data.format);
+  const auto options = options_in(settings);
+  if (options.checkpoint.every > 0) settings["checkpoint.path"] = "checkpoint";
+  if (options.checkpoint.every > 0 && options.privacy.protects_members()) {
+    const auto key = task.folder() / "checkpoint.key";
+    const auto problem = fs::exists(key) ? "" : write_file_key(key, fresh_file_key(), false);
+    if (!problem.empty()) throw std::runtime_error(problem);
+    settings["checkpoint.key"] = key.string();
+  }
+  if (options.privacy.enabled()) use_ledger(task, options, settings);
+  if (plan.kind == "statistics") approve_program(task, settings);
+  write_file(task.folder() / "swarm.yaml", settings.dump(2));
+}
+
+/// Paths are relative to the run's folder `out`.
+names host_words(const run_task& task) {
+  const auto& data = task.data;
+  if (task.plan.kind == "evaluation") {
+    names words{
+        actors::this_program(), "evaluate", "../files/model.safetensors", data.path, "--json", "-o",
+        "../evaluation.json"};
+    for (const auto& one : data.format.items())
+      words.push_back("--set=" + one.key() + '=' + as_text(one.value()));
+    if (!data.factors.empty()) words.push_back("--set=data.columns=" + as_text(data.factors));
+    return words;
+  }
+  write_swarm_file(task);
+  const std::string key = task.self.folder / "member.key";
+  if (task.plan.has_code()) {
+    const json arguments{
+        {"kind", task.plan.kind},     {"host", task.self.name},     {"key", key},
+        {"data", data.path.string()}, {"config", task.plan.config}, {"threads", task.rules.cores}};
+    return {task.rules.python, "-u", "-m", "starling._site_run", as_text(arguments)};
+  }
+  names words{actors::this_program(),
+              "node",
+              "../swarm.yaml",
+              "--as",
+              task.self.name,
+              "--key",
+              key,
+              "--data",
+              data.path,
+              "--report=../report",
+              "--log=json",
+              "--progress=0",
+              "--metrics=127.0.0.1:0"};
+  if (fs::exists(task.folder() / "checkpoint")) words.emplace_back("--resume=../checkpoint");
+  if (task.rules.cores > 0) words.push_back("--threads=" + std::to_string(task.rules.cores));
+  return words;
+}
+
+}  // namespace
+
+fs::path ledger_of(const member& self, const std::string& dataset) {
+  return self.folder / "ledgers" / (dataset + ".ledger");
+}
+
+names prepare_host(const run_task& task) {
+  fs::remove(task.folder() / "pid");
+  fs::remove_all(task.folder() / "out");
+  fs::create_directories(task.folder() / "out");
+  std::string script = "exec 2>&1; cd \"$0\"; export FLWR_TELEMETRY_ENABLED=0; ";
+  for (const auto& one : keys()) {  // such a variable would change the approved plan
+    if (const auto name = environment_name(one.path); std::getenv(name.c_str()) != nullptr)
+      script += "unset " + name + "; ";
+  }
+  script += "echo $$ > ../pid; ";
+  if (task.rules.cores > 0)
+    script += "export OMP_NUM_THREADS=" + std::to_string(task.rules.cores) + "; ";
+  auto words = host_words(task);
+  words.insert(words.begin(), {"/bin/sh", "-ec", script + "exec \"$@\"", task.folder() / "out"});
+  return words;
+}
+
+}  // namespace starling::deploy::federation

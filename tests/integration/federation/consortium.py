@@ -1,0 +1,166 @@
+"""A hub, sites and a researcher as real processes in a temporary folder."""
+import json
+import os
+import pathlib
+import re
+import shutil
+import ssl
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+import urllib.error
+import urllib.request
+
+ROOT = pathlib.Path(__file__).resolve().parents[3]
+sys.path.append(str(ROOT / "tests/integration"))
+from hosts import free_ports  # noqa: E402
+
+EXAMPLE = ROOT / "examples/federation"
+PYTHON = ROOT / "build/environments/newest/bin/python"
+THREE = ("north", "south", "west")
+FORMULA = ("glm", "--formula", "pressure ~ age + weight")
+
+
+def until(probe, seconds=120, pause=0.02):
+    deadline = time.monotonic() + seconds
+    while not (found := probe()):
+        assert time.monotonic() < deadline, "it has not happened in time"
+        time.sleep(pause)
+    return found
+
+
+class Consortium(unittest.TestCase):
+    starling = None
+
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.processes, self.prefixes = {}, {}
+        self.environment = {key: value for key, value in os.environ.items()
+                            if not key.lower().endswith("_proxy")}
+        self.environment["PYTHONPATH"] = str(self.starling.parents[1] / "python")
+        shutil.copytree(EXAMPLE, self.folder, dirs_exist_ok=True)
+        self.port, = free_ports(1)
+        self.addCleanup(self.close)
+
+    def close(self):
+        for name in list(self.processes):
+            self.kill(name)
+        if self._outcome:  # unittest shows it only for a failed test
+            for log in sorted([*self.folder.glob("*.log"), *self.folder.glob("*/runs/*/log")],
+                              key=os.path.getmtime)[-9:]:
+                print(f"--- {log}\n{log.read_text()[-700:]}")
+
+    def run_program(self, *words, status=0, given=None):
+        done = subprocess.run(list(map(str, words)), cwd=self.folder, env=self.environment,
+                              capture_output=True, text=True, timeout=400, input=given)
+        self.assertEqual(done.returncode, status, f"{words}\n{done.stdout}{done.stderr}")
+        self.said = done.stderr
+        return done.stdout + (done.stderr if status else "")
+
+    def call(self, *words, at=None, **options):
+        return self.run_program(*self.prefixes.get(at, ()), self.starling, *words, **options)
+
+    def lab(self, *words, **options):
+        return self.call("federation", *words, "--as", "lab", **options)
+
+    def start(self, name, *words):
+        with open(self.folder / f"{name}.log", "w") as log:
+            self.processes[name] = subprocess.Popen(
+                [*self.prefixes.get(name, ()), *map(str, words)], cwd=self.folder, stdout=log,
+                stderr=log, env=self.environment)
+
+    def kill(self, name):
+        self.processes[name].kill()
+        self.processes.pop(name).wait()
+
+    def logged(self, name, pattern):
+        return until(lambda: re.search(
+            pattern, "".join(log.read_text() for log in self.folder.glob(f"{name}.log"))))
+
+    def serve(self, name, *flags):
+        self.start(name, self.starling, "federation" if name == "hub" else "site", "serve", name,
+                   "--log=json", *flags)
+        return self.logged(name, r"page at (\S+),")[1]
+
+    def join(self, name, role="site"):
+        authority = "authority" if (self.folder / "authority").exists() else "hub"
+        (self.folder / f"{name}.ticket").write_text(
+            self.call("federation", "invite", authority, name, "--role", role))
+        said = self.call("federation", "join", f"{name}.ticket", name, at=name)
+        peer = re.search("[0-9a-f]{64}", said)[0]
+        if authority != "hub":
+            self.call("federation", "admit", authority, name, peer, "--role", role)
+        return peer
+
+    def configure(self, name, data=(), more=(), **policy):
+        table = ROOT / f"examples/hospitals/data/{name if name in THREE else 'north'}.csv"
+        factors = {"factors": {"sugar": 0.0555}} if name == "south" else {}
+        (self.folder / "next.yaml").write_text(json.dumps({
+            "datasets": {"patients": {"path": str(table), **factors, **dict(data)}}, **dict(more),
+            "policy": {"researchers": ["lab"], "approve": "automatic", "python": str(PYTHON),
+                       "allow": ["training", "statistics", "code"], **policy}}))
+        (self.folder / "next.yaml").replace(self.folder / name / "site.yaml")
+
+    def found(self, sites=THREE, *flags, host="127.0.0.1", listen=(), **policy):
+        self.call("federation", "init", "hub", "--address", f"{host}:{self.port}", *flags)
+        self.urls = {"hub": self.serve("hub", *listen)}
+        self.signer = self.join("lab", "researcher")
+        self.add(*sites, **policy)
+
+    def add(self, *sites, **policy):
+        for name in sites:
+            self.join(name)
+            self.configure(name, **policy)
+            self.urls[name] = self.serve(name)
+        until(lambda: all(site["datasets"] for site in json.loads(self.lab("sites", "--json"))))
+
+    def http(self, path, body=None, at="hub", token=None):
+        """A path without a slash in front is one of the federation's, and gives JSON."""
+        trust = ssl.create_default_context(cafile=self.folder / "hub/ca.pem")
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}),
+                                             urllib.request.HTTPSHandler(context=trust))
+        token = token or (self.folder / at / "token").read_text()
+        try:
+            answer = opener.open(urllib.request.Request(
+                self.urls[at] + (path if path[0] == "/" else f"/api/v1/federation/{path}"),
+                None if body is None else json.dumps(body).encode(),
+                {"Authorization": f"Bearer {token.strip()}"}))
+        except urllib.error.HTTPError as error:
+            answer = error
+        with answer:
+            self.status = answer.status
+            return answer.read().decode() if path[0] == "/" else json.load(answer)
+
+    def submit(self, *flags, file="swarm.yaml"):
+        return self.lab("submit", file, *flags).split()[0]
+
+    def state(self, run):
+        return self.http(f"runs/{run}")
+
+    def reaches(self, run, round_number):
+        until(lambda: (now := self.state(run))["round"] >= round_number
+              or self.assertIn(now["state"], ("waiting", "running"), now["reason"]))
+
+    def ends(self, run, state="finished", reason=""):
+        until(lambda: self.state(run)["state"] not in ("waiting", "running"), 300)
+        last = self.state(run)
+        self.assertEqual(last["state"], state, last["reason"])
+        self.assertIn(reason, last["reason"])
+        return last
+
+    def verified(self, run):
+        self.ends(run)
+        self.lab("fetch", run, run)
+        return json.loads(self.call("verify", run, "--json", "--signer", self.signer))
+
+    def approve(self, run, *sites):
+        for name in sites:
+            until(lambda: run[:12] in self.call("site", "pending", name))
+            self.call("site", "approve", name, run)
+
+
+def main():
+    Consortium.starling = pathlib.Path(sys.argv.pop(1)).resolve()
+    unittest.main(buffer=True)
