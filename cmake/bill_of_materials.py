@@ -50,6 +50,13 @@ def main() -> None:
     linked = packages_of(shared_libraries(build / "bin" / name).values())
     parts = [component(package, "compiled in") for package in sorted(compiled_in)]
     parts += [component(package, "linked with") for package in sorted(linked)]
+    vendor = Path(__file__).resolve().parents[1] / "deploy/javascript/vendor/update.sh"
+    if (build / "javascript").is_dir():
+        for library, release in re.findall(r"@(noble/\w+)@([\d.]+)", vendor.read_text("utf-8")):
+            address = f"pkg:npm/%40{library}@{release}"
+            parts.append({"type": "library", "bom-ref": address, "name": "@" + library,
+                          "version": release, "purl": address,
+                          "licenses": [{"license": {"id": "MIT"}}]})
     itself = {"type": "application", "bom-ref": f"{name}@{version}", "name": name,
               "version": version, "licenses": [{"license": {"id": "BSD-3-Clause"}}]}
     json.dump({"bomFormat": "CycloneDX", "specVersion": "1.5", "version": 1,

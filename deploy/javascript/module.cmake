@@ -4,8 +4,9 @@ function(starling_embed_browser_agent target)
   set(here ${CMAKE_CURRENT_FUNCTION_LIST_DIR})
   set(module "// Starling's agent for browsers and Node.js, joined from deploy/javascript.\n")
   # Each source follows those that it imports.
-  foreach(name bytes msgpack ciphers identity envelopes link sea entries records patterns memories
-      store author replica writer synchronizer connection options agent)
+  foreach(name ../vendor/noble bytes msgpack ciphers identity envelopes link sea entries records
+      experience patterns memories store author replica writer synchronizer connection options
+      folder agent)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${here}/source/${name}.mjs)
     file(READ ${here}/source/${name}.mjs text)
     string(REGEX REPLACE "\nimport [^;]*;" "" text "${text}")

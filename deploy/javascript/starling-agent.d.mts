@@ -2,6 +2,7 @@
 export type AuthorId = string;
 export type Link = {readonly '#': string};
 export type FieldValue = null | boolean | number | string | Link;
+export type Metadata = Record<string, boolean | number | string>;
 export type Vector = readonly number[] | Float32Array | Float64Array;
 
 /** A rejected call or input. */
@@ -26,6 +27,10 @@ export interface AgentOptions {
   byzantine?: number;
   /** From 0 to 0.999. Default: 0.95. */
   discount?: number;
+  /** The least weight of a new observation, up to 1. 0 gives plain means. Default: 0.1. */
+  step?: number;
+  /** Lets the folder change its embedder or dimension. With `hashing`, texts are embedded again. */
+  reembed?: boolean;
   /** The swarm's dimension of vectors. Default: 384. */
   dimension?: number;
   /** The name of the swarm's embedder. With any but `hashing`, the default, pass vectors. */
@@ -42,7 +47,7 @@ export interface Estimate {
   readonly action: string;
   /** The reward, plus the discounted value of what follows. */
   readonly value: number;
-  /** visits / (visits + 1). */
+  /** n / (n + 1), for the n observations that have not faded. */
   readonly confidence: number;
   readonly authors: number;
   readonly reward: number;
@@ -54,13 +59,34 @@ export interface RecallOptions {
   authors?: readonly AuthorId[];
   /** At most so many matches of one author. Default: 0, which is no limit. */
   perAuthorMax?: number;
+  /** Only memories whose metadata has all these values. */
+  where?: Metadata;
 }
 
-export interface Memory {
+export interface MemoryFilter extends Pick<RecallOptions, 'authors' | 'where'> {
+  ids?: readonly string[];
+  /** A part of the text. */
+  contains?: string;
+  /** The earliest time. */
+  since?: number;
+  before?: number;
+  /** How many of the newest matches to skip. */
+  offset?: number;
+  /** Default: 0, which is no limit. */
+  count?: number;
+}
+
+export interface StoredMemory {
   id: string;
   text: string;
-  cosine: number;
   author: AuthorId;
+  /** When it was last stored, in milliseconds since 1970. */
+  time: number;
+  metadata: Metadata;
+}
+
+export interface Memory extends StoredMemory {
+  cosine: number;
   /** Bits per number. This module keeps every vector as float32. */
   precision: 32;
 }
@@ -135,6 +161,14 @@ export class Agent extends EventTarget {
 
   /** Resolves to the memory's id. */
   remember(text: string, vector?: Vector): Promise<string>;
+  remember(text: string, vector: Vector | undefined, metadata: Metadata): Promise<string>;
+  /** Replaces parts of an own memory. Resolves to its id, which a text or a vector changes. */
+  update(id: string, changes: {text?: string, vector?: Vector, metadata?: Metadata}):
+    Promise<string>;
+  /** Removes own memories from all agents that sync. Each call signs all own entries again. */
+  forget(ids: string | readonly string[]): Promise<void>;
+  /** Newest first. */
+  memories(filter?: MemoryFilter): StoredMemory[];
   /** The memories with the greatest cosine, best first; by default 5. The search is exact. */
   recall(query: string | Vector, count?: number, options?: RecallOptions): Memory[];
 

@@ -277,6 +277,10 @@ result<trained_model, std::string> to_policy(const safetensors_model& file) {
   const auto named = name_outputs(*notes, discrete ? shape->outputs() : 1);
   if (!named) return failure{named.error()};
   if (!discrete) out.answer_width = shape->outputs();
+  if (shape->spaces.masks_actions)
+    out.warnings.emplace_back(
+        "the policy was trained with action masks, so its best action may be one that is not "
+        "allowed; choose among the allowed ones, as starling.Policy does");
   notes->range = {};  // a policy has no training set whose range could be known
   take_notes(file, *std::move(notes), out);
   return out;
@@ -288,9 +292,7 @@ std::string policy_mismatch(const safetensors_model& file, const optimizers::mod
   if (wanted == nullptr || !file.metadata.contains(policy_metadata_key)) return {};
   const auto shape = read_policy_shape(file.metadata.at(policy_metadata_key));
   if (!shape) return shape.error();
-  const auto stored = describe_policy(*shape);
-  const auto needed = describe_policy(wanted->shape());
-  return stored == needed ? "" : "its policy is " + stored + "; this run needs " + needed;
+  return policy_difference(*shape, wanted->shape());
 }
 
 std::vector<std::string> tokenizer_warnings(const std::filesystem::path& path,

@@ -10,9 +10,9 @@
 
 #include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
+#include "optimizers/onnx/backend/onnx_model.hpp"
 #include "optimizers/onnx/format/external_data.hpp"
-#include "optimizers/onnx/format/onnx_hash.hpp"
-#include "optimizers/onnx/operators/onnx_runner.hpp"
+#include "optimizers/onnx/operators/operation.hpp"
 
 namespace starling::optimizers {
 
@@ -34,8 +34,8 @@ std::string last_operation(const onnx_file& file) {
 
 class imported_network final : public optimizers::model, public predictor {
  public:
-  explicit imported_network(onnx_file file) : asks_(std::move(file)) {
-    const auto& inputs = asks_.file().inputs;
+  explicit imported_network(onnx_model loaded) : asks_(std::move(loaded)) {
+    const auto& inputs = asks_.file->inputs;
     if (inputs.size() != 1) {
       throw std::runtime_error("it has " + std::to_string(inputs.size()) + " inputs, not one");
     }
@@ -50,18 +50,19 @@ class imported_network final : public optimizers::model, public predictor {
     const std::vector<float> none(features_);
     outputs_ = ask({none, std::span<const float>(&first_target_, 1)}).size();
     if (outputs_ == 0) throw std::runtime_error("it has no output values");
-    const auto last = last_operation(asks_.file());
+    const auto last = last_operation(*asks_.file);
     gives_probabilities_ = last == "Sigmoid" || last == "HardSigmoid" || last == "Softmax" ||
                            (outputs_ > 1 && always_sums_to_one());
   }
 
+  [[nodiscard]] const onnx_file& file() const { return *asks_.file; }
   [[nodiscard]] bool wants_planes() const {
     return shape_.size() == 4 && shape_[1] == 3 && shape_[3] != 3;
   }
   [[nodiscard]] std::size_t outputs() const { return outputs_; }
   /// Whether its outputs are the prediction itself, and not scores of classes.
   [[nodiscard]] bool predicts_numbers() const {
-    return outputs_ == 1 || asks_.file().notes.contains("continuous_actions");
+    return outputs_ == 1 || asks_.file->notes.contains("continuous_actions");
   }
   [[nodiscard]] std::size_t dimension() const override { return 0; }
   [[nodiscard]] std::size_t features() const override { return features_; }
@@ -140,7 +141,7 @@ class imported_network final : public optimizers::model, public predictor {
     for (std::size_t at = 0; at < examples.size(); at += most) {
       const std::size_t n = std::min(most, examples.size() - at);
       const auto some = examples.inputs.subspan(at * features_, n * features_);
-      onnx_tensor inputs{shape_, {}, {}, asks_.file().inputs.front().whole};
+      onnx_tensor inputs{shape_, {}, {}, asks_.file->inputs.front().whole};
       inputs.shape.front() = static_cast<std::int64_t>(most);
       if (inputs.whole) {
         for (const float x : some) inputs.wholes.push_back(static_cast<std::int64_t>(x));
@@ -149,16 +150,18 @@ class imported_network final : public optimizers::model, public predictor {
         inputs.numbers.assign(some.begin(), some.end());
         inputs.numbers.resize(most * features_);
       }
-      const auto said = asks_.run({{asks_.file().inputs.front().name, std::move(inputs)}});
-      if (said.front().whole) throw std::runtime_error("it says whole numbers");
-      const auto& numbers = said.front().numbers;
+      const auto said = asks_.run({{asks_.file->inputs.front().name, std::move(inputs)}});
+      if (said.whole)
+        throw std::runtime_error(
+            "its first output has whole numbers; it must have the scores, probabilities or values");
+      const auto& numbers = said.numbers;
       const std::size_t own = numbers.size() / most * n;
       out.insert(out.end(), numbers.begin(), numbers.begin() + static_cast<std::ptrdiff_t>(own));
     }
     return out;
   }
 
-  onnx_runner asks_;
+  onnx_model asks_;
   onnx_shape shape_;         ///< Of one example.
   std::size_t at_once_ = 0;  ///< Examples that the file takes; 0: any number.
   std::size_t features_ = 0;
@@ -207,20 +210,20 @@ void take_exported_notes(const model_metadata& metadata, trained_model& out) {
 }  // namespace
 
 messages::result<trained_model, std::string> from_onnx(std::string_view bytes,
-                                                       const onnx_data_reader& external) {
+                                                       const onnx_data_reader& external,
+                                                       const std::filesystem::path& path) {
   try {
-    auto file = read_onnx(bytes, external);
-    if (contradicts_its_hash(file)) {
-      return messages::failure{std::string(
-          "the file is damaged or was edited: it does not match its starling_hash. Export it "
-          "again; if the edit is intended, remove starling_hash from its metadata")};
-    }
-    const auto metadata = file.notes;
+    std::shared_ptr<const imported_network> net;
+    open_onnx_model(bytes, path, external, [&](onnx_model loaded) {
+      net = std::make_shared<const imported_network>(std::move(loaded));
+    });
+    const auto& file = net->file();
+    const auto& metadata = file.notes;
     trained_model out;
     auto inputs = names_in(file, "inputs");
     out.schema.classes = names_in(file, "classes");
     const bool planes = file.notes.contains("channels_first");
-    const auto net = std::make_shared<const imported_network>(std::move(file));
+
     if (inputs.size() == net->features()) out.schema.inputs = std::move(inputs);
     out.schema.unnamed = out.schema.inputs.empty() ? net->features() : 0;
     auto& classes = out.schema.classes;
@@ -237,6 +240,8 @@ messages::result<trained_model, std::string> from_onnx(std::string_view bytes,
     out.answers = net;
     take_exported_notes(metadata, out);
     return out;
+  } catch (const altered_onnx_file& why) {
+    return messages::failure{std::string(why.what())};
   } catch (const std::runtime_error& why) {
     return messages::failure{std::string("this model of ONNX is not understood: ") + why.what()};
   }
@@ -245,7 +250,7 @@ messages::result<trained_model, std::string> from_onnx(std::string_view bytes,
 messages::result<trained_model, std::string> read_onnx_model(const std::filesystem::path& path) {
   const auto bytes = read_whole(path);
   if (!bytes) return messages::failure{bytes.error()};
-  auto imported = from_onnx(*bytes, external_data_of(path));
+  auto imported = from_onnx(*bytes, external_data_of(path), path);
   if (!imported) return messages::failure{path.string() + ": " + imported.error()};
   return imported;
 }

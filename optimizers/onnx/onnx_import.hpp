@@ -17,7 +17,8 @@ namespace starling::optimizers {
 /// Errors: one sentence with the operator, type or shape that is not understood; an exported file
 ///         that does not match its hash.
 messages::result<trained_model, std::string> from_onnx(std::string_view bytes,
-                                                       const onnx_data_reader& external = {});
+                                                       const onnx_data_reader& external = {},
+                                                       const std::filesystem::path& path = {});
 
 /// Imports the file at `path`, with its external data. Errors: as above, with the file's name.
 messages::result<trained_model, std::string> read_onnx_model(const std::filesystem::path& path);

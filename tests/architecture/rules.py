@@ -82,6 +82,8 @@ TESTED_AT = {
         "actors/program/withholding_test.cpp": "onnx/stage/withholding",
         "optimizers/onnx/operators/onnx_runner_test.cpp":
             "onnx/operators/resampling onnx/operators/signatures",
+        "integration/knowledge/embedding_test.py":
+            "onnx/backend/onnx_model onnx/operators/shortcuts",
         "optimizers/vectors/text/text_embedder_test.cpp": "vectors/text/sentence_settings",
         "integration/programs/no_guess_test.py":
             "datasets/table/left_out_rows programs/statistics/private_sums "
@@ -94,6 +96,10 @@ TESTED_AT = {
             "programs/statistics/cox_rows programs/statistics/glm_rows "
             "programs/statistics/merged_bins programs/statistics/quartiles "
             "programs/statistics/survival_counts"}.items() for unit in units.split()},
+    **{f"actors/knowledge/{unit}.cpp": f"tests/actors/knowledge/{test}_test.cpp" for unit, test in {
+        "agent/memory_index": "agent/agent_driver", "log/entry_codec": "log/batch",
+        "patterns/experience": "patterns/pattern_view", "patterns/planner": "patterns/pattern_view",
+        "replica/replica_load": "replica/ninety_days"}.items()},
     "actors/program/part/call_checks.cpp": "tests/actors/program/withholding_test.cpp",
     "deploy/programs/study_file.cpp": "tests/python/programs/study_test.py",
     **{f"deploy/server/federation/plan/{unit}.cpp":

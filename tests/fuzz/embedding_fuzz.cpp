@@ -15,7 +15,8 @@ using namespace starling::optimizers;
 /// every token is a line of the vocabulary.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);  // NOLINT
-  const auto vector = (*load_text_embedder({.dimension = 16}))->embed(bytes);
+  const auto vector =
+      (*load_text_embedder({.dimension = 16, .folds = size % 2 == 0}))->embed(bytes);
   require(vector ? std::abs(std::inner_product(vector->begin(), vector->end(), vector->begin(),
                                                -1.0)) < 1e-5
                  : !vector.error().empty());

@@ -16,5 +16,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     (void)write_onnx(read_onnx_exact(bytes));
   } catch (const std::runtime_error&) {
   }
+  try {
+    (void)read_onnx_outline(bytes, {});
+  } catch (const std::runtime_error&) {
+  }
   return 0;
 }

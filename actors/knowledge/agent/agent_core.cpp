@@ -30,19 +30,12 @@ replica open_agent_replica(const agent_core_options& options, messages::wall_tim
                                     messages::bytes_of(std::to_string(options.replica.byzantine)));
     if (problem) throw agent_error(*problem);
   }
+  for (const auto& [name, value] : options.folder_settings) {
+    if (auto problem = options.replica.store->put(record_kind::setting, messages::bytes_of(name),
+                                                  messages::bytes_of(value)))
+      throw agent_error(*problem);
+  }
   return *std::move(opened);
-}
-
-optimizers::vector_store::options agent_index_options(const replica& logs, bool tiers) {
-  optimizers::vector_store::options options{.dimension = logs.options().dimension};
-  if (!tiers) return options;
-  options.originals = [&logs](const optimizers::vector_key& key, std::span<float> into) {
-    const auto original = logs.vector_of({key});
-    if (!original || original->size() != into.size()) return false;
-    std::ranges::copy(*original, into.begin());
-    return true;
-  };
-  return options;
 }
 
 std::string describe_embedder(const std::string& name, std::size_t dimension) {
@@ -59,7 +52,7 @@ agent_core::agent_core(agent_core_options options, actors::peer_time now)
     : options_(std::move(options)),
       is_coordinator_(options_.replica.coordinators.contains(options_.replica.identity->id())),
       replica_(open_agent_replica(options_, now.wall)),
-      index_(agent_index_options(replica_, options_.tiers)),
+      index_(replica_, options_.embedders, options_.tiers),
       tick_due_(now.steady) {
   if (const auto& first = replica_.loaded().first_rejection) {
     effects_.lines.push_back("warning: " + std::to_string(replica_.loaded().rejected) +
@@ -215,16 +208,8 @@ agent_effects agent_core::flush(actors::peer_time now) {
 
 void agent_core::apply_changes() {
   auto changes = replica_.take_changes();
-  for (const auto& change : changes.memories) {
-    if (!change.added) {
-      index_.remove(change.id.value, change.author.value);
-    } else if (const auto vector = replica_.vector_of(change.id); !vector) {
-      warn(vector.error());
-    } else if (const auto added = index_.add(change.id.value, change.author.value, *vector);
-               !added) {
-      warn(error{fault::invalid, added.error()});
-    }
-  }
+  for (const auto& change : changes.memories) warn(index_.apply(change));
+  for (const auto& text : changes.warnings) effects_.lines.push_back("warning: " + text);
   std::ranges::move(changes.fields, std::back_inserter(effects_.changed_fields));
   for (auto& ban : changes.bans) {
     effects_.lines.push_back(messages::to_hex(ban.author.bytes()) + " is banned: " + ban.reason);
@@ -243,26 +228,9 @@ messages::time_point agent_core::next_deadline(actors::peer_time now) const {
 }
 
 std::vector<recalled_memory> agent_core::recall(std::span<const float> vector, std::size_t count,
-                                                const recall_options& options) {
-  if (count < 1 || count > recall_count_max) {
-    throw agent_error(fault::invalid, "recall returns 1 to " + std::to_string(recall_count_max) +
-                                          " memories, not " + std::to_string(count));
-  }
-  if (const auto problem = optimizers::check_vector(vector, index_.dimension())) {
-    throw agent_error(vector.size() == index_.dimension() ? fault::invalid : fault::wrong_dimension,
-                      *problem);
-  }
-  optimizers::vector_query query{
-      .count = count, .exact = options.exact, .per_author_max = options.per_author_max};
-  for (const auto& author : options.authors) query.authors.push_back(author.value);
-  const auto matches = index_.search(vector, query);
-  if (!matches) throw agent_error(fault::storage, matches.error());
-  std::vector<recalled_memory> found;
-  for (const auto& match : *matches) {
-    if (auto memory = replica_.memory({match.key}))
-      found.push_back(
-          {std::move(memory->text), match.cosine, {match.author}, match.bits, match.exact});
-  }
+                                                const recall_options& options, bool is_text) {
+  auto found = index_.recall(vector, count, options);
+  if (is_text) warn(index_.check_text_search(found));
   return found;
 }
 

@@ -6,7 +6,8 @@
 #include "actors/knowledge/sync/synchronizer.hpp"
 #include "actors/network/peer/interface/peer_commands.hpp"
 #include "actors/network/peer/interface/peer_effects.hpp"
-#include "optimizers/vectors/vector_store.hpp"
+
+#include "actors/knowledge/agent/memory_index.hpp"
 
 namespace starling::knowledge {
 
@@ -22,6 +23,8 @@ struct agent_core_options {
   bool tiers = false;
   messages::duration sync_interval = std::chrono::seconds(1);  ///< Zero: send each write at once.
   std::function<agent_load()> measure_load{};                  ///< Empty: zeros.
+  memory_embedders embedders{};
+  std::map<std::string, std::string> folder_settings{};  ///< Stored once the replica is open.
 };
 
 struct agent_effects {
@@ -48,7 +51,7 @@ class agent_core {
   [[nodiscard]] replica& logs() { return replica_; }
   /// Throws: agent_error.
   std::vector<recalled_memory> recall(std::span<const float> vector, std::size_t count,
-                                      const recall_options& options);
+                                      const recall_options& options, bool is_text = false);
   [[nodiscard]] std::vector<known_agent> agents(messages::time_point now) const;
   [[nodiscard]] agent_stats stats(messages::time_point now) const;
 
@@ -81,7 +84,7 @@ class agent_core {
   bool is_coordinator_;
   replica replica_;
   synchronizer synchronizer_{replica_};
-  optimizers::vector_store index_;
+  memory_index index_;
   std::map<actors::session_id, session> sessions_;
   agent_effects effects_;
   messages::time_point tick_due_;

@@ -23,9 +23,14 @@ Value value_or_throw(messages::result<Value, error> result) {
 }
 
 /// On the caller's thread, so that a model does not delay the actor.
-std::vector<float> embed_for(const agent_state& state, const std::string& text) {
-  auto vector = state.embedder->embed(text);
+std::vector<float> embed_for(const agent_state& state, const std::string& text, bool is_query) {
+  const auto& with = state.embedders;
+  const auto& embedder = is_query ? with.searched : with.stored;
+  const auto whole = (is_query ? with.query_prefix : with.text_prefix) + text;
+  auto vector = embedder->embed(whole);
   if (!vector) throw agent_error(fault::invalid, vector.error());
+  if (const auto warning = embedder->warning_for(whole); !warning.empty())
+    state.log("warning: " + warning);
   return *std::move(vector);
 }
 
@@ -64,6 +69,19 @@ void require_coordinator(const agent_state& state, const std::string& action) {
   throw agent_error(fault::not_authorised,
                     "only a coordinator may " + action + ", and this agent " +
                         (state.role.empty() ? "works alone" : "is a " + state.role));
+}
+
+actors::ticket_terms agent_ticket_terms(const agent_state& state, const std::string& role,
+                                        std::chrono::seconds valid_for) {
+  using namespace std::chrono;
+  require_coordinator(state, "invite");
+  if (std::ranges::count(ticket_roles, role) == 0) {
+    throw agent_error(fault::invalid, "'" + messages::printable(role) +
+                                          "' is not a role (accepted: worker, specialist, scout)");
+  }
+  if (valid_for < seconds(1) || valid_for > years(100))
+    throw agent_error(fault::invalid, "a ticket is valid for 1 second to 100 years");
+  return {state.peer.network, role, ceil<seconds>(system_clock::now()) + valid_for};
 }
 
 std::vector<field_entry> fields_of_node(agent_state& state, const std::string& node) {
@@ -149,6 +167,10 @@ const std::string& agent::role() const {
   return state_->role;
 }
 
+const std::string& agent::ticket() const {
+  return state_->ticket;
+}
+
 void agent::learn(const std::string& state, const std::string& action, double reward,
                   const std::string& next_state) {
   write_to(*state_, [&](agent_core& core, peer_time now) {
@@ -163,20 +185,55 @@ std::optional<action_estimate> agent::best(const std::string& state,
 }
 
 memory_id agent::remember(const std::string& text) {
-  return remember(text, embed_for(*state_, text));
+  return store({text});
 }
 
 memory_id agent::remember(const std::string& text, const std::vector<float>& vector) {
+  return store({text, vector});
+}
+
+memory_id agent::store(const memory_content& content) {
+  const auto text = content.text.value_or("");
+  const auto vector = content.vector ? *content.vector : embed_for(*state_, text, false);
   memory_id stored;
   write_to(*state_, [&](agent_core& core, peer_time now) {
-    stored = value_or_throw(core.logs().remember(text, vector, now.wall));
+    stored = value_or_throw(core.logs().remember(text, vector, now.wall, content.metadata));
   });
   return stored;
 }
 
+memory_id agent::update(const memory_id& id, const memory_content& content) {
+  if (content.vector ? content.vector->empty() : !content.text && !content.metadata)
+    throw agent_error(fault::invalid, "an update needs a text, a vector or metadata");
+  const auto vector = content.text && !content.vector
+                          ? embed_for(*state_, *content.text, false)
+                          : content.vector.value_or(std::vector<float>());
+  memory_id stored;
+  write_to(*state_, [&](agent_core& core, peer_time now) {
+    const auto text = content.text.value_or(core.logs().memory(id).value_or(stored_memory()).text);
+    stored = value_or_throw(core.logs().update(id, text, vector, now.wall, content.metadata));
+  });
+  return stored;
+}
+
+void agent::forget(const std::vector<memory_id>& ids) {
+  write_to(*state_, [&](agent_core& core, peer_time now) {
+    throw_if_failed(core.logs().forget(ids, now.wall));
+  });
+}
+
+std::vector<memory_record> agent::memories(const memory_filter& filter) const {
+  throw_if_failed(check(filter.where));
+  return state_->call(
+      [&](agent_core& core, peer_time /*now*/) { return core.logs().memories(filter); });
+}
+
 std::vector<recalled_memory> agent::recall(const std::string& text, std::size_t count,
                                            const recall_options& options) const {
-  return recall(embed_for(*state_, text), count, options);
+  const auto vector = embed_for(*state_, text, true);
+  return state_->call([&](agent_core& core, peer_time /*now*/) {
+    return core.recall(vector, count, options, true);
+  });
 }
 
 std::vector<recalled_memory> agent::recall(const std::vector<float>& vector, std::size_t count,
@@ -263,17 +320,19 @@ std::optional<std::string> agent::rejection() const {
 }
 
 std::string agent::invite(const std::string& role, std::chrono::seconds valid_for) const {
-  using namespace std::chrono;
-  require_coordinator(*state_, "invite");
-  if (std::ranges::count(ticket_roles, role) == 0) {
-    throw agent_error(fault::invalid, "'" + messages::printable(role) +
-                                          "' is not a role (accepted: worker, specialist, scout)");
-  }
-  if (valid_for < seconds(1) || valid_for > years(100))
-    throw agent_error(fault::invalid, "a ticket is valid for 1 second to 100 years");
-  const actors::ticket_terms terms{state_->peer.network, role,
-                                   ceil<seconds>(system_clock::now()) + valid_for};
+  const auto terms = agent_ticket_terms(*state_, role, valid_for);
   return to_text(issue_ticket(*state_->peer.identity, terms, actors::fresh_entropy()).value());
+}
+
+std::string agent::renew(const author_id& member, std::string role,
+                         std::chrono::seconds valid_for) const {
+  if (std::ranges::count(bans(), member, &banned_author::author) > 0)
+    throw agent_error(fault::banned, "a banned agent cannot be renewed");
+  for (const auto& one : agents()) {
+    if (role.empty() && one.id == member) role = one.role;
+  }
+  const auto terms = agent_ticket_terms(*state_, role.empty() ? "scout" : role, valid_for);
+  return to_text(actors::peer_ticket{{}, issue_invitation(*state_->peer.identity, terms, member)});
 }
 
 std::string agent::listen(const std::string& address, const std::filesystem::path& certificate,

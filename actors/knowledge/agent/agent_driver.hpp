@@ -67,6 +67,8 @@ class agent {
   [[nodiscard]] const author_id& id() const;
   /// "coordinator", the ticket's role, or empty for an agent that works alone.
   [[nodiscard]] const std::string& role() const;
+  /// The ticket in use, with its key; empty without one. Treat it like a password.
+  [[nodiscard]] const std::string& ticket() const;
 
   /// Records one observation. Without `next_state` the episode has ended.
   void learn(const std::string& state, const std::string& action, double reward,
@@ -78,6 +80,15 @@ class agent {
 
   memory_id remember(const std::string& text);
   memory_id remember(const std::string& text, const std::vector<float>& vector);
+  /// `remember`, with metadata. Storing a memory again renews its time.
+  memory_id store(const memory_content& content);
+  /// Replaces a memory, and forgets the old one. A new text or vector gives a new id.
+  memory_id update(const memory_id& id, const memory_content& content);
+  /// Removes this agent's memories, or for a coordinator anyone's, from every agent that syncs.
+  /// Each call signs all the author's entries again, so pass many ids at once.
+  void forget(const std::vector<memory_id>& ids);
+  /// Newest first.
+  [[nodiscard]] std::vector<memory_record> memories(const memory_filter& filter = {}) const;
   /// The memories with the greatest cosine, best first.
   [[nodiscard]] std::vector<recalled_memory> recall(const std::string& text, std::size_t count = 5,
                                                     const recall_options& options = {}) const;
@@ -119,6 +130,10 @@ class agent {
   /// Returns a ticket with a new key, as one line. Treat it like a password.
   [[nodiscard]] std::string invite(const std::string& role = "scout",
                                    std::chrono::seconds valid_for = std::chrono::hours(24)) const;
+  /// Returns a ticket without a key, with which an agent's folder keeps its id. The agent may come
+  /// from another coordinator. An empty role is the one that it has had, or "scout".
+  [[nodiscard]] std::string renew(const author_id& member, std::string role = {},
+                                  std::chrono::seconds valid_for = std::chrono::hours(24)) const;
   /// Accepts agents at HOST:PORT, and returns the URL. With two PEM files it uses TLS.
   std::string listen(const std::string& address, const std::filesystem::path& certificate = {},
                      const std::filesystem::path& tls_key = {});

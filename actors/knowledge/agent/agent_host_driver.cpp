@@ -69,12 +69,17 @@ agent_state::agent_state(const agent_options& options, bool is_coordinator)
       watchers(std::make_shared<graph_watchers>(log)) {
   auto setup = prepare_agent(options, is_coordinator);
   peer = std::move(setup.peer);
-  embedder = std::move(setup.embedder);
+  embedders = setup.core.embedders;
+  ticket = setup.ticket;
+  const auto former = setup.core.replica.former_identity;
   id = peer.identity->id();
   has_folder = !options.folder.empty();
   if (peer.invitation) role = peer.invitation->role;
   if (is_coordinator) role = "coordinator";
   auto core = std::make_shared<agent_core>(std::move(setup.core), agent_clock_now());
+  if (former)
+    log("warning: the ticket has a new key, to which the entries of " +
+        messages::to_hex(former->id().bytes()) + " have moved; a renewal would keep the id");
   running_ = std::make_unique<running>(peer);
   running_->actor = spawn_agent(running_->system, running_->runtime.peer(), std::move(core),
                                 {std::bind_front(&graph_watchers::publish, watchers), log});

@@ -48,7 +48,8 @@ struct agent_state {
   std::atomic<std::uint64_t> writes = 0;
   std::atomic<std::uint64_t> settled_writes = 0;  ///< Those that `close` need not wait for.
   actors::peer_options peer;
-  std::shared_ptr<const optimizers::text_embedder> embedder;
+  memory_embedders embedders;
+  std::string ticket;
   const std::function<void(const std::string&)> log;
   const std::shared_ptr<graph_watchers> watchers;
 

@@ -10,7 +10,7 @@ namespace starling::knowledge {
 struct agent_setup {
   agent_core_options core;
   actors::peer_options peer;
-  std::shared_ptr<const optimizers::text_embedder> embedder;
+  std::string ticket;  ///< With its key, also if a renewal was given.
 };
 
 /// Checks the options, loads the embedder and opens the folder. Throws: agent_error.

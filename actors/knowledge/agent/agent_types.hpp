@@ -59,12 +59,19 @@ struct agent_options {
   /// Takes lines about connections; those that begin with "warning: " need attention. It is called
   /// on any thread and must not call the agent. Empty: warnings go to stderr.
   std::function<void(const std::string&)> log{};
+  double step = 0.1;  ///< The least weight of a new observation, up to 1. 0 gives plain means.
+  /// Lets a folder change its embedder: the stored texts are embedded again, and keep their ids.
+  bool reembed = false;
+  /// What a model such as E5 needs before stored texts ("passage: ") and queries ("query: ").
+  std::string text_prefix{};
+  std::string query_prefix{};
 };
 
 struct recall_options {
   std::vector<author_id> authors{};  ///< Only these authors' memories. Empty: everyone's.
   std::size_t per_author_max = 0;    ///< 0: no limit.
   bool exact = false;                ///< Compares with every memory, however many there are.
+  memory_metadata where{};           ///< Only memories whose metadata has all these values.
 };
 
 struct recalled_memory {
@@ -73,6 +80,16 @@ struct recalled_memory {
   author_id author;
   unsigned precision = 32;  ///< Bits per number at which the memory was held when it was found.
   bool exact = true;        ///< Whether `cosine` is that of the signed original.
+  memory_id id{};
+  double time = 0;  ///< When it was last stored, in milliseconds since 1970.
+  memory_metadata metadata{};
+};
+
+/// What `store` and `update` write.
+struct memory_content {
+  std::optional<std::string> text{};  ///< None keeps the text of the memory that is updated.
+  std::optional<std::vector<float>> vector{};  ///< None: the text's embedding.
+  std::optional<memory_metadata> metadata{};   ///< None keeps what the memory has.
 };
 
 /// What an agent's heartbeat says about its machine.

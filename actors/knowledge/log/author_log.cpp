@@ -94,6 +94,13 @@ std::vector<shared_batch> author_log::insert(const shared_batch& arrived) {
   return removed;
 }
 
+void author_log::erase(const log_position& position) {
+  const auto removed = batches_.extract(position);
+  bytes_ -= removed.mapped()->size;
+  if (!holds_log(position.incarnation)) --logs_;
+  if (snapshots_ && snapshots_->ends.erase(position) > 0) derive_replaced();
+}
+
 void author_log::append_heads(std::vector<log_head>& heads) const {
   log_position expected;  // No batch has the sequence number 0.
   for (const auto& [position, held] : batches_) {

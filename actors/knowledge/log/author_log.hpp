@@ -38,6 +38,9 @@ class author_log {
   /// completing a snapshot.
   std::vector<shared_batch> insert(const shared_batch& arrived);
 
+  /// Removes a held batch, which is then missing.
+  void erase(const log_position& position);
+
   void append_heads(std::vector<log_head>& heads) const;
   void append_missing(log_range range, std::vector<log_range>& missing) const;
   /// `own` is the last position that the caller has signed; its log is replaced up to there.

@@ -50,6 +50,8 @@ struct batch {
   batch_hash hash{};
   std::size_t size = 0;
   std::vector<std::byte> bytes{};  ///< Empty where a store holds them instead.
+  /// Who has signed in the author's place, to remove memories. `hash` is then the original's.
+  std::optional<author_id> redactor{};
 };
 using shared_batch = std::shared_ptr<const batch>;
 
@@ -68,6 +70,9 @@ struct log_head {
 
 /// Encodes and signs the members up to `entries`, except `key`. Checks nothing.
 std::vector<std::byte> sign_batch(const batch& content, const messages::identity& author);
+/// The same for a decoded batch of another author, from which memories were removed.
+std::vector<std::byte> sign_redacted(const batch& content, const messages::identity& coordinator);
+
 /// Checks form and limits, but no signature. Errors: malformed.
 messages::result<batch, error> decode_batch(std::span<const std::byte> bytes);
 /// Zeros if the bytes are too short to be a batch.

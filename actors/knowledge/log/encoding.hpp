@@ -36,6 +36,17 @@ void read_fields(messages::msgpack_reader& in, std::size_t known, const Read& re
   for (; size > known && in.ok(); --size) in.skip();
 }
 
+/// The same for an array to which a later release has added one value, which `read_added` takes.
+template <class Read, class ReadAdded>
+void read_fields(messages::msgpack_reader& in, std::size_t known, const Read& read,
+                 const ReadAdded& read_added) {
+  std::size_t size = in.array();
+  if (size < known) in.refuse(messages::codec_refusal::truncated);
+  if (in.ok()) read();
+  if (size > known && in.ok()) read_added();
+  for (; size > known + 1 && in.ok(); --size) in.skip();
+}
+
 /// Calls `read` for each element of a list, until an error.
 template <class Read>
 void read_list(messages::msgpack_reader& in, std::size_t size_max, const Read& read) {

@@ -34,6 +34,29 @@ status check_entry_time(double time) {
   return error{fault::invalid, "the time must be from 0 to 2^53 - 1 milliseconds since 1970"};
 }
 
+std::size_t size_of_metadata(const memory_metadata& metadata) {
+  std::size_t size = 0;
+  for (const auto& [name, value] : metadata) {
+    const auto* text = std::get_if<std::string>(&value);
+    size += 16 + name.size() + (text != nullptr ? text->size() : 0);
+  }
+  return size;
+}
+
+bool has_valid_history(const pattern_entry& entry) {
+  std::uint64_t visits = 0;
+  for (const auto& source : entry.sources) {
+    visits += source.visits;
+    if (source.visits == 0 || check_entry_time(source.time) ||
+        !(std::abs(source.reward_sum) <= 1e110))
+      return false;
+  }
+  return (visits <= entry.visits || entry.visits == UINT32_MAX) &&
+         !check_entry_time(entry.unlisted_until) &&
+         (entry.shares.empty() || entry.shares.size() == entry.next.size()) &&
+         std::ranges::all_of(entry.shares, [](double one) { return one >= share_min && one <= 1; });
+}
+
 /// ECMA-262, Number::toString.
 std::string javascript_number(double number) {
   if (number == 0) return "0";
@@ -110,7 +133,8 @@ bool supersedes(const pattern_entry& a, const pattern_entry& b) {
 }
 
 bool supersedes(const memory_entry& a, const memory_entry& b) {
-  return a.time > b.time;
+  if (a.time != b.time || a.metadata == b.metadata) return a.time > b.time;
+  return metadata_to_json(a.metadata) > metadata_to_json(b.metadata);
 }
 
 bool supersedes(const field_entry& a, const field_entry& b) {
@@ -123,11 +147,12 @@ bool supersedes(const field_entry& a, const field_entry& b) {
 std::size_t size_of(const pattern_entry& entry) {
   std::size_t size = entry_overhead_bytes + entry.state.size() + entry.action.size();
   for (const auto& next : entry.next) size += next_state_overhead_bytes + next.first.size();
-  return size;
+  return size + 16 + 9 * entry.shares.size() + 33 * entry.sources.size();
 }
 
 std::size_t size_of(const memory_entry& entry) {
-  return entry_overhead_bytes + entry.text.size() + entry.dimension * sizeof(float);
+  return entry_overhead_bytes + entry.text.size() + entry.dimension * sizeof(float) +
+         size_of_metadata(entry.metadata);
 }
 
 std::size_t size_of(const field_entry& entry) {
@@ -154,7 +179,8 @@ status check(const pattern_entry& entry) {
       return error{fault::invalid, "next states must be sorted, distinct and counted"};
     }
   }
-  return {};
+  if (has_valid_history(entry)) return {};
+  return error{fault::invalid, "a pattern's sources or shares are out of range"};
 }
 
 status check(const field_entry& entry) {
@@ -210,6 +236,29 @@ std::string to_json(const field_value& value) {
   if (const auto* text = std::get_if<std::string>(&value)) return javascript_string(*text);
   const auto* link = std::get_if<node_link>(&value);
   return link != nullptr ? "{\"#\":" + javascript_string(link->node) + '}' : "null";
+}
+
+status check(const memory_metadata& metadata) {
+  for (const auto& [name, value] : metadata) {
+    if (auto wrong = check_entry_text("a name in the metadata", name, 1, name_bytes_max))
+      return wrong;
+    if (value.index() == 0 || std::holds_alternative<node_link>(value) ||
+        check(field_entry{0, name, name, value})) {
+      return error{fault::invalid, "the metadata " + javascript_string(name) +
+                                       " must be a boolean, a finite number or a UTF-8 text"};
+    }
+  }
+  if (size_of_metadata(metadata) <= metadata_bytes_max) return {};
+  return error{fault::invalid, "the metadata exceeds 8 KiB: its texts, and 16 bytes for each name"};
+}
+
+std::string metadata_to_json(const memory_metadata& metadata) {
+  std::string text = "{";
+  for (const auto& [name, value] : metadata) {
+    if (text.size() > 1) text += ',';
+    text += javascript_string(name) + ':' + to_json(value);
+  }
+  return text + '}';
 }
 
 }  // namespace starling::knowledge

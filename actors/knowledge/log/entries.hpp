@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -48,15 +49,35 @@ struct error {
 /// Empty on success.
 using status = std::optional<error>;
 
+inline constexpr std::size_t pattern_sources_max = 32;
+inline constexpr double share_min = 1e-12;
+inline constexpr std::size_t metadata_bytes_max = 8192;
+
+/// What one process has contributed to a pattern.
+struct pattern_source {
+  std::uint64_t incarnation = 0;
+  std::uint32_t visits = 0;
+  double reward_sum = 0;
+  double time = 0;  ///< Of its latest observation.
+
+  bool operator==(const pattern_source&) const = default;
+};
+
 /// One author's experience of an action in a state. Key: state and action.
 struct pattern_entry {
   double time = 0;
   std::string state;
   std::string action;
   std::uint32_t visits = 0;
-  double reward = 0;  ///< A running mean with a step of at least 0.1.
+  double reward = 0;  ///< A running mean with a smallest step.
   /// How often each state followed, sorted by name. The empty name is the end of an episode.
   std::vector<std::pair<std::string, std::uint32_t>> next{};
+  /// The probability of each next state, in which old outcomes have faded. Empty: by the counts.
+  std::vector<double> shares{};
+  /// A version vector, so that copies of an agent add up their observations.
+  std::vector<pattern_source> sources{};
+  double unlisted_until = 0;  ///< Sources that are not listed are included up to this time.
+  std::uint64_t log = 0;      ///< The incarnation that holds the entry. Not encoded.
 };
 
 /// Where a batch stands among those of its author.
@@ -65,6 +86,16 @@ struct log_position {
   std::uint64_t sequence = 0;
   auto operator<=>(const log_position&) const = default;
 };
+
+struct node_link {
+  std::string node;
+  bool operator==(const node_link&) const = default;
+};
+/// Null (which also marks an erased field), a boolean, a finite number, a text or a link.
+using field_value = std::variant<std::monostate, bool, double, std::string, node_link>;
+
+/// Booleans, finite numbers and texts, by name.
+using memory_metadata = std::map<std::string, field_value>;
 
 /// A text and its vector. Key: the id.
 struct memory_entry {
@@ -76,14 +107,9 @@ struct memory_entry {
   std::vector<float> vector{};
   log_position batch{};
   std::uint32_t offset = 0;
+  memory_metadata metadata{};
+  std::string embedder{};  ///< What made the vector. It is encoded in the batch's header.
 };
-
-struct node_link {
-  std::string node;
-  bool operator==(const node_link&) const = default;
-};
-/// Null (which also marks an erased field), a boolean, a finite number, a text or a link.
-using field_value = std::variant<std::monostate, bool, double, std::string, node_link>;
 
 /// One field of a node of the graph. Key: node and field.
 struct field_entry {
@@ -130,8 +156,12 @@ std::size_t size_of(const field_entry& entry);
 [[nodiscard]] status check(const field_entry& entry);
 [[nodiscard]] status check_memory(std::string_view text, std::span<const float> vector);
 
+[[nodiscard]] status check(const memory_metadata& metadata);
+
 memory_id memory_id_of(std::string_view text, std::span<const float> vector);
 /// The text that JavaScript's `JSON.stringify` gives; a link is `{"#":node}`.
 std::string to_json(const field_value& value);
+
+std::string metadata_to_json(const memory_metadata& metadata);
 
 }  // namespace starling::knowledge

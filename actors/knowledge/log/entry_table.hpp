@@ -67,6 +67,7 @@ class entry_table {
       }
       const bool changed = supersedes(entry, live);
       if (changed) before_change(author, &live, &entry);
+      if (!changed) on_repeated(author, live, entry);
       release(share, live);
       charge(share, entry);
       place->entry = &entry;
@@ -78,6 +79,7 @@ class entry_table {
     charge(share, entry);
     if (share.count <= count_max_) return offer_outcome::added;
     if (!share.by_age) index_by_age(author, share);
+    ++evictions_;
     const Entry* oldest = *share.by_age->begin();
     withdraw(author, share, *oldest);
     return oldest == &entry ? offer_outcome::known : offer_outcome::added;
@@ -116,6 +118,8 @@ class entry_table {
     const auto place = place_of(*all, author);
     return place != all->end() && *place->author == author ? place->entry : nullptr;
   }
+  [[nodiscard]] const auto& groups() const { return groups_; }
+  [[nodiscard]] std::uint64_t evictions() const { return evictions_; }
   [[nodiscard]] std::size_t key_count() const { return keys_; }
   [[nodiscard]] std::size_t group_count() const { return groups_.size(); }
 
@@ -124,6 +128,8 @@ class entry_table {
   virtual void before_change(const author_id& author, const Entry* from, const Entry* to) = 0;
   virtual void on_outdated(const author_id& /*author*/, const Entry& /*live*/,
                            const Entry& /*offered*/) {}
+  virtual void on_repeated(const author_id& /*author*/, const Entry& /*live*/,
+                           const Entry& /*equal*/) {}
 
   /// Remembers the last place in a map. A batch is sorted by key, so the next is often close.
   template <class Map>
@@ -175,6 +181,7 @@ class entry_table {
 
   std::size_t count_max_;
   std::size_t keys_ = 0;
+  std::uint64_t evictions_ = 0;
   std::map<std::string, group, std::less<>> groups_;
   cursor<decltype(groups_)> last_group_;
   cursor<group> last_key_;

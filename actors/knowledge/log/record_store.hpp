@@ -17,6 +17,7 @@ enum class record_kind : std::uint8_t {
   evidence,
   unsigned_entry,  ///< A write that is not in a batch yet.
   setting,         ///< A named value. The replica uses "owner"; other names are free.
+  vector,          ///< A memory's text, embedded again by this agent's model. Key: the memory's id.
 };
 
 /// Where a replica keeps its records. A call that has succeeded survives the end of the process.
@@ -30,6 +31,8 @@ class record_store {
   [[nodiscard]] virtual status put(record_kind kind, bytes key, bytes value) = 0;
   [[nodiscard]] virtual status erase(record_kind kind, bytes key) = 0;
   [[nodiscard]] virtual status erase_all(record_kind kind) = 0;
+  /// Removes what is left of erased and replaced records from the files.
+  [[nodiscard]] virtual status compact() { return {}; }
   /// Up to `size` bytes from `offset` on; empty if there is no such record.
   virtual messages::result<std::vector<std::byte>, error> read(record_kind kind, bytes key,
                                                                std::size_t offset,

@@ -12,7 +12,7 @@ namespace starling::knowledge {
 struct action_estimate {
   std::string action;
   double value = 0;       ///< Q: the reward plus the discounted value of what follows.
-  double confidence = 0;  ///< visits / (visits + 1).
+  double confidence = 0;  ///< n / (n + 1), for the n observations that have not faded.
   std::size_t authors = 0;
   double reward = 0;
   std::uint64_t visits = 0;

@@ -1,7 +1,9 @@
 #include "actors/knowledge/patterns/pattern_view.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <limits>
+#include <list>
 #include <numeric>
 #include <span>
 
@@ -10,26 +12,6 @@ namespace starling::knowledge {
 namespace {
 
 using pattern_votes = std::span<const pattern_view::vote>;
-
-constexpr double reward_step_min = 0.1;
-constexpr double planning_tolerance = 1e-9;
-
-void add_count(std::uint32_t& count, std::uint32_t more) {
-  count += std::min(more, std::numeric_limits<std::uint32_t>::max() - count);
-}
-
-void add_next_state(pattern_entry& entry, const std::pair<std::string, std::uint32_t>& added) {
-  auto& next = entry.next;
-  for (auto& [state, count] : next) {
-    if (state == added.first) return add_count(count, added.second);
-  }
-  if (next.size() == next_states_max) {
-    next.erase(std::min_element(next.begin(), next.end(),
-                                [](const auto& a, const auto& b) { return a.second < b.second; }));
-  }
-  next.push_back(added);
-  std::sort(next.begin(), next.end());
-}
 
 void set_next_states(action_estimate& estimate, const std::map<std::string_view, double>& weights) {
   double total = 0;
@@ -44,7 +26,8 @@ action_estimate weigh_by_visits(pattern_votes all) {
   for (const auto& one : all) {
     out.visits += one.entry->visits;
     out.reward += one.entry->visits * one.entry->reward;
-    for (const auto& [state, count] : one.entry->next) weights[state] += count;
+    const auto own = next_weights(*one.entry);
+    for (std::size_t i = 0; i < own.size(); ++i) weights[one.entry->next[i].first] += own[i];
   }
   out.reward /= static_cast<double>(out.visits);
   set_next_states(out, weights);
@@ -69,9 +52,10 @@ void take_medians(action_estimate& estimate, pattern_votes all) {
 std::map<std::string_view, double> witnessed_states(pattern_votes all, std::size_t byzantine) {
   std::map<std::string_view, std::vector<double>> fractions;
   for (const auto& one : all) {
-    double total = 0;
-    for (const auto& [state, count] : one.entry->next) total += count;
-    for (const auto& [state, count] : one.entry->next) fractions[state].push_back(count / total);
+    const auto own = next_weights(*one.entry);
+    const double total = std::accumulate(own.begin(), own.end(), 0.0);
+    for (std::size_t i = 0; i < own.size(); ++i)
+      fractions[one.entry->next[i].first].push_back(own[i] / total);
   }
   std::map<std::string_view, double> weights;
   for (auto& [state, claimed] : fractions) {
@@ -83,84 +67,73 @@ std::map<std::string_view, double> witnessed_states(pattern_votes all, std::size
   return weights;
 }
 
-/// A decision process in flat arrays. Each action ends at an index into `transitions`, and each
-/// state at one into `actions`.
-struct flat_decision_process {
-  struct transition {
-    std::size_t state;
-    double probability;
-  };
-  struct action {
-    double reward;
-    std::size_t transitions_end;
-  };
-  std::vector<transition> transitions;
-  std::vector<action> actions;
-  std::vector<std::size_t> actions_end;
-
-  /// Q of each action, after `sweeps` updates of all states at once. A fixed number of sweeps makes
-  /// a state's value independent of which other states are planned with it.
-  [[nodiscard]] std::vector<double> solve(double discount, std::size_t sweeps) const {
-    std::vector<double> q(actions.size());
-    std::vector<double> values(actions_end.size());
-    bool changed = true;
-    for (std::size_t sweep = 0; sweep <= sweeps && changed; ++sweep) {
-      for (std::size_t a = 0, t = 0; a < actions.size(); ++a) {
-        double expected = 0;
-        for (; t < actions[a].transitions_end; ++t) {
-          expected += transitions[t].probability * values[transitions[t].state];
-        }
-        q[a] = actions[a].reward + discount * expected;
-      }
-      changed = false;
-      for (std::size_t s = 0, a = 0; s < values.size(); ++s) {
-        double best = a < actions_end[s] ? q[a] : 0;
-        for (; a < actions_end[s]; ++a) best = std::max(best, q[a]);
-        changed = changed || best != values[s];
-        values[s] = best;
-      }
-    }
-    return q;
-  }
-};
-
 }  // namespace
 
-void add_experience(pattern_entry& entry, const pattern_entry& later) {
-  constexpr std::uint32_t steps_max = 400;  // Further steps change nothing.
-  for (std::uint32_t step = 1; step <= std::min(later.visits, steps_max); ++step) {
-    const double visits = static_cast<double>(entry.visits) + step;
-    entry.reward += (later.reward - entry.reward) * std::max(1 / visits, reward_step_min);
+pattern_view::pattern_view(const pattern_view_options& options)
+    : entry_table(options.patterns_max),
+      options_(options),
+      planner_(options.discount, [this](std::string_view state) { return model_of(state); }) {}
+
+void pattern_view::before_change(const author_id& author, const pattern_entry* from,
+                                 const pattern_entry* to) {
+  if (to != nullptr) {
+    visits_ += to->visits;
+    planner_.invalidate(to->state);
   }
-  entry.reward = std::clamp(entry.reward, -reward_max, reward_max);
-  entry.time = later.time;
-  add_count(entry.visits, later.visits);
-  for (const auto& one : later.next) add_next_state(entry, one);
+  if (from == nullptr) return;
+  visits_ -= from->visits;
+  if (to == nullptr || to->log != from->log) keep_earlier(author, *from);
 }
 
-void remove_experience(pattern_entry& entry, const pattern_entry& earlier) {
-  auto next = entry.next;
-  for (auto& one : next) {
-    for (const auto& old : earlier.next) {
-      if (old.first == one.first) one.second -= std::min(one.second, old.second);
+void pattern_view::on_outdated(const author_id& author, const pattern_entry& live,
+                               const pattern_entry& offered) {
+  if (offered.log != live.log) keep_earlier(author, offered);
+}
+
+void pattern_view::on_repeated(const author_id& author, const pattern_entry& live,
+                               const pattern_entry& equal) {
+  if (equal.log != live.log) keep_earlier(author, live);
+}
+
+void pattern_view::keep_earlier(const author_id& author, const pattern_entry& entry) {
+  auto& kept = earlier_[author][{entry.state, entry.action}][entry.log];
+  if (supersedes(entry, kept)) kept = entry;
+  planner_.invalidate(entry.state);
+}
+
+void pattern_view::clear_earlier(const author_id& author) {
+  const auto removed = earlier_.extract(author);
+  if (!removed) return;
+  for (const auto& one : removed.mapped()) planner_.invalidate(one.first.first);
+}
+
+pattern_entry pattern_view::merged(const author_id& author, const pattern_entry& live) const {
+  const auto keys = earlier_.find(author);
+  if (keys == earlier_.end()) return live;
+  const auto logs = keys->second.find({live.state, live.action});
+  if (logs == keys->second.end()) return live;
+  std::vector<const pattern_entry*> latest_first{&live};
+  for (const auto& [log, entry] : logs->second) {
+    if (log != live.log) latest_first.push_back(&entry);
+  }
+  std::ranges::sort(latest_first, [](const auto* a, const auto* b) {
+    return supersedes(*a, *b) || (!supersedes(*b, *a) && a->log < b->log);
+  });
+  pattern_entry all = *latest_first.front();
+  for (const auto* entry : std::span(latest_first).subspan(1))
+    merge_experience(all, *entry, options_.step);
+  return all;
+}
+
+std::uint64_t pattern_view::visits() const {
+  std::uint64_t all = visits_;
+  for (const auto& [author, keys] : earlier_) {
+    for (const auto& one : keys) {
+      if (const auto* live = find(one.first, author))
+        all += merged(author, *live).visits - live->visits;
     }
   }
-  std::erase_if(next, [](const auto& one) { return one.second == 0; });
-  if (!next.empty()) entry.next = std::move(next);
-  entry.visits -= std::min(entry.visits - 1, earlier.visits);
-}
-
-pattern_view::pattern_view(const pattern_view_options& options)
-    : entry_table(options.patterns_max), options_(options) {
-  double remainder = options.discount;
-  for (; remainder > planning_tolerance; ++sweeps_) remainder *= options.discount;
-}
-
-void pattern_view::before_change(const author_id& /*author*/, const pattern_entry* from,
-                                 const pattern_entry* to) {
-  if (from != nullptr) visits_ -= from->visits;
-  if (to != nullptr) visits_ += to->visits;
-  planned_.clear();
+  return all;
 }
 
 std::optional<action_estimate> pattern_view::combine(const votes& all) const {
@@ -183,45 +156,34 @@ std::optional<action_estimate> pattern_view::combine(const votes& all) const {
   return out;
 }
 
-void pattern_view::plan_from(std::string_view start) const {
-  std::map<std::string, std::size_t, std::less<>> indexes{{std::string(start), 0}};
-  std::vector<std::string_view> states{start};
-  std::vector<std::vector<action_estimate>> known;
-  flat_decision_process process;
-  while (known.size() < states.size()) {
-    const group* actions = find_group(states[known.size()]);
-    auto& of_state = known.emplace_back();
-    if (actions != nullptr) {
-      for (const auto& action : *actions) {
-        if (auto estimate = combine(action.second)) of_state.push_back(std::move(*estimate));
-      }
+std::vector<action_estimate> pattern_view::model_of(std::string_view state) const {
+  std::vector<action_estimate> known;
+  const group* actions = find_group(state);
+  if (actions == nullptr) return known;
+  // A mean with a constant step is as precise as a plain mean of this many observations.
+  const double window = options_.step > 0 ? 2 / options_.step - 1 : HUGE_VAL;
+  for (const auto& action : *actions) {
+    votes all = action.second;
+    std::list<pattern_entry> copies;
+    double evidence = 0;
+    for (vote& one : all) {
+      if (earlier_.contains(*one.author))
+        one.entry = &copies.emplace_back(merged(*one.author, *one.entry));
+      evidence += std::min<double>(one.entry->visits, window);
     }
-    for (const action_estimate& estimate : of_state) {
-      for (const auto& [next, probability] : estimate.next) {
-        const auto [place, is_new] = indexes.try_emplace(next, states.size());
-        if (is_new) states.emplace_back(place->first);
-        process.transitions.push_back({place->second, probability});
-      }
-      process.actions.push_back({estimate.reward, process.transitions.size()});
-    }
-    process.actions_end.push_back(process.actions.size());
+    auto estimate = combine(all);
+    if (!estimate) continue;
+    if (options_.byzantine > 0) evidence = std::min(static_cast<double>(estimate->visits), window);
+    estimate->confidence = evidence / (evidence + 1);
+    known.push_back(std::move(*estimate));
   }
-  const std::vector<double> q = process.solve(options_.discount, sweeps_);
-  for (std::size_t s = 0, a = 0; s < states.size(); ++s) {
-    for (action_estimate& estimate : known[s]) {
-      const auto visits = static_cast<double>(estimate.visits);
-      estimate.value = q[a++];
-      estimate.confidence = visits / (visits + 1);
-    }
-    planned_.try_emplace(std::string(states[s]), std::move(known[s]));
-  }
+  return known;
 }
 
 const std::vector<action_estimate>& pattern_view::estimates(std::string_view state) const {
   static const std::vector<action_estimate> none;
   if (find_group(state) == nullptr) return none;
-  if (!planned_.contains(state)) plan_from(state);
-  return planned_.find(state)->second;
+  return planner_.estimates(state);
 }
 
 }  // namespace starling::knowledge

@@ -24,6 +24,7 @@ std::string_view replica_options_problem(const replica_options& options) {
   if (!(options.discount >= 0 && options.discount <= 0.999)) {
     return "the discount must be from 0 to 0.999";
   }
+  if (!(options.step >= 0 && options.step <= 1)) return "the step must be from 0 to 1";
   if (options.dimension == 0 || options.dimension > dimension_max) {
     return "the dimension must be from 1 to 8192";
   }
@@ -65,8 +66,10 @@ std::vector<memory_change> memory_view::take_changes() {
 replica_state::replica_state(replica_options checked)
     : options(std::move(checked)),
       own(*authors.try_emplace(options.identity->id()).first),
-      patterns({own.first, options.byzantine, options.discount, options.quota.patterns}),
-      memories(options.quota.memories),
+      patterns(
+          {own.first, options.byzantine, options.discount, options.quota.patterns, options.step}),
+      // Copies of an agent can each fill the quota before they meet.
+      memories(4 * options.quota.memories),
       graph(options.quota.fields),
       last_signed{options.incarnation & integer_max, 0} {}
 
@@ -91,11 +94,6 @@ messages::result<replica, error> replica::open(replica_options options, wall_tim
                                  .author = self.own.first});
   if (!wrong && self.options.store) wrong = self.load();
   if (wrong) return messages::failure{*wrong};
-  const std::uint64_t incarnation = self.last_signed.incarnation;
-  if (self.own.second.log.find({incarnation, 1}) != nullptr ||
-      self.own.second.log.replaced_up_to(incarnation) > 0) {
-    return messages::failure{error{fault::invalid, "the incarnation must be new at every start"}};
-  }
   return made;
 }
 
@@ -136,12 +134,6 @@ std::optional<stored_memory> replica::memory(const memory_id& id) const {
   return out;
 }
 
-messages::result<std::vector<float>, error> replica::vector_of(const memory_id& id) const {
-  const auto* all = state_->memories.find(key_of(id));
-  if (all == nullptr) return messages::failure{error{fault::invalid, "there is no such memory"}};
-  return state_->vector_of(*all->front().author, *all->front().entry);
-}
-
 std::optional<graph_field> replica::field(std::string_view node, std::string_view name) const {
   return state_->graph.field({node, name});
 }
@@ -175,6 +167,7 @@ std::vector<banned_author> replica::bans() const {
 
 status replica::seal(wall_time now) {
   advance(now);
+  if (auto wrong = purge()) return wrong;
   return state_->seal();
 }
 
@@ -222,13 +215,28 @@ messages::result<merge_counts, error> replica::merge(std::span<const std::byte> 
     const status wrong = state_->accept(kind, bytes, 0, counts);
     if (wrong && wrong->kind == fault::storage) failed = wrong;
   });
+  if (!failed) failed = purge();
   if (failed) return messages::failure{*failed};
   return counts;
 }
 
 replica_changes replica::take_changes() {
-  return {state_->memories.take_changes(), state_->graph.take_changes(),
-          std::exchange(state_->new_bans, {})};
+  replica_state& self = *state_;
+  replica_changes changes{self.memories.take_changes(), self.graph.take_changes(),
+                          std::exchange(self.new_bans, {})};
+  std::erase_if(changes.fields, [](const auto& one) { return is_reserved_node(one.node); });
+  const auto note_evictions = [&](const auto& view, const char* what) {
+    if (view.evictions() > 0)
+      self.warnings.try_emplace(std::string("an author exceeds its quota, so its oldest ") + what +
+                                " are dropped");
+  };
+  note_evictions(self.patterns, "patterns");
+  note_evictions(self.memories, "memories");
+  note_evictions(self.graph, "fields");
+  for (auto& [text, is_reported] : self.warnings) {
+    if (!std::exchange(is_reported, true)) changes.warnings.push_back(text);
+  }
+  return changes;
 }
 
 replica_statistics replica::statistics() const {
@@ -243,6 +251,12 @@ replica_statistics replica::statistics() const {
                          .banned = self.bans.size(),
                          .rejected_records = self.rejected_records,
                          .lag_seconds = self.lag_seconds};
+  for (const auto node : {tombstones_node, former_keys_node}) {
+    if (const auto* reserved = self.graph.find_group(node)) {
+      --out.nodes;
+      out.fields -= reserved->size();
+    }
+  }
   for (const auto& [id, author] : self.authors) {
     if (author.log.bytes() + author.live_bytes() > 0) ++out.authors;
     out.batches += author.log.batches().size();

@@ -25,8 +25,7 @@ class replica {
  public:
   using wall_time = messages::wall_time;
 
-  /// Loads what the store holds. What the folder's previous owner wrote without a ticket becomes
-  /// this agent's.
+  /// Loads what the store holds. What the folder's previous owner wrote becomes this agent's.
   ///
   /// Errors: invalid options; not_authorised if the invitation does not grant writing;
   ///         wrong_dimension if the stored memories do not fit the options; storage.
@@ -49,8 +48,22 @@ class replica {
   /// All known actions of a state, sorted by name.
   [[nodiscard]] std::vector<action_estimate> estimates(std::string_view state) const;
 
+  /// Storing a memory again renews its time. Without `metadata`, it keeps what it had.
   messages::result<memory_id, error> remember(std::string_view text, std::span<const float> vector,
-                                              wall_time now);
+                                              wall_time now,
+                                              const std::optional<memory_metadata>& metadata = {});
+  /// Stores a memory in place of another, which is forgotten. Without a vector, only the metadata
+  /// changes.
+  messages::result<memory_id, error> update(const memory_id& id, std::string_view text,
+                                            std::span<const float> vector, wall_time now,
+                                            const std::optional<memory_metadata>& metadata = {});
+  /// Removes this agent's memories, or for a coordinator anyone's, from the logs and the store.
+  /// Errors: invalid for an unknown id; not_authorised. Nothing is forgotten then.
+  [[nodiscard]] status forget(std::span<const memory_id> ids, wall_time now);
+  /// Newest first.
+  [[nodiscard]] std::vector<memory_record> memories(const memory_filter& filter) const;
+  /// Whether a memory's signed vector has this replica's embedder and dimension.
+  [[nodiscard]] bool has_own_embedder(const memory_id& id) const;
   [[nodiscard]] std::optional<stored_memory> memory(const memory_id& id) const;
   /// The signed original, from the store if there is one.
   messages::result<std::vector<float>, error> vector_of(const memory_id& id) const;
@@ -95,6 +108,8 @@ class replica {
   /// Verifies, stores and applies one record, and adds to `counts`. Returns why it was rejected.
   status accept(record_kind kind, std::span<const std::byte> bytes, std::uint64_t source,
                 wall_time now, merge_counts& counts);
+  /// Call after `accept`: removes the batches that hold forgotten memories.
+  [[nodiscard]] status purge();
   /// Records are listed from the first call on.
   std::vector<new_record> take_new_records();
   [[nodiscard]] std::vector<log_head> heads() const;

@@ -23,51 +23,15 @@ bool role_grants_writing(std::string_view role) {
   return role == "coordinator" || role == "worker" || role == "specialist" || role == "scout";
 }
 
-status check_batch_vectors(const batch& arrived, const replica_options& options) {
-  for (const memory_entry& entry : arrived.entries.memories) {
-    if (entry.dimension == options.dimension && arrived.embedder == options.embedder) continue;
-    return author_error(fault::wrong_dimension, arrived.author,
-                        "has memories of dimension " + std::to_string(entry.dimension) +
-                            " from the embedder \"" + messages::printable(arrived.embedder) +
-                            "\", but this agent uses dimension " +
-                            std::to_string(options.dimension) + " and \"" +
-                            messages::printable(options.embedder) + '"');
-  }
-  return {};
-}
-
-/// Calls `visit` with the key and bytes of each stored record of a kind, until it returns an error.
-template <class Visit>
-status visit_stored_records(record_store& store, record_kind kind, const Visit& visit) {
-  const auto keys = store.keys(kind);
-  if (!keys) return keys.error();
-  for (const auto& key : *keys) {
-    const auto content = store.read(kind, key, 0, whole_record);
-    if (!content) return content.error();
-    if (content->empty()) continue;  // An earlier record has replaced or banned it.
-    if (auto wrong = visit(key, *content)) return wrong;
-  }
-  return {};
-}
-
-/// Appends the entries of a batch, with the vectors copied out of its bytes.
-void append_with_vectors(entry_lists& into, const batch& source) {
-  for (const auto& entry : source.entries.patterns) into.patterns.push_back(entry);
-  for (const auto& entry : source.entries.fields) into.fields.push_back(entry);
-  for (const auto& stored : source.entries.memories) {
-    memory_entry& entry = into.memories.emplace_back(stored);
-    entry.vector.resize(entry.dimension);
-    std::memcpy(entry.vector.data(), &source.bytes[entry.offset], entry.dimension * sizeof(float));
-  }
-}
-
 }  // namespace
 
 status replica_state::authorise(const batch& arrived) const {
-  if (options.coordinators.empty()) return {};
+  if (options.coordinators.empty() && (loading || !arrived.redactor)) return {};
   const auto reject = [&](const std::string& what) {
     return author_error(fault::not_authorised, arrived.author, what);
   };
+  if (arrived.redactor && !options.coordinators.contains(*arrived.redactor))
+    return reject("has a batch that was redacted by a coordinator that is not this agent's");
   const auto& ticket = arrived.invitation;
   if (arrived.network != options.network) {
     return reject("belongs to the network \"" + messages::printable(arrived.network) +
@@ -131,7 +95,10 @@ status replica_state::accept_batch(const shared_batch& arrived, std::uint64_t so
     const log_position& position = arrived->position;
     const bool replaced = position.sequence <= log->replaced_up_to(position.incarnation);
     if (replaced) erase_stale_copy();
-    if (replaced || log->find(position) != nullptr) {
+    const batch* held = log->find(position);
+    const bool redacts = held != nullptr && arrived->redactor && arrived->hash == held->hash &&
+                         arrived->entries.size() < held->entries.size();
+    if (replaced || (held != nullptr && !redacts)) {
       counts.known += arrived->entries.size();
       return {};
     }
@@ -143,12 +110,16 @@ status replica_state::accept_batch(const shared_batch& arrived, std::uint64_t so
     return author_error(fault::quota_exceeded, author,
                         "exceeds the limit of " + std::to_string(options.authors_max) + " authors");
   }
-  if (auto wrong = check_batch_vectors(*arrived, options)) return wrong;
+  if (auto wrong = check_vectors(*arrived)) return wrong;
+  if (auto wrong = check_former_keys(*arrived)) return wrong;
+  // Only the author and the coordinator can sign the rest of such a batch.
+  if (!loading && author != own.first && !is_coordinator() && holds_forgotten(*arrived))
+    return author_error(fault::invalid, author, "has a batch with a forgotten memory");
   if (source != 0 && author != own.first) {
     lag_seconds = std::max(0.0, (now - static_cast<double>(arrived->time_ms)) / 1000);
   }
   if (auto wrong = insert(arrived, source, counts)) return wrong;
-  return author == own.first ? continue_patterns(*arrived) : status();
+  return author == own.first && !loading ? continue_patterns(*arrived) : status();
 }
 
 status replica_state::insert(shared_batch arrived, std::uint64_t source, merge_counts& counts) {
@@ -162,6 +133,13 @@ status replica_state::insert(shared_batch arrived, std::uint64_t source, merge_c
     arrived = std::make_shared<const batch>(std::move(without_vectors));
   }
   author_slot& author = *authors.try_emplace(arrived->author).first;
+  const batch* original = author.second.log.find(arrived->position);
+  const bool redacts = original != nullptr;
+  if (redacts) {
+    withdraw_batch(author, *original);
+    author.second.log.erase(arrived->position);
+    is_compaction_due = true;
+  }
   const std::vector<shared_batch> removed = author.second.log.insert(arrived);
   const std::array<std::size_t*, 3> tally = {&counts.added, &counts.changed, &counts.known};
   for_each_entry(arrived->entries, [&](const auto& entry) {
@@ -173,14 +151,19 @@ status replica_state::insert(shared_batch arrived, std::uint64_t source, merge_c
     for (const auto& one : entries.memories) latest_own_time = std::max(latest_own_time, one.time);
   }
   for (const shared_batch& one : removed) discard(author, *one);
-  if (!removed.empty()) offer_all_again(author);
+  if (redacts || !removed.empty()) offer_all_again(author);
   ++revision;
   if (new_records) new_records->push_back({author.first, arrived->position, source});
   return {};
 }
 
-void replica_state::discard(author_slot& author, const batch& removed) {
+void replica_state::withdraw_batch(author_slot& author, const batch& removed) {
   for_each_entry(removed.entries, [&](const auto& entry) { withdraw(author, entry); });
+  is_compaction_due = is_compaction_due || holds_forgotten(removed);
+}
+
+void replica_state::discard(author_slot& author, const batch& removed) {
+  withdraw_batch(author, removed);
   // If this fails, the next start erases the batch.
   if (options.store) {
     static_cast<void>(options.store->erase(record_kind::batch, removed.hash.bytes()));
@@ -188,6 +171,7 @@ void replica_state::discard(author_slot& author, const batch& removed) {
 }
 
 void replica_state::offer_all_again(author_slot& author) {
+  patterns.clear_earlier(author.first);
   const auto offer_one = [&](const auto& entry) { offer(author, entry); };
   for (const auto& held : author.second.log.batches()) {
     for_each_entry(held.second->entries, offer_one);
@@ -244,6 +228,7 @@ status replica_state::impose(const banned_author& summary, record_kind kind, byt
       authors.erase(found);
     }
   }
+  patterns.clear_earlier(id);
   ++revision;
   new_bans.push_back(summary);
   if (new_records && summary.shared) new_records->push_back({id, std::nullopt, source});
@@ -278,98 +263,45 @@ messages::result<std::vector<float>, error> replica_state::vector_of(
   return vector;
 }
 
-status replica_state::load_unsigned_entries(const std::optional<author_id>& owner,
-                                            entry_lists& inherited) {
-  // Each key is the embedder's name, or nothing, followed by a hash.
-  return visit_stored_records(
-      *options.store, record_kind::unsigned_entry, [&](bytes key, bytes content) -> status {
-        auto entries = decode_entries(content);
-        if (!entries || key.size() < batch_hash::size) {
-          return error{fault::storage, "the agent's folder holds a damaged entry"};
-        }
-        batch holder{.entries = std::move(*entries), .author = own.first};
-        holder.embedder.assign(reinterpret_cast<const char*>(key.data()),
-                               key.size() - batch_hash::size);
-        if (auto wrong = check_batch_vectors(holder, options)) return wrong;
-        if (bans.contains(own.first)) return {};
-        if (owner && owner != own.first) {
-          for (pattern_entry& entry : std::exchange(holder.entries.patterns, {})) {
-            // What the owner has signed stays its own, and must not count twice.
-            if (const auto* old = patterns.find(key_of(entry), *owner))
-              remove_experience(entry, *old);
-            inherited.patterns.push_back(std::move(entry));
-          }
-        }
-        hold_unsigned(holder.entries);
-        return {};
-      });
-}
-
-status replica_state::load_former_owners(const std::optional<author_id>& owner) {
-  const bytes key = messages::bytes_of("former owners");
-  auto ids = options.store->read(record_kind::setting, key, 0, whole_record);
-  if (!ids) return ids.error();
-  bool is_listed = !owner || owner == own.first;
-  for (std::size_t at = 0; at + author_id::size <= ids->size(); at += author_id::size) {
-    const author_id former = author_id::from(bytes(*ids).subspan(at, author_id::size)).value();
-    patterns.add_former_self(former);
-    is_listed = is_listed || former == owner;
-  }
-  if (is_listed) return {};
-  patterns.add_former_self(*owner);
-  for (const std::byte one : owner->bytes()) ids->push_back(one);
-  return options.store->put(record_kind::setting, key, *ids);
-}
-
-status replica_state::adopt(entry_lists inherited) {
-  // The latest entry of a key includes the earlier ones, which `write_experience` then skips.
-  auto experience = std::exchange(inherited.patterns, {});
-  std::sort(experience.begin(), experience.end(),
-            [](const auto& a, const auto& b) { return supersedes(a, b); });
-  if (auto wrong = write_all(inherited)) return wrong;
-  for (const pattern_entry& entry : experience) {
-    if (auto wrong = write_experience(entry)) return wrong;
+status replica_state::check_vectors(const batch& arrived) const {
+  if (loading ? options.loads_other_embedders : options.merges_other_embedders) return {};
+  for (const memory_entry& entry : arrived.entries.memories) {
+    if (entry.dimension == options.dimension && arrived.embedder == options.embedder) continue;
+    return author_error(
+        fault::wrong_dimension, arrived.author,
+        "has memories of dimension " + std::to_string(entry.dimension) + " from the embedder \"" +
+            messages::printable(arrived.embedder) + "\", but this agent uses dimension " +
+            std::to_string(options.dimension) + " and \"" + messages::printable(options.embedder) +
+            '"' + (loading ? "; the option reembed embeds their texts again" : ""));
   }
   return {};
 }
 
-status replica_state::load() {
-  record_store& store = *options.store;
-  const bytes owner_key = messages::bytes_of("owner");
-  const auto owner_bytes = store.read(record_kind::setting, owner_key, 0, whole_record);
-  if (!owner_bytes) return owner_bytes.error();
-  const auto owner = author_id::from(*owner_bytes);
-  std::vector<batch> inherited;
-  loading = true;
-  for (const auto kind : {record_kind::ban, record_kind::evidence, record_kind::batch}) {
-    auto wrong = visit_stored_records(store, kind, [&](bytes /*key*/, bytes content) -> status {
-      if (kind == record_kind::batch && owner && owner != own.first) {
-        auto stored = decode_batch(content);
-        if (stored && stored->author == owner && !stored->invitation && authorise(*stored)) {
-          inherited.push_back(std::move(*stored));
-          return check_batch_vectors(inherited.back(), options);
-        }
-      }
-      status rejected = accept(kind, content, 0, loaded);
-      const bool fatal = rejected && (rejected->kind == fault::storage ||
-                                      rejected->kind == fault::wrong_dimension);
-      return fatal ? rejected : status();
-    });
-    if (wrong) return wrong;
+status replica_state::check_former_keys(const batch& arrived) {
+  if (loading || !is_coordinator() || options.coordinators.contains(arrived.author)) return {};
+  for (const field_entry& entry : arrived.entries.fields) {
+    if (entry.node != former_keys_node || graph.find(key_of(entry), arrived.author) != nullptr)
+      continue;
+    const auto former = messages::octets_from_hex<author_id>(entry.field);
+    if (!former || !bans.contains(*former)) continue;
+    const std::string reason = "it uses the folder of the banned agent " + entry.field;
+    const auto proof = sign_ban({options.network, arrived.author, reason}, *options.identity);
+    if (auto wrong = impose({arrived.author, reason, true}, record_kind::ban, proof, 0))
+      return wrong;
+    return author_error(fault::banned, arrived.author, "is banned: " + reason);
   }
-  loading = false;
-  entry_lists entries;
-  if (auto wrong = load_unsigned_entries(owner, entries)) return wrong;
-  if (auto wrong = load_former_owners(owner)) return wrong;
-  for (const batch& one : inherited) append_with_vectors(entries, one);
-  if (entries.size() > 0) {
-    if (auto wrong = adopt(std::move(entries))) return wrong;
+  return {};
+}
+
+messages::result<entry_lists, error> replica_state::entries_of(const batch& held) const {
+  const auto content = bytes_of(held);
+  if (!content) return messages::failure{content.error()};
+  entry_lists entries = held.entries;
+  for (memory_entry& entry : entries.memories) {
+    entry.vector.resize(entry.dimension);
+    std::memcpy(entry.vector.data(), &content->at(entry.offset), entry.dimension * sizeof(float));
   }
-  for (const batch& one : inherited) {
-    if (auto wrong = store.erase(record_kind::batch, one.hash.bytes())) return wrong;
-  }
-  if (owner == own.first) return {};
-  return store.put(record_kind::setting, owner_key, own.first.bytes());
+  return entries;
 }
 
 }  // namespace starling::knowledge

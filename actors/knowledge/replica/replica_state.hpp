@@ -1,7 +1,9 @@
 #pragma once
 
+#include <cmath>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <limits>
 #include <map>
 #include <optional>
@@ -25,6 +27,31 @@ inline constexpr std::size_t whole_record = std::numeric_limits<std::size_t>::ma
 
 inline double milliseconds_of(messages::wall_time time) {
   return static_cast<double>(time.time_since_epoch().count()) / 1000;
+}
+
+inline double just_after(double time) {
+  return std::max(time + 0.001, std::nextafter(time, 2 * time));
+}
+
+/// Nodes of the graph that the protocol uses; their fields are ids in hexadecimal. As fields, they
+/// pass through agents of earlier releases.
+inline constexpr std::string_view tombstones_node = "$starling/forgotten";
+inline constexpr std::string_view former_keys_node = "$starling/former";
+
+inline bool is_reserved_node(std::string_view node) {
+  return node == tombstones_node || node == former_keys_node;
+}
+
+/// The key of an unsigned entry in the store.
+template <class Entry>
+std::string unsigned_key_of(const Entry& entry) {
+  const entry_key key = key_of(entry);
+  std::string name =
+      (std::is_same_v<Entry, field_entry> ? "f" : "p") + std::to_string(key.first.size()) + ':';
+  const batch_hash hash = sha256_of(messages::bytes_of(name.append(key.first).append(key.second)));
+  name.clear();
+  if constexpr (std::is_same_v<Entry, memory_entry>) name = entry.embedder;
+  return name.append(reinterpret_cast<const char*>(hash.value.data()), hash.value.size());
 }
 
 /// The set of memories, and its net changes.
@@ -61,14 +88,6 @@ struct ban_state {
 template <class Entry>
 using unsigned_entries = std::map<std::pair<std::string, std::string>, std::unique_ptr<Entry>>;
 
-/// What this process has added to one of its author's patterns. An earlier process may have signed
-/// more than this one knew, and then the addition is repeated on top of that.
-struct recent_experience {
-  pattern_entry added;    ///< Its time is that of the live entry that includes it.
-  double since = 0;       ///< No entry from before this time includes any of `added`.
-  double base_time = -1;  ///< Of the entry that it was added to, if there was one.
-};
-
 struct replica_state {
   /// The views point at the id, at the entries of the batches, and at the unsigned entries.
   using author_slot = std::pair<const author_id, author_state>;
@@ -76,12 +95,39 @@ struct replica_state {
 
   explicit replica_state(replica_options checked);
 
-  // replica_merge.cpp
+  // replica_load.cpp
   status load();
+  /// Leaves out the batches whose entries this agent must sign again.
+  status load_records(const std::optional<author_id>& owner, std::vector<shared_batch>& inherited);
   status load_unsigned_entries(const std::optional<author_id>& owner, entry_lists& inherited);
   status load_former_owners(const std::optional<author_id>& owner);
   /// Signs again, as this agent's, what the folder's previous owner has left.
-  status adopt(entry_lists inherited);
+  status adopt(const author_id& owner, entry_lists inherited);
+  /// Signs, with the former key, an empty snapshot.
+  status retire(const author_log& former);
+
+  // replica_memories.cpp
+  [[nodiscard]] const memory_view::vote* preferred_copy(const memory_id& id) const;
+  /// The time up to which the author or a coordinator has forgotten a memory, or -1.
+  [[nodiscard]] double forgotten_until(const author_id& author, const memory_id& id) const;
+  [[nodiscard]] bool is_forgotten(const author_id& author, const memory_entry& entry) const {
+    return entry.time <= forgotten_until(author, entry.id);
+  }
+  [[nodiscard]] bool holds_forgotten(const batch& held) const;
+  /// The time for a tombstone, if this agent may forget the memory.
+  [[nodiscard]] messages::result<double, error> time_to_forget(const memory_id& id) const;
+  status write_tombstone(const memory_id& id, double until);
+  status write_memory(memory_entry& entry, bool replaces);
+  status purge();
+  status purge_own();
+  status purge_batch(author_slot& author, const shared_batch& held);
+
+  // replica_merge.cpp
+  [[nodiscard]] status check_vectors(const batch& arrived) const;
+  /// Bans an author that takes over the entries of a banned key, if this is the coordinator.
+  status check_former_keys(const batch& arrived);
+  /// The entries of a held batch, with their vectors.
+  [[nodiscard]] messages::result<entry_lists, error> entries_of(const batch& held) const;
   status accept(record_kind kind, bytes content, std::uint64_t source, merge_counts& counts);
   status accept_batch(const shared_batch& arrived, std::uint64_t source, merge_counts& counts);
   status accept_ban(record_kind kind, bytes content, std::uint64_t source, merge_counts& counts);
@@ -89,6 +135,7 @@ struct replica_state {
   /// Stores and applies a batch that is neither held nor replaced.
   status insert(shared_batch arrived, std::uint64_t source, merge_counts& counts);
   status impose(const banned_author& summary, record_kind kind, bytes proof, std::uint64_t source);
+  void withdraw_batch(author_slot& author, const batch& removed);
   void discard(author_slot& author, const batch& removed);
   void offer_all_again(author_slot& author);
   [[nodiscard]] messages::result<std::vector<std::byte>, error> bytes_of(
@@ -100,18 +147,22 @@ struct replica_state {
   [[nodiscard]] status check_writer() const;
   template <class Entry>
   status write(Entry entry);
-  status write_all(const entry_lists& entries);
-  /// Adds observations to the own pattern.
-  status write_experience(const pattern_entry& added);
-  /// Repeats recent experience on top of the patterns of an own batch from an earlier process.
+  template <class Entry>
+  status store_unsigned(Entry entry);
+  /// Merges entries into the own ones. With `again`, also those that are signed already.
+  status write_all(const entry_lists& entries, bool again = false);
+  [[nodiscard]] bool has_expired() const;
+  [[nodiscard]] bool is_coordinator() const { return options.coordinators.contains(own.first); }
+  /// Signs the sum of this process's patterns and another's, since earlier releases do not add
+  /// them.
   status continue_patterns(const batch& earlier);
   void hold_unsigned(const entry_lists& entries);
   template <class Entry>
   void hold_unsigned(Entry entry);
   void drop_unsigned();
-  status make_room(std::size_t size, std::size_t freed, std::size_t fields_freed);
+  status make_room(std::size_t size, std::size_t freed, std::size_t kept_freed);
   status seal();
-  /// Replaces the own logs by the fields, and the newest other entries that fit into `bytes_max`.
+  /// Replaces the own logs by the live entries, with the newest patterns up to `bytes_max`.
   status sign_snapshot(std::size_t bytes_max);
   status sign(entry_lists entries, std::vector<log_position> replaces);
 
@@ -120,6 +171,15 @@ struct replica_state {
   graph_view& view_for(const field_entry& /*entry*/) { return graph; }
   template <class Entry>
   offer_outcome offer(author_slot& author, const Entry& entry) {
+    if constexpr (std::is_same_v<Entry, memory_entry>) {
+      if (is_forgotten(author.first, entry)) {
+        is_purge_due = true;
+        return offer_outcome::known;
+      }
+    } else if constexpr (std::is_same_v<Entry, field_entry>) {
+      is_purge_due = is_purge_due || entry.node == tombstones_node;
+    }
+
     return view_for(entry).offer(author.first, author.second.share<Entry>(), entry);
   }
   template <class Entry>
@@ -153,7 +213,8 @@ struct replica_state {
   std::tuple<unsigned_entries<pattern_entry>, unsigned_entries<memory_entry>,
              unsigned_entries<field_entry>>
       pending;
-  std::map<std::pair<std::string, std::string>, recent_experience> recent;
+  /// The memories in stored batches that are not admitted.
+  std::multimap<memory_id, batch_hash> unused_memories;
   pattern_view patterns;
   memory_view memories;
   graph_view graph;
@@ -170,6 +231,10 @@ struct replica_state {
   double lag_seconds = 0;
   std::optional<std::vector<new_record>> new_records;
   std::vector<banned_author> new_bans;
+  bool is_purge_due = false;
+  bool is_compaction_due = false;
+
+  std::map<std::string, bool> warnings;  ///< Whether each has been reported.
 };
 
 }  // namespace starling::knowledge

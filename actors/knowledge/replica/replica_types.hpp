@@ -16,9 +16,9 @@ namespace starling::knowledge {
 /// What one author may hold. All agents of a swarm must use the same.
 struct author_quota {
   std::size_t patterns = 10'000;  ///< The oldest make room.
-  std::size_t memories = 10'000;  ///< The oldest make room.
+  std::size_t memories = 10'000;  ///< One more is an error.
   std::size_t fields = 100'000;   ///< One more is an error.
-  /// The oldest patterns and memories make room; if that is not enough, the write is an error.
+  /// The oldest patterns make room; if that is not enough, the write is an error.
   std::size_t bytes = std::size_t{128} << 20U;
 };
 
@@ -43,6 +43,14 @@ struct replica_options {
 
   std::shared_ptr<record_store> store{};       ///< None: nothing outlives the replica.
   std::shared_ptr<batch_verifier> verifier{};  ///< None: one without a cache.
+  double step = 0.1;  ///< The least weight of a new observation. 0 gives plain means.
+  /// Whether memories from other embedders are accepted: from other agents, and from the store.
+  bool merges_other_embedders = false;
+  bool loads_other_embedders = false;
+  /// The key with which the store was last used, if it is another, and its invitation. It signs
+  /// that its entries have moved to `identity`.
+  std::shared_ptr<const messages::identity> former_identity{};
+  std::optional<messages::peer_invitation> former_invitation{};
 };
 
 /// Entries, by what a merge did with them. A ban or evidence counts as one entry, and so does a
@@ -92,6 +100,26 @@ struct stored_memory {
   std::vector<author_id> authors;  ///< Sorted.
 };
 
+/// A memory as one author has stored it.
+struct memory_record {
+  memory_id id;
+  std::string text;
+  author_id author;
+  double time = 0;  ///< When it was last stored, in milliseconds since 1970.
+  memory_metadata metadata{};
+};
+
+struct memory_filter {
+  std::vector<memory_id> ids{};      ///< Empty: any.
+  std::vector<author_id> authors{};  ///< Empty: any.
+  memory_metadata where{};           ///< The metadata must have all these values.
+  std::string contains{};            ///< A part of the text.
+  double since = 0;                  ///< The earliest time.
+  std::optional<double> before{};
+  std::size_t offset = 0;  ///< How many of the newest matches to skip.
+  std::size_t count = 0;   ///< 0: no limit.
+};
+
 /// An author has begun or ceased to hold a memory.
 struct memory_change {
   memory_id id;
@@ -105,6 +133,7 @@ struct replica_changes {
   /// Only while `watch_graph` is on. A field that a ban has removed is null, with time 0.
   std::vector<field_entry> fields{};
   std::vector<banned_author> bans{};
+  std::vector<std::string> warnings{};
 };
 
 /// A batch, ban or evidence, as it is sent and exported.

@@ -22,10 +22,6 @@ constexpr std::size_t unsigned_entries_max = 16'384;
 /// How far a write may move the graph's clock ahead to follow the author's own earlier write.
 constexpr double graph_clock_lead_max_ms = 1000;
 
-double just_after(double time) {
-  return std::max(time + 0.001, std::nextafter(time, 2 * time));
-}
-
 void append_entry(entry_lists& lists, pattern_entry entry) {
   lists.patterns.push_back(std::move(entry));
 }
@@ -44,13 +40,16 @@ class own_batch_series {
   template <class Entry>
   void add(Entry entry) {
     if (wrong_) return;
+    bool fits = bytes_ + size_of(entry) <= batch_entry_bytes_max;
     if constexpr (std::is_same_v<Entry, memory_entry>) {
       auto vector = state_.vector_of(state_.own.first, entry);
       if (!vector) wrong_ = vector.error();
       if (!vector) return;
       entry.vector = std::move(*vector);
+      const auto& first = entries_.memories.empty() ? entry : entries_.memories.front();
+      fits = fits && first.embedder == entry.embedder && first.dimension == entry.dimension;
     }
-    if (bytes_ + size_of(entry) > batch_entry_bytes_max) {
+    if (!fits) {
       wrong_ = state_.sign(std::exchange(entries_, {}), {});
       bytes_ = 0;
     }
@@ -74,14 +73,19 @@ class own_batch_series {
 
 }  // namespace
 
+bool replica_state::has_expired() const {
+  return options.invitation &&
+         now / 1000 > static_cast<double>(options.invitation->expires_seconds);
+}
+
 status replica_state::check_writer() const {
   if (const auto ban = bans.find(own.first); ban != bans.end()) {
     return error{fault::banned, "this agent is banned: " + ban->second.summary.reason};
   }
-  const auto& ticket = options.invitation;
-  if (ticket && now / 1000 > static_cast<double>(ticket->expires_seconds)) {
+  if (has_expired() && !options.store) {
     return error{fault::not_authorised,
-                 "this agent's ticket has expired; ask the coordinator for a new one"};
+                 "this agent's ticket has expired, and it has no folder to keep writes in; ask the "
+                 "coordinator for a new one"};
   }
   return {};
 }
@@ -91,6 +95,7 @@ void replica_state::hold_unsigned(Entry entry) {
   if constexpr (!std::is_same_v<Entry, field_entry>) {
     latest_own_time = std::max(latest_own_time, entry.time);
   }
+  if constexpr (std::is_same_v<Entry, pattern_entry>) entry.log = last_signed.incarnation;
   auto held = std::make_unique<Entry>(std::move(entry));
   const entry_key key = key_of(*held);
   auto& place =
@@ -111,15 +116,19 @@ void replica_state::drop_unsigned() {
   if (options.store) static_cast<void>(options.store->erase_all(record_kind::unsigned_entry));
 }
 
-status replica_state::make_room(std::size_t size, std::size_t freed, std::size_t fields_freed) {
+status replica_state::make_room(std::size_t size, std::size_t freed, std::size_t kept_freed) {
   const std::size_t quota = options.quota.bytes;
   if (own.second.live_bytes() - freed + size <= quota) return {};
-  const std::size_t needed = own.second.share<field_entry>().bytes - fields_freed + size;
+  const std::size_t evictable = has_expired() ? 0 : own.second.share<pattern_entry>().bytes;
+  const std::size_t needed = own.second.live_bytes() - evictable - kept_freed + size;
   if (needed > quota) {
-    return error{fault::quota_exceeded, "the write needs " + std::to_string(needed) +
-                                            " bytes with this agent's graph fields; its quota is " +
-                                            std::to_string(quota)};
+    return error{fault::quota_exceeded,
+                 "the write needs " + std::to_string(needed) +
+                     " bytes with this agent's memories and fields; its quota is " +
+                     std::to_string(quota)};
   }
+  warnings.try_emplace(
+      "this agent has reached its quota of bytes, so its oldest patterns are dropped");
   // An eighth stays free, so that not every later write needs a snapshot.
   return sign_snapshot((quota - needed) / 8 * 7);
 }
@@ -135,16 +144,19 @@ status replica_state::write(Entry entry) {
                                             std::to_string(options.quota.fields) + " graph fields"};
   }
   const std::size_t freed = live != nullptr ? size_of(*live) : 0;
-  if (auto wrong = make_room(size_of(entry), freed, is_field ? freed : 0)) return wrong;
+  if (auto wrong =
+          make_room(size_of(entry), freed, std::is_same_v<Entry, pattern_entry> ? 0 : freed))
+    return wrong;
   if (unsigned_count() >= unsigned_entries_max) {
     if (auto wrong = seal()) return wrong;
   }
+  return store_unsigned(std::move(entry));
+}
+
+template <class Entry>
+status replica_state::store_unsigned(Entry entry) {
   if (options.store) {
-    std::string name = (is_field ? "f" : "p") + std::to_string(key.first.size()) + ':';
-    name.append(key.first).append(key.second);
-    const batch_hash hash = sha256_of(messages::bytes_of(name));
-    name = std::is_same_v<Entry, memory_entry> ? options.embedder : "";
-    name.append(reinterpret_cast<const char*>(hash.value.data()), hash.value.size());
+    const std::string name = unsigned_key_of(entry);
     entry_lists one;
     append_entry(one, entry);
     auto wrong = options.store->put(record_kind::unsigned_entry, messages::bytes_of(name),
@@ -155,55 +167,37 @@ status replica_state::write(Entry entry) {
   return {};
 }
 
-status replica_state::write_all(const entry_lists& entries) {
-  status wrong = check_writer();
-  for_each_entry(entries, [&](const auto& entry) {
-    if (!wrong) wrong = write(entry);
+template status replica_state::write(memory_entry);
+
+status replica_state::write_all(const entry_lists& entries, bool again) {
+  status wrong;
+  for_each_entry(entries, [&]<class Entry>(Entry entry) {
+    const Entry* live = view_for(entry).find(key_of(entry), own.first);
+    if constexpr (std::is_same_v<Entry, pattern_entry>) {
+      if (live != nullptr) {
+        auto all = patterns.merged(own.first, *live);
+        merge_experience(all, entry, options.step);
+        entry = std::move(all);
+      }
+    }
+    const bool is_needed =
+        live == nullptr || (again ? !supersedes(*live, entry) : supersedes(entry, *live));
+    if (!wrong && is_needed) wrong = store_unsigned(std::move(entry));
   });
   return wrong;
 }
 
-status replica_state::write_experience(const pattern_entry& added) {
-  const pattern_entry* live = patterns.find(key_of(added), own.first);
-  if (live != nullptr && live->time >= added.time) return {};
-  const double base_time = live != nullptr ? live->time : -1;
-  pattern_entry entry = live != nullptr ? *live : added;
-  if (live != nullptr) add_experience(entry, added);
-  if (auto wrong = write(std::move(entry))) return wrong;
-  recent_experience& known = recent[{added.state, added.action}];
-  if (known.added.visits > 0 && known.added.time == base_time) {
-    add_experience(known.added, added);
-  } else {
-    known = {added, added.time, base_time};
-  }
-  if (recent.size() > 2 * options.quota.patterns) {
-    std::erase_if(recent, [&](const auto& one) {
-      return patterns.find(key_of(one.second.added), own.first) == nullptr;
-    });
-  }
-  return {};
-}
-
 status replica_state::continue_patterns(const batch& earlier) {
-  bool changed = false;
+  entry_lists sums;
   for (const pattern_entry& old : earlier.entries.patterns) {
-    const auto found = recent.find({old.state, old.action});
     const pattern_entry* live = patterns.find(key_of(old), own.first);
-    if (found == recent.end() || live == nullptr) continue;
-    recent_experience& known = found->second;
-    if (live->time != known.added.time || old.time <= known.base_time || old.time >= known.since)
-      continue;
-    pattern_entry entry = old;
-    add_experience(entry, known.added);
-    const double time = std::max(now, just_after(latest_own_time));
-    entry.time = time;
-    if (auto wrong = write(std::move(entry))) return wrong;
-    known.added.time = time;
-    known.base_time = old.time;
-    changed = true;
+    if (live != nullptr && patterns.merged(own.first, *live).visits > live->visits)
+      sums.patterns.push_back(old);
   }
+  if (sums.size() == 0) return {};
+  if (auto wrong = write_all(sums)) return wrong;
   // At once, so that the logs do not look complete to `sync` before they are.
-  return changed ? seal() : status();
+  return seal();
 }
 
 status replica_state::sign(entry_lists entries, std::vector<log_position> replaces) {
@@ -215,7 +209,7 @@ status replica_state::sign(entry_lists entries, std::vector<log_position> replac
                 .position = {last_signed.incarnation, last_signed.sequence + 1},
                 .previous = last_signed_hash,
                 .time_ms = static_cast<std::uint64_t>(std::max(0.0, std::min(now, expiry))),
-                .embedder = entries.memories.empty() ? "" : options.embedder,
+                .embedder = entries.memories.empty() ? "" : entries.memories.front().embedder,
                 .replaces = std::move(replaces)};
   content.entries = std::move(entries);
   const std::vector<std::byte> signed_bytes = sign_batch(content, *options.identity);
@@ -248,16 +242,18 @@ status replica_state::sign_snapshot(std::size_t bytes_max) {
   std::vector<log_position> cuts = own.second.log.replaceable(last_signed).cuts;
   // Signing a part may complete another snapshot, which would free batches that `live` points into.
   const auto pinned = own.second.log.batches();
+  std::size_t pattern_bytes = 0;
+  std::erase_if(live, [&](const auto& one) {
+    return one.index() == 0 && (pattern_bytes += size_of(*std::get<0>(one))) > bytes_max;
+  });
+  // Oldest first: a new tombstone then arrives together with the end of the snapshot.
+  std::ranges::reverse(live);
   own_batch_series series(*this);
-  std::size_t evictable_bytes = 0;
   for (const auto& one : live) {
-    const bool is_field = std::holds_alternative<const field_entry*>(one);
-    std::visit(
-        [&](const auto* entry) {
-          if (!is_field) evictable_bytes += size_of(*entry);
-          if (is_field || evictable_bytes <= bytes_max) series.add(*entry);
-        },
-        one);
+    if (one.index() == 0) series.add(patterns.merged(own.first, *std::get<0>(one)));
+    if (one.index() == 1 && !is_forgotten(own.first, *std::get<1>(one)))
+      series.add(*std::get<1>(one));
+    if (one.index() == 2) series.add(*std::get<2>(one));
   }
   if (auto wrong = series.finish(std::move(cuts))) return wrong;
   offer_all_again(own);
@@ -266,6 +262,11 @@ status replica_state::sign_snapshot(std::size_t bytes_max) {
 
 status replica_state::seal() {
   if (unsigned_count() == 0) return {};
+  if (has_expired() && options.store) {
+    warnings.try_emplace(
+        "the ticket has expired; writes stay in the folder, and are shared after its renewal");
+    return {};
+  }
   const author_log& log = own.second.log;
   const auto too_long = [&](std::size_t log_bytes, std::size_t logs, std::size_t batches) {
     return log_bytes > 2 * own.second.live_bytes() + snapshot_slack_bytes || logs > snapshot_logs ||
@@ -289,31 +290,12 @@ status replica::learn(std::string_view state, std::string_view action, double re
   entry.next.emplace_back(next_state, 1);
   if (auto wrong = check(entry)) return wrong;
   if (auto wrong = self.check_writer()) return wrong;
-  return self.write_experience(entry);
-}
-
-messages::result<memory_id, error> replica::remember(std::string_view text,
-                                                     std::span<const float> vector, wall_time now) {
-  advance(now);
-  replica_state& self = *state_;
-  if (vector.size() != self.options.dimension) {
-    return messages::failure{
-        error{fault::wrong_dimension, "the vector has dimension " + std::to_string(vector.size()) +
-                                          ", but this agent's memories have dimension " +
-                                          std::to_string(self.options.dimension)}};
-  }
-  if (auto wrong = check_memory(text, vector)) return messages::failure{*wrong};
-  if (auto wrong = self.check_writer()) return messages::failure{*wrong};
-  const memory_id id = memory_id_of(text, vector);
-  if (self.memories.find(key_of(id), self.own.first) != nullptr) return id;
-  const status wrong =
-      self.write(memory_entry{.time = std::max(self.now, just_after(self.latest_own_time)),
-                              .text = std::string(text),
-                              .id = id,
-                              .dimension = static_cast<std::uint32_t>(vector.size()),
-                              .vector = {vector.begin(), vector.end()}});
-  if (wrong) return messages::failure{*wrong};
-  return id;
+  entry.sources = {{self.last_signed.incarnation, 1, entry.reward, time}};
+  const pattern_entry* live = self.patterns.find(key_of(entry), self.own.first);
+  if (live == nullptr) return self.write(std::move(entry));
+  auto all = self.patterns.merged(self.own.first, *live);
+  add_observation(all, entry, self.options.step);
+  return self.write(std::move(all));
 }
 
 status replica::put(std::string_view node, std::string_view field, field_value value,
@@ -342,6 +324,8 @@ status replica::put_dated(field_entry entry, wall_time now) {
   advance(now);
   if (auto wrong = check(entry)) return wrong;
   if (auto wrong = state_->check_writer()) return wrong;
+  if (is_reserved_node(entry.node))
+    return error{fault::invalid, "the node " + entry.node + " is reserved"};
   if (entry.time > state_->graph.now()) {
     return error{fault::future_time, "the write is dated later than this agent's clock"};
   }

@@ -68,6 +68,13 @@ class sqlite_record_store : public record_store {
     return change("DELETE FROM records WHERE kind = ?1", kind);
   }
 
+  status compact() override try {
+    sql_->script("VACUUM; PRAGMA wal_checkpoint(TRUNCATE)");
+    return {};
+  } catch (const sql_error& failed) {
+    return to_error(failed);
+  }
+
   messages::result<std::vector<std::byte>, error> read(record_kind kind, bytes key,
                                                        std::size_t offset,
                                                        std::size_t size) override try {

@@ -205,6 +205,11 @@ status synchronizer::on_records(neighbour_id from, std::span<const record> recor
       return wrong;
     }
   }
+  const auto revision = local_->revision();
+  if (auto wrong = local_->purge()) return wrong;
+  // The answer brings the redacted versions of the batches that were removed.
+  if (revision != local_->revision())
+    outbox_.push_back({from, encode_sync_message(summary_message{digest()})});
   return counts.first_rejection;
 }
 

@@ -16,7 +16,7 @@ namespace {
 
 struct agent_admission_flags {
   job_server coordinator{std::string("http://") + coordinator_address_default};
-  std::string role = "scout";
+  std::string role;
   std::size_t hours = 24;
   std::string out;
   std::string id;
@@ -33,8 +33,9 @@ web_json ask_coordinator(const job_server& coordinator, http_request request) {
 void invite_agent(const agent_admission_flags& flags) {
   if (std::error_code unknown; std::filesystem::is_regular_file(flags.out, unknown))
     throw CLI::ValidationError("--out", flags.out + " exists already (accepted: a new file)");
-  const auto ticket =
-      request_agent_ticket(flags.coordinator, flags.role, std::chrono::hours(flags.hours));
+  const auto ticket = request_agent_ticket(
+      flags.coordinator, flags.role.empty() && flags.id.empty() ? "scout" : flags.role,
+      std::chrono::hours(flags.hours), flags.id);
   if (flags.out.empty()) {
     std::cout << ticket << '\n';
   } else {
@@ -61,6 +62,11 @@ void list_agents(const agent_admission_flags& flags) {
     std::cout << printable(one.value("id", "") + " banned: " + one.value("reason", "")) << '\n';
 }
 
+void forget_memory(const agent_admission_flags& flags) {
+  ask_coordinator(flags.coordinator, {"DELETE", "/api/v1/agents/memories/" + flags.id});
+  std::cout << flags.id << " is forgotten\n";
+}
+
 void ban_agent(const agent_admission_flags& flags) {
   ask_coordinator(
       flags.coordinator,
@@ -71,20 +77,23 @@ void ban_agent(const agent_admission_flags& flags) {
 }  // namespace
 
 std::string request_agent_ticket(const job_server& coordinator, const std::string& role,
-                                 std::chrono::seconds valid_for) {
-  const auto body = as_text({{"role", role}, {"seconds", valid_for.count()}});
-  const auto ticket = actors::parse_peer_ticket(
+                                 std::chrono::seconds valid_for, const std::string& renewed) {
+  web_json terms{{"role", role}, {"seconds", valid_for.count()}};
+  if (!renewed.empty()) terms["renew"] = renewed;
+  const auto body = as_text(terms);
+  const auto ticket = actors::parse_ticket_or_renewal(
       ask_coordinator(coordinator, {"POST", "/api/v1/agents/tickets", {}, body})
           .value("ticket", ""));
   if (!ticket) throw std::runtime_error("the coordinator's answer: " + ticket.error());
   return to_text(*ticket);
 }
 
-void write_ticket_file(const std::filesystem::path& path, const std::string& ticket) {
+void write_ticket_file(const std::filesystem::path& path, const std::string& ticket,
+                       bool replaces) {
   using std::filesystem::perms;
   actors::pending_file file(path);
   auto error = file.write(ticket + '\n', perms::owner_read | perms::owner_write);
-  if (error.empty()) error = file.publish(false);
+  if (error.empty()) error = file.publish(replaces);
   if (!error.empty()) throw std::runtime_error(error);
 }
 
@@ -105,8 +114,14 @@ void add_agent_admission_commands(CLI::App& agent) {
       add("invite", "Create a ticket, which holds an agent's key and role", invite_agent);
   invite->add_option("--role", flags->role, "Role that the ticket grants")
       ->check(one_word_of({"worker", "specialist", "scout"}))
-      ->capture_default_str()
+      ->default_str("scout")
       ->type_name("WORD");
+  invite
+      ->add_option(
+          "--renew", flags->id,
+          "Renew the agent with this id. It keeps the key in its folder, and by default its role")
+      ->check(a_peer_id())
+      ->type_name("AGENT");
   add_count(*invite, "--hours", flags->hours, "Validity period of the ticket, in hours", 1, 87'600);
   invite
       ->add_option("--out", flags->out,
@@ -114,6 +129,11 @@ void add_agent_admission_commands(CLI::App& agent) {
       ->type_name("FILE");
   add("list", "List a coordinator's agents and bans", list_agents)
       ->add_flag("--json", flags->json, "Print JSON, with the coordinator's statistics");
+  add("forget", "Remove any agent's memory from the whole swarm", forget_memory)
+      ->add_option("MEMORY", flags->id, "The memory's id, as `recall` returns it")
+      ->required()
+      ->check(a_peer_id())
+      ->type_name("");
   auto* ban = add("ban", "Ban an agent permanently and remove all that it wrote", ban_agent);
   ban->add_option("AGENT", flags->id, "The agent's id, from `starling agent list`")
       ->required()

@@ -1,5 +1,3 @@
-#include <poll.h>
-#include <unistd.h>
 
 #include <future>
 #include <iostream>
@@ -8,10 +6,13 @@
 
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
+#include <iomanip>
+#include <sstream>
 
 #include "actors/jobs/worker/runtime/remote_worker_driver.hpp"
 #include "actors/knowledge/agent/agent_setup_driver.hpp"
 #include "actors/knowledge/mcp/mcp_driver.hpp"
+#include "actors/knowledge/mcp/shared_folder_driver.hpp"
 #include "actors/system/passing_folder_driver.hpp"
 #include "deploy/cli/agents/agent_admission_commands.hpp"
 #include "deploy/cli/agents/agent_flags.hpp"
@@ -98,43 +99,46 @@ knowledge::agent_options options_of_member(const member_flags& flags) {
   return options;
 }
 
-/// Answers the complete lines that arrive within a short wait. Returns false once stdin has ended.
-bool serve_mcp_lines(knowledge::agent& local, std::string& line) {
-  pollfd input{STDIN_FILENO, POLLIN, 0};
-  if (::poll(&input, 1, agent_poll_interval.count()) <= 0) return true;
-  std::array<char, 1U << 16U> buffer{};
-  const auto size = ::read(STDIN_FILENO, buffer.data(), buffer.size());
-  if (size < 0 && (errno == EINTR || errno == EAGAIN)) return true;
-  const auto received =
-      size > 0 ? std::string_view(buffer.data(), static_cast<std::size_t>(size)) : "\n";
-  for (const char next : received) {
-    if (next != '\n') {
-      // One byte more than the limit, so that the line is rejected as too long.
-      if (line.size() <= knowledge::mcp_message_bytes_max) line += next;
-    } else if (const auto message = std::exchange(line, {}); !message.empty() && message != "\r") {
-      const auto answer = knowledge::answer_mcp_message(local, message, STARLING_VERSION);
-      if (!answer.empty()) std::cout << answer << '\n' << std::flush;
-    }
-  }
-  return size > 0 && std::cout.good();
+/// What the processes that share a folder must agree on.
+std::string shared_settings(const member_flags& flags) {
+  const auto& o = flags.agent.options;
+  std::ostringstream all;
+  all << flags.coordinator.url << ' ' << (o.model.empty() ? o.model : weakly_canonical(o.model))
+      << o.dimension << ' ' << o.step << ' ' << o.byzantine.value_or(SIZE_MAX)
+      << std::quoted(o.text_prefix) << std::quoted(o.query_prefix);
+  if (!o.ticket.empty())
+    all << messages::to_hex(knowledge::load_agent_ticket(o.ticket).invitation.guest.bytes());
+  return all.str();
 }
 
 void run_member(const member_flags& flags) {
-  const auto options = options_of_member(flags);
+  std::optional<knowledge::mcp_streams> streams;
+  if (flags.mcp) {
+    streams.emplace(flags.folder, shared_settings(flags));
+    while (!streams->owns_folder()) {
+      if (asked_to_end() || !streams->forward()) return;
+    }
+  }
+  auto options = options_of_member(flags);
   const auto& url = flags.coordinator.url;
   auto local = url.empty() ? knowledge::agent(options) : knowledge::agent::join(url, options);
   const auto relay = start_gun_relay(local, flags.agent);
   const auto page = open_metrics_page(flags.metrics);
+  options.ticket = local.ticket();
+  // Otherwise the next start without --ticket would go back to the ticket that was requested first.
+  if (const auto kept = options.folder / "ticket";
+      !flags.folder.empty() && !flags.agent.options.ticket.empty() && exists(kept))
+    write_ticket_file(kept, options.ticket, true);
   std::optional<agent_worker> worker;
   if (!url.empty() && local.role() != "scout") worker.emplace(flags, options);
   log_line((url.empty() ? "works alone" : "runs as " + local.role()) + " and signs as " +
            messages::to_hex(local.id().bytes()));
   if (url.empty() && flags.folder.empty())
     log_line("warning: without --folder, nothing is kept when the agent ends");
-  for (std::string line; !asked_to_end();) {
+  while (!asked_to_end()) {
     if (worker) worker->check();
     if (flags.mcp) {
-      if (!serve_mcp_lines(local, line)) break;
+      if (!streams->serve(local, STARLING_VERSION)) break;
     } else {
       if (const auto reason = local.rejection()) throw std::runtime_error(*reason);
       std::this_thread::sleep_for(agent_poll_interval);
@@ -228,8 +232,8 @@ void add_agent(CLI::App& program, const std::vector<std::string>& tasks) {
                   "Directory that keeps what the agent knows. Default: nothing is kept")
       ->type_name("DIR");
   command.add_flag("--mcp", flags->mcp,
-                   "Offer `remember`, `recall`, `learn` and `best` over the Model Context Protocol "
-                   "on stdin and stdout");
+                   "Offer memories and patterns over the Model Context Protocol on stdin and "
+                   "stdout. Several such processes can share a folder");
   add_client_flags(command, flags->coordinator);
   add_metrics_flag(command, flags->metrics);
   add_agent_flags(command, flags->agent);

@@ -121,6 +121,24 @@ void add_knowledge_flags(CLI::App& command, knowledge::agent_options& into) {
   command.add_flag("--tiers", into.tiers, "Keep rarely recalled vectors in memory as short codes");
 }
 
+void add_learning_flags(CLI::App& command, knowledge::agent_options& into) {
+  command.add_flag("--reembed", into.reembed,
+                   "Let the folder change to this embedder, and embed its texts again");
+  command
+      .add_option("--text-prefix", into.text_prefix,
+                  "What the model needs before a stored text, such as `passage: ` for E5")
+      ->type_name("TEXT");
+  command
+      .add_option("--query-prefix", into.query_prefix,
+                  "What the model needs before a query, such as `query: ` for E5")
+      ->type_name("TEXT");
+  command
+      .add_option("--step", into.step,
+                  "Least weight of a new observation, from 0 to 1. With 0, rewards are plain means")
+      ->capture_default_str()
+      ->type_name("X");
+}
+
 }  // namespace
 
 void add_agent_flags(CLI::App& command, agent_flags& into) {
@@ -132,6 +150,7 @@ void add_agent_flags(CLI::App& command, agent_flags& into) {
       ->capture_default_str()
       ->type_name("NAME");
   add_knowledge_flags(command, into.options);
+  add_learning_flags(command, into.options);
   command
       .add_option("--gun", into.gun.address,
                   "Serve part of the graph to GUN clients at this address. A port alone is on "

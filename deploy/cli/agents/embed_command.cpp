@@ -18,6 +18,7 @@ struct embed_arguments {
   std::string text;
   std::string model;
   std::size_t dimension = 0;
+  bool folds = false;
 };
 
 /// With the fewest digits that give the same float32 values back.
@@ -32,14 +33,12 @@ std::string embedding_as_json(const std::vector<float>& vector) {
 }
 
 int print_embedding(const embed_arguments& a) {
-  const auto embedder = optimizers::load_text_embedder({a.model, a.dimension});
+  const auto embedder = optimizers::load_text_embedder({a.model, a.dimension, a.folds});
   if (!embedder) return refuse(embedder.error());
   const auto vector = (*embedder)->embed(a.text);
   if (!vector) return refuse(vector.error());
-  if ((*embedder)->truncates(a.text)) {
-    std::cerr << "starling: warning: the text has more tokens than the model takes; only its "
-                 "beginning is embedded\n";
-  }
+  if (const auto warning = (*embedder)->warning_for(a.text); !warning.empty())
+    std::cerr << "starling: warning: " << warning << '\n';
   std::cout << embedding_as_json(*vector) << std::flush;
   return std::cout ? exit_success : exit_failed;
 }
@@ -62,6 +61,11 @@ void add_embed(CLI::App& program, int& status) {
                    "Dimension of the vector. Default: 384, or that of the model")
       ->type_name("N")
       ->check(whole_number(1, optimizers::vector_dimension_max));
+  command
+      ->add_flag(
+          "--fold", a->folds,
+          "Use version 2 of the hashing embedder, which ignores case and width in all scripts")
+      ->excludes("--model");
   command->callback([a, command, &status] {
     const bool lacks_path = command->count("--model") > 0 && a->model.empty();
     status = lacks_path ? refuse("--model: the path is empty") : print_embedding(*a);

@@ -1,33 +1,28 @@
 // The public interface; starling-agent.d.mts describes each call.
-import {AgentError, toHex} from './bytes.mjs';
+import {AgentError} from './bytes.mjs';
 import {Connection, SWARM_SETTINGS, channelUrl} from './connection.mjs';
-import {checkReward, checkText, checkVector, invalid} from './entries.mjs';
-import {Identity, parseTicket, randomBytes, subtle} from './identity.mjs';
+import {RESERVED_NODES, checkMetadata, checkReward, checkText, checkVector, invalid}
+  from './entries.mjs';
+import {checkVectorSpace, loadFolder} from './folder.mjs';
+import {subtle} from './identity.mjs';
 import {Sequence} from './link.mjs';
-import {hashingEmbedding, searchMemories} from './memories.mjs';
-import {decode, encode} from './msgpack.mjs';
-import {agentOptions, checkAuthorId, checkInteger, withDefaults} from './options.mjs';
+import {caseFolded, hashingEmbedding, isSupplied, searchMemories, searchedVector, storedMemory}
+  from './memories.mjs';
+import {encode} from './msgpack.mjs';
+import {agentOptions, checkAuthorId, checkIds, checkInteger, withDefaults} from './options.mjs';
 import {decodeState, encodeState} from './records.mjs';
-import {Replica, mayWrite, noCounts} from './replica.mjs';
+import {noCounts} from './replica.mjs';
 import {NO_STORE, openStore} from './store.mjs';
-import {Writer} from './writer.mjs';
 
-const QUOTA = {patterns: 10_000, memories: 10_000, fields: 100_000, bytes: 128 * 2 ** 20};
 const PROBE_INTERVAL_MS = 50;
 /** How long `close` waits for the coordinator to confirm the latest writes. */
 const CLOSE_WAIT_MS = {withFolder: 1000, withoutFolder: 5000};
 const OPENING = Symbol('opening');
 
-/** The identity of an agent without a ticket stays in its folder. */
-async function loneTicket(store, stored) {
-  const secret = stored.get('secret') ?? randomBytes(32);
-  if (!stored.has('secret')) await store.commit([['secret', secret]]);
-  return {identity: await Identity.from(secret)};
-}
-
 export class Agent extends EventTarget {
   #steps = new Sequence();
   #watches = new Set();
+  #warnings = new Set();
   #connection = null;
   #closing = null;
   #isDisconnecting = false;
@@ -43,18 +38,14 @@ export class Agent extends EventTarget {
   static async open(options = {}) {
     const agent = new Agent(OPENING);
     agent.#options = agentOptions(options);
-    const {ticket: text, folder, syncIntervalMs} = agent.#options;
+    const {folder, syncIntervalMs} = agent.#options;
     subtle();
-    const ticket = text === null ? null : await parseTicket(text);
-    if (ticket && !mayWrite(ticket.invitation.role)) {
-      throw new AgentError('not_authorised', `the ticket's role "${ticket.invitation.role}" is ` +
-        'not that of an agent (accepted: worker, specialist, scout)');
-    }
     const store = folder === null ? NO_STORE : await openStore(folder);
-    await agent.#load(store, ticket).catch((error) => {
+    const {replica, writer} = await loadFolder(store, agent.#options).catch((error) => {
       store.close();
       throw error;
     });
+    [agent.#replica, agent.#writer] = [replica, writer];
     const tick = () => agent.#run(() => agent.#tick()).catch(agent.#options.onWarning);
     agent.#timer = setInterval(tick, syncIntervalMs || 1000);
     agent.#timer.unref?.();
@@ -80,40 +71,14 @@ export class Agent extends EventTarget {
     return agent;
   }
 
-  async #load(store, ticket) {
-    const {byzantine, discount, dimension, embedder} = this.#options;
-    const stored = await store.load();
-    const last = stored.has('settings') ? decode(SWARM_SETTINGS, stored.get('settings')) : null;
-    const settings =
-      {byzantine: byzantine ?? last?.byzantine ?? 0, discount, dimension, embedder, quota: QUOTA};
-    const replica = new Replica(ticket ?? await loneTicket(store, stored), settings, store);
-    this.#replica = replica;
-    this.#writer = new Writer(replica);
-    if (last && stored.has('has-memories')) this.#checkVectorSpace(last, 'the folder');
-    await replica.save([['settings',
-      encode(SWARM_SETTINGS, {dimension, embedder, byzantine: settings.byzantine})]]);
-    await replica.load(stored);
-    const lastOwner = stored.has('owner') ? toHex(stored.get('owner')) : this.id;
-    const former = [...stored.keys()].filter((key) => key.startsWith('former/'));
-    replica.formerIds =
-      [lastOwner, ...former.map((key) => key.slice('former/'.length)), ...this.#options.formerIds];
-    if (lastOwner !== this.id) await replica.save([[`former/${lastOwner}`, new Uint8Array()]]);
-    const hadNoTicket = ticket && stored.has('secret');
-    await this.#writer.load(stored,
-      hadNoTicket ? (await loneTicket(store, stored)).identity.name : null, lastOwner);
-  }
-
-  #checkVectorSpace({dimension, embedder}, whose) {
-    const own = this.#options;
-    if (dimension === own.dimension && embedder === own.embedder) return;
-    throw new AgentError('wrong_dimension', `${whose} has vectors of ${dimension} numbers from ` +
-      `"${embedder}", and this agent of ${own.dimension} from "${own.embedder}"; set the options ` +
-      'dimension and embedder');
+  #warnOnce(code, message) {
+    if (!this.#warnings.has(message)) this.#options.onWarning(new AgentError(code, message));
+    this.#warnings.add(message);
   }
 
   /** The `byzantine` in effect is stored, so that it also holds after a start offline. */
   async #takeSettings(settings) {
-    this.#checkVectorSpace(settings, 'the swarm');
+    checkVectorSpace(this.#options, settings, 'the swarm');
     const byzantine = this.#options.byzantine ?? settings.byzantine;
     await this.#replica.save([['settings', encode(SWARM_SETTINGS, {...settings, byzantine})]]);
     this.#replica.settings.byzantine = byzantine;
@@ -136,7 +101,7 @@ export class Agent extends EventTarget {
     return this.#steps.add(async () => {
       await step();
       // At once, so that the logs do not look complete to `sync` before they are.
-      if (await this.#writer.continuePatterns()) await this.#flush();
+      if (await this.#writer.settle()) await this.#tick();
     }).finally(() => this.#report());
   }
 
@@ -152,6 +117,14 @@ export class Agent extends EventTarget {
 
   async #flush() {
     await this.#writer.seal();
+    if (this.#replica.unsigned.size > 0) {
+      this.#warnOnce('ticket_expired',
+        'the ticket has expired; writes stay in the folder, and are shared after its renewal');
+    }
+    for (const kind of [...this.#replica.authors.values()].flatMap((one) => [...one.evicted])) {
+      this.#warnOnce('quota_exceeded',
+        `an author exceeds its quota, so its oldest ${kind} are dropped`);
+    }
     const batches = this.#writer.takeUnsent();
     await this.#connection?.synchronizer?.push(batches);
   }
@@ -198,10 +171,10 @@ export class Agent extends EventTarget {
       (best === null || one.value > best.value ? one : best), null);
   }
 
-  #embed(text) {
+  #embed(text, folds = false) {
     const {dimension, embedder} = this.#options;
     checkText('a text', text, 2 ** 20);
-    if (embedder === 'hashing') return hashingEmbedding(text, dimension);
+    if (embedder === 'hashing') return hashingEmbedding(folds ? caseFolded(text) : text, dimension);
     throw invalid(`this module cannot run the embedder "${embedder}"; pass a vector`);
   }
 
@@ -219,28 +192,85 @@ export class Agent extends EventTarget {
     return vector;
   }
 
-  async remember(text, numbers) {
-    const vector = numbers === undefined ? this.#embed(text) : this.#vectorFrom(numbers);
-    return this.#write(() => this.#writer.remember(text, vector));
+  #content(text, numbers, metadata) {
+    checkMetadata(metadata);
+    const content = {...text !== undefined && {text}, ...metadata && {metadata: {...metadata}}};
+    if (text === undefined && numbers === undefined && metadata) return content;
+    return {...content, embedder: this.#options.embedder,
+      vector: numbers === undefined ? this.#embed(text) : this.#vectorFrom(numbers)};
+  }
+
+  async remember(text, numbers, metadata) {
+    const content = this.#content(text, numbers, metadata);
+    return this.#write(() => this.#writer.remember(content));
+  }
+
+  async update(id, changes) {
+    checkAuthorId(id);
+    const {text, vector, metadata} =
+      withDefaults(changes, {text: undefined, vector: undefined, metadata: undefined});
+    const content = this.#content(text, vector, metadata);
+    return this.#write(() => this.#writer.remember(content, id));
+  }
+
+  async forget(ids) {
+    const all = [ids].flat();
+    checkIds('ids', all);
+    await this.#write(() => this.#writer.forget(all));
+  }
+
+  /** Returns `{author, entry}` for each author of each memory that passes, sorted by author. */
+  #copies(authors, where) {
+    this.#checkOpen();
+    checkIds('authors', authors);
+    checkMetadata(where);
+    const wanted = Object.entries(where);
+    return this.#replica.sortedAuthors().filter(({name}) => authors?.includes(name) ?? true)
+      .flatMap((one) => [...one.entries('memories')].map((entry) => ({author: one.name, entry})))
+      .filter(({entry}) => wanted.every(([name, value]) => entry.metadata?.[name] === value));
+  }
+
+  memories(filter = {}) {
+    const {ids, authors, where, contains, since, before, offset, count} = withDefaults(filter,
+      {ids: null, authors: null, where: {}, contains: '', since: 0, before: Infinity, offset: 0,
+        count: 0});
+    checkIds('ids', ids);
+    checkInteger('offset', offset, 0, Number.MAX_SAFE_INTEGER);
+    checkInteger('count', count, 0, Number.MAX_SAFE_INTEGER);
+    if (isNaN(since) || isNaN(before)) throw invalid('a time is in milliseconds since 1970');
+    return this.#copies(authors, where).map(storedMemory).filter(({id, text, time}) =>
+      (ids?.includes(id) ?? true) && text.includes(contains) && time >= since && time < before)
+      .sort((a, b) => b.time - a.time).slice(offset, offset + (count || Infinity));
   }
 
   recall(query, count = 5, options = {}) {
-    this.#checkOpen();
-    const {authors, perAuthorMax} = withDefaults(options, {authors: null, perAuthorMax: 0});
+    const {authors, perAuthorMax, where} =
+      withDefaults(options, {authors: null, perAuthorMax: 0, where: {}});
     checkInteger('count', count, 1, 10_000);
     checkInteger('perAuthorMax', perAuthorMax, 0, Number.MAX_SAFE_INTEGER);
-    if (!Array.isArray(authors ?? [])) throw invalid('authors must be an array of ids');
-    authors?.forEach(checkAuthorId);
-    const admitted = this.#replica.sortedAuthors()
-      .filter(({name}) => authors === null || authors.includes(name));
-    const vector = typeof query === 'string' ? this.#embed(query) : this.#vectorFrom(query);
-    return searchMemories(admitted, vector, count, perAuthorMax);
+    const [{settings}, isText] = [this.#replica, typeof query === 'string'];
+    const copies = this.#copies(authors, where)
+      .map((copy) => ({...copy, vector: searchedVector(copy.entry, settings)}));
+    if (copies.some((copy) => !copy.vector)) {
+      this.#warnOnce('wrong_dimension', 'memories of another embedder are listed, not recalled');
+    }
+    const vector = isText ? this.#embed(query, settings.folds) : this.#vectorFrom(query);
+    const found = searchMemories(copies.filter((copy) => copy.vector), vector, count, perAuthorMax);
+    const supplied = ({entry}) => isSupplied(entry, settings);
+    if (isText && found.some(supplied)) {
+      const cause = 'memories were stored with vectors of their own, which a hashed text cannot ' +
+        "be compared with; pass the query's vector from the same model";
+      if (copies.every(supplied)) throw new AgentError('wrong_dimension', `the ${cause}`);
+      this.#warnOnce('wrong_dimension', `some ${cause}`);
+    }
+    return found.map((copy) => ({...storedMemory(copy), cosine: copy.cosine, precision: 32}));
   }
 
   graph(node) {
     checkText('a node', node);
     const put = async (field, value) => {
       checkText('a field', field);
+      if (RESERVED_NODES.includes(node)) throw invalid(`the node ${node} is reserved`);
       const isObject = typeof value === 'object' && value !== null;
       const copy = isObject ? Object.freeze({...value}) : value;
       await this.#write(() => this.#writer.put(node, field, copy));
@@ -282,7 +312,9 @@ export class Agent extends EventTarget {
   stats() {
     this.#checkOpen();
     const {authors, bans, unsigned, rejectedRecords, settings} = this.#replica;
-    const all = (kind) => [...authors.values()].flatMap((author) => [...author.entries(kind)]);
+    const all = (kind) => [...authors.values()].flatMap((author) => [...author.entries(kind)]
+      .filter(({node}) => !RESERVED_NODES.includes(node))
+      .map((entry) => (kind === 'patterns' ? author.pattern(entry.key, settings.step) : entry)));
     const [patterns, memories, fields] = ['patterns', 'memories', 'fields'].map(all);
     const distinct = (entries, part = 'key') => new Set(entries.map((entry) => entry[part])).size;
     const total = (list, part) => [...list].reduce((sum, one) => sum + one[part], 0);
@@ -316,7 +348,7 @@ export class Agent extends EventTarget {
       const counts = noCounts();
       for (const record of records) await this.#replica.accept(record, counts);
       await this.#replica.save();
-      await this.#writer.continuePatterns();
+      await this.#writer.settle();
       return counts;
     });
   }

@@ -1,5 +1,6 @@
 // One author's logs, and the live entries that follow from them.
 import {ENTRY_KINDS, KIND_NAMES, compareAge} from './entries.mjs';
+import {mergeExperience} from './experience.mjs';
 
 const EARLIER_VALUES_MAX = 8;
 
@@ -14,7 +15,11 @@ export class Author {
   batchBytes = 0;
   liveBytes = 0;
   latestPatternTime = 0;
+  /** The kinds of which entries were dropped, beyond the quota. */
+  evicted = new Set();
   #quota; #live;
+  /** From a pattern's key to the latest entry of each log. */
+  #patternsByLog;
   /** For a field that is dated in the future: its earlier values, the latest first. */
   #earlier;
   /** From a node to the names of its fields. */
@@ -30,6 +35,7 @@ export class Author {
     this.#live = Object.fromEntries(KIND_NAMES.map((kind) => [kind, new Map()]));
     this.#earlier = new Map();
     this.#nodes = new Map();
+    this.#patternsByLog = new Map();
     this.liveBytes = 0;
   }
 
@@ -39,6 +45,13 @@ export class Author {
 
   entries(kind) {
     return this.#live[kind].values();
+  }
+
+  /** A live pattern, with what the author's other logs add. */
+  pattern(key, step) {
+    return this.entry('patterns', key) && [...this.#patternsByLog.get(key).values()]
+      .sort((a, b) => ENTRY_KINDS.patterns.compare(b, a) || a.log - b.log)
+      .reduce((all, entry) => mergeExperience(all, entry, step));
   }
 
   count(kind) {
@@ -96,6 +109,10 @@ export class Author {
       }
       if (entry.kind === 'patterns') {
         this.latestPatternTime = Math.max(this.latestPatternTime, entry.time);
+        const logs = this.#patternsByLog.get(entry.key) ?? new Map();
+        if (ENTRY_KINDS.patterns.compare(entry, logs.get(entry.log) ?? entry) >= 0) {
+          this.#patternsByLog.set(entry.key, logs.set(entry.log, entry));
+        }
       } else if (entry.kind === 'fields' && !held) {
         this.#nodes.set(entry.node, (this.#nodes.get(entry.node) ?? new Set()).add(entry.field));
       } else if (entry.kind === 'fields' && order !== 0) {
@@ -103,8 +120,10 @@ export class Author {
       }
     }
     for (const kind of KIND_NAMES) {
-      const excess = this.count(kind) - this.#quota[kind];
+      // Copies of an agent can each fill the quota of memories before they meet.
+      const excess = this.count(kind) - this.#quota[kind] * (kind === 'memories' ? 4 : 1);
       if (excess <= 0) continue;
+      this.evicted.add(kind);
       for (const entry of [...this.entries(kind)].sort(compareAge).slice(0, excess)) {
         this.#live[kind].delete(entry.key);
         this.liveBytes -= entry.size;
@@ -165,14 +184,17 @@ export class Author {
     if (!advanced) return [];
     const removed =
       this.batches().filter((one) => one.sequence <= this.replacedUpTo(one.incarnation));
-    for (const batch of removed) {
-      const log = this.logs.get(batch.incarnation);
-      log.delete(batch.sequence);
-      if (log.size === 0) this.logs.delete(batch.incarnation);
-      this.snapshots.delete(batch);
-      this.batchCount -= 1;
-      this.batchBytes -= batch.bytes.length;
-    }
+    for (const batch of removed) this.remove(batch);
     return removed;
+  }
+
+  /** Call `rebuild` afterwards. */
+  remove(batch) {
+    const log = this.logs.get(batch.incarnation);
+    log.delete(batch.sequence);
+    if (log.size === 0) this.logs.delete(batch.incarnation);
+    this.snapshots.delete(batch);
+    this.batchCount -= 1;
+    this.batchBytes -= batch.bytes.length;
   }
 }

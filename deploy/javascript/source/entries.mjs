@@ -5,10 +5,15 @@ import {Real, malformed, wire} from './msgpack.mjs';
 
 const NAME_BYTES_MAX = 1024;
 const TEXT_BYTES_MAX = 128 * 1024;
-const COUNT_MAX = 2 ** 32 - 1;
-const NEXT_STATES_MAX = 64;
-const REWARD_MAX = 1e100;
+export const COUNT_MAX = 2 ** 32 - 1;
+export const NEXT_STATES_MAX = 64;
+export const REWARD_MAX = 1e100;
 export const DIMENSION_MAX = 8192;
+export const SOURCES_MAX = 32;
+export const SHARE_MIN = 1e-12;
+/** Nodes of the graph that the protocol uses. Their fields are ids. */
+export const RESERVED_NODES = ['$starling/forgotten', '$starling/former'];
+export const [TOMBSTONES_NODE, FORMER_KEYS_NODE] = RESERVED_NODES;
 
 export const invalid = (message) => new AgentError('invalid', message);
 export const compareValues = (a, b) => Number(a > b) - Number(a < b);
@@ -63,6 +68,50 @@ const FIELD_VALUE = {
   },
 };
 
+const isTime = (time) => time >= 0 && time <= Number.MAX_SAFE_INTEGER;
+const HISTORY = wire.struct({shares: wire.list(wire.real, NEXT_STATES_MAX),
+  sources: wire.list(wire.struct({incarnation: wire.unsigned, visits: wire.unsigned,
+    rewardSum: wire.real, time: wire.real}), SOURCES_MAX), unlistedUntil: wire.real});
+
+/** The history of a pattern that is encoded without one, in a batch of the incarnation `log`. */
+export const impliedHistory = ({visits, reward, time}, log) => (visits === 1
+  ? {shares: [], sources: [{incarnation: log, visits, rewardSum: reward, time}], unlistedUntil: 0}
+  : {shares: [], sources: [], unlistedUntil: time});
+
+function checkHistory({shares, sources, unlistedUntil}, visits, outcomes) {
+  const isSource = (one) => Number.isSafeInteger(one.incarnation) && isCount(one.visits) &&
+    isTime(one.time) && Math.abs(one.rewardSum) <= 1e110;
+  if (isTime(unlistedUntil) && sources.every(isSource) && [0, outcomes].includes(shares.length) &&
+      shares.every((share) => share >= SHARE_MIN && share <= 1) &&
+      Math.min(sources.reduce((all, one) => all + one.visits, 0), COUNT_MAX) <= visits) return;
+  throw invalid("a pattern's sources or shares are out of range");
+}
+
+const metadataPairs = (metadata = {}) => Object.entries(metadata)
+  .map(([name, value]) => ({name, value})).sort((a, b) => compareUtf8(a.name, b.name));
+const METADATA_PAIRS = wire.list(wire.struct({name: wire.text, value: FIELD_VALUE}), 512);
+const METADATA = {
+  write: (metadata) => METADATA_PAIRS.write(metadataPairs(metadata)),
+  read: (list) => Object.fromEntries(METADATA_PAIRS.read(list).map((one) => [one.name, one.value])),
+};
+const metadataSize = (metadata) => metadataPairs(metadata).reduce((size, {name, value}) =>
+  size + 16 + byteLength(name) + (typeof value === 'string' ? byteLength(value) : 0), 0);
+const metadataJson = (metadata) => `{${metadataPairs(metadata)
+  .map(({name, value}) => `${JSON.stringify(name)}:${JSON.stringify(value)}`).join()}}`;
+
+export function checkMetadata(metadata = {}) {
+  if (Object.prototype.toString.call(metadata) !== '[object Object]') {
+    throw invalid('metadata must be a plain object');
+  }
+  for (const [name, value] of Object.entries(metadata)) {
+    checkText('a name in the metadata', name);
+    if (typeof value === 'boolean' || Number.isFinite(value)) continue;
+    checkText(`the metadata "${name}", unless it is a boolean or a finite number,`, value, 8192, 0);
+  }
+  if (metadataSize(metadata) <= 8192) return;
+  throw invalid('the metadata exceeds 8 KiB: its texts, and 16 bytes for each name');
+}
+
 function compareNextStates(a, b) {
   for (let i = 0; i < a.length && i < b.length; ++i) {
     const order = compareUtf8(a[i].state, b[i].state) || a[i].count - b[i].count;
@@ -77,15 +126,17 @@ function compareNextStates(a, b) {
  */
 export const ENTRY_KINDS = {
   patterns: {
-    type: wire.struct({time: wire.real, state: wire.text, action: wire.text, visits: wire.unsigned,
-      reward: wire.real,
-      next: wire.list(wire.struct({state: wire.text, count: wire.unsigned}), NEXT_STATES_MAX)}),
+    type: wire.extended({time: wire.real, state: wire.text, action: wire.text,
+      visits: wire.unsigned, reward: wire.real,
+      next: wire.list(wire.struct({state: wire.text, count: wire.unsigned}), NEXT_STATES_MAX)},
+    'history', HISTORY),
     names: (entry) => [entry.state, entry.action],
     compare: (a, b) => a.time - b.time || a.visits - b.visits || a.reward - b.reward ||
       compareNextStates(a.next, b.next),
     size: (entry) => entry.next.reduce((size, next) => size + 12 + byteLength(next.state),
-      32 + byteLength(entry.state) + byteLength(entry.action)),
-    check({state, action, visits, reward, next}) {
+      48 + byteLength(entry.state) + byteLength(entry.action) +
+      9 * entry.history.shares.length + 33 * entry.history.sources.length),
+    check({state, action, visits, reward, next, history}) {
       checkText('a state', state);
       checkText('an action', action);
       checkReward(reward);
@@ -95,14 +146,18 @@ export const ENTRY_KINDS = {
           !next.every((one) => isCount(one.count))) {
         throw invalid('a pattern needs visits, and counts of sorted next states');
       }
+      checkHistory(history, visits, next.length);
     },
   },
   memories: {
-    type: wire.struct({time: wire.real, text: wire.text, vector: VECTOR}),
+    type: wire.extended({time: wire.real, text: wire.text, vector: VECTOR}, 'metadata', METADATA),
     names: (entry) => [entry.id, ''],
-    compare: (a, b) => a.time - b.time,
-    size: (entry) => 32 + byteLength(entry.text) + 4 * entry.vector.length,
-    check({text, vector}) {
+    compare: (a, b) =>
+      a.time - b.time || compareUtf8(metadataJson(a.metadata), metadataJson(b.metadata)),
+    size: (entry) =>
+      32 + byteLength(entry.text) + 4 * entry.vector.length + metadataSize(entry.metadata),
+    check({text, vector, metadata}) {
+      checkMetadata(metadata);
       checkText('a memory', text, TEXT_BYTES_MAX);
       checkVector(vector);
     },
@@ -138,9 +193,12 @@ export const noEntries = () => ({patterns: [], memories: [], fields: []});
 export const keyOf = (first, second) => `${first.length}:${first}${second}`;
 
 /** Checks an entry, and adds its `kind`, `key` and `size`, and a memory's `id`. */
-export async function completeEntry(kind, entry) {
+export async function completeEntry(kind, entry, log = 0) {
+  if (kind === 'patterns') {
+    Object.assign(entry, {log, history: entry.history ?? impliedHistory(entry, log)});
+  }
   const rules = ENTRY_KINDS[kind];
-  if (!(entry.time >= 0 && entry.time <= Number.MAX_SAFE_INTEGER)) {
+  if (!isTime(entry.time)) {
     throw invalid('a time must be from 0 to 2^53 - 1 milliseconds');
   }
   rules.check(entry);
@@ -157,41 +215,4 @@ export function compareAge(a, b) {
   if (a.time !== b.time) return a.time - b.time;
   const [left, right] = [a, b].map((entry) => ENTRY_KINDS[entry.kind].names(entry));
   return compareUtf8(left[0], right[0]) || compareUtf8(left[1], right[1]);
-}
-
-/** Adds the observations of `later` to a pattern, as if each had earned their mean reward. */
-export function addExperience(pattern, later) {
-  if (!pattern) return later;
-  let reward = pattern.reward;
-  // Further steps change nothing.
-  for (let step = 1; step <= Math.min(later.visits, 400); ++step) {
-    reward += (later.reward - reward) * Math.max(1 / (pattern.visits + step), 0.1);
-  }
-  const next = pattern.next.map((one) => ({...one}));
-  for (const {state, count} of later.next) {
-    const known = next.find((one) => one.state === state);
-    if (known) {
-      known.count = Math.min(known.count + count, COUNT_MAX);
-      continue;
-    }
-    if (next.length === NEXT_STATES_MAX) {
-      const rarest = Math.min(...next.map((one) => one.count));
-      next.splice(next.findIndex((one) => one.count === rarest), 1);
-    }
-    next.push({state, count});
-    next.sort((a, b) => compareUtf8(a.state, b.state));
-  }
-  return {time: later.time, state: later.state, action: later.action, next,
-    visits: Math.min(pattern.visits + later.visits, COUNT_MAX),
-    reward: Math.min(Math.max(reward, -REWARD_MAX), REWARD_MAX)};
-}
-
-/** Removes the visits and next states of `earlier`, which `pattern` continues. */
-export function removeExperience(pattern, earlier) {
-  if (!earlier) return pattern;
-  const next = pattern.next.map(({state, count}) =>
-    ({state, count: count - (earlier.next.find((one) => one.state === state)?.count ?? 0)}))
-    .filter(({count}) => count > 0);
-  return {...pattern, visits: Math.max(1, pattern.visits - earlier.visits),
-    next: next.length > 0 ? next : pattern.next};
 }

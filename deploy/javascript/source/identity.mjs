@@ -93,8 +93,8 @@ export class Identity {
   }
 }
 
-/** Returns `{identity, invitation}`. */
-export async function parseTicket(text) {
+/** Returns `{identity, invitation, secret}`. A renewal has no secret, and takes `folderSecret`. */
+export async function parseTicket(text, folderSecret) {
   const reject = (message) => new AgentError('bad_ticket', message);
   const line = typeof text === 'string' ? text.trim() : '';
   if (!line.startsWith(TICKET_PREFIX)) {
@@ -107,9 +107,18 @@ export async function parseTicket(text) {
   } catch {
     throw reject('the ticket is incomplete or damaged; copy the whole line, and nothing else');
   }
-  const identity = await Identity.from(bytes.subarray(0, 32));
+  const isRenewal = !bytes.subarray(0, 32).some(Boolean);
+  const secret = (isRenewal && folderSecret) || bytes.subarray(0, 32);
+  const identity = await Identity.from(secret);
+  if (isRenewal && !equalBytes(identity.id, invitation.guest)) {
+    throw reject(`the ticket renews the agent ${toHex(invitation.guest)} and holds no key; use ` +
+      "it with a folder that was last opened with that agent's ticket, even an expired one");
+  }
   if (!equalBytes(identity.id, invitation.guest) || !await verifyInvitation(invitation)) {
     throw reject('the ticket was altered: its signature does not match its contents');
   }
-  return {identity, invitation};
+  return {identity, invitation, secret};
 }
+
+export const ticketText = ({secret, invitation}) =>
+  TICKET_PREFIX + toHex(secret) + toHex(encode(INVITATION, invitation));

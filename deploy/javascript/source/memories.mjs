@@ -39,6 +39,46 @@ export function hashingEmbedding(text, dimension) {
   return counts.map((one) => one * factor);
 }
 
+/** Unicode's NFKC_Casefold, from the runtime's tables. Cherokee folds to upper case. */
+export const caseFolded = (text) => text.normalize('NFKD').replace(/\p{DI}/gu, '')
+  .replace(/\p{CWCF}/gu, (letter) => {
+    const lower = letter.toLowerCase().toUpperCase().toLowerCase();
+    return /\p{CWCF}/u.test(lower) ? letter.toUpperCase() : lower;
+  }).normalize('NFC');
+
+function hashedOrNull(text, dimension) {
+  try {
+    return hashingEmbedding(text, dimension);
+  } catch {
+    return null;
+  }
+}
+
+const isEmbeddedAs = (entry, {embedder, dimension}) =>
+  entry.embedder === embedder && entry.vector.length === dimension;
+
+/** Whether a user has supplied the vector, so that a hashed text cannot be compared with it. */
+export const isSupplied = (entry, settings) => isEmbeddedAs(entry, settings) &&
+  ![entry.text, caseFolded(entry.text)].some((text) =>
+    hashedOrNull(text, settings.dimension)?.every((number, i) => number === entry.vector[i]));
+
+const searchedVectors = new WeakMap();
+
+/** The vector that queries are compared with; null if this agent cannot make one. */
+export function searchedVector(entry, settings) {
+  const fits = isEmbeddedAs(entry, settings);
+  if (settings.embedder !== 'hashing') return fits ? entry.vector : null;
+  if (!searchedVectors.has(entry)) {
+    const folds = settings.folds && /\P{ASCII}/u.test(entry.text);
+    searchedVectors.set(entry, fits && (!folds || isSupplied(entry, settings)) ? entry.vector
+      : hashedOrNull(folds ? caseFolded(entry.text) : entry.text, settings.dimension));
+  }
+  return searchedVectors.get(entry);
+}
+
+export const storedMemory = ({author, entry: {id, text, time, metadata}}) =>
+  ({id, text, author, time, metadata: {...metadata}});
+
 function dot(a, b) {
   let total = 0;
   for (let i = 0; i < a.length; ++i) total += a[i] * b[i];
@@ -47,31 +87,20 @@ function dot(a, b) {
 
 /**
  * Returns the `count` memories of the greatest cosine, equal ones by ascending id. Each goes to the
- * first of its authors that is still below `perAuthorMax`. `authors` are sorted.
+ * first of its authors that is still below `perAuthorMax`. `copies` are sorted by author.
  */
-export function searchMemories(authors, query, count, perAuthorMax) {
+export function searchMemories(copies, query, count, perAuthorMax) {
   const queryLength = Math.sqrt(dot(query, query));
-  const candidates = new Map();
-  for (const author of authors) {
-    for (const {id, text, vector} of author.entries('memories')) {
-      if (!candidates.has(id)) {
-        const cosine = dot(query, vector) / queryLength / Math.sqrt(dot(vector, vector));
-        candidates.set(id, {id, text, cosine: Math.fround(cosine), holders: []});
-      }
-      candidates.get(id).holders.push(author.name);
-    }
+  const cosineOf = (vector) => dot(query, vector) / queryLength / Math.sqrt(dot(vector, vector));
+  const ranked = copies.map((copy) => ({...copy, cosine: Math.fround(cosineOf(copy.vector))}))
+    .sort((a, b) => b.cosine - a.cosine || compareValues(a.entry.id, b.entry.id));
+  const [attributed, matches] = [new Map(), new Map()];
+  for (const copy of ranked) {
+    if (matches.size === count) break;
+    const before = attributed.get(copy.author) ?? 0;
+    if (matches.has(copy.entry.id) || (perAuthorMax > 0 && before >= perAuthorMax)) continue;
+    attributed.set(copy.author, before + 1);
+    matches.set(copy.entry.id, copy);
   }
-  const ranked =
-    [...candidates.values()].sort((a, b) => b.cosine - a.cosine || compareValues(a.id, b.id));
-  const attributed = new Map(authors.map((author) => [author.name, 0]));
-  const matches = [];
-  for (const {id, text, cosine, holders} of ranked) {
-    if (matches.length === count) break;
-    const author =
-      holders.find((name) => perAuthorMax === 0 || attributed.get(name) < perAuthorMax);
-    if (author === undefined) continue;
-    attributed.set(author, attributed.get(author) + 1);
-    matches.push({id, text, cosine, author, precision: 32});
-  }
-  return matches;
+  return [...matches.values()];
 }

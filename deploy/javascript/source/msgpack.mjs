@@ -175,6 +175,12 @@ export const wire = {
       (object) => fields.map(([name, type]) => type.write(object[name])),
       (array) => Object.fromEntries(fields.map(([name, type], i) => [name, type.read(array[i])])));
   },
+  /** A struct with one more field, which earlier releases lack and which may be undefined. */
+  extended(types, name, type) {
+    const [short, long] = [wire.struct(types), wire.struct({...types, [name]: type})];
+    return {write: (object) => (object[name] === undefined ? short : long).write(object),
+      read: (array) => (array?.length > Object.keys(types).length ? long : short).read(array)};
+  },
   /** One of several structs. The object's `kind` is the name of its alternative. */
   variant(types) {
     const kinds = Object.keys(types);

@@ -8,7 +8,13 @@ export function checkInteger(what, value, minimum, maximum) {
 
 export function checkAuthorId(id) {
   if (typeof id === 'string' && /^[0-9a-f]{64}$/.test(id)) return;
-  throw invalid("an author's id is 64 hexadecimal digits in lower case");
+  throw invalid('an id is 64 hexadecimal digits in lower case');
+}
+
+/** Null stands for all. */
+export function checkIds(what, ids) {
+  if (!Array.isArray(ids ?? [])) throw invalid(`${what} must be an array of ids`);
+  ids?.forEach(checkAuthorId);
 }
 
 /** Returns `given` with the defaults filled in. An unknown key is an error. */
@@ -27,12 +33,16 @@ export function withDefaults(given, defaults) {
 export function agentOptions(given) {
   const options = withDefaults(given, {ticket: null, folder: null, byzantine: null, discount: 0.95,
     dimension: 384, embedder: 'hashing', syncIntervalMs: 1000, WebSocket: globalThis.WebSocket,
-    formerIds: [], onWarning: (error) => console.warn(`starling: ${error.message}`)});
+    formerIds: [], step: 0.1, reembed: false,
+    onWarning: (error) => console.warn(`starling: ${error.message}`)});
   if (options.folder !== null) checkText('folder', options.folder);
   if (options.byzantine !== null) checkInteger('byzantine', options.byzantine, 0, 1000);
   if (typeof options.discount !== 'number' ||
     !(options.discount >= 0 && options.discount <= 0.999)) {
     throw invalid('discount must be a number from 0 to 0.999');
+  }
+  if (typeof options.step !== 'number' || !(options.step >= 0 && options.step <= 1)) {
+    throw invalid('step must be a number from 0 to 1');
   }
   if (!Array.isArray(options.formerIds)) throw invalid('formerIds must be an array of ids');
   options.formerIds.forEach(checkAuthorId);

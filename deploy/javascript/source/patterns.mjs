@@ -1,7 +1,7 @@
 // The pattern view: the authors' observations, combined, and value iteration over them.
 import {compareUtf8} from './bytes.mjs';
+import {nextWeights, sum} from './experience.mjs';
 
-const sum = (numbers) => numbers.reduce((total, number) => total + number, 0);
 const ascending = (numbers) => numbers.sort((a, b) => a - b);
 
 function append(lists, key, value) {
@@ -12,14 +12,15 @@ function append(lists, key, value) {
 /** Returns pairs of a next state and its weight, with the `byzantine` largest claims dropped. */
 function nextStateWeights(entries, byzantine) {
   const claims = new Map();
-  for (const {next} of entries) {
-    const total = byzantine === 0 ? 1 : sum(next.map((one) => one.count));
-    for (const {state, count} of next) append(claims, state, count / total);
+  for (const entry of entries) {
+    const weights = nextWeights(entry);
+    const total = byzantine === 0 ? 1 : sum(weights);
+    entry.next.forEach(({state}, i) => append(claims, state, weights[i] / total));
   }
   return [...claims].filter(([, claimed]) => claimed.length > byzantine)
     .sort(([a], [b]) => compareUtf8(a, b))
     .map(([state, claimed]) =>
-      [state, sum(ascending(claimed).slice(0, claimed.length - byzantine))]);
+      [state, sum(byzantine === 0 ? claimed : ascending(claimed).slice(0, -byzantine))]);
 }
 
 function weighByVisits(entries) {
@@ -50,17 +51,20 @@ function combine(entries, own, byzantine) {
  * Returns a map from each state to its estimates, sorted by action. `authors` are sorted, and
  * `selves` names those whose experience holds where too few others have any.
  */
-export function estimateActions(authors, selves, {byzantine, discount}) {
+export function estimateActions(authors, selves, {byzantine, discount, step}) {
   const byKey = new Map();
   for (const author of authors) {
-    for (const entry of author.entries('patterns')) append(byKey, entry.key, entry);
+    for (const {key} of author.entries('patterns')) append(byKey, key, author.pattern(key, step));
   }
   const own = authors.filter((author) => selves.includes(author.name));
   const states = new Map();
   for (const [key, entries] of byKey) {
-    const ownEntries = own.flatMap((author) => author.entry('patterns', key) ?? []);
+    const ownEntries = own.flatMap((author) => author.pattern(key, step) ?? []);
     const model = combine(entries, ownEntries, byzantine);
-    if (model) append(states, entries[0].state, {action: entries[0].action, ...model});
+    if (!model) continue;
+    const evidence =
+      sum((byzantine === 0 ? entries : [model]).map(({visits}) => Math.min(visits, 2 / step - 1)));
+    append(states, entries[0].state, {action: entries[0].action, evidence, ...model});
   }
   const models = [...states.values()];
   const indexes = new Map([...states.keys()].map((state, index) => [state, index]));
@@ -78,7 +82,7 @@ export function estimateActions(authors, selves, {byzantine, discount}) {
     if (values.every((value, index) => value === before[index])) break;
   }
   const estimate = (model) => Object.freeze({action: model.action, value: q(model),
-    confidence: model.visits / (model.visits + 1), authors: model.authors, reward: model.reward,
+    confidence: model.evidence / (model.evidence + 1), authors: model.authors, reward: model.reward,
     visits: model.visits});
   return new Map([...states].map(([state, actions]) =>
     [state, actions.map(estimate).sort((a, b) => compareUtf8(a.action, b.action))]));

@@ -18,12 +18,14 @@ export const SAFE_INTEGER = {
   },
 };
 export const RECORD = wire.struct({kind: SAFE_INTEGER, bytes: wire.binary});
-const BATCH = wire.struct({version: SAFE_INTEGER, network: wire.text, key: KEY,
+const BATCH = wire.extended({version: SAFE_INTEGER, network: wire.text, key: KEY,
   invitations: wire.list(INVITATION, 1), incarnation: SAFE_INTEGER, sequence: SAFE_INTEGER,
   previous: KEY, time: SAFE_INTEGER, embedder: wire.text,
   replaces: wire.list(wire.struct({incarnation: SAFE_INTEGER, sequence: SAFE_INTEGER}),
     REPLACED_LOGS_MAX),
-  ...ENTRY_LISTS});
+  ...ENTRY_LISTS}, 'original', {read: (value) => value});
+const REDACTED_NETWORK = 'redacted; needs a newer release';
+const ORIGINAL = wire.struct({network: wire.text, author: KEY, hash: KEY});
 const BAN = wire.struct({network: wire.text, banned: KEY, reason: wire.text, key: KEY});
 const EVIDENCE = wire.struct({first: wire.binary, second: wire.binary});
 
@@ -48,8 +50,11 @@ async function checkBatch(batch) {
   }
   batch.entries = [];
   for (const kind of KIND_NAMES) {
-    for (const entry of batch[kind]) batch.entries.push(await completeEntry(kind, entry));
+    for (const entry of batch[kind]) {
+      batch.entries.push(await completeEntry(kind, entry, incarnation));
+    }
   }
+  for (const entry of memories) entry.embedder = batch.embedder;
 }
 
 /** Verifies a batch. Adds `author` and `hash` in hexadecimal, its `bytes`, and all `entries`. */
@@ -67,11 +72,17 @@ export async function readBatch(bytes) {
   await checkBatch(batch).catch((error) => {
     throw malformed(error.message);
   });
+  if (batch.network === REDACTED_NETWORK && batch.original !== undefined) {
+    const original = ORIGINAL.read(batch.original);
+    return Object.assign(batch, {bytes, isRedacted: true, network: original.network,
+      hash: toHex(original.hash), author: toHex(original.author)});
+  }
   return Object.assign(batch, {bytes, hash: toHex(hash), author: toHex(await sha256(batch.key))});
 }
 
 /** Whether two batches prove that their author has written two versions of one log. */
 export function conflict(a, b) {
+  if (a.isRedacted || b.isRedacted) return false;
   if (a.author !== b.author || a.incarnation !== b.incarnation) return false;
   if (a.sequence === b.sequence) return a.hash !== b.hash;
   const [earlier, later] = a.sequence < b.sequence ? [a, b] : [b, a];

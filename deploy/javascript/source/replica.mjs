@@ -1,7 +1,7 @@
 // One agent's copy of all logs: what it accepts, and what it stores (docs/protocols/knowledge.md).
 import {Author} from './author.mjs';
 import {AgentError, equalBytes, fromUtf8, toHex, utf8} from './bytes.mjs';
-import {ENTRY_KINDS, compareValues, invalid, keyOf} from './entries.mjs';
+import {ENTRY_KINDS, TOMBSTONES_NODE, compareValues, invalid, keyOf} from './entries.mjs';
 import {decode, encode, malformed} from './msgpack.mjs';
 import {estimateActions} from './patterns.mjs';
 import {BAN_RECORD, BATCH_RECORD, EVIDENCE_RECORD, RECORD, conflict, evidenceOf, readBan, readBatch,
@@ -35,6 +35,12 @@ export class Replica {
   formerIds = [];
   /** Patterns that another process has signed with this agent's key, for the writer. */
   arrivedOwnPatterns = [];
+  /** The coordinator's id, if there is one. */
+  coordinator;
+  /** Whether a batch or an unsigned entry may hold a forgotten memory. */
+  isPurgeDue = false;
+  /** Stored batches that are not admitted. */
+  #unused = [];
   #unsaved = new Map();
   #clock = 0;
   #estimates = {revision: -1};
@@ -59,20 +65,40 @@ export class Replica {
     return [...this.authors.values()].sort((a, b) => compareValues(a.name, b.name));
   }
 
-  /** Takes the records of a store. Those that are not admitted stay there, unused. */
-  async load(stored) {
+  /**
+   * Takes the records of a store. Returns the batches whose entries this agent must sign again: all
+   * of the `former` key, and those of the `owners` that are not admitted.
+   */
+  async load(stored, former, owners) {
+    if (this.invitation) this.coordinator = toHex(await sha256(this.invitation.inviter));
+    const inherited = [];
     const counts = noCounts();
     const under = (prefix) => [...stored].filter(([key]) => key.startsWith(prefix));
     for (const [key, bytes] of under('local-ban/')) {
       this.bans.set(key.slice('local-ban/'.length), {reason: fromUtf8(bytes)});
     }
     for (const [, bytes] of under('ban/')) await this.accept(decode(RECORD, bytes), counts);
-    for (const [, bytes] of under('batch/')) await this.accept({kind: BATCH_RECORD, bytes}, counts);
+    for (const [, bytes] of under('batch/')) {
+      const batch = await readBatch(bytes).catch(() => null);
+      const admitted = batch && this.admits(batch);
+      if (!batch || this.bans.has(batch.author)) {
+        ++this.rejectedRecords;
+      } else if (batch.author === former || (!admitted && owners.includes(batch.author))) {
+        inherited.push(batch);
+      } else if (!admitted) {
+        ++this.rejectedRecords;
+        this.#unused.push(batch);
+      } else if (batch.sequence > this.author(batch.author).replacedUpTo(batch.incarnation)) {
+        this.addBatch(batch, counts);
+      } else {
+        this.#unsaved.set(batchKey(batch), null);
+      }
+    }
     for (const [key, bytes] of this.#unsaved) {
       if (bytes !== null && stored.has(key)) this.#unsaved.delete(key);
     }
     await this.save();
-    return counts;
+    return inherited;
   }
 
   /** Stores what `accept` has changed, together with further changes. */
@@ -101,23 +127,66 @@ export class Replica {
     return this.invitation !== undefined && equalBytes(key, this.invitation.inviter);
   }
 
-  #authorise({network, key, author, time, invitations: [shown]}) {
-    if (!this.invitation) return;
+  admits({network, key, author, time, isRedacted, invitations: [shown]}) {
+    if (!this.invitation) return true;
     const invited = shown && this.#isCoordinator(shown.inviter) && toHex(shown.guest) === author &&
       shown.network === network && time <= Number(shown.expires) * 1000 && mayWrite(shown.role);
-    if (network === this.invitation.network && (invited || this.#isCoordinator(key))) return;
-    throw new AgentError('not_authorised', `${author} has no ticket that grants writing here`);
+    return network === this.invitation.network &&
+      ((invited && !isRedacted) || this.#isCoordinator(key));
+  }
+
+  #authorise(batch) {
+    if (this.admits(batch) && (this.invitation || !batch.isRedacted)) return;
+    throw new AgentError('not_authorised',
+      `${batch.author} has no ticket that grants writing here`);
   }
 
   #checkAdmission(batch) {
-    const {dimension, embedder} = this.settings;
     if (this.bans.has(batch.author)) throw new AgentError('banned', `${batch.author} is banned`);
     this.#authorise(batch);
-    const [memory] = batch.memories;
-    if (memory && (memory.vector.length !== dimension || batch.embedder !== embedder)) {
-      throw new AgentError('wrong_dimension', `a batch has vectors of ${memory.vector.length} ` +
-        `numbers from "${batch.embedder}"; this agent's have ${dimension} from "${embedder}"`);
+  }
+
+  /** The time up to which the author or the coordinator has forgotten a memory, or -1. */
+  forgottenUntil(author, id) {
+    return Math.max(-1, ...[author, this.coordinator]
+      .map((name) => this.authors.get(name)?.entry('fields', keyOf(TOMBSTONES_NODE, id))?.value)
+      .filter(Number.isFinite));
+  }
+
+  isForgotten(author, {kind, id, time}) {
+    return kind === 'memories' && time <= this.forgottenUntil(author, id);
+  }
+
+  holdsForgotten({author, memories}) {
+    return memories.some((entry) => this.isForgotten(author, entry));
+  }
+
+  /** Removes all that holds a forgotten memory. The coordinator sends the rest of such a batch. */
+  async dropForgotten() {
+    for (const [key, entry] of this.unsigned) {
+      if (!this.isForgotten(this.identity.name, entry)) continue;
+      this.unsigned.delete(key);
+      this.#unsaved.set(key, null);
     }
+    for (const author of this.authors.values()) {
+      const affected = author.batches().filter((batch) => this.holdsForgotten(batch));
+      for (const batch of affected) {
+        author.remove(batch);
+        this.#unsaved.set(batchKey(batch), null);
+      }
+      if (affected.length > 0 || author.name === this.identity.name) this.#rebuild(author);
+    }
+    const ids = new Set(this.sortedAuthors().flatMap((one) => one.fieldNames(TOMBSTONES_NODE)));
+    for (const batch of this.#unused) {
+      if (batch.memories.some(({id}) => ids.has(id))) this.#unsaved.set(batchKey(batch), null);
+    }
+    ++this.revision;
+    await this.save();
+    this.isPurgeDue = false;
+  }
+
+  #rebuild(author) {
+    author.rebuild(author.name === this.identity.name ? this.unsigned.values() : [], this.now());
   }
 
   /** Throws if the author would hold too much with these batches, which are of one log. */
@@ -145,11 +214,17 @@ export class Replica {
         this.#convict(other, batch);
         throw new AgentError('banned', `${batch.author} has signed two conflicting batches`);
       }
-      if (author.batch(incarnation, sequence) || sequence <= author.replacedUpTo(incarnation)) {
+      const held = author.batch(incarnation, sequence);
+      const redacts =
+        batch.isRedacted && held?.hash === batch.hash && entries.length < held.entries.length;
+      if ((held && !redacts) || sequence <= author.replacedUpTo(incarnation)) {
         counts.known += entries.length;
         return;
       }
       this.checkRoom(author, [batch]);
+      if (batch.author !== this.identity.name && this.holdsForgotten(batch)) {
+        throw invalid(`${batch.author} has a batch with a forgotten memory`);
+      }
     } catch (error) {
       throw Object.assign(error, {entries: entries.length});
     }
@@ -163,13 +238,15 @@ export class Replica {
   addBatch(batch, counts) {
     const author = this.author(batch.author);
     this.authors.set(author.name, author);
+    const original = author.batch(batch.incarnation, batch.sequence);
+    if (original) author.remove(original);
     author.add(batch);
     author.apply(batch.entries, this.now(), counts);
     const replaced = author.applySnapshots();
     for (const old of replaced) this.#unsaved.set(batchKey(old), null);
-    if (replaced.length > 0) {
-      author.rebuild(author.name === this.identity.name ? this.unsigned.values() : [], this.now());
-    }
+    if (original || replaced.length > 0) this.#rebuild(author);
+    this.isPurgeDue ||=
+      this.holdsForgotten(batch) || batch.fields.some(({node}) => node === TOMBSTONES_NODE);
     ++this.revision;
   }
 

@@ -1,19 +1,21 @@
 // An agent's own log: its writes, batches and snapshots.
 import {AgentError, fromHex, viewOf} from './bytes.mjs';
-import {ENTRY_KINDS, ENTRY_LISTS, KIND_NAMES, addExperience, compareAge, completeEntry, keyOf,
-  noEntries, removeExperience} from './entries.mjs';
+import {ENTRY_KINDS, ENTRY_LISTS, FORMER_KEYS_NODE, TOMBSTONES_NODE, compareAge, completeEntry,
+  impliedHistory, invalid, keyOf, noEntries} from './entries.mjs';
+import {addObservation, mergeExperience} from './experience.mjs';
 import {randomBytes} from './identity.mjs';
-import {decode, encode, wire} from './msgpack.mjs';
+import {encode, wire} from './msgpack.mjs';
 import {REPLACED_LOGS_MAX, readBatch, signBatch} from './records.mjs';
 import {batchKey, noCounts} from './replica.mjs';
+import {NO_STORE} from './store.mjs';
 
 /** The sum of the entries' sizes that always fits into a batch. */
 const BATCH_ENTRY_BYTES_MAX = 240 * 1024;
-const UNSIGNED_ENTRIES = wire.struct(ENTRY_LISTS);
+export const UNSIGNED_ENTRIES = wire.extended(ENTRY_LISTS, 'embedder', wire.text);
 
 const unsignedKey = ({kind, key}) => `unsigned/${kind}/${key}`;
-const unsignedRecord = (entry) =>
-  [unsignedKey(entry), encode(UNSIGNED_ENTRIES, {...noEntries(), [entry.kind]: [entry]})];
+const unsignedRecord = (entry) => [unsignedKey(entry),
+  encode(UNSIGNED_ENTRIES, {...noEntries(), [entry.kind]: [entry], embedder: entry.embedder})];
 /** About a microsecond later. */
 const justAfter = (time) => time + Math.max(2 ** -10, time * Number.EPSILON);
 
@@ -21,7 +23,9 @@ function splitIntoBatches(entries) {
   const parts = [noEntries()];
   let bytes = 0;
   for (const entry of entries) {
-    if (bytes + entry.size > BATCH_ENTRY_BYTES_MAX) {
+    const first = (entry.kind === 'memories' && parts.at(-1).memories[0]) || entry;
+    if (bytes + entry.size > BATCH_ENTRY_BYTES_MAX || first.embedder !== entry.embedder ||
+        first.vector?.length !== entry.vector?.length) {
       parts.push(noEntries());
       bytes = 0;
     }
@@ -40,12 +44,6 @@ export class Writer {
   #sequence = 0;
   #previous = new Uint8Array(32);
   #unsent = [];
-  /**
-   * What this process has added to each own pattern: `{added, since, baseTime}`. `added` has the
-   * time of the live entry, nothing from before `since` includes it, and `baseTime` is the time of
-   * the entry that it was added to.
-   */
-  #recent = new Map();
 
   constructor(replica) {
     this.#replica = replica;
@@ -59,6 +57,7 @@ export class Writer {
     const [replica, own] = [this.#replica, this.#own];
     for (const entry of entries) {
       replica.unsigned.set(unsignedKey(entry), entry);
+      replica.isPurgeDue ||= entry.node === TOMBSTONES_NODE;
       replica.now(entry.kind === 'fields' ? entry.time : 0);
     }
     replica.authors.set(own.name, own);
@@ -66,114 +65,147 @@ export class Writer {
     ++replica.revision;
   }
 
-  /** Takes the store's unsigned entries, and what its owner has signed without a ticket. */
-  async load(stored, loneOwner, lastOwner) {
-    const replica = this.#replica;
-    const found = [];
-    const adopted = [];
-    const inherited = [];
-    const isNewOwner = lastOwner !== replica.identity.name;
-    const signed = replica.author(lastOwner);
-    for (const [key, bytes] of stored) {
-      if (key.startsWith('unsigned/')) {
-        const lists = decode(UNSIGNED_ENTRIES, bytes);
-        const kind = KIND_NAMES.find((name) => lists[name].length > 0);
-        const entry = await completeEntry(kind, lists[kind][0]);
-        if (kind !== 'patterns' || !isNewOwner) found.push(entry);
-        // What the last owner has signed stays its own, and must not count twice.
-        else inherited.push(removeExperience(entry, signed.entry(kind, entry.key)));
-      } else if (loneOwner && key.startsWith('batch/')) {
-        const batch = await readBatch(bytes);
-        if (batch.author !== loneOwner) continue;
-        adopted.push([key, null]);
-        for (const entry of batch.entries) {
-          (entry.kind === 'patterns' ? inherited : found).push(entry);
-        }
+  get hasExpired() {
+    return Date.now() > Number(this.#replica.invitation?.expires ?? Infinity) * 1000;
+  }
+
+  #pattern(key) {
+    return this.#own.pattern(key, this.#replica.settings.step);
+  }
+
+  /** Merges entries into the own ones, and stores those that are not outdated, with `changes`. */
+  async adopt(entries, changes = []) {
+    const taken = new Map();
+    for (let entry of entries) {
+      const {kind, key} = entry;
+      const live = taken.get(unsignedKey(entry)) ??
+        (kind === 'patterns' ? this.#pattern(key) : this.#own.entry(kind, key));
+      if (live && kind === 'patterns') {
+        entry = mergeExperience(live, entry, this.#replica.settings.step);
       }
+      if (live && ENTRY_KINDS[kind].compare(entry, live) < 0) continue;
+      taken.set(unsignedKey(entry), await completeEntry(kind, {...entry}, this.#incarnation));
     }
-    if (replica.bans.has(replica.identity.name)) return;
-    inherited.sort(ENTRY_KINDS.patterns.compare);
-    for (const added of new Map(inherited.map((entry) => [entry.key, entry])).values()) {
-      const live = this.#own.entry('patterns', added.key);
-      if (live?.time >= added.time) continue;
-      const {time, state, action, visits, reward, next} = addExperience(live, added);
-      found.push(await completeEntry('patterns', {time, state, action, visits, reward, next}));
-      this.#noteExperience(added, live);
-    }
-    // Of those with one key, the last remains.
-    found.sort((a, b) => a.kind.localeCompare(b.kind) || ENTRY_KINDS[a.kind].compare(a, b));
-    const owner = ['owner', fromHex(replica.identity.name)];
-    await replica.save([...adopted, ...found.map(unsignedRecord), owner]);
-    if (found.length > 0) this.#take(found);
+    await this.#replica.save([...changes, ...[...taken.values()].map(unsignedRecord)]);
+    if (taken.size > 0) this.#take([...taken.values()]);
   }
 
-  #nextPatternTime() {
-    return Math.max(this.#replica.now(), justAfter(this.#own.latestPatternTime));
-  }
-
-  #noteExperience(added, base) {
-    const key = keyOf(added.state, added.action);
-    const known = this.#recent.get(key);
-    if (known && known.added.time === base?.time) known.added = addExperience(known.added, added);
-    else this.#recent.set(key, {added, since: added.time, baseTime: base?.time ?? -1});
+  /** Signs an empty snapshot with the former ticket, whose batches `logs` holds. */
+  async retire({identity, invitation}, logs) {
+    const batch = await readBatch(await signBatch(identity, {...noEntries(), time: 0, embedder: '',
+      network: invitation.network, invitations: [invitation], incarnation: this.#incarnation,
+      sequence: 1, previous: new Uint8Array(32), replaces: this.#replaceable(logs)}));
+    if (!this.#replica.admits(batch)) return;  // Another coordinator has invited it.
+    await this.put(FORMER_KEYS_NODE, identity.name, true);
+    await this.seal();
+    await this.#replica.save([[batchKey(batch), batch.bytes]]);
+    this.#replica.addBatch(batch, noCounts());
   }
 
   async learn(state, action, reward, nextState) {
-    const live = this.#own.entry('patterns', keyOf(state, action));
-    const added = {time: this.#nextPatternTime(), state, action, visits: 1, reward: reward + 0,
-      next: [{state: nextState, count: 1}]};
-    await this.#write('patterns', {...addExperience(live, added)});
-    this.#noteExperience(added, live);
-    if (this.#recent.size <= 2 * this.#replica.settings.quota.patterns) return;
-    for (const key of this.#recent.keys()) {
-      if (!this.#own.entry('patterns', key)) this.#recent.delete(key);
-    }
+    const time = Math.max(this.#replica.now(), justAfter(this.#own.latestPatternTime));
+    const observed =
+      {time, state, action, visits: 1, reward: reward + 0, next: [{state: nextState, count: 1}]};
+    observed.history = impliedHistory(observed, this.#incarnation);
+    await this.#write('patterns',
+      addObservation(this.#pattern(keyOf(state, action)), observed, this.#replica.settings.step));
   }
 
   /**
-   * Repeats recent experience on top of the own patterns that have arrived from an earlier process.
-   * Returns whether it has written.
+   * Call after records have arrived. Writes the sum of this process's patterns and another's, since
+   * earlier releases do not add them, and removes forgotten memories. Returns whether it did either.
    */
-  async continuePatterns() {
-    let changed = false;
-    for (const old of this.#replica.arrivedOwnPatterns.splice(0)) {
-      const known = this.#recent.get(old.key);
-      if (!known || this.#own.entry('patterns', old.key)?.time !== known.added.time ||
-          old.time <= known.baseTime || old.time >= known.since) continue;
-      const added = {...known.added, time: this.#nextPatternTime()};
-      await this.#write('patterns', addExperience(old, added));
-      Object.assign(known, {added, baseTime: old.time});
-      changed = true;
-    }
-    return changed;
+  async settle() {
+    const replica = this.#replica;
+    const sums = replica.arrivedOwnPatterns.splice(0)
+      .filter(({key}) => this.#pattern(key)?.visits > this.#own.entry('patterns', key)?.visits);
+    if (sums.length > 0) await this.adopt(sums);
+    if (!replica.isPurgeDue) return sums.length > 0;
+    const {name} = replica.identity;
+    const affected = () => this.#own.batches().filter((batch) => replica.holdsForgotten(batch))
+      .flatMap((batch) => batch.entries);
+    const forgotten = affected().filter((entry) => replica.isForgotten(name, entry));
+    // The author repeats a coordinator's tombstone, so that it outlasts that coordinator.
+    for (const {id} of forgotten) await this.#writeTombstone(id, replica.forgottenUntil(name, id));
+    if (forgotten.length > 0 && !this.hasExpired) await this.#signSnapshot();
+    await this.adopt(affected().filter((entry) => !replica.isForgotten(name, entry)));
+    await replica.dropForgotten();
+    return true;
   }
 
-  async remember(text, vector) {
-    const time = this.#replica.now(justAfter(this.#replica.now()));
-    return (await this.#write('memories', {time, text, vector})).id;
+  async #writeTombstone(id, until) {
+    const held = this.#own.entry('fields', keyOf(TOMBSTONES_NODE, id));
+    if (held?.value === until) return;
+    this.#checkCount('fields', held);
+    const time = Math.max(this.#replica.now(), justAfter(held?.time ?? 0));
+    await this.adopt(
+      [await completeEntry('fields', {time, node: TOMBSTONES_NODE, field: id, value: until})]);
+    ++this.writes;
+  }
+
+  #checkCount(kind, replaced) {
+    const limit = this.#replica.settings.quota[kind];
+    if (replaced || this.#own.count(kind) < limit) return;
+    throw new AgentError('quota_exceeded', `an author has at most ${limit} ${kind}`);
+  }
+
+  #ownMemory(id) {
+    this.#checkWriter();
+    const copyOf = (author) => author.entry('memories', keyOf(id, ''));
+    if (copyOf(this.#own)) return copyOf(this.#own);
+    if (!this.#replica.sortedAuthors().some(copyOf)) throw invalid(`there is no memory ${id}`);
+    throw new AgentError('not_authorised',
+      `only its author or the coordinator may change or forget the memory ${id}`);
+  }
+
+  /** `content` has `text`, `vector`, `embedder` and `metadata`, or takes them from `replacedId`. */
+  async remember(content, replacedId) {
+    const replica = this.#replica;
+    const replaced = replacedId && this.#ownMemory(replacedId);
+    const entry = await completeEntry('memories', {...replaced, ...content, time: 0});
+    const held = this.#own.entry('memories', entry.key);
+    this.#checkCount('memories', replaced ?? held);
+    const until = Math.max(replica.now(), replaced?.time ?? 0, held?.time ?? 0);
+    const forgotten = replica.forgottenUntil(replica.identity.name, entry.id);
+    if (forgotten > until + 86_400_000) throw invalid('this memory is forgotten for good');
+    replica.now(justAfter(replica.now()));
+    await this.#write('memories',
+      {metadata: held?.metadata, ...entry, time: justAfter(Math.max(until, forgotten))});
+    if (replaced) await this.#writeTombstone(replacedId, until);
+    await this.settle();
+    return entry.id;
+  }
+
+  async forget(ids) {
+    for (const {id, time} of ids.map((one) => this.#ownMemory(one))) {
+      await this.#writeTombstone(id, Math.max(this.#replica.now(), time));
+    }
+    await this.settle();
   }
 
   async put(node, field, value) {
     const held = this.#own.entry('fields', keyOf(node, field));
-    const {quota} = this.#replica.settings;
-    if (!held && this.#own.count('fields') >= quota.fields) {
-      throw new AgentError('quota_exceeded', `an author has at most ${quota.fields} fields`);
-    }
+    this.#checkCount('fields', held);
     const latest = Math.max(held?.time ?? 0, this.#replica.field(node, field)?.time ?? 0);
     const time = Math.max(this.#replica.now(), justAfter(latest));
     await this.#write('fields', {time, node, field, value});
   }
 
-  async #write(kind, content) {
-    const replica = this.#replica;
-    const {identity, invitation, bans} = replica;
+  #checkWriter() {
+    const {identity, bans, store} = this.#replica;
     if (bans.has(identity.name)) {
       throw new AgentError('banned', `this agent is banned: ${bans.get(identity.name).reason}`);
     }
-    if (invitation && Date.now() > Number(invitation.expires) * 1000) {
-      throw new AgentError('not_authorised', 'the ticket has expired; join with a new one');
+    if (this.hasExpired && store === NO_STORE) {
+      throw new AgentError('not_authorised',
+        'the ticket has expired, and there is no folder to keep writes in; join with a new one');
     }
-    const entry = await completeEntry(kind, content);
+  }
+
+  async #write(kind, content) {
+    const replica = this.#replica;
+    this.#checkWriter();
+    const entry = await completeEntry(kind, content, this.#incarnation);
     await this.#makeRoom(entry);
     const mark = kind === 'memories' ? [['has-memories', new Uint8Array()]] : [];
     await replica.save([unsignedRecord(entry), ...mark]);
@@ -189,8 +221,8 @@ export class Writer {
     let bytes = own.liveBytes + entry.size - (own.entry(entry.kind, entry.key)?.size ?? 0);
     if (bytes <= limit) return;
     const dropped = new Set();
-    for (const old of [...own.entries('patterns'), ...own.entries('memories')].sort(compareAge)) {
-      if (bytes <= limit * 7 / 8) break;
+    for (const old of [...own.entries('patterns')].sort(compareAge)) {
+      if (this.hasExpired || bytes <= limit * 7 / 8) break;
       if (old.kind === entry.kind && old.key === entry.key) continue;
       dropped.add(old);
       bytes -= old.size;
@@ -198,13 +230,24 @@ export class Writer {
     if (bytes > limit) {
       throw new AgentError('quota_exceeded', `an author's entries have at most ${limit} bytes`);
     }
-    await this.#sign(own.allEntries().filter((one) => !dropped.has(one)), this.#replaceable());
+    await this.#signSnapshot(dropped);
+    own.evicted.add('patterns');
+  }
+
+  async #signSnapshot(dropped = new Set()) {
+    const [own, entries] = [this.#own, []];
+    // Oldest first: a new tombstone then arrives together with the end of the snapshot.
+    for (const one of own.allEntries().sort((a, b) => a.time - b.time)) {
+      if (dropped.has(one) || this.#replica.isForgotten(own.name, one)) continue;
+      entries.push(one.kind === 'patterns'
+        ? await completeEntry(one.kind, {...this.#pattern(one.key)}) : one);
+    }
+    await this.#sign(entries, this.#replaceable());
     own.rebuild([], this.#replica.now());
   }
 
   /** Each log as far as it is held without a gap: the present one, the held ones, then the rest. */
-  #replaceable() {
-    const own = this.#own;
+  #replaceable(own = this.#own) {
     const logs = new Set([this.#incarnation, ...own.logs.keys(), ...own.replaced.keys()]);
     return [...logs].slice(0, REPLACED_LOGS_MAX).map((incarnation) => {
       let sequence = own.replacedUpTo(incarnation);
@@ -225,8 +268,8 @@ export class Writer {
   /** Signs and stores the writes since the last call, or a snapshot if one is due. */
   async seal() {
     if (this.#replica.unsigned.size === 0) return;
-    const replaces = this.#replaceable();
-    if (this.#isSnapshotDue(replaces)) await this.#sign(this.#own.allEntries(), replaces);
+    if (this.hasExpired && this.#replica.store !== NO_STORE) return;
+    if (this.#isSnapshotDue(this.#replaceable())) await this.#signSnapshot();
     else await this.#sign(this.#replica.unsigned.values(), []);
   }
 
@@ -246,7 +289,7 @@ export class Writer {
         network: invitation?.network ?? 'starling', invitations: invitation ? [invitation] : [],
         incarnation: this.#incarnation, sequence: this.#sequence + batches.length + 1,
         time: Math.min(Date.now(), Number(invitation?.expires ?? Infinity) * 1000),
-        embedder: part.memories.length > 0 ? replica.settings.embedder : '',
+        embedder: part.memories[0]?.embedder ?? '',
         replaces: part === parts.at(-1) ? replaces : []}));
       batches.push(batch);
       previous = fromHex(batch.hash);

@@ -59,9 +59,17 @@ auto with_agent(const object& arguments, const Function& function) {
   return agent_call_without_gil([&] { return function(capsule.held->local); });
 }
 
-author_id author_from_python(const object& digits) {
-  if (const auto id = messages::octets_from_hex<author_id>(digits.as_text())) return *id;
-  throw std::invalid_argument("an agent's id is 64 hexadecimal digits");
+template <class Id>
+Id id_from_python(const object& digits) {
+  if (const auto id = messages::octets_from_hex<Id>(digits.as_text())) return *id;
+  throw std::invalid_argument("an id is 64 hexadecimal digits");
+}
+
+template <class Id>
+std::vector<Id> ids_from_python(const object& list) {
+  std::vector<Id> ids;
+  for (const auto& digits : list.as_vector()) ids.push_back(id_from_python<Id>(digits));
+  return ids;
 }
 
 messages::duration agent_duration_from(const object& seconds) {
@@ -110,6 +118,10 @@ object agent_open(const object& arguments) {
   if (text("transport") == "shm") options.transport = agent_transport::shared_memory;
   options.authority = text("authority");
   options.agents_max = given.at("max_agents").as_count();
+  options.step = given.at("step").as_double();
+  options.reembed = given.at("reembed").as_bool();
+  options.text_prefix = text("text_prefix");
+  options.query_prefix = text("query_prefix");
   const auto url = text("url");
   const bool coordinates = given.at("coordinates").as_bool();
   auto capsule = std::make_unique<agent_capsule>();
@@ -141,14 +153,48 @@ object agent_best(const object& arguments) {
   return tuple_of(best->action, best->value, best->confidence, best->authors, best->visits);
 }
 
+memory_metadata metadata_from_python(const object& pairs) {
+  memory_metadata metadata;
+  for (const auto& pair : pairs.as_vector())
+    metadata[pair[0].as_text()] = field_from_python(pair[1]);
+  return metadata;
+}
+
 object agent_remember(const object& arguments) {
-  const auto text = arguments[1].as_text();
-  const bool embeds = arguments[2].is_none();
-  const auto vector = embeds ? std::vector<float>() : agent_vector_from(arguments[2]);
+  memory_content content;
+  if (!arguments[1].is_none()) content.text = arguments[1].as_text();
+  if (!arguments[2].is_none()) content.vector = agent_vector_from(arguments[2]);
+  if (!arguments[3].is_none()) content.metadata = metadata_from_python(arguments[3]);
+  const auto replaced = ids_from_python<memory_id>(arguments[4]);
   const auto id = with_agent(arguments, [&](agent& local) {
-    return embeds ? local.remember(text) : local.remember(text, vector);
+    return replaced.empty() ? local.store(content) : local.update(replaced.front(), content);
   });
   return to_python(messages::to_hex(id.bytes()));
+}
+
+object agent_forget(const object& arguments) {
+  const auto ids = ids_from_python<memory_id>(arguments[1]);
+  with_agent(arguments, [&](agent& local) { local.forget(ids); });
+  return {};
+}
+
+object agent_memories(const object& arguments) {
+  const memory_filter filter{ids_from_python<memory_id>(arguments[1]),
+                             ids_from_python<author_id>(arguments[2]),
+                             metadata_from_python(arguments[3]),
+                             arguments[4].as_text(),
+                             arguments[5].as_double(),
+                             arguments[6].as_double(),
+                             arguments[7].as_count(),
+                             arguments[8].as_count()};
+  std::vector<object> found;
+  for (const auto& one :
+       with_agent(arguments, [&](agent& local) { return local.memories(filter); })) {
+    found.push_back(tuple_of(messages::to_hex(one.id.bytes()), one.text,
+                             messages::to_hex(one.author.bytes()), one.time,
+                             knowledge::metadata_to_json(one.metadata)));
+  }
+  return to_python(found);
 }
 
 object agent_recall(const object& arguments) {
@@ -156,8 +202,9 @@ object agent_recall(const object& arguments) {
   const auto text = embeds ? arguments[1].as_text() : "";
   const auto vector = embeds ? std::vector<float>() : agent_vector_from(arguments[1]);
   const auto count = arguments[2].as_count();
-  recall_options options{{}, arguments[4].as_count(), arguments[5].as_bool()};
-  for (const auto& id : arguments[3].as_vector()) options.authors.push_back(author_from_python(id));
+  const recall_options options{ids_from_python<author_id>(arguments[3]), arguments[4].as_count(),
+                               arguments[5].as_bool(), metadata_from_python(arguments[6])};
+
   const auto memories = with_agent(arguments, [&](agent& local) {
     return embeds ? local.recall(text, count, options) : local.recall(vector, count, options);
   });
@@ -165,7 +212,9 @@ object agent_recall(const object& arguments) {
   found.reserve(memories.size());
   for (const auto& one : memories) {
     found.push_back(tuple_of(one.text, static_cast<double>(one.cosine),
-                             messages::to_hex(one.author.bytes()), one.precision, one.exact));
+                             messages::to_hex(one.author.bytes()), one.precision, one.exact,
+                             messages::to_hex(one.id.bytes()), one.time,
+                             knowledge::metadata_to_json(one.metadata)));
   }
   return to_python(found);
 }
@@ -229,7 +278,7 @@ object agent_merge(const object& arguments) {
 }
 
 object agent_ban(const object& arguments) {
-  const auto author = author_from_python(arguments[1]);
+  const auto author = id_from_python<author_id>(arguments[1]);
   const auto reason = arguments[2].as_text();
   with_agent(arguments, [&](agent& local) { local.ban(author, reason); });
   return {};
@@ -248,7 +297,10 @@ object agent_sync(const object& arguments) {
 object agent_invite(const object& arguments) {
   const auto role = arguments[1].as_text();
   const auto valid = std::chrono::ceil<std::chrono::seconds>(agent_duration_from(arguments[2]));
-  return to_python(with_agent(arguments, [&](agent& local) { return local.invite(role, valid); }));
+  const auto renewed = ids_from_python<author_id>(arguments[3]);
+  return to_python(with_agent(arguments, [&](agent& local) {
+    return renewed.empty() ? local.invite(role, valid) : local.renew(renewed.front(), role, valid);
+  }));
 }
 
 object agent_listen(const object& arguments) {
@@ -282,6 +334,8 @@ PyMethodDef* agent_functions() {
                                     function_entry<agent_best>("agent_best"),
                                     function_entry<agent_remember>("agent_remember"),
                                     function_entry<agent_recall>("agent_recall"),
+                                    function_entry<agent_forget>("agent_forget"),
+                                    function_entry<agent_memories>("agent_memories"),
                                     function_entry<agent_put>("agent_put"),
                                     function_entry<agent_get>("agent_get"),
                                     function_entry<agent_watch>("agent_watch"),

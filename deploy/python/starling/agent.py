@@ -2,111 +2,28 @@
 from __future__ import annotations
 
 import json
-import numbers
+import math
 import operator
 import threading
 import weakref
 from types import TracebackType
-from typing import Any, Callable, Iterable, Literal, NamedTuple, Union, overload
+from typing import Any, Callable, Iterable, Literal, overload
 
 from numpy.typing import ArrayLike
 
 from starling import _native
+from starling._agent_types import (AgentStats, Ban, Best, KnownAgent, Link, Memory, MergeCounts,
+                                   Metadata, StoredMemory, Value, checked_value, metadata_pairs)
 from starling.calls import _as_bytes
 from starling.peers import Path, _path, _seconds, _text
 
 __all__ = ["Agent", "AgentStats", "Ban", "Best", "GraphNode", "KnownAgent", "Link", "Memory",
-           "MergeCounts", "Watch", "sea_decrypt", "sea_encrypt"]
+           "MergeCounts", "StoredMemory", "Watch", "sea_decrypt", "sea_encrypt"]
 
 
 def _require_agents() -> None:
     if not hasattr(_native, "agent_open"):
         raise RuntimeError("agents need a build with -DSTARLING_KNOWLEDGE=ON")
-
-
-class Best(NamedTuple):
-    """The action of greatest value in a state."""
-
-    action: str
-    value: float  #: The reward plus the discounted value of what follows.
-    confidence: float  #: visits / (visits + 1).
-    authors: int
-    visits: int
-
-
-class Memory(NamedTuple):
-    """A text that `Agent.recall` has found."""
-
-    text: str
-    cosine: float
-    author: str  #: An agent's id.
-    precision: int  #: Bits per number at which the vector was held.
-    exact: bool  #: Whether `cosine` is that of the signed original.
-
-
-class MergeCounts(NamedTuple):
-    """Entries, by what `Agent.merge` did with them."""
-
-    added: int
-    changed: int
-    known: int
-    rejected: int
-    first_rejection: str  #: The reason, or empty.
-
-
-class AgentStats(NamedTuple):
-    """What an agent holds. The reference on agents describes each count."""
-
-    agents: int
-    connected: int
-    authors: int
-    banned: int
-    patterns: int
-    visits: int
-    memories: int
-    nodes: int
-    fields: int
-    waiting_fields: int
-    batches: int
-    log_bytes: int
-    unsigned_entries: int
-    rejected_records: int
-    lag_seconds: float
-    byzantine: int
-    dimension: int
-    embedder: str
-    problem: str  #: Why the last connection failed or ended; empty while one is up.
-
-
-class KnownAgent(NamedTuple):
-    """An agent that is connected to this one, or whose log this one holds."""
-
-    id: str
-    name: str  #: Only a coordinator knows the others' names and loads.
-    role: str
-    connected: bool
-    cpu_percent: int | None
-    free_mb: int | None
-    patterns: int
-    memories: int
-    fields: int
-
-
-class Ban(NamedTuple):
-    """A banned author."""
-
-    id: str
-    reason: str
-    shared: bool  #: Whether it holds for the whole swarm.
-
-
-class Link(NamedTuple):
-    """A field's value that refers to another node."""
-
-    node: str
-
-
-Value = Union[None, bool, float, str, Link]
 
 
 class Watch:
@@ -130,12 +47,8 @@ class GraphNode:
 
     def put(self, field: str, value: Value) -> None:
         """Writes None, a bool, a finite number, a str or a `Link`. Numbers are stored as floats."""
-        if not (value is None or isinstance(value, (numbers.Real, str, Link))):
-            raise TypeError("a field holds None, a bool, a number, a str or a Link, "
-                            f"not {type(value).__name__}")
-        if isinstance(value, numbers.Integral) and abs(int(value)) > 1 << 53:
-            raise ValueError(f"{value} is too large to be stored exactly; store it as a str")
-        _native.agent_put(self._agent._handle, self.name, _text(field, "field"), value)
+        _native.agent_put(self._agent._handle, self.name, _text(field, "field"),
+                          checked_value(value))
 
     def link(self, field: str, node: GraphNode | str) -> None:
         """Makes a field refer to another node."""
@@ -191,6 +104,10 @@ class Agent:
     transport: "shm" is shared memory, for one user on one machine.
     authority: a PEM file for TLS; by default the system's authorities.
     max_agents: how many agents a coordinator serves at one time.
+    step: the least weight of a new observation, up to 1. With 0, rewards are plain means.
+    reembed: lets a folder change its embedder. The stored texts are embedded again.
+    text_prefix: what the model needs before a stored text, such as "passage: " for E5.
+    query_prefix: the same for a query.
 
     Any thread may call any method, and only `sync` waits for the network. Wrong arguments and calls
     after `close` raise ValueError or TypeError, a missing right PermissionError, an exceeded quota
@@ -204,7 +121,8 @@ class Agent:
                  byzantine: int | None = None, discount: float = 0.95, model: Path | None = None,
                  dimension: int = 0, tiers: bool = False, sync_interval: float = 1,
                  transport: Literal["websocket", "shm"] = "websocket",
-                 authority: Path | None = None, max_agents: int = 100) -> None:
+                 authority: Path | None = None, max_agents: int = 100, step: float = 0.1,
+                 reembed: bool = False, text_prefix: str = "", query_prefix: str = "") -> None:
         if transport not in ("websocket", "shm"):
             raise ValueError(f"transport must be 'websocket' or 'shm', not {transport!r}")
         _require_agents()
@@ -215,7 +133,8 @@ class Agent:
             "discount": discount, "model": _path(model, "model"),
             "dimension": _count(dimension, "dimension"), "tiers": tiers,
             "sync_interval": _seconds(sync_interval, "sync_interval"), "transport": transport,
-            "authority": _path(authority, "authority"),
+            "authority": _path(authority, "authority"), "step": step, "reembed": reembed,
+            "text_prefix": text_prefix, "query_prefix": query_prefix,
             "max_agents": _count(max_agents, "max_agents")})
         weakref.finalize(self, _close_from_any_thread, self._handle)
 
@@ -258,25 +177,69 @@ class Agent:
         found = _native.agent_best(self._handle, _text(state, "state"), among)
         return None if found is None or (actions is not None and not among) else Best(*found)
 
-    def remember(self, text: str, vector: ArrayLike | None = None) -> str:
-        """Stores a text with its embedding, or with `vector`. Returns the memory's id."""
-        return _native.agent_remember(self._handle, _text(text, "text"), vector)
+    def remember(self, text: str, vector: ArrayLike | None = None, *,
+                 metadata: Metadata | None = None) -> str:
+        """Stores a text with its embedding, or with `vector`. Returns the memory's id.
+
+        metadata: bools, numbers and str by name. A memory that is stored again keeps its own.
+        """
+        return _native.agent_remember(self._handle, _text(text, "text"), vector,
+                                      metadata_pairs(metadata), [])
+
+    def update(self, id: str, text: str | None = None, vector: ArrayLike | None = None, *,
+               metadata: Metadata | None = None) -> str:
+        """Replaces the given parts of a memory. Returns its id, which a text or vector changes."""
+        return _native.agent_remember(self._handle, None if text is None else _text(text, "text"),
+                                      vector, metadata_pairs(metadata), [_text(id, "id")])
+
+    def forget(self, ids: str | Iterable[str]) -> None:
+        """Removes this agent's memories, or for a coordinator anyone's, from all agents that sync.
+
+        Each call signs all the author's entries again, so pass many ids at once.
+        """
+        _native.agent_forget(self._handle, _texts([ids] if isinstance(ids, str) else [*ids], "ids"))
+
+    def memories(self, *, ids: Iterable[str] | None = None, authors: Iterable[str] | None = None,
+                 where: Metadata | None = None, contains: str = "", since: float = 0,
+                 before: float = math.inf, offset: int = 0, count: int = 0) -> list[StoredMemory]:
+        """Lists memories, newest first.
+
+        where: values that the metadata must have.
+        contains: a part of the text.
+        since: the earliest time, in seconds since 1970.
+        count: at most so many, after skipping `offset`; 0 for no limit.
+        """
+        wanted, writers = _texts(ids, "ids"), _texts(authors, "authors")
+        if (ids is not None and not wanted) or (authors is not None and not writers):
+            return []
+        # Half a microsecond, so that a listed time selects its own memory despite the rounding.
+        found = _native.agent_memories(
+            self._handle, wanted, writers, metadata_pairs(where) or [], contains,
+            1e3 * since - 5e-4, 1e3 * before - 5e-4, _count(offset, "offset"),
+            _count(count, "count"))
+        return [StoredMemory(*one[:3], one[3] / 1000, json.loads(one[4])) for one in found]
 
     def recall(self, query: str | ArrayLike, count: int = 5, *,
                authors: Iterable[str] | None = None, per_author_max: int = 0,
-               exact: bool = False) -> list[Memory]:
+               exact: bool = False, where: Metadata | None = None) -> list[Memory]:
         """Returns the memories with the greatest cosine to a text or a vector, best first.
 
         authors: only the memories of the agents with these ids.
         per_author_max: at most so many of one author; 0 for no limit.
         exact: compares with every memory, however many there are.
+        where: only memories whose metadata has these values.
         """
         ids = _texts(authors, "authors")
         if authors is not None and not ids:
             return []
-        return [Memory(*one) for one in _native.agent_recall(
-            self._handle, query, _count(count, "count"), ids,
-            _count(per_author_max, "per_author_max"), exact)]
+        found = []
+        for one in _native.agent_recall(self._handle, query, _count(count, "count"), ids,
+                                        _count(per_author_max, "per_author_max"), exact,
+                                        metadata_pairs(where) or []):
+            memory = Memory(*one[:5])
+            memory.id, memory.time, memory.metadata = one[5], one[6] / 1000, json.loads(one[7])
+            found.append(memory)
+        return found
 
     def graph(self, node: str) -> GraphNode:
         """Returns a node of the graph, which need not exist yet."""
@@ -316,7 +279,15 @@ class Agent:
     def invite(self, role: str = "scout", *, valid_for: float = 86400) -> str:
         """Returns a ticket for a worker, specialist or scout. Treat it like a password."""
         return _native.agent_invite(self._handle, _text(role, "role"),
-                                    _seconds(valid_for, "valid_for"))
+                                    _seconds(valid_for, "valid_for"), [])
+
+    def renew(self, id: str, role: str | None = None, *, valid_for: float = 86400) -> str:
+        """Returns a ticket without a key, with which an agent's folder keeps its id.
+
+        The agent may come from another coordinator. By default it keeps its role, or is a scout.
+        """
+        return _native.agent_invite(self._handle, "" if role is None else _text(role, "role"),
+                                    _seconds(valid_for, "valid_for"), [_text(id, "id")])
 
     def listen(self, address: str, *, certificate: Path | None = None,
                tls_key: Path | None = None) -> str:

@@ -15,14 +15,30 @@ web_json agents_overview(const knowledge::agent& local) {
           {"bans", web_json::parse(knowledge::bans_as_json(local.bans()))}};
 }
 
+template <class Id>
+Id id_in_request(const std::string& digits) {
+  if (const auto id = messages::octets_from_hex<Id>(digits)) return *id;
+  throw http_error(400, "invalid", "an id is 64 hexadecimal digits");
+}
+
+http_response delete_memory(knowledge::agent& local, const web_json& /*body*/,
+                            const std::string& id) {
+  local.forget({id_in_request<knowledge::memory_id>(id)});
+  return json_answer({{"id", id}});
+}
+
 http_response post_agent_ticket(knowledge::agent& local, const web_json& body,
                                 const std::string& /*rest*/) {
-  expect_keys(body, {"role", "seconds"});
+  expect_keys(body, {"role", "seconds", "renew"});
   const auto seconds = body.value("seconds", web_json(86'400));
   if (!seconds.is_number_integer()) throw http_error(400, "invalid", "seconds: not an integer");
+  const std::chrono::seconds valid_for(seconds.get<std::int64_t>());
   const auto ticket =
-      local.invite(body.value("role", "scout"), std::chrono::seconds(seconds.get<std::int64_t>()));
-  const auto guest = actors::parse_peer_ticket(ticket).value().invitation.guest;
+      body.contains("renew")
+          ? local.renew(id_in_request<knowledge::author_id>(body.value("renew", "")),
+                        body.value("role", ""), valid_for)
+          : local.invite(body.value("role", "scout"), valid_for);
+  const auto guest = actors::parse_ticket_or_renewal(ticket).value().invitation.guest;
   return json_answer({{"ticket", ticket}, {"id", messages::to_hex(guest.bytes())}}, 201);
 }
 
@@ -59,6 +75,7 @@ std::vector<http_route> coordinator_routes(knowledge::agent& local) {
   };
   add("GET", "/api/v1/agents", get_agents);
   add("POST", "/api/v1/agents/tickets", post_agent_ticket);
+  add("DELETE", "/api/v1/agents/memories/*", delete_memory);
   add("PUT", "/api/v1/agents/bans/*", put_agent_ban);
   std::ranges::move(browser_agent_routes(), std::back_inserter(all));
   return all;

@@ -93,7 +93,7 @@ std::vector<std::filesystem::path> external_data_files(const std::filesystem::pa
   std::set<std::filesystem::path> files;
   external_data_reader read(model);
   try {
-    read_onnx(*bytes, [&](const std::map<std::string, std::string>& entries) {
+    read_onnx_outline(*bytes, [&](const std::map<std::string, std::string>& entries) {
       auto tensor = read(entries);  // rejects a location outside the model's folder
       files.insert((model.parent_path() / entries.at("location")).lexically_normal());
       return tensor;

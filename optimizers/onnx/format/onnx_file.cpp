@@ -139,8 +139,8 @@ std::int64_t integer_inside(std::string_view bytes, std::uint32_t number) {
 /// Reads the messages of one file. An `exact` reader keeps all types and counts what it reads.
 class message_reader {
  public:
-  message_reader(bool exact, onnx_data_reader external)
-      : exact_(exact), external_(std::move(external)) {}
+  message_reader(bool exact, onnx_data_reader external, bool outline = false)
+      : exact_(exact), outline_(outline), external_(std::move(external)) {}
 
   onnx_file model(std::string_view bytes) {
     namespace tag = onnx_fields::model;
@@ -165,7 +165,7 @@ class message_reader {
     namespace tag = onnx_fields::tensor;
     onnx_tensor out;
     const auto of = integer_inside(bytes, tag::data_type);
-    set_data_type(of, exact_, out);
+    if (!outline_) set_data_type(of, exact_, out);
     std::string_view raw;
     std::map<std::string, std::string> reference;
     for (auto f = fields_of(bytes); f.next(); f.skip()) {
@@ -180,6 +180,8 @@ class message_reader {
       if (!external_) throw std::runtime_error("its numbers are in another file");
       add_entry(bytes_in(f), reference);
     }
+    if (outline_ && !reference.empty()) external_(reference);
+    if (outline_) return {};
     if (reference.empty()) {
       raw_numbers(raw, of, out);
     } else {
@@ -272,13 +274,13 @@ class message_reader {
         throw std::runtime_error("a node has two attributes of one name");
       }
     }
-    if (exact_ || out.domain.empty()) return out;
+    if (exact_ || outline_ || out.domain.empty()) return out;
     throw std::runtime_error("it has operators of '" + out.domain + "'");
   }
 
   onnx_body subgraph(std::string_view bytes, std::size_t depth) {
     namespace tag = onnx_fields::graph;
-    if (!exact_) throw std::runtime_error("it has loops or branches");
+    if (!exact_ && !outline_) throw std::runtime_error("it has loops or branches");
     if (depth > onnx_nesting_max) {
       throw std::runtime_error("its subgraphs are nested more than " +
                                std::to_string(onnx_nesting_max) + " deep");
@@ -320,6 +322,7 @@ class message_reader {
     const auto type = inside(inside(bytes, tag::type), tag::tensor_type);
     const auto of = integer_inside(type, tag::elem_type);
     onnx_file::input out{std::string(inside(bytes, tag::name)), {}, of == whole64 || of == whole32};
+    out.data_type = of;
     onnx_port_type declared;
     for (auto f = fields_of(inside(type, tag::shape)); f.next(tag::dim); f.skip()) {
       count_item();
@@ -353,6 +356,7 @@ class message_reader {
   }
 
   bool exact_;
+  bool outline_;
   onnx_data_reader external_;
   std::size_t items_ = 0;
   std::size_t numbers_ = 0;
@@ -374,6 +378,10 @@ auto translating_errors(Read read) {
 
 onnx_file read_onnx(std::string_view bytes, const onnx_data_reader& external) {
   return translating_errors([&] { return message_reader(false, external).model(bytes); });
+}
+
+onnx_file read_onnx_outline(std::string_view bytes, const onnx_data_reader& external) {
+  return translating_errors([&] { return message_reader(false, external, true).model(bytes); });
 }
 
 onnx_file read_onnx_exact(std::string_view bytes) {

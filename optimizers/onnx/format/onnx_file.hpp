@@ -73,6 +73,7 @@ struct onnx_file {
     std::string name;
     std::vector<std::int64_t> shape;  ///< 0: it is not said.
     bool whole = false;
+    std::int64_t data_type = 0;  ///< As in onnx.proto. Set only when a file is read.
   };
   std::vector<onnx_node> nodes{};
   std::map<std::string, onnx_tensor> constants{};
@@ -96,6 +97,10 @@ using onnx_data_reader = std::function<std::string(const std::map<std::string, s
 /// Throws: std::runtime_error with what is wrong or not understood, such as a type of numbers, or
 /// tensors of more than 2^30.
 onnx_file read_onnx(std::string_view bytes, const onnx_data_reader& external = {});
+
+/// Accepts any operators and types, and leaves the tensors empty. `external` still sees each
+/// reference.
+onnx_file read_onnx_outline(std::string_view bytes, const onnx_data_reader& external);
 
 /// Limits of `read_onnx_exact`, each for a whole file.
 inline constexpr std::size_t onnx_nesting_max = 32;       ///< Of subgraphs.

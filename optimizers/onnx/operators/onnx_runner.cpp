@@ -21,6 +21,7 @@ onnx_runner::onnx_runner(onnx_file file) : file_(std::move(file)) {
     }
     if (node.outputs.empty()) throw std::runtime_error("an operator has no output");
   }
+  shortcuts_ = take_shortcuts(file_);
   if (unknown.empty()) return;
   std::string names;
   for (const auto& name : unknown) names += (names.empty() ? "" : ", ") + name;
@@ -46,7 +47,9 @@ std::vector<onnx_tensor> onnx_runner::run(std::map<std::string, onnx_tensor> inp
     std::vector<const onnx_tensor*> given;
     for (const auto& name : node.inputs) given.push_back(find(name));
     const onnx_call call{node, given, file_.version, true};
-    if (const auto single = find_operation(node.operation)) {
+    if (const auto& shortcut = shortcuts_[static_cast<std::size_t>(&node - file_.nodes.data())]) {
+      inputs.insert_or_assign(node.outputs.front(), shortcut(call));
+    } else if (const auto single = find_operation(node.operation)) {
       inputs.insert_or_assign(node.outputs.front(), single(call));
     } else {
       auto made = find_multi_operation(node.operation)(call);

@@ -6,6 +6,7 @@
 
 #include "optimizers/onnx/format/onnx_file.hpp"
 #include "optimizers/onnx/operators/operation.hpp"
+#include "optimizers/onnx/operators/shortcuts.hpp"
 
 namespace starling::optimizers {
 
@@ -17,10 +18,12 @@ class onnx_runner {
 
   /// Returns the outputs in their order. Throws: std::runtime_error where inputs do not fit.
   [[nodiscard]] std::vector<onnx_tensor> run(std::map<std::string, onnx_tensor> inputs) const;
+  /// Constants may have lost their numbers.
   [[nodiscard]] const onnx_file& file() const { return file_; }
 
  private:
   onnx_file file_;
+  std::vector<onnx_shortcut> shortcuts_;
 };
 
 }  // namespace starling::optimizers

@@ -9,8 +9,8 @@
 #include "messages/text/printable.hpp"
 #include "messages/types/content_hash.hpp"
 #include "optimizers/core/data/whole_file.hpp"
+#include "optimizers/onnx/backend/onnx_model.hpp"
 #include "optimizers/onnx/format/external_data.hpp"
-#include "optimizers/onnx/operators/onnx_runner.hpp"
 #include "optimizers/registry.hpp"
 #include "optimizers/vectors/text/sentence_settings.hpp"
 #include "optimizers/vectors/text/word_piece.hpp"
@@ -21,9 +21,9 @@ namespace {
 
 class sentence_model final : public text_embedder {
  public:
-  sentence_model(onnx_file file, word_piece tokenizer, const sentence_settings& settings,
+  sentence_model(onnx_model model, word_piece tokenizer, const sentence_settings& settings,
                  std::string name)
-      : runner_(std::move(file)),
+      : runner_(std::move(model)),
         tokenizer_(std::move(tokenizer)),
         tokens_max_(settings.tokens_max),
         pooling_error_(settings.pooling_error),
@@ -34,6 +34,9 @@ class sentence_model final : public text_embedder {
   [[nodiscard]] std::size_t dimension() const override { return dimension_; }
   [[nodiscard]] bool truncates(std::string_view text) const override {
     return tokenizer_.encode(text).size() > tokens_max_;
+  }
+  [[nodiscard]] bool has_unknown_tokens(std::string_view text) const override {
+    return std::ranges::count(tokenizer_.encode(text), tokenizer_.unknown_token()) > 0;
   }
 
   [[nodiscard]] messages::result<std::vector<float>, std::string> embed(
@@ -59,7 +62,7 @@ class sentence_model final : public text_embedder {
   [[nodiscard]] std::map<std::string, onnx_tensor> inputs_for(
       const std::vector<std::int64_t>& tokens) const {
     std::map<std::string, onnx_tensor> all;
-    for (const auto& input : runner_.file().inputs) {
+    for (const auto& input : runner_.file->inputs) {
       onnx_tensor& tensor = all[input.name];
       tensor.shape = {1, static_cast<std::int64_t>(tokens.size())};
       tensor.whole = true;
@@ -78,9 +81,7 @@ class sentence_model final : public text_embedder {
 
   /// Returns the mean over the tokens, scaled to length 1.
   [[nodiscard]] std::vector<float> pooled(const std::vector<std::int64_t>& tokens) const {
-    const auto outputs = runner_.run(inputs_for(tokens));
-    if (outputs.empty()) throw std::runtime_error("it has no output");
-    const onnx_tensor& output = outputs.front();
+    const auto output = runner_.run(inputs_for(tokens));
     const auto& shape = output.shape;
     const bool per_token = shape.size() == 3 && std::cmp_equal(shape[1], tokens.size());
     if (output.numbers.empty() || (!per_token && shape.size() != 2) || shape[0] != 1) {
@@ -101,7 +102,7 @@ class sentence_model final : public text_embedder {
     return unit;
   }
 
-  onnx_runner runner_;
+  onnx_model runner_;
   word_piece tokenizer_;
   std::size_t tokens_max_;
   std::string pooling_error_;
@@ -140,13 +141,17 @@ std::shared_ptr<const text_embedder> read_sentence_model(const std::filesystem::
   hash.add(std::size_t{settings.tokenizer.lower_case});
   hash.add(std::size_t{settings.tokenizer.strip_accents});
   const auto external = external_data_of(file);
-  auto model = read_onnx(*bytes, [&](const std::map<std::string, std::string>& where) {
-    auto data = external(where);
-    add(data);
-    return data;
+  read_onnx_outline(
+      *bytes, [&, read = external_data_of(file)](const std::map<std::string, std::string>& where) {
+        add(read(where));
+        return std::string();
+      });
+  const auto name = "onnx:" + hash.hex().substr(0, 32);
+  std::shared_ptr<const text_embedder> made;
+  open_onnx_model(*bytes, file, external, [&](onnx_model model) {
+    made = std::make_shared<const sentence_model>(std::move(model), *tokenizer, settings, name);
   });
-  return std::make_shared<const sentence_model>(std::move(model), *std::move(tokenizer), settings,
-                                                "onnx:" + hash.hex().substr(0, 32));
+  return made;
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <utf8proc.h>
+#include <cstdlib>
 
 #include "optimizers/networks/layers/text/hashing_embedder.hpp"
 #include "optimizers/registry.hpp"
@@ -13,16 +14,29 @@ namespace starling::optimizers {
 
 namespace {
 
+std::string case_folded(std::string_view text) {
+  utf8proc_uint8_t* folded = nullptr;
+  const auto size = utf8proc_map(
+      reinterpret_cast<const utf8proc_uint8_t*>(text.data()), std::ssize(text), &folded,
+      static_cast<utf8proc_option_t>(UTF8PROC_STABLE | UTF8PROC_COMPOSE | UTF8PROC_COMPAT |
+                                     UTF8PROC_CASEFOLD | UTF8PROC_IGNORE));
+  const std::unique_ptr<void, void (*)(void*)> owner(folded, std::free);
+  if (size < 0) throw std::bad_alloc();  // The text is valid UTF-8.
+  return {reinterpret_cast<const char*>(folded), static_cast<std::size_t>(size)};
+}
+
 /// The layer `embed_text`, applied to one text of any length.
 class hashed_text_embedder final : public text_embedder {
  public:
-  explicit hashed_text_embedder(std::size_t dimension) : dimension_(dimension) {}
+  hashed_text_embedder(std::size_t dimension, bool folds) : dimension_(dimension), folds_(folds) {}
 
-  [[nodiscard]] std::string name() const override { return "hashing"; }
+  [[nodiscard]] std::string name() const override { return folds_ ? "hashing-2" : "hashing"; }
   [[nodiscard]] std::size_t dimension() const override { return dimension_; }
   [[nodiscard]] messages::result<std::vector<float>, std::string> embed(
       std::string_view text) const override {
     if (auto why = check_embedded_text(text)) return messages::failure{*std::move(why)};
+    const auto folded = folds_ ? case_folded(text) : std::string();
+    if (folds_) text = folded;
     std::vector<float> bytes(text.size());
     std::ranges::transform(text, bytes.begin(),
                            [](unsigned char byte) { return static_cast<float>(byte); });
@@ -36,6 +50,7 @@ class hashed_text_embedder final : public text_embedder {
 
  private:
   std::size_t dimension_;
+  bool folds_;
 };
 
 }  // namespace
@@ -60,7 +75,7 @@ messages::result<std::shared_ptr<const text_embedder>, std::string> load_text_em
   }
   if (options.model.empty()) {
     return std::shared_ptr<const text_embedder>(std::make_shared<hashed_text_embedder>(
-        options.dimension == 0 ? hashing_dimension_default : options.dimension));
+        options.dimension == 0 ? hashing_dimension_default : options.dimension, options.folds));
   }
   const auto& load = modules().load_sentence_model;
   if (!load) return messages::failure{load.why_missing()};
@@ -74,6 +89,14 @@ messages::result<std::shared_ptr<const text_embedder>, std::string> load_text_em
                                              : std::to_string(options.dimension);
   return messages::failure{options.model.string() + ": its vectors have dimension " +
                            std::to_string(own) + ", but " + wanted + " is required"};
+}
+
+std::string text_embedder::warning_for(std::string_view text) const {
+  if (truncates(text))
+    return "the text has more tokens than the model takes; only its beginning is embedded";
+  return has_unknown_tokens(text)
+             ? "the text has words that the model's vocabulary cannot spell; they all embed alike"
+             : "";
 }
 
 }  // namespace starling::optimizers

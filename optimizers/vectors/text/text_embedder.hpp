@@ -23,8 +23,8 @@ class text_embedder {
  public:
   virtual ~text_embedder() = default;
 
-  /// "hashing", or "onnx:" and a hash of the model and its tokenizer. Vectors are comparable only
-  /// if their embedders have the same name and dimension.
+  /// "hashing", "hashing-2", or "onnx:" and a hash of the model and its tokenizer. Vectors are
+  /// comparable only if their embedders have the same name and dimension.
   [[nodiscard]] virtual std::string name() const = 0;
   [[nodiscard]] virtual std::size_t dimension() const = 0;
   /// Errors: the text is too long, is not UTF-8 or has nothing to embed; the model fails.
@@ -32,6 +32,9 @@ class text_embedder {
       std::string_view text) const = 0;
   /// Whether `embed` uses only the beginning of this text, as a model with few positions does.
   [[nodiscard]] virtual bool truncates(std::string_view /*text*/) const { return false; }
+  [[nodiscard]] virtual bool has_unknown_tokens(std::string_view /*text*/) const { return false; }
+  /// What `embed` leaves out of this text, as a sentence; empty if nothing.
+  [[nodiscard]] std::string warning_for(std::string_view text) const;
 };
 
 struct text_embedder_options {
@@ -39,6 +42,8 @@ struct text_embedder_options {
   std::filesystem::path model{};
   /// 0: the model's own, or `hashing_dimension_default`. A model of another dimension is an error.
   std::size_t dimension = 0;
+  /// Without a model: version 2 of the hashing embedder, which applies Unicode's NFKC_Casefold.
+  bool folds = false;
 };
 
 /// Reads local files only. Errors: one sentence with the file and the cause.

@@ -28,6 +28,8 @@ class word_piece {
   /// and bytes that are not UTF-8 are skipped.
   [[nodiscard]] std::vector<std::int64_t> encode(std::string_view text) const;
 
+  [[nodiscard]] std::int64_t unknown_token() const { return ids_.at(U"[UNK]"); }
+
  private:
   [[nodiscard]] std::vector<std::u32string> words_of(std::string_view text) const;
   void append_pieces(const std::u32string& word, std::vector<std::int64_t>& tokens) const;

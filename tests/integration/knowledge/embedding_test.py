@@ -5,13 +5,17 @@ Usage: embedding_test.py STARLING [UNITTEST OPTION]…, with the packages of
 tests/python/requirements/embeddings.txt. It downloads the model from Hugging Face.
 """
 import json
+import os
 import pathlib
 import subprocess
 import sys
+import tempfile
 import unittest
+from unittest import mock
 
 import huggingface_hub
 import numpy as np
+import onnx.parser
 import onnxruntime
 from tokenizers import Tokenizer
 
@@ -55,6 +59,28 @@ def call(*words):
     return subprocess.run([STARLING, *map(str, words)], capture_output=True, text=True, check=False)
 
 
+def back_end(setting):
+    return mock.patch.dict(os.environ, STARLING_ONNXRUNTIME=setting, VIRTUAL_ENV=sys.prefix)
+
+
+class Predict(unittest.TestCase):
+    def test_predict_and_evaluate_use_onnx_runtime_for_other_operators(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        onnx.save(onnx.parser.parse_model("""<ir_version: 8, opset_import: ["ai.onnx.ml": 1]>
+            line (float[N, 2] x) => (float[N, 1] y) {
+              y = ai.onnx.ml.LinearRegressor<coefficients=[2.0, 3.0], intercepts=[1.5]>(x) }"""),
+                  folder / "a.onnx")
+        (folder / "new.csv").write_text("a,b\n10,100\n")
+        (folder / "known.csv").write_text("a,b,label\n10,100,319.5\n1,1,4.5\n")
+        with back_end(""):
+            self.assertIn("321.5", call("predict", folder / "a.onnx", folder / "new.csv").stdout)
+            done = call("evaluate", folder / "a.onnx", folder / "known.csv", "--json")
+            self.assertEqual(json.loads(done.stdout)["loss"], 4)
+        with back_end("off"):
+            done = call("predict", folder / "a.onnx", folder / "new.csv")
+            self.assertRegex(done.stderr, "ai.onnx.ml.*ONNX Runtime may run it")
+
+
 class Embed(unittest.TestCase):
     def vector(self, *words, warns=False):
         done = call("embed", *words)
@@ -85,7 +111,8 @@ class MiniLM(Embed):
     def setUpClass(cls):
         cls.folder = pathlib.Path(huggingface_hub.snapshot_download(
             "Xenova/all-MiniLM-L6-v2",
-            allow_patterns=["onnx/model.onnx", "vocab.txt", "config.json", "tokenizer*.json"]))
+            allow_patterns=["onnx/model.onnx", "onnx/model_quantized.onnx", "vocab.txt",
+                            "config.json", "tokenizer*.json"]))
         cls.session = onnxruntime.InferenceSession(str(cls.folder / "onnx/model.onnx"))
         settings = json.loads((cls.folder / "tokenizer.json").read_text(encoding="utf-8"))
         settings["padding"] = None
@@ -102,8 +129,17 @@ class MiniLM(Embed):
         self.assertLess(error, 1e-4)
 
     def test_vectors_equal_those_of_onnx_runtime(self):
-        for text in TEXTS:
-            self.assert_same(text)
+        for setting in "off", "on":
+            with back_end(setting):
+                for number, text in enumerate(TEXTS):
+                    self.assert_same(text, warns=number > 0)  # of unknown tokens
+
+    def test_a_quantised_model_needs_onnx_runtime_and_the_error_says_how_to_get_it(self):
+        words = TEXTS[0], "--model", self.folder / "onnx/model_quantized.onnx"
+        with back_end(""):
+            self.assertGreater(self.vector(*words) @ self.vector(*words[:2], self.folder), 0.98)
+        with back_end("/absent.so"):
+            self.assertRegex(call("embed", *words).stderr, "pip install onnxruntime")
 
     def test_a_long_text_is_truncated_with_a_warning(self):
         self.assert_same(" ".join(f"door {i}" for i in range(400)), warns=True)

@@ -107,3 +107,22 @@ def test_a_process_ends_cleanly_with_an_open_agent_and_a_running_callback():
                "node.watch(lambda fields: node.put('f', fields['f'] + 1)); node.put('f', 0)\n"
                "while node.get('f') < 5: pass")
     assert (done.returncode, done.stderr) == (0, "")
+
+
+def test_memories_are_listed_filtered_updated_and_forgotten(tmp_path):
+    with Agent(tmp_path) as me:
+        fact = me.remember("Staging is on port 5432", metadata={"db": np.True_, "zip": "007"})
+        lunch = me.remember("Lunch is at noon")
+        newest, oldest = me.memories()
+        assert (newest.id, oldest.metadata) == (lunch, {"db": True, "zip": "007"})
+        assert me.memories(since=newest.time) == me.memories(contains="noon") == [newest]
+        assert me.memories(before=newest.time) == me.memories(offset=1) == [oldest]
+        assert me.update(lunch, metadata={"db": False}) == lunch
+        fact = me.update(fact, "Staging is on port 6543")
+        found, = me.recall("lunch", where={"db": True})
+        assert (found.id, len(found)) == (fact, 5)
+        with pytest.raises(ValueError, match="no memory"):
+            me.forget([fact, oldest.id])
+        me.forget(lunch)
+    with Agent(tmp_path) as me:
+        assert [one.text for one in me.memories()] == ["Staging is on port 6543"]

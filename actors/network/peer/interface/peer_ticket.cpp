@@ -84,7 +84,7 @@ std::string to_text(const peer_ticket& ticket) {
          messages::to_hex(messages::encode(ticket.invitation).value());
 }
 
-messages::result<peer_ticket, std::string> parse_peer_ticket(std::string_view text) {
+messages::result<peer_ticket, std::string> parse_ticket_or_renewal(std::string_view text) {
   if (text.size() > peer_ticket_text_max) {
     return ticket_failure("this is not a ticket: it is longer than " +
                           std::to_string(peer_ticket_text_max) + " bytes");
@@ -113,10 +113,17 @@ messages::result<peer_ticket, std::string> parse_peer_ticket(std::string_view te
   }
   ticket.invitation = std::move(*invitation);
   if (!has_valid_signature(ticket.invitation) ||
-      identity_from(ticket.secret)->id() != ticket.invitation.guest) {
+      (!ticket.is_renewal() && identity_from(ticket.secret)->id() != ticket.invitation.guest)) {
     return ticket_failure("the ticket was altered: its signature does not match its contents");
   }
   return ticket;
+}
+
+messages::result<peer_ticket, std::string> parse_peer_ticket(std::string_view text) {
+  auto ticket = parse_ticket_or_renewal(text);
+  if (!ticket || !ticket->is_renewal()) return ticket;
+  return ticket_failure(
+      "the ticket holds no key: it renews an agent, and works only with that agent's folder");
 }
 
 }  // namespace starling::actors

@@ -26,6 +26,9 @@ std::shared_ptr<const messages::identity> identity_from(const peer_entropy& secr
 struct peer_ticket {
   peer_entropy secret{};  ///< The guest's keys are `identity_from(secret)`.
   messages::peer_invitation invitation;
+
+  /// A renewal has zeros for a secret: its guest has the key already.
+  [[nodiscard]] bool is_renewal() const { return secret == peer_entropy{}; }
 };
 
 struct ticket_terms {
@@ -54,6 +57,8 @@ std::string to_text(const peer_ticket& ticket);
 ///
 /// Errors: a sentence if the text is not a ticket, or was cut or altered.
 messages::result<peer_ticket, std::string> parse_peer_ticket(std::string_view text);
+/// The same, but accepts a renewal too.
+messages::result<peer_ticket, std::string> parse_ticket_or_renewal(std::string_view text);
 
 /// Whether a network, role or topic may have this name: 1 to `peer_name_max` bytes, none of them a
 /// control character.

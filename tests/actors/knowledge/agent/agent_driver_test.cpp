@@ -101,6 +101,45 @@ TEST_CASE("an observation adds to the history of a ticket, however the agent res
   }
 }
 
+TEST_CASE("a folder has one vote under new tickets, and keeps its id under renewals") {
+  const support::scratch_folder folder;
+  author_id id;
+  std::uint64_t visits = 0;
+  for (const bool renews : {false, true}) {
+    auto hub = agent::coordinator();
+    const auto url = hub.listen("127.0.0.1:0");
+    for (int start = 0; start < 2; ++start) {
+      auto me = agent::join(
+          url, {.ticket = renews ? hub.renew(id) : hub.invite(), .folder = folder.path()});
+      CHECK((std::exchange(id, me.id()) == me.id()) == renews);
+      me.learn("s", "a", 1);
+      REQUIRE(me.sync());
+      CHECK(hub.best("s")->visits == ++visits);
+      CHECK(hub.best("s")->authors == 1);
+    }
+    CHECK(fault_of_agent_call([&] { agent({.ticket = hub.renew(id)}); }) == fault::not_authorised);
+  }
+}
+
+TEST_CASE("memories keep their ids and metadata under another embedder, which folds case") {
+  const support::scratch_folder folder;
+  const memory_metadata urgent{{"urgent", true}};
+  const auto id =
+      agent({.folder = folder.path()}).store({.text = "отказ насоса", .metadata = urgent});
+  CHECK(fault_of_agent_call([&] { agent({.folder = folder.path(), .dimension = 64}); }) ==
+        fault::wrong_dimension);
+  for (const bool reembed : {true, false}) {
+    agent me({.folder = folder.path(), .dimension = 64, .reembed = reembed});
+    me.remember("Lunch is at noon");
+    CHECK(me.recall("ОТКАЗ НАСОСА").at(0).cosine == doctest::Approx(1));
+    CHECK(me.recall("lunch", 1, {.where = urgent}).at(0).id == id);
+  }
+  agent supplied({.dimension = 2});
+  supplied.remember("Pump two leaks", {3, 4});
+  CHECK(fault_of_agent_call([&] { (void)supplied.recall("Pump two leaks"); }) ==
+        fault::wrong_dimension);
+}
+
 TEST_CASE("closing delivers the last writes, or warns that they may be lost") {
   auto hub = agent::coordinator();
   const auto url = hub.listen("127.0.0.1:0");
@@ -172,6 +211,10 @@ TEST_CASE("the MCP server tells faults of the protocol from those of a tool") {
            reward + "}}}";
   };
   CHECK(answer_has("{", "-32700"));
+  CHECK(answer_has(R"([{"jsonrpc":"2.0","id":1,"method":"ping"},7])", R"("result":{}},{)"));
+  CHECK(answer_has(R"({"jsonrpc":"2.0","id":1,"method":"tools/list","params":{"_meta":)"
+                   R"({"io.modelcontextprotocol/protocolVersion":"1999"}}})",
+                   "-32022"));
   CHECK(answer_has(R"({"id":1,"method":"ping"})", "-32600"));
   CHECK(answer_has(R"({"jsonrpc":"2.0","id":1,"method":"x"})", "-32601"));
   CHECK(answer_has(std::string(mcp_message_bytes_max + 1, ' '), "1 MiB"));

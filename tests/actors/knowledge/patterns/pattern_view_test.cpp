@@ -206,7 +206,7 @@ TEST_CASE("an author's reward is a mean whose step is at least 0.1, with 64 next
   CHECK(entry.reward == doctest::Approx(6.5));
   for (int i = 0; i < 100; ++i) observe(entry, 0, std::to_string(i));
   CHECK(entry.next.size() == next_states_max);
-  CHECK(entry.next.back().second == 11);
+  CHECK(entry.next.back().first == "99");  // The oldest outcomes have faded most.
 }
 
 TEST_CASE("among trusted agents, rewards and transitions are weighted by visits") {
@@ -266,5 +266,65 @@ TEST_CASE("ten agents solve a maze in fewer steps than one" * doctest::test_suit
       CHECK(2 * together[i] <= alone[i]);
       CHECK(with_liars[i] < alone[i]);
     }
+  }
+}
+
+TEST_CASE("outcomes fade like rewards, and the step sets how fast and with what confidence") {
+  for (const double step : {0.1, 0.0}) {
+    auto options = options_of(0);
+    options.step = step;
+    replica agent = opened(options);
+    for (int i = 0; i < 1200; ++i)
+      must(agent.learn("s", "a", i < 1000 ? 1 : 0, i < 1000 ? "goal" : "ditch", start));
+    const auto best = agent.best("s").value();
+    CHECK(best.reward == doctest::Approx(step > 0 ? 0 : 5.0 / 6));
+    CHECK(best.next.at(1).second == doctest::Approx(best.reward));
+    CHECK(best.confidence == doctest::Approx(step > 0 ? 0.95 : 1200.0 / 1201));
+  }
+}
+
+TEST_CASE("copies of an agent add up their observations for every reader, with one vote") {
+  const auto plain = [](std::size_t agent, std::uint64_t incarnation) {
+    auto options = options_of(agent, incarnation);
+    options.step = 0;
+    return opened(options);
+  };
+  replica first = plain(1, 1);
+  replica copy = plain(1, 2);
+  replica reader = plain(0, 1);
+  for (int i = 0; i < 100; ++i) {
+    if (i == 40) merge(copy, first, at(i));
+    must(first.learn("s", "a", 1, "", at(i)));
+  }
+  must(copy.learn("s", "a", 0, "", at(200)));
+  merge(reader, first);
+  merge(reader, copy);
+  merge(first, copy);
+  merge(copy, first);
+  for (const auto* one : {&reader, &first, &copy}) {
+    CHECK((one->best("s")->visits == 101 && one->best("s")->authors == 1));
+    CHECK(one->best("s")->reward == doctest::Approx(100.0 / 101));
+  }
+}
+
+TEST_CASE("a plan that follows each change has the values of a new plan") {
+  random_source random(1);
+  replica agent = opened(1);
+  const auto any = [&](std::size_t count) { return std::to_string(random.below(count)); };
+  for (int i = 0; i < 600; ++i) {
+    const auto state = any(100);
+    const auto action = any(2);
+    const auto next = any(110);
+    must(agent.learn(state, action, random.normal(), next, at(i)));
+    if (i > 500) REQUIRE(agent.best(state));
+  }
+  replica fresh = opened(0);
+  merge(fresh, agent);
+  for (int state = 0; state < 100; ++state) {
+    fresh.set_byzantine(0);  // It drops the plan.
+    const auto expected = fresh.best(std::to_string(state));
+    if (expected)
+      CHECK(agent.best(std::to_string(state))->value ==
+            doctest::Approx(expected->value).epsilon(1e-7));
   }
 }

@@ -42,7 +42,7 @@ std::string views_of(const replica& agent) {
 /// With quotas so small that random writes exceed them.
 replica small_replica(std::size_t agent, std::uint64_t incarnation = 1) {
   replica_options options = options_of(agent, incarnation);
-  options.quota = {.patterns = 10, .memories = 5};
+  options.quota = {.patterns = 10, .memories = random_names};
   return opened(options);
 }
 
@@ -207,7 +207,7 @@ TEST_CASE("a coordinator's ban spreads, and that of another agent stays with it"
   CHECK(fails(forger.learn("s", "a", 1, "", start), fault::banned));
 }
 
-TEST_CASE("the oldest patterns and memories make room, and a field too many is an error") {
+TEST_CASE("old patterns make room with a warning; a memory or field too many is an error") {
   replica_options options = options_of(1);
   options.quota = {.patterns = 2, .fields = 2, .bytes = 5000};
   replica agent = opened(options);
@@ -220,13 +220,16 @@ TEST_CASE("the oldest patterns and memories make room, and a field too many is a
   options.identity = identity_of(0);
   options.invitation.reset();
   replica other = opened(options);
-  for (std::uint64_t i = 0; i < 20; ++i) {
+  for (std::uint64_t i = 0; i < 5; ++i) {
     const memory_id id = remember(agent, padded(i));
     CHECK(agent.authors().at(0).bytes <= 5000);
     merge(other, agent, at(1));
     CHECK(must(other.vector_of(id)) == std::vector<float>{1, 2, 3});
   }
-  CHECK_FALSE(other.memory(replica_testing::memory_id_of(padded(0))));
+  CHECK(
+      fails(agent.remember(padded(5), std::vector<float>{1, 2, 3}, start), fault::quota_exceeded));
+  CHECK(other.memory(replica_testing::memory_id_of(padded(0))));
+  CHECK_FALSE(agent.take_changes().warnings.empty());
   CHECK(other.authors().at(0).bytes == agent.authors().at(0).bytes);
   CHECK(shown(other, "n", "f") == "true");
 }

@@ -33,3 +33,7 @@ endif()
 
 browser_test("the types of the agent in JavaScript compile" ${npm}/node_modules/.bin/tsc --strict
   --noEmit --module nodenext --target es2022 ${CMAKE_CURRENT_SOURCE_DIR}/types.mts)
+
+set(name "knowledge: the vendored ciphers are those of the published packages")
+add_test(NAME ${name} COMMAND ${PROJECT_SOURCE_DIR}/deploy/javascript/vendor/update.sh --check)
+set_tests_properties(${name} PROPERTIES LABELS knowledge TIMEOUT 600)

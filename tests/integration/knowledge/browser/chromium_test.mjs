@@ -109,14 +109,21 @@ await runTests({
       if (given.ticket) await me.sync();
       const {visits, value} = me.best('s');
       const {byzantine} = me.stats();
+      window.lastId = me.id;
       await me.close();
       return [visits, value.toFixed(3), byzantine];
     }, {url: coordinator.url, ticket, rewards});
     const ticket = coordinator.invite();
     assert.deepEqual(await run(ticket, Array(10).fill(1)), [10, '1.000', 1]);
-    assert.deepEqual(await run(undefined, [0]), [11, '0.909', 1]);
+    assert.deepEqual(await run(undefined, [0]), [11, '0.900', 1]);
     assert.deepEqual(await run(ticket, []), [11, '0.900', 1]);
     assert.deepEqual(await run(coordinator.invite(), []), [11, '0.900', 1]);
+    const witness = await coordinator.join({byzantine: 0});
+    assert(await witness.sync());
+    assert.deepEqual([witness.best('s').authors, witness.best('s').visits], [1, 11]);
+    const id = await page.evaluate(() => window.lastId);
+    assert.deepEqual(await run(coordinator.invite('--renew', id), [0]), [12, '0.810', 1]);
+    assert.equal(await page.evaluate(() => window.lastId), id);
   },
 
   async 'the guide\'s page, of another origin, shares patterns within two intervals'() {

@@ -271,6 +271,46 @@ await runTests({
     assert.match(warnings.at(-1), /may be lost/);
   },
 
+  async 'both languages add up the copies of an agent, and fold case, alike'() {
+    const ticket = (await new Coordinator().start()).invite();
+    const copies = [callsOf(await open({ticket})), cppAgent({ticket}), cppAgent({ticket})];
+    const [cpp, script, random] = [cppAgent(), callsOf(await open()), seeded(4)];
+    for (let round = 0; round < 9; ++round) {
+      await writeRandomly(copies[round % 3], random);
+      const state = await copies[round % 3]('export');
+      for (const reader of [cpp, script, random.pick(copies)]) await reader('merge', state);
+      await assertSameViews(cpp, script);
+    }
+    assert.equal((await cpp('stats')).visits, 9 * 80);
+    for (const reader of [cpp, script]) {
+      await reader('remember', 'ΟΔΌΣ ｅｒｒｏｒ ẞ ı ꭰ so\u00adft');
+      assert((await reader('recall', 'οδός ERROR ss ı Ꭰ soft', 1))[0].cosine > 0.99999);
+    }
+  },
+
+  async 'what its author or the coordinator forgets is gone in both languages'() {
+    const coordinator = await new Coordinator('--sync-interval', '100ms').start();
+    const [me, witness] = [await coordinator.join(), await coordinator.join()];
+    const cpp = cppAgent({url: coordinator.url, ticket: coordinator.invite()});
+    const ids = [await cpp('remember', 'secret one'), await me.remember('secret two'),
+      await me.remember('secret three', undefined, {floor: 3}), await me.remember('secret four')];
+    assert(await cpp('sync') && await me.sync() && await witness.sync());
+    const before = await witness.exportState();
+    await assert.rejects(me.forget(ids[0]), {code: 'not_authorised'});
+    await cpp('forget', ids[0]);
+    await me.forget(ids[1]);
+    const id = await me.update(ids[2], {text: 'the door'});
+    await me.close();
+    await fetch(`${coordinator.url.replace(/^ws/, 'http')}/api/v1/agents/memories/${ids[3]}`,
+      {method: 'DELETE'});
+    assert(await cpp('sync') && await witness.sync());
+    await witness.merge(before);
+    assert.deepEqual(witness.memories().map((one) => [one.id, one.author, one.metadata]),
+      [[id, me.id, {floor: 3}]]);
+    assert(!Buffer.from(await witness.exportState()).includes('secret'));
+    await assertSameViews(cpp, callsOf(witness));
+  },
+
   async 'the patterns of a former id count as an agent\'s own'() {
     const before = await open({byzantine: 1});
     await before.learn('s', 'a', 1);

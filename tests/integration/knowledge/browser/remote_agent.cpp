@@ -72,6 +72,10 @@ json stats(const starling::agent& me) {
 json answer(starling::agent& me, const json& call) {
   const auto at = [&](std::size_t i) { return i < call.size() ? call[i].get<text>() : ""; };
   const text name = at(0);
+  if (name == "forget") {
+    me.forget({messages::octets_from_hex<starling::memory_id>(at(1)).value()});
+    return nullptr;
+  }
   if (name == "id") return messages::to_hex(me.id().bytes());
   if (name == "best") return best(me, at(1));
   if (name == "remember") return messages::to_hex(me.remember(at(1)).bytes());

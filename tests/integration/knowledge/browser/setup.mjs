@@ -102,8 +102,8 @@ export class Coordinator {
       {encoding: 'utf8', stdio: 'pipe'}).trim();
   }
 
-  invite() {
-    return this.#command('invite', '--role', 'scout');
+  invite(...flags) {
+    return this.#command('invite', '--role', 'scout', ...flags);
   }
 
   ban(id) {
