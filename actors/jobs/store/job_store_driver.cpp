@@ -82,6 +82,11 @@ void job_store::write(write_kind kind, std::uint64_t bytes, const std::function<
 
 void job_store::commit(write_kind kind, const std::function<void()>& work) {
   try {
+    // A client is told that its job is accepted only once that is on the disk.
+    if (const bool syncs = kind == write_kind::admission; syncs != syncs_commits_) {
+      sql_.script(syncs ? "PRAGMA synchronous = FULL" : "PRAGMA synchronous = NORMAL");
+      syncs_commits_ = syncs;
+    }
     sql_.transaction(work);
   } catch (const job_error& error) {
     if (error.fault == job_fault::busy) problem_ = error;

@@ -23,8 +23,9 @@ struct job_store_options {
   std::int64_t open_jobs_max = 100'000;
 };
 
-/// The record of a job server: one SQLite file. What is committed outlives the process at once, and
-/// a power cut after `log_sync::interval`. For one thread at a time; it never waits for a lock.
+/// The record of a job server: one SQLite file. What is committed outlives the process at once. An
+/// admission also outlives a power cut at once, and other writes after `log_sync::interval`. For
+/// one thread at a time; it never waits for a lock.
 ///
 /// Members throw job_error. `now` is in milliseconds since 1970.
 class job_store {
@@ -81,6 +82,7 @@ class job_store {
   std::int64_t page_bytes_;
   std::unique_ptr<log_sync> log_sync_;
   unsigned long_log_rounds_left_ = 0;
+  bool syncs_commits_ = false;
   std::set<std::string> read_since_maintenance_;
   std::optional<job_error> problem_;
   bool has_ample_room_ =

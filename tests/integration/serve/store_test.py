@@ -144,7 +144,7 @@ class Sync(standing.Standing):
             for _ in range(5):
                 before = syncs()
                 api.submit(dataset=HUNDRED)
-                until(lambda: syncs() > before)
+                self.assertGreater(syncs(), before)
 
 
 if __name__ == "__main__":
