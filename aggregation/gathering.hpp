@@ -30,6 +30,7 @@ struct round_context {
   std::uint64_t seed = 0;                      ///< Of this round; all draws derive from it.
   const kernels::workers* threads = nullptr;   ///< Null: the caller's thread alone.
   account* counted = nullptr;                  ///< Is filled in; null: nobody asks.
+  bool changes_marked = false;                 ///< See messages/types/change_mark.hpp.
 };
 
 /// The proposals of one round as a rule sees them: m rows of d parameters.
@@ -50,6 +51,7 @@ class gathering {
   [[nodiscard]] std::size_t proposals() const { return finite_.size(); }
   /// f, less what was set aside for not being finite.
   [[nodiscard]] std::size_t byzantine() const { return byzantine_; }
+  [[nodiscard]] bool changes_marked() const { return context_->changes_marked; }
   [[nodiscard]] std::uint64_t seed() const { return context_->seed; }
   /// At how many coordinates to look who counts; 0 where nobody asks.
   [[nodiscard]] std::size_t sampled() const { return asked_ != nullptr ? asked_->sampled : 0; }

@@ -35,6 +35,7 @@ struct robots {
 struct gymnasium {
   std::string id;
   std::size_t max_steps = 0;  ///< 0: the limit with which it is registered.
+  std::string kwargs = "{}";  ///< For `gymnasium.make`, as a JSON object.
 };
 using options = std::variant<none, grid, cart_pole, robots, gymnasium>;
 
@@ -50,18 +51,21 @@ struct q_learning {
   float discount = 0.99F;
   float exploration = 0.1F;  ///< The probability of a random action.
   tabular_work work{};
+  bool action_mask = false;
 };
 struct sarsa {
   float learning_rate = 0.2F;
   float discount = 0.99F;
   float exploration = 0.1F;
   tabular_work work{};
+  bool action_mask = false;
 };
 struct double_q {
   float learning_rate = 0.2F;
   float discount = 0.99F;
   float exploration = 0.1F;
   tabular_work work{};
+  bool action_mask = false;
 };
 /// First-visit Monte Carlo control with a constant step size.
 struct monte_carlo {
@@ -69,6 +73,7 @@ struct monte_carlo {
   float discount = 0.99F;
   float exploration = 0.1F;
   tabular_work work{};
+  bool action_mask = false;
 };
 /// TD(λ) on action values, also called SARSA(λ), with replacing traces.
 struct td_lambda {
@@ -77,6 +82,7 @@ struct td_lambda {
   float exploration = 0.1F;
   float lambda = 0.8F;
   tabular_work work{};
+  bool action_mask = false;
 };
 
 struct actor_critic_work {
@@ -93,6 +99,7 @@ struct actor_critic {
   float value_weight = 0.5F;
   std::vector<std::size_t> hidden_layers{64, 64};
   actor_critic_work work{};
+  bool action_mask = false;
 };
 
 struct ppo_work {
@@ -111,6 +118,7 @@ struct ppo {
   std::size_t epochs = 10;
   std::vector<std::size_t> hidden_layers{64, 64};
   ppo_work work{};
+  bool action_mask = false;
 };
 
 struct dqn_work {
@@ -129,6 +137,7 @@ struct dqn {
   std::size_t gradient_steps = 64;  ///< Per round.
   std::vector<std::size_t> hidden_layers{64, 64};
   dqn_work work{};
+  bool action_mask = false;
 };
 
 struct decision_transformer_work {

@@ -66,8 +66,21 @@ std::string refuse_agent(const agent_options& one, const radio_options& all,
     return at_most(profile.parameters_max) + " parameters, and the model " +
            std::to_string(dimension);
   if (one.top_k > profile.gradients_max) return at_most(profile.gradients_max) + " for top_k";
-  if (const auto rates = transports::data_rates(all.region).size(); one.data_rate >= rates)
-    return "data_rate is 0 … " + std::to_string(rates - 1) + " in this region";
+  const auto unusable = [&](std::size_t rate,
+                            std::span<const transports::lora_data_rate> rates) -> std::string {
+    if (rate < rates.size() && (rates[rate].payload_max > 0 || one.kind != link::radio_class::lora))
+      return {};
+    return " is " +
+           std::to_string(std::ranges::count(rates, 0U, &transports::lora_data_rate::payload_max)) +
+           " … " + std::to_string(rates.size() - 1) + " in this region";
+  };
+  if (const auto why = unusable(one.data_rate, transports::data_rates(all.region)); !why.empty())
+    return "data_rate" + why;
+  if (one.downlink_rate) {
+    if (const auto why = unusable(*one.downlink_rate, transports::downlink_rates(all.region));
+        !why.empty())
+      return "downlink_rate" + why;
+  }
   if (one.emulated()) return {};
   if (one.adaptive || one.loss > 0 || one.load > 0 || one.gap.count() > 0 || one.reboots_in > 0 ||
       one.silent_from > 0) {
@@ -80,14 +93,16 @@ std::string refuse_agent(const agent_options& one, const radio_options& all,
 }
 
 double duty_of(const agent_options& one, const radio_options& all) {
-  const double usual = all.region == link::lora_region::eu868 ? 868.3 : 915;
+  const double usual =
+      std::array{868.3, 915.0, 923.2, 916.8}.at(static_cast<std::size_t>(all.region));
   const int width = transports::data_rates(all.region)[one.data_rate].modulation.bandwidth_khz;
   if (const auto duty =
           transports::duty_cycle(all.region, all.megahertz > 0 ? all.megahertz : usual, width))
     return *duty;
-  throw invalid_swarm("radio.megahertz", "a channel of " + std::to_string(width) +
-                                             " kHz lies in no sub-band there (accepted: in eu868 "
-                                             "such as 868.3 or 869.525; in us915 903 … 927)");
+  throw invalid_swarm("radio.megahertz",
+                      "a channel of " + std::to_string(width) +
+                          " kHz lies in no sub-band there (accepted: in eu868 "
+                          "such as 868.3 or 869.525; in us915 903 … 927; elsewhere 916 … 927)");
 }
 
 }  // namespace

@@ -45,6 +45,8 @@ constexpr swarm_feature attacked_defence_feature{
     "aggregation.rule=auto; aggregation.byzantine=1; adversaries.count=1; "
     "adversaries.attack=sign_flip; adversaries.scale=1e6"};
 
+constexpr swarm_feature firmware_feature{"firmware", "radio.speed=1000; model.hidden=relu"};
+
 /// The rules and steps that `swarm_features` lacks.
 const std::vector<swarm_feature> more_rules{
     {"meamed", "aggregation.rule=meamed; aggregation.byzantine=1"},
@@ -91,6 +93,9 @@ scenario_theme draw_theme(std::uint64_t seed) {
                                           &draw_from(more_rules, random)},
                                random);
   }
+  if (choice == protocol_settings.size() + 1 && random.below(2) == 0)
+    theme.protocol =
+        random.below(3) == 0 ? &firmware_feature : &draw_from(reinforcement_learners, random);
   if (choice >= protocol_settings.size()) return theme;
   std::vector<const swarm_feature*> variants;
   if (protocol_settings[choice] == "privacy.") variants.push_back(&shared_noise_feature);
@@ -154,6 +159,22 @@ void draw_adversaries(swarm_options& options, messages::random_source& random) {
   }
 }
 
+/// One or two boards, over radios that lose packets. Some restart or fall silent.
+void draw_firmware(swarm_options& options, messages::random_source& random) {
+  options.radio.region = static_cast<link::lora_region>(random.below(4));
+  for (auto left = 1 + random.below(2); left > 0; --left) {
+    auto& board = options.radio.agents.emplace_back();
+    board.name = "board" + std::to_string(left);
+    board.kind = static_cast<link::radio_class>(random.below(4));
+    if (board.kind == link::radio_class::lora) board.data_rate = 2 + random.below(3);
+    board.fixed_point = random.below(2) == 0;
+    board.coding = static_cast<messages::change_coding>(random.below(3));
+    board.loss = std::max(0.0, random.uniform(-0.3, 0.3));
+    if (random.below(3) == 0) board.reboots_in = 1 + random.below(options.rounds.max);
+    if (random.below(4) == 0) board.silent_from = 1 + random.below(options.rounds.max);
+  }
+}
+
 /// From two hosts to one for each node. The root of a tree lives on the first.
 void draw_hosts(swarm_options& options, messages::random_source& random) {
   const auto count = random.below(3) == 0 ? options.nodes : 2 + random.below(3);
@@ -192,13 +213,16 @@ std::string draw_once(scenario& drawn, const scenario_theme& theme, const settin
   drawn.options = *std::move(options);
   drawn.topology = chosen.front()->name;
   for (std::size_t i = 1; i < chosen.size(); ++i) drawn.features.emplace_back(chosen[i]->name);
-  if (messages::substream(drawn.seed, "alone") % 16 == 0 && !drawn.options.privacy.enabled() &&
+  if (messages::substream(drawn.seed, "alone") % 16 == 0 && theme.protocol != &firmware_feature &&
+      std::holds_alternative<environment::none>(drawn.options.environment) &&
+      !drawn.options.privacy.enabled() &&
       std::holds_alternative<objective::none>(drawn.options.objective)) {
     drawn.options.evaluation.alone = true;
     drawn.features.emplace_back(alone_feature.name);
   }
   // The features' budgets are ample; a run that uses up its own tests more.
   if (drawn.options.privacy.enabled()) drawn.options.privacy.epsilon /= 1U << random.below(8);
+  if (theme.protocol == &firmware_feature) draw_firmware(drawn.options, random);
   draw_adversaries(drawn.options, random);
   if (theme.on_hosts) draw_hosts(drawn.options, random);
   draw_fault_schedule(drawn, random);

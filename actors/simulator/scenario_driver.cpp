@@ -10,6 +10,8 @@
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/core/swarm/swarm_driver.hpp"
+#include "actors/edge/gateway/native_agent.hpp"
+#include "actors/edge/gateway/stand_in.hpp"
 #include "actors/exchange/buckets/bucket_keys.hpp"
 #include "actors/privacy/ledger_store_driver.hpp"
 #include "actors/simulator/hosts/simulated_hosts.hpp"
@@ -31,6 +33,11 @@ using checkpoint_list = std::vector<saved_run>;
 /// On hosts, which never fall silent by themselves. The longest waits of a drawn swarm are minutes.
 constexpr auto hosts_virtual_time_max = std::chrono::hours(1);
 
+/// The firmware's own sources, with a fixed key.
+void attach_boards(const plan& run) {
+  for (const auto& one : run.agents) one->attach({make_native_agent({.wired = 1}), {}});
+}
+
 run_history run_in_one_process(const scenario& drawn, const saved_run& from,
                                checkpoint_list& written) {
   const auto ledger = std::make_shared<memory_ledger>(from.ledger);
@@ -42,6 +49,7 @@ run_history run_in_one_process(const scenario& drawn, const saved_run& from,
   auto& history = recorder->history();
   run.observer = recorder;
   recorder->watch_strategies(run);
+  attach_boards(run);
   if (drawn.tamper) drawn.tamper(run);
   run_settings settings;
   settings.virtual_time = true;
@@ -163,6 +171,7 @@ run_history run_on_simulated_hosts(const scenario& drawn) {
           sums.try_emplace(host, std::make_shared<survivor_log>()).first->second);
     }
     recorder.watch_strategies(run);
+    attach_boards(run);
     if (drawn.tamper) drawn.tamper(run);
     return run;
   };
@@ -183,6 +192,8 @@ run_history run_keeping_checkpoints(const scenario& drawn, checkpoint_list& writ
 void check_resuming(const scenario& drawn, const run_history& whole, checkpoint_list written,
                     invariant_checks& checks) {
   if (whole.results.empty() || !whole.ended) return;
+  if (!drawn.options.radio.agents.empty()) return;  // A checkpoint lacks the boards' state.
+
   const auto last = whole.results.front().rounds;
   std::erase_if(written, [last](const auto& one) { return one.last->round.value >= last; });
   if (written.empty()) return;

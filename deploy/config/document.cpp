@@ -119,7 +119,7 @@ class tree_builder final : public YAML::EventHandler {
     if (optimizers::find_foreign_byte(text) != text.npos) {
       refuse(mark, "a character here is not UTF-8; save the file as UTF-8");
     }
-    node added{what, text, {}, from_one(mark.line), from_one(mark.column), {}, 0, 0};
+    node added{what, text, {}, from_one(mark.line), from_one(mark.column), {}, 0, 0, tag == "!"};
     if (open_.empty()) {
       root_ = std::move(added);
       return &root_;

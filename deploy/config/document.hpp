@@ -23,6 +23,7 @@ struct node {
   std::string key;  ///< Its name, where the parent is a map.
   std::size_t key_line = 0;
   std::size_t key_column = 0;
+  bool is_quoted = false;  ///< Of a scalar.
 };
 
 inline constexpr std::size_t document_bytes_max = std::size_t{1} << 20U;

@@ -92,12 +92,16 @@ problem foreign(const setting& s, const swarm_options& options) {
   const key* chooser = find_key(s.what->chooser);
   std::string kinds;
   for (const auto& one : s.what->defaults) kinds += (kinds.empty() ? "" : ", ") + one.kind;
+  const key* discount = find_key("strategy.discount");
+  const bool means_discount =
+      s.what->path == "strategy.gamma" && discount != nullptr && discount->belongs(options);
   return config_error{s.file,
                       s.given.key_line,
                       s.given.key_column,
                       s.what->path,
                       "belongs to " + chooser->path + ' ' + kinds + ", not to " +
-                          chooser->write(options).value_or(""),
+                          chooser->write(options).value_or("") +
+                          (means_discount ? "; did you mean strategy.discount?" : ""),
                       listed(names_below(s.what->section, &options))};
 }
 

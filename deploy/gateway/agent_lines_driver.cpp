@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include <sodium/randombytes.h>
+#include <thread>
 
 #include "actors/core/plan/plug_ins.hpp"
 #include "actors/edge/gateway/native_agent.hpp"
@@ -118,6 +119,32 @@ std::shared_ptr<actors::agent_metrics> attach_agents(
              std::to_string(std::lround(radio.speed)) + " times as fast",
          false);
   return metrics;
+}
+
+void deliver_final_model(std::vector<std::shared_ptr<actors::stand_in>> agents,
+                         const messages::tensor& model, messages::duration time_max,
+                         const std::atomic<bool>* interrupt) {
+  std::erase_if(agents, [](const auto& one) { return !one->is_attached(); });
+  messages::duration now{};
+  for (const auto& one : agents) now = std::max(now, one->clock());
+  for (const auto& one : agents) one->deliver(model, now);
+  for (const auto end = now + time_max; interrupt == nullptr || !*interrupt;) {
+    auto next = end;
+    bool is_real = false;
+    for (const auto& one : agents) {
+      one->step(now);
+      if (!one->is_delivering()) continue;
+      next = std::min(next, std::max(now, one->next_deadline().value()));
+      is_real = is_real || !one->is_emulated();
+    }
+    if (next >= end) break;
+    if (is_real) {
+      next = std::min(next, now + std::chrono::milliseconds(100));
+      std::this_thread::sleep_for(next - now);
+    }
+    now = next;
+  }
+  for (const auto& one : agents) one->finish_delivery();
 }
 
 }  // namespace starling::deploy

@@ -12,4 +12,9 @@ namespace starling::deploy {
 std::shared_ptr<actors::agent_metrics> attach_agents(
     const actors::plan& run, const std::function<void(const std::string&, bool problem)>& tell);
 
+/// After the run: sends its model to the attached agents, for at most `time_max`.
+void deliver_final_model(std::vector<std::shared_ptr<actors::stand_in>> agents,
+                         const messages::tensor& model, messages::duration time_max,
+                         const std::atomic<bool>* interrupt);
+
 }  // namespace starling::deploy

@@ -58,7 +58,8 @@ messages::registration introduction(const messages::identity& self, const host_o
   // A guest has the file from a member: what it would say of it has no room beside its invitation.
   terms.capabilities =
       flags.invitation.empty()
-          ? file_marks(run.options, run.environment_description, flags.start_fingerprint)
+          ? file_marks(run.options, run.environment_description + run.environment_keys,
+                       flags.start_fingerprint)
           : flags.invitation;
   terms.capabilities.emplace_back("xchacha20-poly1305");
   terms.capabilities.emplace_back(actors::protocol_v2_capability);

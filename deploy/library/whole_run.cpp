@@ -328,7 +328,7 @@ void whole_run::complete(run_result outcome, bool external) {
   auto found = diagnose(input_.result, options_, guessing_of(ready_.data, options_));
   if (found.found() && !result.warnings.empty())
     found.advice.insert(found.advice.begin(), "first check the warning below");
-  input_.diagnosis = to_string(external ? for_external_members(found) : found);
+  result.diagnosis = input_.diagnosis = to_string(external ? for_external_members(found) : found);
   if (wishes_.report && wishes_.model_file) {
     auto bytes = wishes_.model_file(result);
     if (!bytes.empty()) input_.beside_model["model.safetensors"] = std::move(bytes);

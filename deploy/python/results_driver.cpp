@@ -97,6 +97,8 @@ object dict_of(const run_result& r) {
   if (!personal.empty()) out.set("personal_models", personal);
   out.set("run_id", r.run_id);
   out.set("rule", r.rule);
+  out.set("samples", r.samples);
+  out.set("diagnosis", r.diagnosis);
   out.set("model_scope", r.model_scope);
   out.set("warnings", r.warnings);
   if (r.agreed)

@@ -217,7 +217,14 @@ std::string quality_lines(const run_result& result, bool particles) {
 }
 
 std::string policy_lines(const run_result& result) {
-  std::string out = summary_line("return", summary_text(measure::real, 0 - result.loss));
+  const auto beside = [&](const char* name, const char* label) {
+    const auto found = result.metrics.find(name);
+    return found == result.metrics.end() ? "" : label + summary_text(measure::real, found->second);
+  };
+  std::string out =
+      summary_line("return", summary_text(measure::real, 0 - result.loss) +
+                                 beside("return_standard_error", ", standard error ") +
+                                 beside("initial_return", ", untrained "));
   if (!std::isnan(result.accuracy)) {
     out += summary_line("success",
                         summary_text(measure::fraction, result.accuracy) + beside_accuracy(result));
@@ -229,7 +236,7 @@ std::string policy_lines(const run_result& result) {
       out += summary_line("episodes", summary_text(measure::real, value) + " steps on average");
     } else if (name == "arrivals") {
       out += summary_line(name, summary_text(measure::count, value));
-    } else if (name != "return") {
+    } else if (name != "return" && name != "return_standard_error" && name != "initial_return") {
       out += summary_line(printable(name), summary_text(measure::real, value));
     }
   }

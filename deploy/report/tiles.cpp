@@ -96,7 +96,11 @@ std::string how_good(const run_result& r) {
 }
 
 std::string policy_tiles(const run_result& r) {
-  auto out = tile("Return", describe(measure::real, 0 - r.loss), "mean in evaluation");
+  const auto error = r.metrics.find("return_standard_error");
+  auto out =
+      tile("Return", describe(measure::real, 0 - r.loss),
+           error == r.metrics.end() ? "mean in evaluation"
+                                    : "standard error " + describe(measure::real, error->second));
   if (!std::isnan(r.accuracy))
     out += tile("Success", describe(measure::fraction, r.accuracy), "of the episodes");
   if (const auto rate = r.metrics.find("collision_rate"); rate != r.metrics.end()) {

@@ -69,6 +69,7 @@ std::optional<std::string> find_spec_fault(const environment_spec& spec) {
     }
   }
   if (spec.name.size() > name_max) return has(spec.name.size(), "bytes in its name", 0, name_max);
+  if (spec.masks_actions && spec.continuous()) return "strategy.action_mask needs discrete actions";
   if (spec.max_steps == 0) return "max_steps must be at least 1";
   if (!std::isfinite(spec.target_return.value_or(0))) return "target_return must be finite";
   if (!spec.observation_names.empty() && spec.observation_names.size() != spec.observations) {

@@ -29,6 +29,9 @@ struct environment_spec {
   std::vector<std::string> action_names{};
   /// Hosts and checkpoints compare it, to tell environments with equal spaces apart.
   std::string name{};
+  /// The names and types of the spaces' parts in their order, in any notation. May be empty.
+  std::string layout{};
+  bool masks_actions = false;  ///< Follows from `strategy.action_mask`.
 
   [[nodiscard]] bool continuous() const { return actions == 0; }
 };
@@ -58,6 +61,10 @@ class environment {
   /// Begins an episode, and returns its first observation.
   virtual std::vector<float> reset(std::uint64_t seed) = 0;
   virtual step_result step(const agent_action& action) = 0;
+  /// For `strategy.action_mask`: which discrete actions the latest observation allows.
+  [[nodiscard]] virtual std::vector<bool> action_mask() const { return {}; }
+  /// The first call to an instance in which a node trains. Those for evaluation do not get it.
+  virtual void assign_to_node(std::size_t /*node*/) {}
 };
 
 /// An environment with further agents, which follow the learner's policy with discrete actions.

@@ -47,6 +47,7 @@ step_result episode_runner::step(agent_action action, std::span<const std::uint3
   if (!std::isfinite(static_cast<float>(result.reward))) {
     throw std::runtime_error("the environment's step returned a reward that is not finite");
   }
+  if (!result.terminated) read_mask();
   ++total_steps_;
   if (++steps_ >= spec_.max_steps) result.truncated = true;
   return_ += result.reward;
@@ -89,6 +90,7 @@ void episode_runner::ensure_episode() {
   if (!observation_.empty()) return;
   auto first = world_->reset(messages::substream(seed_, "episode", ++episodes_));
   check(first, "reset");
+  read_mask();
   observation_ = std::move(first);
   steps_ = 0;
   return_ = 0;
@@ -117,6 +119,7 @@ bool episode_runner::replay() {
     seen = std::move(result.observation);
   }
   check(seen, "step");
+  read_mask();
   return seen == observation_;
 }
 
@@ -135,6 +138,33 @@ void episode_runner::check(std::span<const float> seen, const char* call) const 
                                 std::ranges::count(seen, 0.0F) + 1 != std::ssize(seen))) {
     reject("that is not one-hot, although its states are discrete");
   }
+}
+
+void apply_action_mask(std::span<float> scores, std::span<const std::uint8_t> allowed) {
+  for (std::size_t action = 0; action < allowed.size(); ++action) {
+    if (allowed[action] == 0) scores[action] = -1e30F;  // finite, so that 0 times it is 0
+  }
+}
+
+std::size_t episode_runner::best_allowed(std::vector<float> scores) const {
+  apply_action_mask(scores, mask_);
+  return static_cast<std::size_t>(std::ranges::max_element(scores) - scores.begin());
+}
+
+std::size_t episode_runner::random_allowed(messages::random_source& random) const {
+  for (;;) {
+    if (const auto action = random.below(spec_.actions); mask_.empty() || mask_[action] != 0)
+      return action;
+  }
+}
+
+void episode_runner::read_mask() {
+  if (!spec_.masks_actions) return;
+  const auto allowed = world_->action_mask();
+  mask_.assign(allowed.begin(), allowed.end());
+  if (mask_.size() == spec_.actions && std::ranges::count(mask_, 1) > 0) return;
+  throw std::runtime_error("strategy.action_mask: the environment must give a mask of " +
+                           std::to_string(spec_.actions) + " actions that allows at least one");
 }
 
 }  // namespace starling::optimizers

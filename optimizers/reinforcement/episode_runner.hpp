@@ -5,10 +5,15 @@
 #include <span>
 #include <vector>
 
+#include "messages/types/random.hpp"
 #include "optimizers/reinforcement/environment.hpp"
 #include "optimizers/state.hpp"
 
 namespace starling::optimizers {
+
+/// Lowers the scores of the actions that `allowed` excludes, so that no maximum or softmax picks
+/// them. An empty mask excludes none.
+void apply_action_mask(std::span<float> scores, std::span<const std::uint8_t> allowed);
 
 /// Plays one episode after another in an environment, which it creates on first use. It checks
 /// what the environment returns, and applies the step limit and the bounds of actions.
@@ -28,6 +33,12 @@ class episode_runner {
   /// `others` has an action for each of those agents.
   step_result step(agent_action action, std::span<const std::uint32_t> others = {});
 
+  /// Of the latest observation, even one that has ended an episode. Empty without masks.
+  [[nodiscard]] std::span<const std::uint8_t> action_mask() const { return mask_; }
+  /// Both choose among the actions that this mask allows.
+  [[nodiscard]] std::size_t best_allowed(std::vector<float> scores) const;
+  std::size_t random_allowed(messages::random_source& random) const;
+
   [[nodiscard]] std::uint64_t total_steps() const { return total_steps_; }
   /// The mean return of the last 20 episodes; before one has ended, the return so far.
   [[nodiscard]] double recent_return() const;
@@ -38,6 +49,7 @@ class episode_runner {
  private:
   void ensure_episode();
   void create_environment();
+  void read_mask();
   /// Returns whether the environment has arrived at the saved observation.
   bool replay();
   void check(std::span<const float> seen, const char* call) const;
@@ -53,6 +65,7 @@ class episode_runner {
 
   // The episode in progress.
   std::vector<float> observation_;  ///< Empty: there is none.
+  std::vector<std::uint8_t> mask_;
   std::uint64_t steps_ = 0;
   double return_ = 0;
   std::vector<std::uint32_t> indices_;  ///< For each step the agent's action, then the others'.

@@ -33,30 +33,8 @@ inline const std::vector<feature> features_with_plug_ins{
      effect::report},
 };
 
-/// Episodes span rounds, so a checkpoint falls into one.
-inline constexpr std::string_view small_grid =
-    "environment.kind=grid; environment.side=3; environment.max_steps=9; strategy.local_steps=16; "
-    "evaluation.samples=4";
-
-inline const std::vector<feature> reinforcement_learners{
-    {"q_learning", "strategy.kind=q_learning", small_grid},
-    {"sarsa", "strategy.kind=sarsa", small_grid},
-    {"double_q", "strategy.kind=double_q", small_grid},
-    {"monte_carlo", "strategy.kind=monte_carlo", small_grid},
-    {"td_lambda", "strategy.kind=td_lambda", small_grid},
-    {"actor_critic", "strategy.kind=actor_critic; strategy.hidden_layers=[4]", small_grid},
-    {"dqn",
-     "strategy.kind=dqn; strategy.hidden_layers=[4]; strategy.gradient_steps=4; "
-     "strategy.replay_size=40; strategy.target_interval=20",
-     small_grid},
-    {"ppo", "strategy.kind=ppo; strategy.hidden_layers=[4]; strategy.epochs=2",
-     "environment.kind=robots; environment.count=3; environment.max_steps=9; "
-     "environment.evaluation_steps=9; strategy.local_steps=16"},
-    {"decision_transformer",
-     "strategy.kind=decision_transformer; strategy.width=4; strategy.context=2; "
-     "strategy.gradient_steps=2; strategy.replay_size=40",
-     small_grid},
-};
+using starling::actors::reinforcement_learners;
+using starling::actors::small_grid;
 
 inline const std::vector<feature> features = [] {
   auto all = starling::actors::swarm_features;

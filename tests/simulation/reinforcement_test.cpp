@@ -4,6 +4,8 @@
 #include <fstream>
 #include <stdexcept>
 
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/core/swarm/swarm_driver.hpp"
 #include "actors/network/host/wire/file_marks.hpp"
 #include "actors/workloads/reinforcement/policy_task.hpp"
 #include "deploy/config/key.hpp"
@@ -224,4 +226,25 @@ TEST_CASE("a policy file of format 1 opens") {
   CHECK(stored.warnings().empty());
   const auto actions = stored.predict({0, 0, 0.1F, 1, 0, 0, -0.1F, -1});
   CHECK(actions.answers == std::vector<float>{1, 0});  // the cart follows the falling pole
+}
+
+TEST_CASE("a cell of a table is averaged over the nodes that visited it") {
+  for (const std::string layout :
+       {"topology: {kind: star}", "topology: {kind: hierarchical, branching: 2}",
+        "topology: {kind: mesh}", "topology: {kind: mesh}\nexchange: {shards: on}"}) {
+    CAPTURE(layout);
+    actors::run_settings settings;
+    settings.virtual_time = true;
+    const auto result = actors::run_in_process(
+        actors::prepare(options_in(layout +
+                                   "\nswarm: {nodes: 4}\nrounds: {max: 1}\nenvironment: {kind: "
+                                   "grid}\nstrategy: {kind: q_learning, local_steps: 1}"))
+            .run,
+        settings);
+    // Each node has taken one step, which costs 0.02, at a learning rate of 0.2.
+    const auto cells = result.model.values();
+    CHECK(std::ranges::count_if(cells, [](float value) { return value < 0; }) > 1);
+    CHECK(std::ranges::all_of(
+        cells, [](float value) { return value == 0 || std::abs(value + 0.004F) < 1e-7F; }));
+  }
 }

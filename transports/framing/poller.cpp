@@ -17,8 +17,9 @@ poller::turn poller::next(const limits& link) {
     drop_answer();
   }
   const std::size_t each = (link.payload_max - sizeof head_) / cut_for_;
-  if (const auto count = std::min(each, unsent_); count > 0) {
-    std::vector<std::byte> packet(link.payload_max);
+  if (const auto count = std::min((link.downlink_max - sizeof head_) / cut_for_, unsent_);
+      count > 0) {
+    std::vector<std::byte> packet(link.downlink_max);
     packet.resize(write_fragment(head_, count, block_, packet).size());
     head_.first += static_cast<std::uint8_t>(count);
     unsent_ -= count;

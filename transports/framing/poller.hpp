@@ -16,7 +16,8 @@ class poller {
   struct limits {
     std::size_t payload_max;
     std::size_t symbol_bytes_max;
-    std::size_t answers_max;  ///< Packets for one poll; 1 or more.
+    std::size_t answers_max;                 ///< Packets for one poll; 1 or more.
+    std::size_t downlink_max = payload_max;  ///< `payload_max` is then that of the answers.
   };
   struct turn {
     std::vector<std::byte> packet;

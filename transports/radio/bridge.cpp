@@ -41,11 +41,12 @@ void bridge::reserve(radio_time now) {
   const auto each = by.airtime(payload_max);
   const auto burst = unanswered_ > 0 ? 1 : std::min(burst_max, agent_ledger_.budget() / each);
   if (!turn_)
-    turn_ = poller_.next({payload_max, by.symbol_bytes_max(), static_cast<std::size_t>(burst)});
+    turn_ = poller_.next({payload_max, by.symbol_bytes_max(), static_cast<std::size_t>(burst),
+                          std::min(by.payload_max(direction::downlink), parts_.packet_bytes_max)});
   const auto answers = each * static_cast<int>(turn_->answers);
   due_ = agent_ledger_.earliest(now, answers);
   if (*due_ > now) return;
-  const auto sending = by.airtime(turn_->packet.size());
+  const auto sending = by.airtime(turn_->packet.size(), direction::downlink);
   listening_ = turn_->answers > 0 ? by.turnaround() + answers : radio_time();
   due_ = parts_.channel->reserve(now, sending, listening_);
   if (turn_->answers > 0) agent_ledger_.spend(answers, *due_ + sending + listening_);
@@ -153,8 +154,9 @@ void bridge::back_off(radio_time now) {
 }
 
 bool bridge::carry(std::size_t from, std::size_t bytes) {
-  const transmission packet{from, 1 - from, next_packet_, bytes};
-  const auto airtime = parts_.link.airtime(bytes);
+  const transmission packet{from, 1 - from, next_packet_, bytes,
+                            from == 0 ? direction::downlink : direction::uplink};
+  const auto airtime = parts_.link.airtime(bytes, packet.way);
   next_packet_ += airtime;
   counts_.airtime += airtime;
   if (parts_.on_air) parts_.on_air(packet, airtime);

@@ -29,10 +29,16 @@ inline constexpr std::size_t lora_overhead_bytes = 13;
 
 struct lora_data_rate {
   lora_modulation modulation;
-  std::size_t payload_max;  ///< In US915 this keeps a packet within the dwell time of 400 ms.
+  std::size_t payload_max;  ///< Within the dwell time of 400 ms, where one applies. 0: unusable.
 };
-/// DR0 first.
+/// Of uplinks, DR0 first.
 std::span<const lora_data_rate> data_rates(starling::link::lora_region region);
+std::span<const lora_data_rate> downlink_rates(starling::link::lora_region region);
+
+/// The one that is set; else, behind a network server outside EU868, the plan's default for RX2,
+/// which Class C uses. None: downlinks have the rate of the uplinks.
+std::optional<std::size_t> downlink_rate_of(const starling::link::radio& link,
+                                            starling::link::lora_region region);
 
 /// The share of any hour in which one transmitter may be on air in the sub-band that a channel lies
 /// in. Errors: none where it lies in none.

@@ -24,6 +24,7 @@ class mqtt_line final : public byte_pipe {
   ~mqtt_line() override {
     {
       const std::scoped_lock lock(mutex_);
+      clear_queue();
       stopping_ = true;
     }
     changed_.notify_all();
@@ -41,7 +42,9 @@ class mqtt_line final : public byte_pipe {
   void write(std::span<const std::byte> bytes) override {
     report_problems();
     const std::scoped_lock lock(mutex_);
-    for (const auto& message : format_.encode(bytes)) {
+    const auto now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
+    if (connection_ != nullptr && format_.take_expiry(now)) clear_queue();
+    for (const auto& message : format_.encode(bytes, now)) {
       if (connection_ != nullptr) connection_->publish(format_.downlink_topic(), message);
     }
   }
@@ -56,6 +59,12 @@ class mqtt_line final : public byte_pipe {
   static constexpr std::chrono::milliseconds retry_min{250};
   static constexpr std::chrono::milliseconds retry_max{30'000};
   static constexpr std::size_t problems_max = 100;
+
+  /// The caller holds the mutex.
+  void clear_queue() {
+    if (connection_ != nullptr && !format_.clear_topic().empty())
+      connection_->publish(format_.clear_topic(), mqtt_format::clear_command);
+  }
 
   void run() {
     for (auto retry = retry_min;; retry = std::min(2 * retry, retry_max)) {
@@ -89,6 +98,7 @@ class mqtt_line final : public byte_pipe {
     if (!bytes) {
       add_problem(bytes.error());
     } else if (received_.size() + bytes->size() <= queue_bytes_max) {
+      if (!bytes->empty()) format_.heard();
       received_.insert(received_.end(), bytes->begin(), bytes->end());
     }
   }

@@ -4,7 +4,9 @@
 
 #include "messages/text/base64.hpp"
 #include "messages/text/hexadecimal.hpp"
+#include "messages/text/utc_time.hpp"
 #include "transports/channel/endpoint.hpp"
+#include "transports/radio/bridge.hpp"
 
 namespace starling::transports {
 
@@ -121,20 +123,36 @@ mqtt_format::mqtt_format(const mqtt_address& address, const starling::link::radi
       downlink_topic_ = address.topic + "/down/push";
       uplink_topic_ = address.topic + "/up";
       error_topic_ = address.topic + "/down/failed";
+      clear_topic_ = address.topic + "/down/replace";
       break;
   }
 }
 
-std::vector<std::string> mqtt_format::encode(std::span<const std::byte> bytes) {
+bool mqtt_format::take_expiry(std::chrono::sys_seconds now) {
+  if (clear_topic_.empty() || !poll_expiry_ || now < *poll_expiry_) return false;
+  heard();
+  return true;
+}
+
+std::vector<std::string> mqtt_format::encode(std::span<const std::byte> bytes,
+                                             std::chrono::sys_seconds now) {
   if (server_ == network_server::none)
     return {std::string(reinterpret_cast<const char*>(bytes.data()), bytes.size())};
   std::vector<std::string> downlinks;
   for (const std::byte b : bytes) {
     if (!frames_.take(b) || frames_.port() != line_port::radio) continue;
     const auto payload = messages::encode_base64(frames_.payload());
+    // A downlink expires a minute after its turn in the server's queue.
+    queue_free_at_ = std::max(queue_free_at_, now) + bridge::queue_time_per_downlink;
+    const auto expiry = queue_free_at_ + std::chrono::minutes(1);
+    if (!poll_expiry_ && fragment_head::of(frames_.payload()).symbols == 0) poll_expiry_ = expiry;
     nlohmann::json message;
     if (server_ == network_server::chirpstack) {
-      message = {{"devEui", device_}, {"confirmed", false}, {"fPort", f_port_}, {"data", payload}};
+      message = {{"devEui", device_},
+                 {"confirmed", false},
+                 {"fPort", f_port_},
+                 {"data", payload},
+                 {"expiresAt", messages::format_iso_time(expiry) + 'Z'}};
     } else {
       message["downlinks"][0] = {
           {"f_port", f_port_}, {"frm_payload", payload}, {"priority", "NORMAL"}};

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <chrono>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,7 +46,19 @@ class mqtt_format {
   [[nodiscard]] const std::string& error_topic() const { return error_topic_; }
 
   /// Returns the downlinks for the next bytes of the line.
-  std::vector<std::string> encode(std::span<const std::byte> bytes);
+  std::vector<std::string> encode(std::span<const std::byte> bytes,
+                                  std::chrono::sys_seconds now = {});
+
+  /// The Things Stack has no expiry: `clear_command` to this topic empties the queue. Else empty.
+  [[nodiscard]] const std::string& clear_topic() const { return clear_topic_; }
+  static constexpr std::string_view clear_command = R"({"downlinks":[]})";
+  /// True at first, and once a poll has expired unanswered: the caller then clears the queue.
+  bool take_expiry(std::chrono::sys_seconds now);
+  /// An answer shows that the queue is empty.
+  void heard() {
+    queue_free_at_ = {};
+    poll_expiry_.reset();
+  }
   /// Returns the bytes that a message adds to the line: none for an uplink on another port.
   ///
   /// Errors: the message is malformed or reports an error. The text is printable ASCII.
@@ -58,6 +72,9 @@ class mqtt_format {
   std::string downlink_topic_;
   std::string uplink_topic_;
   std::string error_topic_;
+  std::string clear_topic_;
+  std::chrono::sys_seconds queue_free_at_{};
+  std::optional<std::chrono::sys_seconds> poll_expiry_{std::in_place};
   cobs_reader<messages::embedded_alloc.packet_bytes_max> frames_;
 };
 

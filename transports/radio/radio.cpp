@@ -47,22 +47,23 @@ class radio_link final : public link {
 
 }  // namespace
 
-std::size_t radio::payload_max() const {
-  if (options_.kind == radio_class::lora) return rate_.rate().payload_max;
+std::size_t radio::payload_max(direction way) const {
+  if (options_.kind == radio_class::lora) return rate(way).payload_max;
   if (options_.kind != radio_class::ble) return 1400;
   return (polls_until_lost_ > 0 ? options_.mtu : att_mtu_min) - att_head_bytes;
 }
 
 std::size_t radio::symbol_bytes_max() const {
-  const auto packet =
-      options_.kind == radio_class::ble ? att_mtu_min - att_head_bytes : payload_max();
+  const auto packet = options_.kind == radio_class::ble
+                          ? att_mtu_min - att_head_bytes
+                          : std::min(payload_max(), payload_max(direction::downlink));
   return std::min(packet, messages::embedded_min.packet_bytes_max) - sizeof(fragment_head);
 }
 
-radio_time radio::airtime(std::size_t bytes) const {
+radio_time radio::airtime(std::size_t bytes, direction way) const {
   switch (options_.kind) {
     case radio_class::lora:
-      return rate_.rate().modulation.time_on_air(bytes + lora_overhead_bytes);
+      return rate(way).modulation.time_on_air(bytes + lora_overhead_bytes);
     case radio_class::ble:  // 1 Mbit/s, with heads, spaces and the empty answer
       return std::max(options_.interval / 4, radio_time(8 * (bytes + 17) + 380));
     case radio_class::wifi:  // 8 Mbit/s, after waiting for the channel
@@ -95,10 +96,10 @@ void radio::unanswered() {
 
 air::fate air::carry(const transmission& packet, const radio& by) {
   const auto& o = by.options();
-  if (packet.bytes > by.payload_max()) return fate::too_long;
+  if (packet.bytes > by.payload_max(packet.way)) return fate::too_long;
   const bool overlaps = packet.start < busy_until_;
   const bool deaf = overlaps && speaker_ == packet.to;
-  if (const auto end = packet.start + by.airtime(packet.bytes); end > busy_until_) {
+  if (const auto end = packet.start + by.airtime(packet.bytes, packet.way); end > busy_until_) {
     busy_until_ = end;
     speaker_ = packet.from;
   }

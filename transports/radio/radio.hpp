@@ -6,19 +6,24 @@
 
 namespace starling::transports {
 
+enum class direction : unsigned char { uplink, downlink };
+
 /// What one link can carry at present, and how long that takes.
 class radio {
  public:
-  /// `options.data_rate` is one of the region's.
+  /// The data rates are among the region's.
   radio(const starling::link::radio& options, starling::link::lora_region region)
-      : options_(options), rate_(region, options.data_rate) {}
+      : options_(options), rate_(region, options.data_rate) {
+    if (const auto rate = downlink_rate_of(options, region))
+      downlink_ = downlink_rates(region)[*rate];
+  }
 
   [[nodiscard]] const starling::link::radio& options() const { return options_; }
-  [[nodiscard]] std::size_t payload_max() const;
+  [[nodiscard]] std::size_t payload_max(direction way = direction::uplink) const;
   /// BLE's symbols fit the least MTU, so that a block goes on when the MTU changes.
   [[nodiscard]] std::size_t symbol_bytes_max() const;
   /// Of a packet. BLE is paced at four notifications in a connection event.
-  [[nodiscard]] radio_time airtime(std::size_t bytes) const;
+  [[nodiscard]] radio_time airtime(std::size_t bytes, direction way = direction::uplink) const;
   /// From the end of a poll to the earliest answer. `round_trip` measures what a real line adds.
   [[nodiscard]] radio_time turnaround() const;
   [[nodiscard]] bool too_weak(double snr_db) const;
@@ -29,7 +34,12 @@ class radio {
   void unanswered();
 
  private:
+  [[nodiscard]] const lora_data_rate& rate(direction way) const {
+    return way == direction::downlink && downlink_ ? *downlink_ : rate_.rate();
+  }
+
   starling::link::radio options_;
+  std::optional<lora_data_rate> downlink_;
   adaptive_data_rate rate_;
   int polls_until_lost_ = 0;
 };
@@ -39,6 +49,7 @@ struct transmission {
   std::size_t to = 0;
   radio_time start{};
   std::size_t bytes = 0;
+  direction way = direction::uplink;
 };
 
 /// Emulates one channel. Of two packets that overlap the first is heard.

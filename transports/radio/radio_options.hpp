@@ -3,12 +3,13 @@
 #include <chrono>
 #include <cstddef>
 #include <filesystem>
+#include <optional>
 #include <string>
 
 namespace starling::link {
 
 enum class radio_class : unsigned char { wire, lora, ble, wifi };
-enum class lora_region : unsigned char { eu868, us915 };
+enum class lora_region : unsigned char { eu868, us915, as923, au915 };
 /// The LoRaWAN network server whose MQTT messages carry an agent's packets.
 enum class network_server : unsigned char { none, chirpstack, things_stack };
 
@@ -33,6 +34,7 @@ struct radio {
   std::size_t baud = 115'200;  ///< The speed of a serial line.
   link::network_server network_server = link::network_server::none;
   std::size_t f_port = 1;  ///< With a network server: the LoRaWAN port of the packets.
+  std::optional<std::size_t> downlink_rate{};  ///< LoRa; none: see `downlink_rate_of`.
 };
 
 /// How a gateway logs in to its MQTT broker. The options never hold the password itself.

@@ -220,6 +220,10 @@ struct plan {
   bool exact_statistics = false;        ///< Compression leaves `running_statistics` as they are.
   /// For `evaluation.alone`, when all nodes have ended: fills in `sites`, unless it is interrupted.
   std::function<void(const plan&, run_result&, const std::atomic<bool>* interrupt)> train_alone{};
+  std::string environment_keys{};  ///< The layout of spaces with named parts; hosts compare it.
+  bool marks_changes = false;      ///< See messages/types/change_mark.hpp.
+  /// Completes or corrects the figures of a successful run's model; empty: they stay.
+  std::function<void(run_result&)> assess{};
 
   /// How many nodes of the swarm may lie in round `r`; 0 without a defence.
   [[nodiscard]] std::size_t liars_tolerated(messages::round_number r) const {

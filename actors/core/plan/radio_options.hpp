@@ -39,7 +39,7 @@ struct agent_options : link::radio {
 struct radio_options {
   std::vector<agent_options> agents{};  ///< They are the first nodes, in this order.
   link::lora_region region = link::lora_region::eu868;
-  double megahertz = 0;            ///< Of LoRa; 0: 868.3 or 915.
+  double megahertz = 0;            ///< Of LoRa; 0: the region's usual channel.
   double speed = 1;                ///< How much faster the clock of emulated agents runs.
   std::filesystem::path key{};     ///< The gateway's key file.
   std::filesystem::path images{};  ///< Empty: where deploy/firmware/build.sh puts them.

@@ -72,6 +72,12 @@ class host_presence {
     return std::ranges::all_of(protocols_, [version](const auto& one) { return one >= version; });
   }
 
+  [[nodiscard]] bool any_older_than(host_protocol version) const {
+    return std::ranges::any_of(protocols_, [version](const auto& one) {
+      return one != host_protocol::unknown && one < version;
+    });
+  }
+
   /// With backup roots: null unless this host has been elected.
   std::atomic<std::shared_ptr<const root_term>> term;
   /// On a backup root: the latest state that it has received.

@@ -271,6 +271,7 @@ struct run_result {
   /// Of the nodes here. `joint_loss` and `joint_accuracy` are of the swarm's result. `loss` and
   /// `accuracy` are of the node's training alone: NaN without `evaluation.alone`.
   std::vector<personal_result> sites{};
+  std::string diagnosis{};  ///< Why the run has learned little, and what to try; else empty.
 
   [[nodiscard]] bool succeeded() const { return is_success(stopped_by); }
 };

@@ -16,7 +16,16 @@ void agent_dialogue::want(const messages::train_agent& order, std::span<const fl
   target_.assign(model.begin(), model.end());
 }
 
+void agent_dialogue::deliver(const messages::train_agent& order, std::span<const float> model) {
+  want(order, model);
+  delivers_ = true;
+}
+
 std::optional<std::vector<std::byte>> agent_dialogue::next() {
+  if (delivers_ && state_ == state::sends_model && packer_.done()) {
+    state_ = state::rests;
+    if (sends_final_) wanted_.reset();
+  }
   if (!wanted_ || failure() != nullptr) return std::nullopt;
   std::vector<std::byte> block(messages::agent_block_bytes_max);
   block.resize(state_ == state::greets
@@ -37,10 +46,11 @@ std::size_t agent_dialogue::write_message(std::span<std::byte> room) {
     return encode_for_agent(messages::send_next_part{order_.round}, room);
   if (state_ == state::rests) {
     order_ = *wanted_;
+    sends_final_ = delivers_;
     change_.assign(mirror_.size(), 0);
     messages::add_difference(change_, target_.data(), mirror_.data());
     const bool same = std::ranges::all_of(change_, [](messages::q20 x) { return x == 0; });
-    packer_ = {std::span(change_).first(same ? 0 : change_.size()),
+    packer_ = {std::span(change_).first(same && !delivers_ ? 0 : change_.size()),
                static_cast<messages::change_coding>(order_.coding), change_.size()};
   }
   state_ = packer_.done() ? state::trains : state::sends_model;
@@ -115,7 +125,7 @@ std::optional<agent_update> agent_dialogue::hear_part(std::span<const std::byte>
     update.change = change_;
   }
   state_ = state::rests;
-  wanted_.reset();
+  if (!delivers_) wanted_.reset();
   return update;
 }
 

@@ -30,6 +30,11 @@ class agent_dialogue {
 
   /// The work to begin next; what the agent has begun goes on. Shape of `model`: d.
   void want(const messages::train_agent& order, std::span<const float> model);
+  /// Like `want`, but the agent only takes the model.
+  void deliver(const messages::train_agent& order, std::span<const float> model);
+  /// Whether the agent has confirmed that model.
+  [[nodiscard]] bool has_delivered() const { return delivers_ && !wanted_; }
+
   /// The block to send, whose answer `hear` takes; none while there is nothing to do.
   std::optional<std::vector<std::byte>> next();
   std::optional<agent_update> hear(std::span<std::byte> block);
@@ -61,6 +66,8 @@ class agent_dialogue {
   std::vector<messages::q20> change_;  ///< On its way down, then up.
   messages::change_packer packer_;
   messages::change_range fetched_;
+  bool delivers_ = false;
+  bool sends_final_ = false;  ///< The parts under way are those of the model to deliver.
   unsigned refusals_ = 0;
   const char* refusal_ = nullptr;
   std::map<std::string, std::uint64_t> counts_;

@@ -69,6 +69,7 @@ bool stand_in::has_answer() const {
 /// Timers are too coarse for a fast clock: what is emulated happens when it was due, however late.
 bool stand_in::step(messages::duration now) {
   constexpr int steps_max = 256;  // then other actors have their turn
+  clock_ = now;
   const auto present = on_radio_clock(now);
   for (int i = 0; bridge_ && i < steps_max; ++i) {
     const auto due = bridge_->next_deadline();
@@ -165,6 +166,22 @@ void stand_in::tell_counts() {
        {"airtime_milliseconds", milliseconds},
        {"radio_millijoules", std::llround(options_.watts * static_cast<double>(milliseconds))}});
   line_.on_counts(all);
+}
+
+void stand_in::deliver(const messages::tensor& model, messages::duration now) {
+  propose_by_.reset();
+  dialogue_->deliver({.coding = static_cast<std::uint32_t>(options_.coding)}, model.values());
+  if (!bridge_->next_deadline()) ask_next(on_radio_clock(now));
+}
+
+bool stand_in::finish_delivery() {
+  const bool has_model = dialogue_->has_delivered();
+  counts_["final_models"] = has_model ? 1 : 0;
+  tell_counts();
+  if (!has_model)
+    line_.on_problem(
+        "has not confirmed the final model within rounds.deadline, and may hold an earlier one");
+  return has_model;
 }
 
 }  // namespace starling::actors

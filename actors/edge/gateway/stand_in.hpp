@@ -49,6 +49,18 @@ class stand_in final : public remote_worker {
   optimizers::proposal propose(const messages::tensor& model);
   [[nodiscard]] messages::sample_count worked() const { return {worked_}; }
 
+  /// After the run: begins to send the final model. Call `step` while `is_delivering`.
+  void deliver(const messages::tensor& model, messages::duration now);
+  [[nodiscard]] bool is_delivering() const {
+    return bridge_->next_deadline() && !bridge_->silent();
+  }
+  /// Reports the counters, and a problem unless the agent has the model, which it returns.
+  bool finish_delivery();
+  [[nodiscard]] bool is_attached() const { return bridge_.has_value(); }
+  [[nodiscard]] bool is_emulated() const { return options_.emulated(); }
+  /// The latest time that it was given.
+  [[nodiscard]] messages::duration clock() const { return clock_; }
+
  private:
   [[nodiscard]] messages::train_agent order() const;
   void ask_next(transports::radio_time now);
@@ -70,6 +82,7 @@ class stand_in final : public remote_worker {
   std::optional<agent_update> update_;
   std::optional<messages::duration> propose_by_;
   messages::round_number round_;
+  messages::duration clock_{};
   bool missed_last_ = false;
   std::string problem_;  ///< The last that was told.
   double loss_ = 0;

@@ -38,7 +38,8 @@ optimizers::environment_factory bundled_environment(const environment::options& 
   }
   throw invalid_swarm("environment.kind",
                       "only Python can create a Gymnasium environment: run this file with "
-                      "starling.Swarm(FILE).learn()");
+                      "starling.Swarm(FILE).learn(), or score a saved policy with "
+                      "starling.Policy(PATH, environment).evaluate()");
 }
 
 void check_spaces(const optimizers::policy_shape& shape) {
@@ -99,6 +100,8 @@ policy_task policy_task_of(const swarm_options& options, const plug_ins& own) {
       dynamic_cast<optimizers::shared_environment*>(world.get()) != nullptr) {
     throw invalid_swarm("environment", "a shared environment must have discrete actions");
   }
+  if (shape.spaces.masks_actions && !own.environment)
+    throw invalid_swarm("strategy.action_mask", "the bundled environments allow all actions");
   check_spaces(shape);
   if (shape.kind == optimizers::policy_kind::transformer) check_transformer(shape, *world);
   return {std::move(learner), std::move(make),

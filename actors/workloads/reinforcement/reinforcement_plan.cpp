@@ -2,6 +2,9 @@
 
 #include <utility>
 
+#include "actors/core/aggregator/downlink_choice.hpp"
+#include "actors/core/identity/run_identity.hpp"
+#include "actors/core/reports/run_result.hpp"
 #include "actors/core/resources/memory_needs.hpp"
 #include "actors/core/task/federated.hpp"
 #include "actors/workloads/reinforcement/policy_task.hpp"
@@ -53,10 +56,13 @@ const environment::robots* evaluated_fleet(const swarm_options& options) {
   return std::get_if<environment::robots>(&options.environment);
 }
 
+/// A run that may stop early selects its policy on those episodes, so its final score takes others.
 score_cache::scorer policy_scorer(const swarm_options& options, const policy_task& task,
-                                  std::shared_ptr<const optimizers::policy> acting) {
+                                  std::shared_ptr<const optimizers::policy> acting, bool is_final) {
   using messages::tensor;
-  const auto seed = policy_evaluation_seed(options);
+  const bool is_fresh = is_final && may_stop_early(options.rounds);
+  const auto seed = is_fresh ? messages::substream(options.seed, "final policy evaluation")
+                             : policy_evaluation_seed(options);
   if (const auto* robots = evaluated_fleet(options)) {
     return [acting = std::move(acting), fleet = *robots, seed](const tensor& parameters) {
       return optimizers::evaluate_fleet(*acting, parameters.values(), fleet, seed);
@@ -64,12 +70,14 @@ score_cache::scorer policy_scorer(const swarm_options& options, const policy_tas
   }
   optimizers::episode_draw draw{.seed = seed, .max_steps = task.learned->shape().spaces.max_steps};
   if (options.evaluation.samples > 0) draw.episodes = options.evaluation.samples;
+  if (is_fresh)
+    draw.episodes = std::max(draw.episodes, std::min<std::size_t>(10 * draw.episodes, 200));
   return [acting = std::move(acting), task, draw](const tensor& parameters) {
     return optimizers::evaluate_policy(*acting, parameters.values(), task.make_environment, draw);
   };
 }
 
-void add_policy_evaluation(plan& run, const policy_task& task) {
+void add_policy_evaluation(plan& run, const policy_task& task, bool starts_trained) {
   using messages::tensor;
   if (const auto* robots = evaluated_fleet(run.options)) {
     run.replay = [acting = task.learned, fleet = *robots,
@@ -80,11 +88,50 @@ void add_policy_evaluation(plan& run, const policy_task& task) {
           optimizers::record_fleet(*acting, last.values(), fleet, seed)});
     };
   }
-  const auto scores = std::make_shared<score_cache>(policy_scorer(run.options, task, task.learned));
+  const auto scores =
+      std::make_shared<score_cache>(policy_scorer(run.options, task, task.learned, false));
   run.evaluate = [scores](const tensor& parameters) {
     return scores->of(parameters).as_evaluation();
   };
   run.metrics = [scores](const tensor& parameters) { return scores->of(parameters).as_metrics(); };
+  const auto final_scores =
+      may_stop_early(run.options.rounds)
+          ? std::make_shared<score_cache>(policy_scorer(run.options, task, task.learned, true))
+          : scores;
+  run.assess = [scores, final_scores, starts_trained, first = run.initial](run_result& result) {
+    const auto score = final_scores->of(result.model);
+    result.loss = score.as_evaluation().loss;
+    result.accuracy = score.as_evaluation().accuracy;
+    if (final_scores != scores) result.accuracy_min = result.accuracy;
+    for (const auto& [name, value] : score.as_metrics()) result.metrics[name] = value;
+    if (score.standard_error) result.metrics["return_standard_error"] = *score.standard_error;
+    if (!starts_trained) result.metrics["initial_return"] = scores->of(first).mean_return;
+  };
+}
+
+/// Whether tables reach a plain mean with all their bits.
+bool averages_over_visitors(const swarm_options& o, const policy_task& task, const plug_ins& own) {
+  const auto kind = task.learned->shape().kind;
+  return (kind == optimizers::policy_kind::table ||
+          kind == optimizers::policy_kind::double_table) &&
+         o.nodes > 1 && std::holds_alternative<rule::mean>(o.aggregation.rule) &&
+         o.aggregation.before.empty() && !own.rules && own.stages.empty() && !o.privacy.enabled() &&
+         !o.secure_aggregation.enabled && !o.exchange.overlap && !o.rounds.fedbuff &&
+         o.exchange.compression == "none" && !hosts_compress_lossily(o);
+}
+
+/// The same keys in another order would put each number into another input.
+void note_layout(plan& run, const optimizers::environment_spec& spaces, const plug_ins& own) {
+  if (spaces.layout.empty()) return;
+  if (spaces.layout.find('{') != std::string::npos) run.environment_keys = spaces.layout;
+  messages::content_hash hash;
+  hash.add(std::as_bytes(std::span(spaces.layout)));
+  const auto& now = run.checkpoint_notes["spaces"] = hash.hex();
+  const auto before = own.resumed ? own.resumed->note("spaces") : "";
+  if (before.empty() || before == now) return;
+  throw invalid_swarm(
+      "environment",
+      "the checkpoint's spaces have other parts, or another order of them, than " + spaces.layout);
 }
 
 }  // namespace
@@ -102,7 +149,9 @@ void add_reinforcement_learners(prepared& out, const plug_ins& own) {
   run.initial = own.start ? own.start(*task.learned)
                           : optimizers::initial_parameters(*task.learned, options.seed);
   run.dimension = run.initial.size();
-  add_policy_evaluation(run, task);
+  add_policy_evaluation(run, task, own.start_notes.has_value());
+  note_layout(run, spaces, own);
+  run.marks_changes = averages_over_visitors(options, task, own);
 
   const auto poison = own.attack ? own.poison : aggregation::poison_of(options.adversaries.how);
 
@@ -113,12 +162,18 @@ void add_reinforcement_learners(prepared& out, const plug_ins& own) {
                                               .start = run.initial,
                                               .seed = options.seed,
                                               .evaluate = run.evaluate,
-                                              .episodes = logged_episodes(task, out.data.remarks)};
+                                              .episodes = logged_episodes(task, out.data.remarks),
+                                              .marks_changes = run.marks_changes};
   if (shared.episodes) run.episodes_hash = hash_of_episodes(*shared.episodes);
   run.strategies = [how = task.learner, shared, options, flips = poison.flip_labels, steps,
                     wrap = plan_exchange(run)](messages::node_id node) {
     auto of_node = shared;
     of_node.seed = messages::substream(shared.seed, "reinforcement", node.value);
+    of_node.make_environment = [make = shared.make_environment, node] {
+      auto world = make();
+      if (world) world->assign_to_node(node.value);
+      return world;
+    };
     of_node.flips_rewards = flips && is_adversary(options, node);
     return wrap(optimizers::make_reinforcement_learner(how, std::move(of_node)), node, steps);
   };
@@ -133,7 +188,9 @@ optimizers::policy_score evaluate_in_environment(const swarm_options& options, c
                                                  std::shared_ptr<const optimizers::policy> trained,
                                                  const messages::tensor& parameters) {
   if (!own.environment && std::holds_alternative<environment::none>(options.environment)) {
-    throw invalid_swarm("environment.kind", "the policy needs an environment to act in");
+    throw invalid_swarm("environment.kind",
+                        "the policy needs an environment to act in; for one from Python, call "
+                        "starling.Policy(PATH, environment).evaluate()");
   }
   const policy_task task = policy_task_of(options, own);
   const auto offered = optimizers::describe_spaces(task.learned->shape().spaces);
@@ -141,7 +198,7 @@ optimizers::policy_score evaluate_in_environment(const swarm_options& options, c
   if (offered != needed) {
     throw invalid_swarm("environment", "it has " + offered + ", but the policy needs " + needed);
   }
-  return policy_scorer(options, task, std::move(trained))(parameters);
+  return policy_scorer(options, task, std::move(trained), true)(parameters);
 }
 
 }  // namespace starling::actors

@@ -17,6 +17,7 @@ namespace {
 std::string policy_score_text(const optimizers::policy_score& score, bool as_json) {
   auto figures = score.as_metrics();
   if (score.success_rate) figures["success_rate"] = *score.success_rate;
+  if (score.standard_error) figures["return_standard_error"] = *score.standard_error;
   if (as_json) return nlohmann::json(figures).dump(2) + '\n';
   std::vector<std::vector<std::string>> rows{{"figure", "value"}};
   for (const auto& [name, value] : figures) {

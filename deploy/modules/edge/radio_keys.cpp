@@ -67,7 +67,7 @@ std::vector<record_part<agent_options>> radio_parts() {
           one_of<link::radio_class>({{"wire", wire}, {"lora", lora}, {"ble", ble}, {"wifi", wifi}}),
           &a::kind, "The link type, which sets the payload size, data rate and duty cycle."),
       agent_part("data_rate", whole<std::size_t>(0, 6), &a::data_rate,
-                 "LoRa: the data rate in the regional plan. Default: 0, the slowest."),
+                 "LoRa: the data rate of uplinks in the regional plan. Default: 0, the slowest."),
       agent_part("mtu", whole<std::size_t>(23, 517), &a::mtu, "BLE: the ATT MTU. Default: 247."),
       agent_part("interval", duration(microseconds(7500)), &a::interval,
                  "BLE: the connection interval, at most 4s. Default: 30ms."),
@@ -110,6 +110,8 @@ std::vector<record_part<agent_options>> connection_parts() {
 std::string agent_conflict(const agent_options& one) {
   const link::radio defaults;
   if (one.interval > std::chrono::seconds(4)) return "interval must be at most 4s";
+  if (one.downlink_rate && one.kind != link::radio_class::lora)
+    return "downlink_rate needs link: lora";
   if (one.baud != defaults.baud && one.kind != link::radio_class::wire &&
       !one.port.starts_with('/'))
     return "baud needs a serial device as port, or link: wire";
@@ -131,10 +133,18 @@ value<agent_options> agent_record() {
   const auto write_short = record<agent_options>(parts, agent_conflict).write;
   const auto connection = connection_parts();
   parts.insert(parts.end(), connection.begin(), connection.end());
+  const auto write_connected = record<agent_options>(parts, agent_conflict).write;
+  parts.push_back(agent_part(
+      "downlink_rate", or_word(whole<std::size_t>(0, 13), "auto", "0 to 13, auto"),
+      &agent_options::downlink_rate,
+      "LoRa: the data rate of downlinks, which for Class C is that of RX2. `auto` is `data_rate`; "
+      "behind a network server it is 8 in us915 and au915, and 2 in as923."));
   auto agent = record<agent_options>(std::move(parts), agent_conflict);
-  agent.write = [connection, write_short, write_all = agent.write](const agent_options& one) {
+  agent.write = [connection, write_short, write_connected,
+                 write_all = agent.write](const agent_options& one) {
+    if (one.downlink_rate) return write_all(one);
     for (const auto& field : connection) {
-      if (field.write(one) != field.write(agent_options())) return write_all(one);
+      if (field.write(one) != field.write(agent_options())) return write_connected(one);
     }
     return write_short(one);
   };
@@ -150,11 +160,14 @@ std::vector<key> radio_keys() {
                "The firmware agents. They train in place of the first nodes, in this order.",
                [](auto& o) { return &o.radio.agents; }),
       make_key("radio.region",
-               one_of<lora_region>({{"eu868", lora_region::eu868}, {"us915", lora_region::us915}}),
+               one_of<lora_region>({{"eu868", lora_region::eu868},
+                                    {"us915", lora_region::us915},
+                                    {"as923", lora_region::as923},
+                                    {"au915", lora_region::au915}}),
                "The LoRa regional plan.", [](auto& o) { return &o.radio.region; }),
       make_key("radio.megahertz", real<double>({0, 1000}),
-               "The LoRa channel frequency, whose sub-band sets the duty cycle. 0 means 868.3 or "
-               "915, depending on the region.",
+               "The LoRa channel frequency, whose sub-band sets the duty cycle. 0 means 868.3, "
+               "915, 923.2 or 916.8, in the order of the regions.",
                [](auto& o) { return &o.radio.megahertz; }),
       make_key("radio.speed", real<double>({1, 1e6}),
                "The speed-up factor of the clock of emulated agents and their radios.",

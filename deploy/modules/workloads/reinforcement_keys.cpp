@@ -1,5 +1,6 @@
 // The environment, and the learners that act in it.
 
+#include <nlohmann/json.hpp>
 #include "deploy/config/key.hpp"
 #include "deploy/config/key_registry.hpp"
 #include "deploy/config/keys/bounds.hpp"
@@ -23,6 +24,34 @@ value<std::optional<double>> number_or(const std::string& word) {
   };
   return {"number", accepted, read,
           [=](const std::optional<double>& x) { return x ? number.write(*x) : word; }};
+}
+
+nlohmann::json json_of_setting(const node& from) {
+  using nlohmann::json;
+  if (from.what == node::kind::null) return nullptr;
+  if (from.what == node::kind::scalar) {
+    if (from.is_quoted) return from.text;
+    if (auto read = json::parse(from.text, nullptr, false); !read.is_discarded()) return read;
+    if (from.text == "True" || from.text == "False") return from.text == "True";
+    double number = 0;
+    return read_real(from, "", number) ? json(from.text) : json(number);
+  }
+  json all = from.what == node::kind::map ? json::object() : json::array();
+  for (const auto& child : from.children)
+    (all.is_object() ? all[child.key] : all.emplace_back()) = json_of_setting(child);
+  return all;
+}
+
+value<std::string> keyword_arguments() {
+  constexpr const char* accepted = "names with numbers, booleans, texts, lists or maps";
+  const auto read = [](const node& from, const std::filesystem::path& /*folder*/,
+                       std::string& into) -> outcome {
+    if (from.what != node::kind::map)
+      return complain(from, "expected a map, found " + describe(from), accepted);
+    into = json_of_setting(from).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+    return std::nullopt;
+  };
+  return {"map", accepted, read, [](const std::string& text) { return text; }};
 }
 
 void add_return_keys(std::vector<key>& all) {
@@ -87,6 +116,10 @@ void add_policy_keys(std::vector<key>& all) {
   all.push_back(held_key("strategy.hidden_layers", list(extent, 0, depth_max),
                          "The sizes of the hidden layers of the policy, and of its critic.", member,
                          [](auto& s) -> decltype(&s.hidden_layers) { return &s.hidden_layers; }));
+  all.push_back(held_key(
+      "strategy.action_mask", flag(),
+      "Choose only among the actions that the environment allows, as in `info[\"action_mask\"]`.",
+      member, [](auto& s) -> decltype(&s.action_mask) { return &s.action_mask; }));
   all.push_back(held_key("strategy.context", extent,
                          "The number of steps that the transformer sees.", member,
                          [](auto& s) -> decltype(&s.context) { return &s.context; }));
@@ -126,6 +159,9 @@ std::vector<key> environment_keys() {
                          "The name under which it is registered, such as `Acrobot-v1`.", member,
                          [](auto& s) -> decltype(&s.id) { return &s.id; }));
   all.back().required = true;
+  all.push_back(held_key("environment.kwargs", keyword_arguments(),
+                         "Arguments for `gymnasium.make`, such as `{is_slippery: false}`.", member,
+                         [](auto& s) -> decltype(&s.kwargs) { return &s.kwargs; }));
   all.push_back(held_key("environment.max_steps", whole<std::size_t>(0, steps_max),
                          "An episode is truncated after this many steps. Only `gymnasium` accepts "
                          "0, which keeps the registered limit.",

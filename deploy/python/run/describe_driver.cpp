@@ -91,7 +91,7 @@ object description_of(const deploy::swarm_file& file, const std::string& host) {
   out.set("private", options.privacy.enabled());
   out.set("checkpoints", options.checkpoint.every > 0);
   if (const auto* named = std::get_if<environment::gymnasium>(&options.environment)) {
-    out.set("gymnasium", tuple_of(named->id, named->max_steps));
+    out.set("gymnasium", tuple_of(named->id, named->max_steps, named->kwargs));
   }
   out.set("keys_set", keys_set);
   out.set("private_rows", options.privacy.protects_rows());

@@ -30,13 +30,23 @@ auto call_environment(trouble& errors, const Work& work) {
 
 class python_environment final : public optimizers::environment {
  public:
-  python_environment(const object& make, std::shared_ptr<trouble> errors)
-      : errors_(std::move(errors)),
-        adapter_(call_environment(*errors_, [&] { return share(make()); })) {}
+  python_environment(shared_object make, std::shared_ptr<trouble> errors)
+      : errors_(std::move(errors)), make_(std::move(make)) {}
+
+  void assign_to_node(std::size_t node) override { node_ = node; }
+
+  [[nodiscard]] std::vector<bool> action_mask() const override {
+    return call_environment(*errors_, [this] {
+      const auto packed = adapter().attribute("action_mask")();
+      std::vector<bool> allowed;
+      for (const auto one : packed.as_bytes()) allowed.push_back(one != std::byte{0});
+      return allowed;
+    });
+  }
 
   [[nodiscard]] optimizers::environment_spec spec() const override {
     return call_environment(*errors_, [this] {
-      const auto given = adapter_->attribute("spec")();
+      const auto given = adapter().attribute("spec")();
       optimizers::environment_spec made{.observations = given.at("observations").as_count(),
                                         .discrete_states = given.at("discrete_states").as_bool(),
                                         .actions = given.at("actions").as_count(),
@@ -44,7 +54,8 @@ class python_environment final : public optimizers::environment {
                                         .action_high = floats_in(given.at("action_high")),
                                         .max_steps = given.at("max_steps").as_count(),
                                         .replayable = given.at("replayable").as_bool(),
-                                        .name = given.at("name").as_text()};
+                                        .name = given.at("name").as_text(),
+                                        .layout = given.at("layout").as_text()};
       if (given.has("target_return")) made.target_return = given.at("target_return").as_double();
       return made;
     });
@@ -52,13 +63,13 @@ class python_environment final : public optimizers::environment {
 
   std::vector<float> reset(std::uint64_t seed) override {
     return call_environment(*errors_,
-                            [&] { return floats_in(adapter_->attribute("reset")(seed)); });
+                            [&] { return floats_in(adapter().attribute("reset")(seed)); });
   }
 
   optimizers::step_result step(const optimizers::agent_action& action) override {
     return call_environment(*errors_, [&] {
       const auto given =
-          adapter_->attribute("step")(action.index, to_bytes(std::as_bytes(action.values)));
+          adapter().attribute("step")(action.index, to_bytes(std::as_bytes(action.values)));
       optimizers::step_result result{floats_in(given[0]), given[1].as_double(), given[2].as_bool(),
                                      given[3].as_bool()};
       if (!given[4].is_none()) result.success = given[4].as_bool();
@@ -67,15 +78,23 @@ class python_environment final : public optimizers::environment {
   }
 
  private:
+  /// Needs the GIL.
+  const object& adapter() const {
+    if (!adapter_) adapter_ = share((*make_)(node_));
+    return *adapter_;
+  }
+
   std::shared_ptr<trouble> errors_;
-  shared_object adapter_;
+  shared_object make_;
+  std::size_t node_ = 0;
+  mutable shared_object adapter_;
 };
 
 }  // namespace
 
 optimizers::environment_factory python_environments(object make, std::shared_ptr<trouble> errors) {
   return [make = share(std::move(make)), errors = std::move(errors)] {
-    return std::make_unique<python_environment>(*make, errors);
+    return std::make_unique<python_environment>(make, errors);
   };
 }
 

@@ -2,13 +2,15 @@
 from __future__ import annotations
 
 import functools
+import inspect
+import json
 import math
 import weakref
 from typing import Any, Callable, Iterator, Mapping
 
 import numpy as np
 
-from starling._spaces import Actions, Observations, import_gymnasium
+from starling._spaces import import_gymnasium, layout_of, spaces_of
 
 _STEPS_WITHOUT_LIMIT = 1000
 _SEEDS = 2**32  # many environments pass the seed on to generators of 32 bits
@@ -35,15 +37,47 @@ def _normalising_wrappers(environment: Any) -> Iterator[str]:
         environment = environment.env
 
 
+def action_mask_of(environment: Any, info: Any) -> Any:
+    if isinstance(info, Mapping) and "action_mask" in info:
+        return info["action_mask"]
+    try:
+        masks = environment.get_wrapper_attr("action_masks")
+    except AttributeError:
+        return None
+    return masks()
+
+
+def step_limit(environment: Any, warn: Callable[[str], None]) -> int:
+    try:
+        return int(environment.get_wrapper_attr("_max_episode_steps"))
+    except AttributeError:
+        warn(f"the environment has no time limit, so episodes are truncated after "
+             f"{_STEPS_WITHOUT_LIMIT} steps; wrap it in gymnasium.wrappers.TimeLimit, or "
+             "set environment.max_steps if you name it by its id")
+        return _STEPS_WITHOUT_LIMIT
+
+
+def _takes_node(make: Callable[..., Any]) -> bool:
+    try:
+        first = next(iter(inspect.signature(make).parameters.values()), None)
+    except (TypeError, ValueError):
+        return False
+    return first is not None and first.default is first.empty and first.kind < first.VAR_POSITIONAL
+
+
 class Adapter:
     """One instance, as python_environment_driver.cpp calls it. Arrays are bytes of float32."""
 
-    def __init__(self, environment: Any, warn: Callable[[str], None]) -> None:
+    def __init__(self, environment: Any, layout: str, warn: Callable[[str], None]) -> None:
         self._environment = environment
         self._warn = warn
         self.close = weakref.finalize(self, environment.close)
-        self._observations = Observations(environment.observation_space)
-        self._actions = Actions(environment.action_space)
+        self._layout = layout
+        self._info: Any = None
+        self._observations, self._actions = spaces_of(environment, layout, "the first environment")
+        if bounds := self._observations.unscaled_range():
+            warn(f"an observation ranges from {bounds}, and networks learn poorly from numbers far "
+                 "outside -1 to 1; wrap the environment in gymnasium.wrappers.RescaleObservation")
         for name in _normalising_wrappers(environment):
             warn(f"{name} keeps separate statistics in each instance, and they are not saved, so "
                  "the policy will not repeat the reported return; scale by fixed numbers instead")
@@ -56,7 +90,8 @@ class Adapter:
                 "actions": self._actions.count,
                 "action_low": self._actions.low.tobytes(),
                 "action_high": self._actions.high.tobytes(),
-                "max_steps": self._step_limit(),
+                "max_steps": step_limit(self._environment, self._warn),
+                "layout": self._layout,
                 "target_return": registered and registered.reward_threshold,
                 "replayable": self._environment.metadata.get(
                     "replayable", not (registered and registered.nondeterministic))}
@@ -65,6 +100,7 @@ class Adapter:
         returned = self._environment.reset(seed=seed % _SEEDS)
         if not (isinstance(returned, tuple) and len(returned) == 2):
             raise TypeError("the environment's reset must return (observation, info)")
+        self._info = returned[1]
         return self._encode(returned[0])
 
     def step(self, index: int, values: bytes) -> tuple[bytes, float, bool, bool, bool | None]:
@@ -78,6 +114,7 @@ class Adapter:
         reward = _checked_reward(reward)
         if not hasattr(info, "get"):
             raise TypeError(f"the environment returned the info {info!r:.60}; expected a dict")
+        self._info = info
         success = info.get("is_success")
         return (self._encode(observation), reward, bool(terminated), bool(truncated),
                 None if success is None else bool(success))
@@ -89,34 +126,30 @@ class Adapter:
                              f"expected {self._observations.size} finite numbers")
         return numbers.tobytes()
 
-    def _step_limit(self) -> int:
-        try:
-            return int(self._environment.get_wrapper_attr("_max_episode_steps"))
-        except AttributeError:
-            self._warn(f"the environment has no time limit, so episodes are truncated after "
-                       f"{_STEPS_WITHOUT_LIMIT} steps; wrap it in gymnasium.wrappers.TimeLimit, or "
-                       "set environment.max_steps if you name it by its id")
-            return _STEPS_WITHOUT_LIMIT
+    def action_mask(self) -> bytes:
+        return self._actions.checked_mask(action_mask_of(self._environment, self._info)).tobytes()
 
 
 class Adapters:
     """Creates an adapter around a new environment whenever it is called."""
 
-    def __init__(self, make: Callable[[], Any], warn: Callable[[str], None]) -> None:
-        self._make = make
+    def __init__(self, make: Callable[..., Any], warn: Callable[[str], None]) -> None:
+        self._make = make if _takes_node(make) else lambda node: make()
+        self._layout = ""
         self._warn = warn
         self._seen: weakref.WeakValueDictionary[int, Any] = weakref.WeakValueDictionary()
         self._open: weakref.WeakSet[Adapter] = weakref.WeakSet()
 
-    def __call__(self) -> Adapter:
-        environment = self._make()
+    def __call__(self, node: int = 0) -> Adapter:
+        environment = self._make(node)
         if not isinstance(environment, import_gymnasium().Env):
             raise TypeError(f"environment: expected a gymnasium.Env, found {environment!r:.60}")
         if id(environment.unwrapped) in self._seen:
             raise ValueError("environment: the function must return a new environment each time, "
                              "because nodes and evaluations play separate episodes")
         self._seen[id(environment.unwrapped)] = environment.unwrapped
-        adapter = Adapter(environment, self._warn)
+        self._layout = self._layout or layout_of(environment)
+        adapter = Adapter(environment, self._layout, self._warn)
         self._open.add(adapter)
         return adapter
 
@@ -125,7 +158,7 @@ class Adapters:
             adapter.close()
 
 
-def adapters_for(make: Callable[[], Any] | None, swarm: Mapping[str, Any],
+def adapters_for(make: Callable[..., Any] | None, swarm: Mapping[str, Any],
                  warn: Callable[[str], None]) -> Adapters | None:
     """Returns the environments of the user's function, or those that `swarm` names, if any."""
     named = swarm.get("gymnasium")
@@ -136,12 +169,15 @@ def adapters_for(make: Callable[[], Any] | None, swarm: Mapping[str, Any],
     return Adapters(make, warn) if make else None
 
 
-def _make_registered(name: str, max_steps: int) -> Any:
+def _make_registered(name: str, max_steps: int, kwargs: str) -> Any:
     gymnasium = import_gymnasium()
     if ":" in name:  # Gymnasium would import it, and a guest gets its swarm file from others
         raise ValueError(f"environment.id: {name!r} names a module; import that yourself, and "
                          "give only the part after the colon")
     try:
-        return gymnasium.make(name, max_episode_steps=max_steps or None)
+        return gymnasium.make(name, **{"max_episode_steps": max_steps or None,
+                                       **json.loads(kwargs)})
+    except TypeError as error:
+        raise ValueError(f"environment.kwargs: {error}") from error
     except gymnasium.error.Error as error:
         raise ValueError(f"environment.id: {error}") from error

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import importlib
+import json
 import math
 from typing import Any, Iterator
 
@@ -17,6 +18,43 @@ def import_gymnasium() -> Any:
         return importlib.import_module("gymnasium")
     except ImportError as error:
         raise ImportError("this environment needs Gymnasium: pip install gymnasium") from error
+
+
+def _layout(space: Any) -> Any:
+    kinds = import_gymnasium().spaces
+    if isinstance(space, kinds.Dict):
+        return {str(name): _layout(part) for name, part in space.items()}
+    if isinstance(space, kinds.Tuple):
+        return [_layout(part) for part in space]
+    if isinstance(space, kinds.Box):
+        return f"Box{list(space.shape)}" + (f"/{space.high.max()}" * (space.dtype == np.uint8))
+    sizes = (getattr(space, name) for name in ("n", "nvec", "start") if hasattr(space, name))
+    return f"{type(space).__name__}{[np.asarray(one).tolist() for one in sizes]}"
+
+
+def _in_order(space: Any, layout: Any) -> Any:
+    kinds = import_gymnasium().spaces
+    if isinstance(space, kinds.Dict):
+        names = {str(name): name for name in space}
+        return kinds.Dict([(names[name], _in_order(space[names[name]], part))
+                           for name, part in layout.items()])
+    if isinstance(space, kinds.Tuple):
+        return kinds.Tuple(_in_order(*pair) for pair in zip(space, layout))
+    return space
+
+
+def layout_of(environment: Any) -> str:
+    """Names the parts of both spaces, in the order in which a policy has their numbers."""
+    return json.dumps([_layout(environment.observation_space), _layout(environment.action_space)])
+
+
+def spaces_of(environment: Any, layout: str, owner: str) -> tuple[Observations, Actions]:
+    """Returns the environment's spaces with their keys in the order of `layout`."""
+    spaces, wanted = (environment.observation_space, environment.action_space), json.loads(layout)
+    for space, part in zip(spaces, wanted):
+        if _layout(space) != part:
+            raise ValueError(f"{owner} does not fit {space}: it has {part}")
+    return Observations(_in_order(spaces[0], wanted[0])), Actions(_in_order(spaces[1], wanted[1]))
 
 
 class _Space:
@@ -65,6 +103,16 @@ class Observations(_Space):
         self.size: int = states if self.discrete else int(self._kinds.flatdim(space))
         self._is_array = isinstance(space, self._kinds.Box) and space.dtype != np.uint8
 
+    def unscaled_range(self) -> str:
+        """Returns declared bounds that are far from −1…1, if there are any."""
+        for leaf in self._leaves:
+            if isinstance(leaf, self._kinds.Box) and leaf.dtype != np.uint8:
+                for low, high in zip(leaf.low.ravel().tolist(), leaf.high.ravel().tolist()):
+                    largest = max(-low, high)  # a huge one stands for "unbounded"
+                    if 100 < largest < 1e7 or 3 < max(low, -high) <= largest < 1e7:
+                        return f"{low:g} to {high:g}"
+        return ""
+
     def encode(self, observation: Any) -> Array:
         if self._is_array:
             return np.asarray(observation, np.float32).ravel()
@@ -99,6 +147,13 @@ class Actions(_Space):
                              "Discrete, MultiDiscrete and MultiBinary spaces")
         self.low = np.array([x for box in boxes for x in box.low.ravel()], np.float32)
         self.high = np.array([x for box in boxes for x in box.high.ravel()], np.float32)
+
+    def checked_mask(self, mask: Any) -> Array:
+        allowed = np.asarray(mask, bool)
+        if allowed.shape != (self.count,) or not allowed.any():
+            raise ValueError(f"the action mask is {mask!r:.60}; expected {self.count} booleans "
+                             'that allow an action, as from info["action_mask"] or action_masks()')
+        return allowed
 
     def of_index(self, index: int) -> Any:
         if isinstance(self._space, self._kinds.Discrete):

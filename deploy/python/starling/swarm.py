@@ -159,7 +159,7 @@ class Swarm:
         checked = read_options(options, client is not None)
         return RunningSwarm(Run(self._text(rounds), self._file or "", checked, self._rule), client)
 
-    def learn(self, environment: str | Callable[[], Any] | None = None, *,
+    def learn(self, environment: str | Callable[..., Any] | None = None, *,
               rounds: int | None = None, **options: Any) -> Result:
         """Learns a policy from reward.
 
@@ -167,6 +167,7 @@ class Swarm:
 
         Args:
             environment: The id of a Gymnasium environment, or a function that returns a new one.
+                It may take the node's number; evaluations use the environment of node 0.
                 Default: what the section `environment` names.
             rounds: Overrides `rounds.max`.
             **options: The keywords of `train`, except those for clients. `report` saves the

@@ -113,11 +113,20 @@ diagnosis grown(const run_result& result, const swarm_options& options,
 
 diagnosis diagnose_policy(const run_result& result, const swarm_options& options) {
   if (auto wrong = grown(result, options, {}); wrong.found()) return wrong;
-  if (!result.succeeded() || result.accuracy != 0) return {};
+  const auto initial = result.metrics.find("initial_return");
+  const auto error = result.metrics.find("return_standard_error");
+  const bool is_flat =
+      initial != result.metrics.end() && result.accuracy != 1 &&
+      -result.loss <= initial->second + (error == result.metrics.end() ? 0 : 2 * error->second);
+  if (!result.succeeded() || (result.accuracy != 0 && !is_flat)) return {};
   auto advice = against_adversaries(options);
   if (advice.empty())
     advice = "raise " + with_value("rounds.max", options) + ", or try another " +
              with_value("strategy.learning_rate", options);
+  if (result.accuracy != 0)
+    return {"the return did not improve by two standard errors on the untrained policy's " +
+                describe(measure::real, initial->second),
+            {std::move(advice)}};
   return {"the policy succeeded in no evaluation episode", {std::move(advice)}};
 }
 

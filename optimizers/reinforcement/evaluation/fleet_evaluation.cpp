@@ -13,6 +13,7 @@ policy_score evaluate_fleet(const fleet_control& choose, const starling::environ
                             std::uint64_t seed) {
   robot::world world(fleet, seed);
   std::vector<double> earned(fleet.count);  // on each robot's current trip
+  std::vector<double> trip_returns;
   double trips = 0;
   double returns = 0;
   double lengths = 0;
@@ -25,6 +26,7 @@ policy_score evaluate_fleet(const fleet_control& choose, const starling::environ
       earned[i] += one.reward;
       if (one.state == robot::trip_state::under_way) continue;
       ++trips;
+      trip_returns.push_back(earned[i]);
       returns += std::exchange(earned[i], 0);
       lengths += static_cast<double>(one.steps);
       if (one.state == robot::trip_state::arrived) ++arrivals;
@@ -36,7 +38,8 @@ policy_score evaluate_fleet(const fleet_control& choose, const starling::environ
           .episode_length = lengths / trips,
           .success_rate = arrivals / trips,
           .collision_rate = collisions / trips,
-          .arrivals = arrivals};
+          .arrivals = arrivals,
+          .standard_error = standard_error_of(trip_returns)};
 }
 
 std::vector<recorded_trip> record_fleet(const policy& acting, std::span<const float> parameters,

@@ -1,6 +1,8 @@
 #include "optimizers/reinforcement/evaluation/policy_evaluation.hpp"
 
+#include <cmath>
 #include <limits>
+#include <numeric>
 
 #include "optimizers/reinforcement/episode_runner.hpp"
 #include "optimizers/reinforcement/policies/trajectory.hpp"
@@ -18,7 +20,7 @@ step_result greedy_step(const policy& acting, std::span<const float> parameters,
     return runner.step({.values = means});
   }
   if (shape.kind != policy_kind::transformer) {
-    const std::size_t action = best_action(acting.scores(parameters, runner.observation()));
+    const std::size_t action = runner.best_allowed(acting.scores(parameters, runner.observation()));
     return runner.step({action}, acting.best_actions(parameters, runner.observe_others()));
   }
   history.add_observation(runner.observation());
@@ -50,14 +52,17 @@ policy_score evaluate_policy(const policy& acting, std::span<const float> parame
   if (draw.max_steps > 0) spaces.max_steps = draw.max_steps;
   episode_runner runner(make, std::move(spaces), draw.seed);
   double earned = 0;
+  std::vector<double> returns;
   double successes = 0;
   bool defines_success = false;
   for (std::size_t episode = 0; episode < draw.episodes; ++episode) {
     trajectory history;
     step_result last;
+    returns.push_back(0);
     while (!last.ended()) {
       last = greedy_step(acting, parameters, runner, history);
       earned += last.reward;
+      returns.back() += last.reward;
     }
     if (last.success.has_value()) defines_success = true;
     if (last.success.value_or(false)) ++successes;
@@ -65,7 +70,17 @@ policy_score evaluate_policy(const policy& acting, std::span<const float> parame
   const auto episodes = static_cast<double>(draw.episodes);
   policy_score score{earned / episodes, static_cast<double>(runner.total_steps()) / episodes};
   if (defines_success) score.success_rate = successes / episodes;
+  score.standard_error = standard_error_of(returns);
   return score;
+}
+
+std::optional<double> standard_error_of(std::span<const double> returns) {
+  if (returns.size() < 2) return std::nullopt;
+  const auto count = static_cast<double>(returns.size());
+  const double mean = std::accumulate(returns.begin(), returns.end(), 0.0) / count;
+  double squares = 0;
+  for (const double one : returns) squares += (one - mean) * (one - mean);
+  return std::sqrt(squares / (count - 1) / count);
 }
 
 }  // namespace starling::optimizers

@@ -17,11 +17,15 @@ struct policy_score {
   std::optional<double> success_rate{};    ///< None where the environment defines no success.
   std::optional<double> collision_rate{};  ///< Only of a fleet, as are the arrivals, a total.
   std::optional<double> arrivals{};
+  std::optional<double> standard_error{};  ///< Of `mean_return`; none after a single episode.
 
   /// The loss is the negative return, and the accuracy is the success rate or NaN.
   [[nodiscard]] evaluation as_evaluation() const;
   [[nodiscard]] std::map<std::string, double> as_metrics() const;
 };
+
+/// Of the mean of these returns.
+std::optional<double> standard_error_of(std::span<const double> returns);
 
 struct episode_draw {
   std::size_t episodes = 20;

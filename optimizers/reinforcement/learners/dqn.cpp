@@ -43,12 +43,21 @@ class dqn_learner final : public reinforcement_learner {
     s.exchange(target_);
     exchange_sized(s, transitions_);
     exchange_sized(s, observations_);
+    if (spaces().masks_actions) {
+      exchange_sized(s, next_masks_);
+      if (next_masks_.size() != transitions_.size() * spaces().actions) s.refuse();
+    }
     const auto unknown = [this](const transition& one) { return one.action >= spaces().actions; };
     if (transitions_.size() != std::min<std::size_t>(runner().total_steps(), how_.replay_size) ||
         observations_.size() != 2 * transitions_.size() * spaces().observations ||
         std::ranges::any_of(transitions_, unknown)) {
       s.refuse();
     }
+  }
+
+  std::span<std::uint8_t> next_mask(std::size_t slot) {
+    const std::size_t width = spaces().masks_actions ? spaces().actions : 0;
+    return std::span(next_masks_).subspan(slot * width, width);
   }
 
   double exploration_now() {
@@ -69,10 +78,13 @@ class dqn_learner final : public reinforcement_learner {
     const auto seen = runner().observation();
     std::ranges::copy(seen, &observations_[2 * slot * width]);
     const std::size_t action = random().uniform() < exploration_now()
-                                   ? random().below(spaces().actions)
-                                   : best_action(learned().scores(parameters, seen));
+                                   ? runner().random_allowed(random())
+                                   : runner().best_allowed(learned().scores(parameters, seen));
     const auto result = act({action}, parameters);
     std::ranges::copy(result.observation, &observations_[(2 * slot + 1) * width]);
+    const auto mask = runner().action_mask();
+    next_masks_.resize(transitions_.size() * mask.size());
+    std::ranges::copy(mask, next_mask(slot).begin());
     transitions_[slot] = {static_cast<std::uint32_t>(action), static_cast<float>(result.reward),
                           result.terminated ? 0 : how_.discount};
   }
@@ -81,20 +93,25 @@ class dqn_learner final : public reinforcement_learner {
     const std::size_t width = spaces().observations;
     const std::size_t count = how_.work.batch;
     std::vector<transition> drawn(count);
+    std::vector<std::uint8_t> masks;
     std::vector<float> before(count * width);
     std::vector<float> after(count * width);
     for (std::size_t i = 0; i < count; ++i) {
       const std::size_t slot = random().below(transitions_.size());
       drawn[i] = transitions_[slot];
+      std::ranges::copy(next_mask(slot), std::back_inserter(masks));
       std::copy_n(&observations_[2 * slot * width], width, &before[i * width]);
       std::copy_n(&observations_[(2 * slot + 1) * width], width, &after[i * width]);
     }
-    const auto next_actions = learned().best_actions(parameters, after);
+    auto next_scores = learned().scores(parameters, after);
+    apply_action_mask(next_scores, masks);
     const auto next_values = learned().scores(target_, after);
     const network_pass pass(learned().actor(), parameters, before, count);
     for (std::size_t i = 0; i < count; ++i) {
       const auto values = pass.outputs_of(i);
-      const float next = next_values[i * values.size() + next_actions[i]];
+      const std::size_t row = i * values.size();
+      const float next =
+          next_values[row + best_action(std::span(next_scores).subspan(row, values.size()))];
       const float error = values[drawn[i].action] - drawn[i].reward - drawn[i].discount * next;
       std::ranges::fill(values, 0.0F);
       values[drawn[i].action] = error / static_cast<float>(count);
@@ -108,6 +125,7 @@ class dqn_learner final : public reinforcement_learner {
   std::vector<float> target_;
   // The replay buffer, a ring that grows to `replay_size`.
   std::vector<transition> transitions_;
+  std::vector<std::uint8_t> next_masks_;
   std::vector<float> observations_;  ///< For each transition, the one before and the one after.
 };
 

@@ -52,6 +52,7 @@ class policy_gradient_learner final : public reinforcement_learner {
     for (rollout_step& step : played.steps) {
       const auto seen = runner().observation();
       played.observations.insert(played.observations.end(), seen.begin(), seen.end());
+      std::ranges::copy(runner().action_mask(), std::back_inserter(played.masks));
       const auto result = act(sample(parameters, step, played.actions), parameters);
       step.reward = static_cast<float>(result.reward);
       if (result.terminated) {
@@ -69,6 +70,7 @@ class policy_gradient_learner final : public reinforcement_learner {
     const network_pass actor(learned().actor(), parameters, runner().observation(), 1);
     const auto outputs = actor.outputs();
     if (!spaces().continuous()) {
+      apply_action_mask(outputs, runner().action_mask());
       step.action = sample_action(outputs, random());
       step.log_probability = std::log(outputs[step.action]);
       return {step.action};

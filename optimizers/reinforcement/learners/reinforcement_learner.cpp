@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "messages/assertion.hpp"
+#include "messages/types/change_mark.hpp"
 #include "optimizers/core/models/loss.hpp"
 
 namespace starling::optimizers {
@@ -14,7 +15,7 @@ std::size_t sample_action(std::span<float> logits, messages::random_source& rand
     rest -= static_cast<double>(logits[action]);
     if (rest < 0) return action;
   }
-  return logits.size() - 1;
+  return logits.back() > 0 ? logits.size() - 1 : best_action(logits);
 }
 
 reinforcement_learner::reinforcement_learner(reinforcement_task task, std::size_t steps_per_round)
@@ -26,7 +27,10 @@ reinforcement_learner::reinforcement_learner(reinforcement_task task, std::size_
 
 proposal reinforcement_learner::propose(messages::round_number /*round*/) {
   messages::tensor trained(adopted_.values());
-  train(trained.mutate());
+  const auto values = trained.mutate();
+  train(values);
+  for (std::size_t i = 0; task_.marks_changes && i < values.size(); ++i)
+    values[i] = messages::with_change_mark(values[i], values[i] != adopted_.values()[i]);
   return {.parameters = std::move(trained),
           .base = adopted_,
           .samples = {steps_per_round_},

@@ -21,6 +21,7 @@ struct reinforcement_task {
   bool flips_rewards = false;  ///< A poisoned node learns from the negative of each reward.
   /// A decision transformer's episodes; null: it logs its own.
   std::shared_ptr<const std::vector<trajectory>> episodes{};
+  bool marks_changes = false;  ///< See messages/types/change_mark.hpp.
 };
 
 /// Draws an action from the softmax of `logits`, which become the probabilities.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "optimizers/reinforcement/episode_runner.hpp"
 #include "optimizers/reinforcement/policies/network_pass.hpp"
 
 namespace starling::optimizers {
@@ -120,6 +121,9 @@ void add_surrogate_gradient(const policy& learned, std::span<const float> parame
                                     actor.outputs_of(i), parameters.subspan(deviations),
                                     gradient.subspan(deviations));
       } else {
+        if (!played.masks.empty())
+          apply_action_mask(actor.outputs_of(i),
+                            std::span(played.masks).subspan(chosen[i] * outputs, outputs));
         loss.differentiate_categorical(actor.outputs_of(i), scratch);
       }
     }

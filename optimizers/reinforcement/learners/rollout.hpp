@@ -24,6 +24,7 @@ struct rollout {
   std::vector<rollout_step> steps;
   std::vector<float> observations;  ///< Shape: steps × observations.
   std::vector<float> actions;       ///< Shape: steps × outputs; continuous ones, before clipping.
+  std::vector<std::uint8_t> masks{};  ///< Shape: steps × outputs; or empty.
 };
 
 /// Sets each step's advantage.

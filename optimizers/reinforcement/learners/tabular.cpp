@@ -30,17 +30,18 @@ class tabular_learner : public reinforcement_learner {
            spaces().actions;
   }
   /// The cell with the highest value for a state.
-  [[nodiscard]] std::size_t best_cell(std::span<const float> table,
-                                      std::span<const float> seen) const {
+  std::size_t best_cell(std::span<const float> table, std::span<const float> seen) {
     const std::size_t row = row_of(seen);
-    return row + best_action(table.subspan(row, spaces().actions));
+    const auto values = table.subspan(row, spaces().actions);
+    return row + runner().best_allowed({values.begin(), values.end()});
   }
 
   /// ε-greedy. Ties are broken at random, or an empty table would always give the first action.
   std::size_t choose(std::span<const float> values, std::span<const float> seen) {
     if (random().uniform() < static_cast<double>(exploration_))
-      return random().below(spaces().actions);
-    const auto scores = learned().scores(values, seen);
+      return runner().random_allowed(random());
+    auto scores = learned().scores(values, seen);
+    apply_action_mask(scores, runner().action_mask());
     std::size_t chosen = best_action(scores);
     std::size_t ties = 1;
     for (std::size_t action = chosen + 1; action < scores.size(); ++action) {

@@ -38,6 +38,11 @@ std::vector<float> policy_shape::to_actions(std::span<const float> of_actor) con
 policy_shape policy_shape_for(const starling::strategy::reinforcement& learner,
                               environment_spec spaces) {
   namespace kind = starling::strategy;
+  std::visit(
+      [&](const auto& how) {
+        if constexpr (requires { how.action_mask; }) spaces.masks_actions = how.action_mask;
+      },
+      learner);
   if (const auto* how = std::get_if<kind::actor_critic>(&learner)) {
     return {policy_kind::actor_critic, std::move(spaces), how->hidden_layers};
   }

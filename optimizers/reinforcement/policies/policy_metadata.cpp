@@ -51,6 +51,8 @@ policy_shape parse_policy_shape(const json& stored) {
   policy_shape shape{static_cast<policy_kind>(kind - policy_kind_names.begin())};
   shape.spaces.observations = size("observations", 1, count_max);
   shape.spaces.discrete_states = stored.value("discrete_states", false);
+  shape.spaces.layout = stored.value("spaces", "");
+  shape.spaces.masks_actions = stored.value("action_mask", false);
   shape.spaces.actions = size("actions", 0, count_max);
   shape.spaces.action_low = action_bounds(stored.at("action_low"), -infinite);
   shape.spaces.action_high = action_bounds(stored.at("action_high"), infinite);
@@ -89,6 +91,9 @@ std::map<std::string, std::string> policy_metadata(const policy_shape& shape) {
               {"hidden_layers", shape.hidden_layers}};
   std::map<std::string, std::string> metadata{
       {"target", "action"}, {"output", spaces.continuous() ? "linear" : "softmax"}};
+  if (!spaces.name.empty()) stored["environment"] = spaces.name;
+  if (!spaces.layout.empty()) stored["spaces"] = spaces.layout;
+  if (spaces.masks_actions) stored["action_mask"] = true;
   if (!spaces.action_names.empty()) metadata["classes"] = ascii_json(spaces.action_names);
   if (shape.kind == policy_kind::transformer) {
     stored.update({{"context", shape.context},
@@ -132,6 +137,17 @@ messages::result<policy_shape, std::string> read_policy_shape(const std::string&
   } catch (const std::invalid_argument& fault) {
     return messages::failure{place + fault.what()};
   }
+}
+
+std::string policy_difference(const policy_shape& stored, const policy_shape& wanted) {
+  const bool has_layouts = !stored.spaces.layout.empty() && !wanted.spaces.layout.empty() &&
+                           describe_policy(stored) == describe_policy(wanted);
+  const auto describe = [&](const policy_shape& one) {
+    return describe_policy(one) + (has_layouts ? ' ' + one.spaces.layout : "");
+  };
+  return describe(stored) == describe(wanted)
+             ? ""
+             : "its policy is " + describe(stored) + "; this run needs " + describe(wanted);
 }
 
 }  // namespace starling::optimizers

@@ -20,4 +20,7 @@ std::string describe_policy(const policy_shape& shape);
 /// Reads the entry `policy_metadata_key`. A policy can be built from every shape that it returns.
 messages::result<policy_shape, std::string> read_policy_shape(const std::string& text);
 
+/// Why a run with the policy `wanted` cannot start from `stored`; empty if it can.
+std::string policy_difference(const policy_shape& stored, const policy_shape& wanted);
+
 }  // namespace starling::optimizers

@@ -100,17 +100,18 @@ class Mqtt(unittest.TestCase):
             self.agent_process, "page.bin", stdin=subprocess.PIPE, stdout=subprocess.PIPE))
         self.addCleanup(device.close)
         self.assertTrue(device.subscribed.wait(120))
+        return device
 
     def assert_trained(self, printed):
         result = json.loads(printed)
         counts = result["agents"]["leaf"]
-        self.assertEqual((counts["updates"], result["accuracy"]), (2, 1))
+        self.assertEqual((counts["updates"], counts["final_models"], result["accuracy"]), (2, 1, 1))
         self.assertEqual(counts["refused malformed_packet"], 0)
 
-    def train(self):
+    def train(self, *flags):
         """Returns the log. No file that the run writes may contain the password."""
         done = self.call(self.starling, "run", "swarm.yaml", "--json", "-", "--report", "report",
-                         "--set=checkpoint.every=1", "--set=checkpoint.path=checkpoint")
+                         "--set=checkpoint.every=1", "--set=checkpoint.path=checkpoint", *flags)
         self.assert_trained(done.stdout)
         self.assertTrue((self.folder / "checkpoint").exists())
         for file in self.folder.rglob("*"):
@@ -136,6 +137,32 @@ class Mqtt(unittest.TestCase):
         self.write_swarm("mqtts", ThingsStack, user=USER)
         self.start_device(ThingsStack)
         self.assertIn("agent leaf: The Things Stack reports schedule: busy", self.train())
+
+    def test_downlinks_in_us915_fit_the_rate_of_rx2(self):
+        self.start_broker(ANONYMOUS)
+        self.write_swarm("mqtt", ChirpStack, keys={"data_rate": 3, "coding": "fp16"})
+        server = self.start_device(ChirpStack)
+        server.lost_one, server.downlink_max = True, 53
+        self.train("--set=radio.region=us915")
+        self.assertEqual(server.discarded, [])
+        self.assertGreater(server.longest["up"], 53)
+
+    def test_downlinks_for_an_absent_device_do_not_outlast_the_run(self):
+        self.start_broker(ANONYMOUS)
+        for kind in ChirpStack, ThingsStack:
+            self.write_swarm("mqtt", kind)
+            (self.folder / "page.bin").unlink(missing_ok=True)
+            server = self.start_device(kind)
+            server.reachable = False
+            gateway = self.start_gateway()
+            with server.changed:
+                self.assertTrue(server.changed.wait_for(lambda: server.queue, 120))
+                gateway.terminate()
+                gateway.communicate()
+                if kind is ThingsStack:
+                    self.assertTrue(server.changed.wait_for(lambda: not server.queue, 120))
+                server.transmit(minutes_later=3)
+                self.assertFalse(server.lost_one)
 
     def test_a_password_file_from_windows_works_and_its_use_without_tls_is_reported(self):
         self.start_broker(PASSWORDS)

@@ -3,6 +3,7 @@
 They follow the documents that docs/protocols/radio.md names, and share no code with the gateway.
 """
 import base64
+import datetime
 import json
 import threading
 import zlib
@@ -38,9 +39,9 @@ class Modem:
         self.agent = agent
         self.subscribed = threading.Event()
         self.client = paho.mqtt.client.Client()
-        self.client.on_connect = lambda *_: self.client.subscribe(self.topic + self.down)
+        self.client.on_connect = lambda *_: self.client.subscribe(self.topic + self.down + "/#")
         self.client.on_subscribe = lambda *_: self.subscribed.set()
-        self.client.on_message = lambda _, __, message: self.downlink(message.payload)
+        self.client.on_message = lambda _, __, message: self.receive(message)
         self.client.connect("127.0.0.1", port)
         self.client.loop_start()
         self.reader = threading.Thread(target=self.forward_uplinks)
@@ -56,6 +57,9 @@ class Modem:
         for packet in packets(self.agent.stdout):
             self.uplink(packet)
 
+    def receive(self, message):
+        self.downlink(message.payload)
+
     def downlink(self, message):
         self.agent.stdin.write(message)
         self.agent.stdin.flush()
@@ -65,22 +69,50 @@ class Modem:
 
 
 class NetworkServer(Modem):
-    """Loses the first downlink and reports that. The device also sends on another port."""
+    """Queues downlinks, and discards those that are too long or have expired.
+
+    It loses the first one that it sends, and reports that. The device also sends on another port.
+    """
     lost_one = False
+    reachable = True
+    uplink_max = downlink_max = 222
+
+    def __init__(self, port, agent):
+        self.queue, self.discarded, self.longest = [], [], {"up": 0, "down": 0}
+        self.changed = threading.Condition()
+        super().__init__(port, agent)
 
     def publish(self, suffix, event):
         self.client.publish(self.topic + suffix, json.dumps(event))
 
-    def downlink(self, message):
-        packet = base64.b64decode(self.payload_of(json.loads(message)), validate=True)
-        assert len(packet) <= 222
-        if self.lost_one:
-            super().downlink(frame(packet))
-        else:
-            self.lost_one = True
-            self.publish(*self.failure)
+    def receive(self, message):
+        with self.changed:
+            if message.topic.endswith("/replace"):
+                self.queue.clear()
+            self.queue += self.items_of(json.loads(message.payload))
+            if self.reachable:
+                self.transmit()
+            self.changed.notify_all()
+
+    def transmit(self, minutes_later=0):
+        now = datetime.datetime.now(datetime.UTC) + datetime.timedelta(minutes=minutes_later)
+        while self.queue:
+            payload, expiry = self.queue.pop(0)
+            packet = base64.b64decode(payload, validate=True)
+            self.longest["down"] = max(self.longest["down"], len(packet))
+            if len(packet) > self.downlink_max or (expiry and expiry < now):
+                self.discarded.append(packet)
+            elif self.lost_one:
+                self.downlink(frame(packet))
+            else:
+                self.lost_one = True
+                self.publish(*self.failure)
 
     def uplink(self, packet):
+        self.longest["up"] = max(self.longest["up"], len(packet))
+        if len(packet) > self.uplink_max:
+            self.discarded.append(packet)
+            return
         for port, payload in (F_PORT + 1, b"21"), (F_PORT, packet):
             self.publish(self.up, self.event(port, base64.b64encode(payload).decode()))
 
@@ -92,10 +124,10 @@ class ChirpStack(NetworkServer):
     keys = {"link": "lora", "data_rate": 5, "network_server": "chirpstack", "f_port": F_PORT}
     failure = "/event/log", {"level": "ERROR", "code": "DOWNLINK_GATEWAY", "description": "busy"}
 
-    def payload_of(self, command):
-        payload = command.pop("data")
+    def items_of(self, command):
+        item = command.pop("data"), datetime.datetime.fromisoformat(command.pop("expiresAt"))
         assert command == {"devEui": self.eui, "confirmed": False, "fPort": F_PORT}, command
-        return payload
+        return [item]
 
     def event(self, port, payload):
         return {"deviceInfo": {"devEui": self.eui}, "dr": 5, "fPort": port, "data": payload,
@@ -103,15 +135,15 @@ class ChirpStack(NetworkServer):
 
 
 class ThingsStack(NetworkServer):
-    topic, down = "v3/farm@acme/devices/leaf", "/down/push"
+    topic, down = "v3/farm@acme/devices/leaf", "/down"
     keys = {**ChirpStack.keys, "network_server": "things_stack"}
     failure = "/down/failed", {
         "downlink_failed": {"error": {"name": "schedule", "message_format": "busy"}}}
 
-    def payload_of(self, command):
-        payload = command["downlinks"][0].pop("frm_payload")
-        assert command == {"downlinks": [{"f_port": F_PORT, "priority": "NORMAL"}]}, command
-        return payload
+    def items_of(self, command):
+        for one in command["downlinks"]:
+            yield one.pop("frm_payload"), None
+            assert one == {"f_port": F_PORT, "priority": "NORMAL"}, command
 
     def event(self, port, payload):
         return {"end_device_ids": {"device_id": "leaf"}, "uplink_message": {

@@ -269,3 +269,65 @@ def test_continuous_actions_are_learned_whatever_their_bounds(low, high, tmp_pat
     Dial.action_space = spaces.Box(-2, -1)
     with pytest.raises(ValueError, match="other bounds"):
         starling.Policy(exported, Dial()).act(1)
+
+
+def test_the_keys_of_a_dict_are_matched_by_name(tmp_path):
+    def world(keys):
+        parts = [(key, spaces.Discrete(2 + (key == "b"))) for key in keys]
+        return echo(lambda: spaces.Dict(parts))()
+
+    nodes = set()
+    learner = swarm(strategy={"kind": "q_learning"},
+                    checkpoint={"every": 3, "path": tmp_path / "checkpoint"})
+    learner.learn(lambda node: nodes.add(node) or world(["ab", "ba"][node]), rounds=3,
+                  report=tmp_path / "run")
+    assert nodes == {0, 1}
+    for keys in "ab", "ba":
+        assert starling.Policy(tmp_path / "run", world(keys)).evaluate(30)["return"] == 0
+    with pytest.raises(ValueError, match="does not fit"):
+        starling.Policy(tmp_path / "run", world("cb"))
+    with pytest.raises(ValueError, match="another order"):
+        learner.learn(lambda: world("ba"), rounds=4, resume=tmp_path / "checkpoint")
+
+
+def test_an_early_stop_is_scored_on_fresh_episodes(tmp_path):
+    result = swarm(strategy={"kind": "q_learning"}, environment={"max_steps": 50}, evaluation={},
+                   rounds={"max": 30, "patience": 10}).learn("Blackjack-v1", report=tmp_path)
+    played = starling.Policy(tmp_path, gymnasium.make("Blackjack-v1", 50)).evaluate(2000)
+    metrics = result.figures["metrics"]
+    assert metrics["return_standard_error"] == pytest.approx(0.95 / 200**0.5, rel=0.1)
+    assert abs(metrics["return"] - played["return"]) < 3 * metrics["return_standard_error"]
+    assert metrics["return"] != max(one["return"] for one in result.history)
+
+
+def test_a_flat_return_is_diagnosed_and_an_id_takes_arguments():
+    figures = swarm(strategy={"local_steps": 64}).learn("MountainCar-v0", rounds=1).figures
+    assert "did not improve" in figures["diagnosis"] and figures["samples"] == 128
+    lake = {"kwargs": {"is_slippery": False, "desc": ["SF", "HG"]}}
+    result = swarm(strategy={"kind": "q_learning"}, environment=lake).learn(
+        "FrozenLake-v1", rounds=2)
+    assert (result.figures["metrics"]["episode_length"], result.figures["diagnosis"]) == (2, "")
+    with pytest.warns(Warning, match="ranges from 19 to 21"):
+        swarm(strategy={"local_steps": 8}).learn(echo(lambda: spaces.Box(19, 21)), rounds=1)
+
+
+@pytest.mark.parametrize("kind", ["q_learning", "double_q", "sarsa", "monte_carlo", "dqn", "ppo"])
+def test_no_masked_action_is_taken_even_across_a_checkpoint(kind, tmp_path):
+    class Strict(gymnasium.Wrapper):
+        def __init__(self):
+            super().__init__(gymnasium.make("Taxi-v4", 20))
+
+        def step(self, action):
+            assert self.unwrapped.action_mask(self.unwrapped.s)[action]
+            return self.env.step(action)
+
+    learner = swarm(strategy={"kind": kind, "action_mask": True, "local_steps": 32},
+                    checkpoint={"every": 1, "path": tmp_path / "checkpoint"})
+    whole = learner.learn(Strict, rounds=2, report=tmp_path / "run")
+    learner.learn(Strict, rounds=1)
+    resumed = learner.learn(Strict, rounds=2, resume=tmp_path / "checkpoint")
+    assert resumed.figures["model_hash"] == whole.figures["model_hash"]
+    policy = starling.Policy(tmp_path / "run", Strict())
+    assert policy.evaluate(3)["return"] >= -20
+    with pytest.raises(ValueError, match="action mask"):
+        policy.act(0)

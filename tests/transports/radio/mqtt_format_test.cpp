@@ -44,7 +44,8 @@ TEST_CASE("ChirpStack's topics and messages are those of its documentation") {
   CHECK(format.downlink_topic() == "application/a/device/0102030405060708/command/down");
   CHECK(format.uplink_topic() == "application/a/device/0102030405060708/event/up");
   CHECK(format.encode(beef_frame()).at(0) ==
-        R"({"confirmed":false,"data":"vu8=","devEui":"0102030405060708","fPort":15})");
+        R"({"confirmed":false,"data":"vu8=","devEui":"0102030405060708",)"
+        R"("expiresAt":"1970-01-01T00:01:06Z","fPort":15})");
   CHECK(uplink(format, R"({"deviceInfo":{},"fPort":15,"data":"vu8="})") == beef_frame());
 }
 

@@ -296,6 +296,7 @@ run_result progress::result(time_point now) const {
   hash.add(r.model.bytes());
   r.model_hash = hash.hex();
   if (plan_->external) plan_->external->describe_sites(*plan_, r);
+  if (plan_->assess && r.succeeded()) plan_->assess(r);
   if (plan_->examine) r.held_out = plan_->examine(r.model);
   if (plan_->replay) r.replay = plan_->replay(r.model);
   if (plan_->backdoor) r.backdoor_success = plan_->backdoor(r.model).accuracy;
