@@ -276,5 +276,6 @@ nav:
           - docs/decisions/0041-sites-run-ordinary-hosts.md
           - docs/decisions/0042-clients-compute-gradients.md
           - docs/decisions/0043-sites-merge-small-cells.md
+          - docs/decisions/0044-an-agent-is-its-folder.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md
