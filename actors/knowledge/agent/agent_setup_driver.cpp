@@ -160,6 +160,13 @@ actors::peer_ticket load_agent_ticket(const std::string& ticket_or_file) {
   return *std::move(ticket);
 }
 
+std::string ticket_in_folder(const std::filesystem::path& folder) {
+  if (folder.empty() || !exists(folder)) return {};
+  const auto store = open_store(folder);
+  if (!store) throw agent_error(store.error());
+  return folder_setting(store->get(), "ticket");
+}
+
 agent_setup prepare_agent(const agent_options& options, bool is_coordinator) {
   check_agent_options(options, is_coordinator);
   agent_setup setup;

@@ -19,6 +19,9 @@ agent_setup prepare_agent(const agent_options& options, bool is_coordinator);
 /// Takes a ticket, or the name of a file that only its owner may read. Throws: agent_error.
 actors::peer_ticket load_agent_ticket(const std::string& ticket_or_file);
 
+/// The ticket that the folder was last opened with, or nothing. Throws: agent_error.
+std::string ticket_in_folder(const std::filesystem::path& folder);
+
 /// `url` with ws or wss replaced by http or https. Throws: agent_error for any other scheme.
 std::string coordinator_http_url(const std::string& url);
 

@@ -53,7 +53,8 @@ messages::result<std::vector<float>, error> memory_index::searched_vector(
   auto made = embedders_.searched->embed(embedders_.text_prefix + text);
   if (!made)
     return messages::failure{
-        error{fault::invalid, "a memory can be listed but not recalled: " + made.error()}};
+        error{fault::invalid, "the memory " + messages::to_hex(id.bytes()) +
+                                  " can be listed but not recalled: " + made.error()}};
   // If this fails, the next start embeds the text again.
   if (cache)
     static_cast<void>(cache->put(record_kind::vector, id.bytes(), std::as_bytes(std::span(*made))));

@@ -123,6 +123,8 @@ bool mcp_streams::forward() {
   read_input();
   if (requests_.empty()) return is_open();
   const actors::descriptor link(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const timeval patience{30, 0};
+  ::setsockopt(link.number(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
   const bool is_connected = at_mcp_socket(::connect, link.number(), folder_->number());
   if (is_connected ? !is_same_user(link.number()) : errno == EACCES)
     throw agent_error(fault::storage, "the folder is in use by another user");
@@ -134,8 +136,8 @@ bool mcp_streams::forward() {
   if (!answer && errno == ECONNRESET) return true;
   print_mcp_answer(answer ? *answer
                           : reject_mcp_message(requests_.front(),
-                                               "the process that held the folder ended during this "
-                                               "request, which may have taken effect"));
+                                               "the process that held the folder ended or stalled "
+                                               "during this request, which may still take effect"));
   requests_.pop_front();
   return is_open();
 }

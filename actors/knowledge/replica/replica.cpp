@@ -225,6 +225,10 @@ replica_changes replica::take_changes() {
   replica_changes changes{self.memories.take_changes(), self.graph.take_changes(),
                           std::exchange(self.new_bans, {})};
   std::erase_if(changes.fields, [](const auto& one) { return is_reserved_node(one.node); });
+  for (const auto& one : changes.memories) {
+    if (one.added && one.author == self.own.first && !has_own_embedder(one.id))
+      self.reembedded[std::hash<std::string>()(self.preferred_copy(one.id)->entry->text)] = one.id;
+  }
   const auto note_evictions = [&](const auto& view, const char* what) {
     if (view.evictions() > 0)
       self.warnings.try_emplace(std::string("an author exceeds its quota, so its oldest ") + what +

@@ -105,7 +105,7 @@ status replica_state::write_tombstone(const memory_id& id, double until) {
   return write_all({.fields = {entry}});
 }
 
-status replica_state::write_memory(memory_entry& entry, bool replaces) {
+status replica_state::write_memory(memory_entry& entry, bool replaces, bool keeps_time) {
   if (auto wrong = check(entry.metadata)) return wrong;
   if (auto wrong = check_writer()) return wrong;
   if (!replaces && own.second.share<memory_entry>().count >= options.quota.memories) {
@@ -117,7 +117,8 @@ status replica_state::write_memory(memory_entry& entry, bool replaces) {
   if (after > std::max(now, latest_own_time) + 86'400'000)
     return error{fault::future_time,
                  "this memory has a date far in the future, so it can only be forgotten"};
-  entry.time = std::max(now, just_after(std::max(after, latest_own_time)));
+  entry.time =
+      keeps_time ? just_after(after) : std::max(now, just_after(std::max(after, latest_own_time)));
   return write(entry);
 }
 
@@ -212,6 +213,12 @@ messages::result<memory_id, error> replica::remember(
   auto entry = make_memory_entry(text, vector, options());
   if (!entry) return messages::failure{entry.error()};
   const auto* live = state_->memories.find(key_of(*entry), state_->own.first);
+  if (const auto old = state_->reembedded.find(std::hash<std::string_view>()(text));
+      live == nullptr && old != state_->reembedded.end()) {
+    const auto* held = state_->memories.find(key_of(old->second), state_->own.first);
+    if (held != nullptr && held->text == text)
+      return update(memory_id(held->id), text, vector, now, metadata);
+  }
   entry->metadata = metadata.value_or(live != nullptr ? live->metadata : memory_metadata());
   if (auto wrong = state_->write_memory(*entry, live != nullptr)) return messages::failure{*wrong};
   return entry->id;
@@ -222,7 +229,7 @@ messages::result<memory_id, error> replica::update(const memory_id& id, std::str
                                                    const std::optional<memory_metadata>& metadata) {
   advance(now);
   replica_state& self = *state_;
-  const auto until = self.time_to_forget(id);
+  auto until = self.time_to_forget(id);
   if (!until) return messages::failure{until.error()};
   memory_entry entry = *self.preferred_copy(id)->entry;
   auto kept = metadata.value_or(entry.metadata);
@@ -235,11 +242,21 @@ messages::result<memory_id, error> replica::update(const memory_id& id, std::str
     if (!made) return messages::failure{made.error()};
     entry = std::move(*made);
   }
+  const auto* live = self.memories.find(key_of(entry), self.own.first);
+  if (live != nullptr && entry.id != id && !live->metadata.empty() && !metadata &&
+      live->metadata != kept) {
+    return messages::failure{
+        error{fault::invalid, "the memory " + messages::to_hex(entry.id.bytes()) +
+                                  " has this text and other metadata; say which metadata to keep"}};
+  }
+  // With a new time, a change of metadata would outlive a tombstone that has not arrived yet.
+  const bool keeps_time = live != nullptr && entry.id == id && !self.is_coordinator();
+  if (keeps_time) *until = live->time;
   entry.metadata = std::move(kept);
   entry.time = *until;
   // In this order, a crash leaves both memories and never neither.
-  status wrong =
-      self.write_memory(entry, self.memories.find(key_of(id), self.own.first) != nullptr);
+  status wrong = self.write_memory(entry, self.memories.find(key_of(id), self.own.first) != nullptr,
+                                   keeps_time);
   if (!wrong) wrong = self.write_tombstone(id, *until);
   if (!wrong) wrong = seal(now);
   if (wrong) return messages::failure{*wrong};

@@ -135,6 +135,11 @@ status replica_state::insert(shared_batch arrived, std::uint64_t source, merge_c
   author_slot& author = *authors.try_emplace(arrived->author).first;
   const batch* original = author.second.log.find(arrived->position);
   const bool redacts = original != nullptr;
+  std::map<memory_id, double> redacted_own;
+  if (redacts && &author == &own) {
+    for (const auto& one : original->entries.memories) redacted_own[one.id] = one.time;
+    for (const auto& one : arrived->entries.memories) redacted_own.erase(one.id);
+  }
   if (redacts) {
     withdraw_batch(author, *original);
     author.second.log.erase(arrived->position);
@@ -154,6 +159,11 @@ status replica_state::insert(shared_batch arrived, std::uint64_t source, merge_c
   if (redacts || !removed.empty()) offer_all_again(author);
   ++revision;
   if (new_records) new_records->push_back({author.first, arrived->position, source});
+  // The author repeats a coordinator's tombstone, so that it outlasts that coordinator.
+  for (const auto& [id, time] : redacted_own) {
+    auto wrong = write_tombstone(id, std::max(time, forgotten_until(own.first, id)));
+    if (wrong && wrong->kind == fault::storage) return wrong;
+  }
   return {};
 }
 

@@ -117,7 +117,7 @@ struct replica_state {
   /// The time for a tombstone, if this agent may forget the memory.
   [[nodiscard]] messages::result<double, error> time_to_forget(const memory_id& id) const;
   status write_tombstone(const memory_id& id, double until);
-  status write_memory(memory_entry& entry, bool replaces);
+  status write_memory(memory_entry& entry, bool replaces, bool keeps_time = false);
   status purge();
   status purge_own();
   status purge_batch(author_slot& author, const shared_batch& held);
@@ -231,6 +231,8 @@ struct replica_state {
   double lag_seconds = 0;
   std::optional<std::vector<new_record>> new_records;
   std::vector<banned_author> new_bans;
+  /// This agent's memories from an earlier embedder, by the hash of their text.
+  std::map<std::size_t, memory_id> reembedded;
   bool is_purge_due = false;
   bool is_compaction_due = false;
 

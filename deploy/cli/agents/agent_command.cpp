@@ -81,6 +81,7 @@ knowledge::agent_options options_of_member(const member_flags& flags) {
     throw CLI::ValidationError("--role and --has need --coordinator");
   const auto kept = options.folder / "ticket";
   if (options.ticket.empty() && !flags.folder.empty() && exists(kept)) options.ticket = kept;
+  if (options.ticket.empty() && joins) options.ticket = knowledge::ticket_in_folder(options.folder);
   auto role = flags.role.empty() ? "scout" : flags.role;
   if (!options.ticket.empty()) role = knowledge::load_agent_ticket(options.ticket).invitation.role;
   if (!flags.role.empty() && flags.role != role)

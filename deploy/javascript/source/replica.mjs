@@ -35,6 +35,7 @@ export class Replica {
   formerIds = [];
   /** Patterns that another process has signed with this agent's key, for the writer. */
   arrivedOwnPatterns = [];
+  redactedOwnMemories = [];
   /** The coordinator's id, if there is one. */
   coordinator;
   /** Whether a batch or an unsigned entry may hold a forgotten memory. */
@@ -240,6 +241,11 @@ export class Replica {
     this.authors.set(author.name, author);
     const original = author.batch(batch.incarnation, batch.sequence);
     if (original) author.remove(original);
+    if (original && author.name === this.identity.name) {
+      const kept = new Set(batch.memories.map(({id}) => id));
+      this.redactedOwnMemories.push(...original.memories.filter(({id}) => !kept.has(id)));
+      this.isPurgeDue = true;
+    }
     author.add(batch);
     author.apply(batch.entries, this.now(), counts);
     const replaced = author.applySnapshots();

@@ -126,7 +126,9 @@ export class Writer {
       .flatMap((batch) => batch.entries);
     const forgotten = affected().filter((entry) => replica.isForgotten(name, entry));
     // The author repeats a coordinator's tombstone, so that it outlasts that coordinator.
-    for (const {id} of forgotten) await this.#writeTombstone(id, replica.forgottenUntil(name, id));
+    for (const {id, time} of [...forgotten, ...replica.redactedOwnMemories.splice(0)]) {
+      await this.#writeTombstone(id, Math.max(time, replica.forgottenUntil(name, id)));
+    }
     if (forgotten.length > 0 && !this.hasExpired) await this.#signSnapshot();
     await this.adopt(affected().filter((entry) => !replica.isForgotten(name, entry)));
     await replica.dropForgotten();
@@ -165,9 +167,19 @@ export class Writer {
     const entry = await completeEntry('memories', {...replaced, ...content, time: 0});
     const held = this.#own.entry('memories', entry.key);
     this.#checkCount('memories', replaced ?? held);
-    const until = Math.max(replica.now(), replaced?.time ?? 0, held?.time ?? 0);
+    if (replaced && held && held !== replaced && !content.metadata &&
+        ![{}, replaced.metadata].map((one) => JSON.stringify(one))
+          .includes(JSON.stringify(held.metadata ?? {}))) {
+      throw invalid(
+        `the memory ${held.id} has this text and other metadata; say which metadata to keep`);
+    }
+    // With a new time, a change of metadata would outlive a tombstone that has not arrived yet.
+    const now = entry.id === replacedId ? 0 : replica.now();
+    const until = Math.max(now, replaced?.time ?? 0, held?.time ?? 0);
     const forgotten = replica.forgottenUntil(replica.identity.name, entry.id);
-    if (forgotten > until + 86_400_000) throw invalid('this memory is forgotten for good');
+    if (forgotten > Math.max(until, replica.now()) + 86_400_000) {
+      throw invalid('this memory is forgotten for good');
+    }
     replica.now(justAfter(replica.now()));
     await this.#write('memories',
       {metadata: held?.metadata, ...entry, time: justAfter(Math.max(until, forgotten))});

@@ -126,3 +126,15 @@ def test_memories_are_listed_filtered_updated_and_forgotten(tmp_path):
         me.forget(lunch)
     with Agent(tmp_path) as me:
         assert [one.text for one in me.memories()] == ["Staging is on port 6543"]
+
+
+@pytest.mark.filterwarnings("ignore")
+def test_a_known_text_stays_one_memory_with_its_metadata(tmp_path):
+    with Agent(tmp_path) as me:
+        me.remember("The car is broken", metadata={"a": 1})
+        other = me.remember("The bus is late", metadata={"b": 1})
+        with pytest.raises(ValueError, match="other metadata"):
+            me.update(other, "The car is broken")
+    with Agent(tmp_path, dimension=64, reembed=True) as me:
+        me.remember("The car is broken")
+        assert [one.metadata for one in me.memories(contains="car")] == [{"a": 1}]

@@ -44,3 +44,14 @@ TEST_CASE("the data rate rises with the margin and falls with silence") {
   for (int i = 0; i < 40; ++i) rate.heard(40);
   CHECK(&rate.rate() == &data_rates(eu868)[5]);
 }
+
+TEST_CASE("a full uplink keeps the dwell time, and downlinks have their own limits") {
+  using enum starling::link::lora_region;
+  for (const auto region : {as923, au915}) {
+    for (const auto& rate : data_rates(region).subspan(2))
+      CHECK(rate.modulation.time_on_air(rate.payload_max + lora_overhead_bytes).count() <= 400'000);
+  }
+  CHECK(data_rates(us915)[0].payload_max == 11);
+  CHECK(downlink_rates(us915)[8].payload_max == 53);
+  CHECK(downlink_rates(au915)[9].payload_max == 129);
+}

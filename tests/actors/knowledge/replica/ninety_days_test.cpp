@@ -238,11 +238,8 @@ struct long_lived_swarm {
 }  // namespace
 
 TEST_CASE("twenty agents stay right for ninety days of renewals, copies, partitions and lies") {
-  for (std::uint64_t seed = 1; seed <= 1; ++seed) {
-    CAPTURE(seed);
-    long_lived_swarm swarm{messages::random_source(seed)};
-    swarm.run();
-    CHECK(swarm.forgotten.size() > 50);
-    CHECK(swarm.devices.size() == 26);
-  }
+  long_lived_swarm swarm{messages::random_source(1)};
+  swarm.run();
+  CHECK(swarm.forgotten.size() > 50);
+  CHECK(swarm.devices.size() == 26);
 }

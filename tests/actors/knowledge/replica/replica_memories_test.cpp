@@ -83,3 +83,17 @@ TEST_CASE("a ban follows a folder to its next key") {
   CHECK(coordinator.memories({}).empty());
   CHECK(coordinator.bans().size() == 2);
 }
+
+TEST_CASE("new metadata from an offline author do not bring back a forgotten text") {
+  replica coordinator = opened(0);
+  replica author = opened(1);
+  const std::array id{remember(author, "secret")};
+  merge(coordinator, author);
+  must(coordinator.forget(id, at(1)));
+  must(author.update(id[0], "", {}, at(2), memory_metadata{{"seen", true}}));
+  CHECK(author.memories({.where = {{"seen", true}}}).size() == 1);
+  merge(coordinator, author, at(3));
+  merge(author, coordinator, at(3));
+  CHECK(coordinator.memories({}).empty());
+  CHECK(author.memories({}).empty());
+}

@@ -205,3 +205,14 @@ TEST_CASE(
   CHECK(folder.text("knowledge.sqlite") == "some notes of the user");
   CHECK(fails(open_store(folder.path() / "knowledge.sqlite"), fault::storage));
 }
+
+TEST_CASE("the sample with a history, metadata, a tombstone and a redaction is read") {
+  replica reader = opened(2);
+  const auto exported = content_of(sample("state-1-redacted.bin"));
+  CHECK(must(reader.merge(starling::messages::bytes_of(exported), at(9))).rejected == 0);
+  const auto memories = reader.memories({});
+  REQUIRE(memories.size() == 1);
+  CHECK(memories[0].author == id_of(1));
+  CHECK(memories[0].metadata == memory_metadata{{"topic", std::string("db")}});
+  CHECK(reader.statistics().visits == 2);
+}
