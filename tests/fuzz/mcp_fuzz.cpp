@@ -10,6 +10,7 @@ using namespace starling::knowledge;
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   static auto* const local = new agent({.dimension = 8});  // outlives the statics that it uses
   const auto answer = answer_mcp_message(*local, {reinterpret_cast<const char*>(data), size}, "1");
-  require(answer.empty() || (answer.starts_with('{') && answer.find('\n') == std::string::npos));
+  require(answer.empty() ||
+          (answer.find_first_of("{[") == 0 && answer.find('\n') == std::string::npos));
   return 0;
 }

@@ -168,7 +168,8 @@ inline const std::vector<other_keys> keys_not_tried{
      "rounds.deadlines_missed_max supervision.restarts_max supervision.window "
      "strategy.answer_within"},
     {"it needs a node that stops attacking", "aggregation.reputation.parole"},
-    {"they need Python or a file, and have their own tests", "environment.id strategy.episodes"},
+    {"they need Python or a file, and have their own tests",
+     "environment.id environment.kwargs strategy.action_mask strategy.episodes"},
     {"every case sets it", "checkpoint.every"},
     {"they name a file, a device or a rule of the program's own",
      "topology.file model.path model.embedder strategy.device aggregation.name "

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cmath>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -9,6 +10,7 @@
 
 #include "actors/core/plan/swarm_options.hpp"
 #include "aggregation/attacks/attack.hpp"
+#include "messages/types/change_mark.hpp"
 #include "messages/types/random.hpp"
 #include "optimizers/strategy.hpp"
 
@@ -49,13 +51,26 @@ struct conspirator {
   }
 };
 
+/// Without a change mark, the mean would ignore a forged value, and the attack would seem harmless.
+inline void mark_forged_values(messages::tensor& forged, const messages::tensor& honest) {
+  const auto values = forged.mutate();
+  for (std::size_t i = 0; i < values.size() && i < honest.size(); ++i) {
+    if (std::isfinite(values[i]) && values[i] != honest.values()[i])
+      values[i] = messages::with_change_mark(values[i], true);
+  }
+}
+
 /// A node that lies for itself: any strategy, with what it tells forged by an attack, or kept back
 /// where the attack is silence. It adopts like any other.
 class adversary final : public optimizers::strategy {
  public:
   adversary(std::unique_ptr<optimizers::strategy> honest,
-            std::shared_ptr<const aggregation::attack> how, const conspirator& self)
-      : honest_(std::move(honest)), how_(std::move(how)), self_(self) {}
+            std::shared_ptr<const aggregation::attack> how, const conspirator& self,
+            bool marks_changes = false)
+      : honest_(std::move(honest)),
+        how_(std::move(how)),
+        self_(self),
+        marks_changes_(marks_changes) {}
 
   optimizers::proposal propose(messages::round_number round) override {
     auto proposed = honest_->propose(round);
@@ -64,6 +79,7 @@ class adversary final : public optimizers::strategy {
     known.honest = proposed.parameters;
     known.base = proposed.base;
     auto forged = how_->forge(known);
+    if (forged && marks_changes_) mark_forged_values(*forged, known.honest);
     proposed.withheld = !forged;
     if (forged) proposed.parameters = *std::move(forged);
     proposed.score = how_->claim(proposed.score);
@@ -85,6 +101,7 @@ class adversary final : public optimizers::strategy {
   std::unique_ptr<optimizers::strategy> honest_;
   std::shared_ptr<const aggregation::attack> how_;
   conspirator self_;
+  bool marks_changes_;
 };
 
 }  // namespace starling::actors

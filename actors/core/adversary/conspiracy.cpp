@@ -216,8 +216,9 @@ forgery conspiracy::forge(const whisper& asked, std::span<const contribution> ov
                           const plot* where) const {
   const auto& how = where != nullptr ? where->how : how_;
   if (where != nullptr && dictates_sums()) return dictate_sum(asked, *where);
-  return {asked.what.round, how->forge(known_to(asked, overheard, where)),
-          where != nullptr ? where->learned : how_};
+  auto forged = how->forge(known_to(asked, overheard, where));
+  if (forged && plan_->marks_changes) mark_forged_values(*forged, asked.what.parameters);
+  return {asked.what.round, std::move(forged), where != nullptr ? where->learned : how_};
 }
 
 /// The attack sees the buckets as the rule will: each is one row, honest or forged.

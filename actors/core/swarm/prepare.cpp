@@ -218,11 +218,11 @@ void add_adversaries(plan& run, const plug_ins& own) {
     run.eavesdropper = how;
     return;
   }
-  run.strategies = [how, o, honest = std::move(run.strategies)](
+  run.strategies = [how, o, marks = run.marks_changes, honest = std::move(run.strategies)](
                        node_id id) -> std::unique_ptr<optimizers::strategy> {
     auto node = honest(id);
     if (!is_adversary(o, id)) return node;
-    return std::make_unique<adversary>(std::move(node), how, conspirator::of(o, id));
+    return std::make_unique<adversary>(std::move(node), how, conspirator::of(o, id), marks);
   };
 }
 

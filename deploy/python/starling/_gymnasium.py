@@ -134,7 +134,7 @@ class Adapters:
     """Creates an adapter around a new environment whenever it is called."""
 
     def __init__(self, make: Callable[..., Any], warn: Callable[[str], None]) -> None:
-        self._make = make if _takes_node(make) else lambda node: make()
+        self._make: Callable[[int], Any] = make if _takes_node(make) else lambda node: make()
         self._layout = ""
         self._warn = warn
         self._seen: weakref.WeakValueDictionary[int, Any] = weakref.WeakValueDictionary()

@@ -75,7 +75,7 @@ class Predict(unittest.TestCase):
         with back_end(""):
             self.assertIn("321.5", call("predict", folder / "a.onnx", folder / "new.csv").stdout)
             done = call("evaluate", folder / "a.onnx", folder / "known.csv", "--json")
-            self.assertEqual(json.loads(done.stdout)["loss"], 4)
+            self.assertEqual(json.loads(done.stdout)["held_out"]["rmse"], 2)
         with back_end("off"):
             done = call("predict", folder / "a.onnx", folder / "new.csv")
             self.assertRegex(done.stderr, "ai.onnx.ml.*ONNX Runtime may run it")
