@@ -86,6 +86,8 @@ class NetworkServer(Modem):
         self.client.publish(self.topic + suffix, json.dumps(event))
 
     def receive(self, message):
+        if message.topic.endswith("/failed"):  # its own report
+            return
         with self.changed:
             if message.topic.endswith("/replace"):
                 self.queue.clear()
