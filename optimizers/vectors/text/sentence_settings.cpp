@@ -1,5 +1,6 @@
 #include "optimizers/vectors/text/sentence_settings.hpp"
 
+#include <nlohmann/json.hpp>
 #include <vector>
 
 #include "optimizers/datasets/text/json_settings.hpp"
