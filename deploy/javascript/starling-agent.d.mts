@@ -76,20 +76,19 @@ export interface MemoryFilter extends Pick<RecallOptions, 'authors' | 'where'> {
   count?: number;
 }
 
-export interface StoredMemory {
+export interface Memory {
   id: string;
   text: string;
   author: AuthorId;
   /** When it was last stored, in milliseconds since 1970. */
   time: number;
   metadata: Metadata;
-}
-
-export interface Memory extends StoredMemory {
   cosine: number;
   /** Bits per number. This module keeps every vector as float32. */
   precision: 32;
 }
+
+export type StoredMemory = Omit<Memory, 'cosine' | 'precision'>;
 
 export interface GraphNode {
   readonly name: string;

@@ -188,7 +188,9 @@ void courier::begin() {
   if (gone_ != 0) votes_unproven_until_ = peer_.totals().rounds_closed + 3;
   stream_.open(gate_.line());
   const bool speaks_v2 = stream_.speaks_v2();
-  if (const auto& presence = peer_.run->presence)
+  // Version 3 shows only with the first message, and a reconnection must not change a round's mean.
+  if (const auto& presence = peer_.run->presence;
+      presence && !(speaks_v2 && presence->protocol(peer_.host) == host_protocol::v3))
     presence->set_protocol(peer_.host, speaks_v2 ? host_protocol::v2 : host_protocol::v1);
   evidence_.restart(gate_.line().greeted_at());
   dialer_.connected();
@@ -222,8 +224,9 @@ bool courier::negotiate(const messages::dispatch& what) {
   };
   const bool has_settings = is_about(settings_topic);
   if (peer_.settings.binding && (has_settings || !admitted_)) {
-    if (const auto& presence = peer_.run->presence; presence && has_settings)
-      presence->set_protocol(peer_.host, host_protocol::v3);
+    if (const auto& presence = peer_.run->presence;
+        presence && (has_settings || presence->protocol(peer_.host) == host_protocol::v3))
+      presence->set_protocol(peer_.host, has_settings ? host_protocol::v3 : host_protocol::v2);
     if (!gate_.accept_settings(has_settings ? posted : nullptr)) {
       reject(remote_);
       return true;
