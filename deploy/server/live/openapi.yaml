@@ -594,7 +594,7 @@ paths:
       summary: Create a ticket for an agent.
       tags: [coordinator]
       requestBody:
-        content: {application/json: {schema: {type: object, properties: {role: {type: string}, seconds: {type: integer}}}}}
+        content: {application/json: {schema: {type: object, properties: {role: {type: string}, seconds: {type: integer}, renew: {type: string}}}}}
       responses:
         201:
           description: It has succeeded.
@@ -612,6 +612,17 @@ paths:
         200:
           description: It has succeeded.
           content: {application/json: {schema: {type: object, properties: {id: {type: string}, reason: {type: string}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/agents/memories/{memory}:
+    parameters: [{name: memory, in: path, required: true, schema: {type: string}}]
+    delete:
+      operationId: forgetMemory
+      summary: Forget a memory.
+      tags: [coordinator]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {id: {type: string}}}}}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/federation/time:
     get:
