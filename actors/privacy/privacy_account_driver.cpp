@@ -102,6 +102,9 @@ privacy_account::privacy_account(const swarm_options& options, std::shared_ptr<l
     if (before->entries.empty() && asked.delta == budget_.delta)
       budget_.epsilon = std::min(budget_.epsilon, asked.epsilon);
   }
+  // Steps that earlier rounds left unused add no rounds: the other hosts end as first planned.
+  if (const auto end = rounds_before > 0 && !partial ? common_last_round() : 0; end > rounds_before)
+    rounds = std::min(rounds, end - rounds_before);
   const auto covered = partial ? rounds * rounds_max_ / planned_.rounds : rounds;
   own_last_round_ = rounds == wanted ? rounds_max_ : std::min(rounds_max_, rounds_before + covered);
   last_round_ = own_last_round_;
@@ -119,13 +122,15 @@ std::uint64_t privacy_account::rounds_within(const optimizers::privacy_budget& b
          std::max<std::uint64_t>(planned_.round.steps, 1);
 }
 
+std::uint64_t privacy_account::common_last_round() const {
+  if (options_.noise_multiplier == 0) return rounds_max_;
+  return rounds_within({options_.epsilon, options_.delta}, rounds_max_,
+                       composed_steps({planned_.row_count}, {}));
+}
+
 void privacy_account::follow_swarm() {
   follows_swarm_ = true;
-  const auto common = options_.noise_multiplier == 0
-                          ? rounds_max_
-                          : rounds_within({options_.epsilon, options_.delta}, rounds_max_,
-                                          composed_steps({planned_.row_count}, {}));
-  last_round_ = std::max(common, own_last_round_);
+  last_round_ = std::max(common_last_round(), own_last_round_);
 }
 
 optimizers::privacy_ledger privacy_account::planned_history(std::uint64_t rounds) const {

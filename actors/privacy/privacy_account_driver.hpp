@@ -85,6 +85,8 @@ class privacy_account {
   [[nodiscard]] std::uint64_t rounds_within(
       const optimizers::privacy_budget& budget, std::uint64_t wanted,
       const std::vector<optimizers::gaussian_steps>& earlier) const;
+  /// The last round of a site without earlier runs that takes all planned steps.
+  [[nodiscard]] std::uint64_t common_last_round() const;
   [[nodiscard]] std::string history_text(std::vector<optimizers::gaussian_steps> entries,
                                          std::uint64_t steps) const;
 

@@ -153,6 +153,22 @@ TEST_CASE("a node's steps beyond the budget are refused, whichever node took the
   CHECK(account.epsilon() <= 3);
 }
 
+TEST_CASE("a resumed host that has saved steps ends in the same round as the others") {
+  auto options = private_star();
+  options.rounds.max = 100;
+  options.privacy.rows = 80;
+  options.privacy.sample_rate = 0.1;
+  options.privacy.noise_multiplier = 1.5;
+  actors::privacy_account other(options, with_ledger().ledger, 0);
+  other.follow_swarm();
+  REQUIRE(other.ends_early());
+  REQUIRE(other.last_round() > 10);
+  actors::privacy_account resumed(options, with_ledger().ledger, 10,
+                                  {.resumed = other.planned_history(2).entries});
+  resumed.follow_swarm();
+  CHECK(resumed.last_round() == other.last_round());
+}
+
 TEST_CASE("a noisy row count has the accounted deviation, and is drawn once for a node") {
   auto options = private_star();
   options.privacy.danger_seeded_noise = true;
