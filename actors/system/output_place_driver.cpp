@@ -92,7 +92,7 @@ std::string why_unwritable(const fs::path& output) {
 }
 
 fs::path part_of(const fs::path& path) {
-  return path.string() + std::string(part_mark) + std::to_string(getpid());
+  return path.string() + std::string(part_mark) + std::to_string(gettid());
 }
 
 void remove_abandoned_parts(const fs::path& output) {

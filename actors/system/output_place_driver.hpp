@@ -18,7 +18,7 @@ output_place place_of(const std::filesystem::path& output);
 /// Why nothing could be written there, known before there is anything to write; empty where it can.
 std::string why_unwritable(const std::filesystem::path& output);
 
-/// What is written beside `path` until it is whole.
+/// What is written beside `path` until it is whole. Each thread has its own.
 std::filesystem::path part_of(const std::filesystem::path& path);
 
 /// Removes what killed processes have left beside an output: parts of it that nobody writes.

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <fstream>
 #include <string>
+#include <thread>
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -20,6 +21,18 @@ namespace {
 constexpr auto owner_only = fs::perms::owner_read | fs::perms::owner_write;
 
 }  // namespace
+
+TEST_CASE("two threads that write one file each publish their own content") {
+  const support::scratch_folder here;
+  pending_file first(here.path() / "state");
+  REQUIRE(first.write("one", owner_only).empty());
+  std::thread([&] {
+    CHECK(pending_file(here.path() / "state").replace_with("two").empty());
+  }).join();
+  CHECK(here.text("state") == "two");
+  CHECK(first.publish(true).empty());
+  CHECK(here.text("state") == "one");
+}
 
 TEST_CASE("what is written takes its place when it is published, and not before") {
   const support::scratch_folder here;
