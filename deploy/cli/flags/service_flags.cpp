@@ -130,7 +130,8 @@ CLI::Validator a_peer_id() {
   return {[](const std::string& word) {
             return messages::is_lowercase_hex(word, 64)
                        ? ""
-                       : "'" + word + "' is not a peer id, as `starling keygen` prints one";
+                       : "'" + word +
+                             "' is not a peer id (accepted: all 64 lowercase hexadecimal digits)";
           },
           ""};
 }

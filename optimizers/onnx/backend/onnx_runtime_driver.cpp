@@ -77,7 +77,8 @@ class onnx_runtime {
     ::setenv("ORT_DISABLE_TELEMETRY", "1", 0);
     const shared_library library({file.c_str()},
                                  "to use ONNX Runtime, run `pip install onnxruntime` in an active "
-                                 "environment, or set STARLING_ONNXRUNTIME to its library file");
+                                 "environment, or set STARLING_ONNXRUNTIME to its library file "
+                                 "(also accepted: on, off)");
     table_ = (*library.ask<void* const* (*const*)(std::uint32_t)>("OrtGetApiBase"))(api_version);
     if (table_ == nullptr) throw std::runtime_error(file + " does not offer ONNX Runtime's C API");
     call(ort::create_environment, log_only_fatal, "starling", &environment);
