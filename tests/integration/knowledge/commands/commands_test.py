@@ -81,6 +81,14 @@ class Agents(Standing):
         self.assertIn("banned", member.log())
         until(lambda: api("GET", "bans")["bans"])
 
+        def test_a_folder_keeps_its_id_without_the_ticket(self):
+        self.coordinator()
+        self.agent("invite", self.at, "--out=ticket")
+        first = self.member("--folder=a", "--ticket=ticket")
+        first.terminate()
+        first.wait(60)
+        self.assertEqual(self.member("--folder=a").id, first.id)
+
     def test_a_token_guards_tickets_and_a_ticket_needs_no_token(self):
         api = self.coordinator(self.token(), "--max-agents=1", **bearer())
         self.agent(self.at, status=1)
