@@ -98,6 +98,19 @@ class Connections(unittest.TestCase):
         fleet.write(SWARM % 2)
         self.finishes()
 
+    def test_a_handshake_may_take_longer_than_a_heartbeat(self):
+        fleet = self.make()
+        relay = hosts.Relay(self.ports[0], 0, 4000)
+        self.addCleanup(relay.close)
+        authority = hosts.Authority(fleet.folder, "ca")
+        for name in fleet.names:
+            fleet.flags[name] = authority.vouch(name)
+        fleet.flags["a"] += ["--listen", fleet.addresses[0]]
+        fleet.addresses[0] = f"127.0.0.1:{relay.port}"
+        fleet.write(SWARM % 2)
+        fleet.start(more=["--check", "--set", "hosts.start_within=20s"])
+        self.assertEqual(fleet.wait(), {"a": 0, "b": 0}, fleet.log("b"))
+
     def test_the_default_deadline_waits_for_a_slow_site_and_names_it(self):
         fleet = self.make()
         self.finishes("faults.work=14s")

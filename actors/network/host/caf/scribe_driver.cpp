@@ -44,12 +44,14 @@ struct open_socket {
   std::mutex guard;
   int number = -1;
 
-  /// For how long the other side has acknowledged nothing.
+  /// For how long the other side has acknowledged nothing. One that has closed reads no more.
   [[nodiscard]] std::chrono::milliseconds idle() const {
     tcp_info about{};
     socklen_t size = sizeof about;
     const bool told = ::getsockopt(number, IPPROTO_TCP, TCP_INFO, &about, &size) == 0;
-    return told ? std::chrono::milliseconds(about.tcpi_last_ack_recv) : closing_patience;
+    return told && about.tcpi_state != TCP_CLOSE_WAIT
+               ? std::chrono::milliseconds(about.tcpi_last_ack_recv)
+               : closing_patience;
   }
 };
 
@@ -154,7 +156,10 @@ class watched {
   network::rw_state read_some(std::size_t& done, int socket, void* to, std::size_t size) {
     if (owner_.given_up()) return network::rw_state::failure;
     const auto how = line_.read(done, socket, to, size);
-    if (how == network::rw_state::success && done > 0) owner_.heard();
+    // Also for a part of a TLS record or handshake, which gives no plaintext yet.
+    if (how == network::rw_state::success) owner_.heard();
+    // CAF would still write all that is queued, however slow the link is.
+    if (how == network::rw_state::failure) ::shutdown(socket, SHUT_RDWR);
     if (line_.is_open()) owner_.opened();
     return how;
   }
@@ -192,6 +197,7 @@ class scribe final : public attentive {
   void configure_read(caf::io::receive_policy::config config) override {
     stream_.configure_read(allow(config.second) ? config : caf::io::receive_policy::exactly(1));
     if (std::exchange(launched_, true)) return;
+    heard();  // CAF takes a new connection for silent since the epoch, and ends it at its next tick
     stream_.start(this);
     if (speaks_first_) stream_.force_empty_write(this);
   }
