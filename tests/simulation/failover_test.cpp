@@ -82,7 +82,9 @@ TEST_CASE("the root may fail at any moment, also while the hosts sign the result
     for (auto at = 8ms; at < 40ms; ++at) {
       CAPTURE(at.count());
       drawn.host_faults = {{kind, 0, at, 8s}};
-      CHECK(successes(drawn).size() >= 2);
+      const auto results = successes(drawn);
+      CHECK(results.size() >= 2);
+      for (const auto& one : results) CHECK(one.agreed.value().record.sites[2].rounds == 2);
     }
   }
 }

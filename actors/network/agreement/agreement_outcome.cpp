@@ -87,6 +87,8 @@ void add_record(const plan& run, const host_table& hosts, const agreed_record& r
     if (said->record == record) agreed.signatures.push_back({host.name, said->text});
     if (said->record.model_hash != record.model_hash) agreed.dissenters.push_back(host.name);
   }
+  if (!is_signed && !result.succeeded() && run.root_elsewhere())
+    agreed.record.sites.clear();  // only the root counts them
   if (result.succeeded()) warn_of_sites(run, agreed, result.warnings);
   if (!run.privacy) return;
   std::string rested;

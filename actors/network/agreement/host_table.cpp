@@ -210,7 +210,7 @@ bool host_table::is_reachable(std::size_t host) const {
 
 bool host_table::is_awaited(std::size_t host) const {
   if (host == here_ || entries_[host].withdrawn || entries_[host].overdue) return false;
-  if (is_reachable(host)) return true;
+  if (is_reachable(host) || (entries_[host].expected && !entries_[host].signature)) return true;
   const auto vouches = [host](const entry& other) {
     return other.connected && other.report && other.report->record.sites[host].state == "finished";
   };

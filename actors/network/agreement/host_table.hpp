@@ -21,7 +21,8 @@ class host_table {
     bool connected = false;
     bool spoke = false;
     bool withdrawn = false;
-    bool overdue = false;  ///< It has missed a deadline, and is not waited for until it reports.
+    bool overdue = false;   ///< It has missed a deadline, and is not waited for until it reports.
+    bool expected = false;  ///< It was there to the end, so it is awaited without a connection.
     std::uint64_t rounds_max = 0;
     std::uint64_t rounds = 0;  ///< In which a member here accepted an update from there.
     std::uint64_t last_round = 0;
@@ -44,12 +45,13 @@ class host_table {
   [[nodiscard]] std::size_t size() const { return entries_.size(); }
   const entry& operator[](std::size_t host) const { return entries_[host]; }
   void give_up_on(std::size_t host) { entries_[host].overdue = true; }
+  void expect(std::size_t host, bool expected) { entries_[host].expected = expected; }
   [[nodiscard]] std::size_t weight(std::size_t host) const;
   [[nodiscard]] bool is_upgraded(std::size_t host) const;
   [[nodiscard]] bool is_older(std::size_t host) const;
   /// Whether another host takes part, and this one has a connection to it or to its gateway.
   [[nodiscard]] bool is_reachable(std::size_t host) const;
-  /// The same, or some report says that it is there.
+  /// The same, or it is expected back, or some report says that it is there.
   [[nodiscard]] bool is_awaited(std::size_t host) const;
   [[nodiscard]] std::vector<host_statement> statements(
       std::optional<agreement_message> entry::*which) const;

@@ -88,6 +88,14 @@ void model_transfer::take_chunk(download& into, const agreement_message& chunk,
   into.sources.resize(1);
 }
 
+void model_transfer::note_connection(std::size_t host, bool connected, messages::time_point now) {
+  for (auto& [hash, one] : fetching_) {
+    if (one.sources.front() != host || (!connected && one.sources.size() > 1)) continue;
+    one.asked = !connected;
+    one.due = connected ? now : now + plan_->options.hosts.finish_within;
+  }
+}
+
 void model_transfer::wake(messages::time_point now) {
   for (auto& [hash, one] : fetching_) {
     if (now < one.due) continue;

@@ -32,6 +32,8 @@ class model_transfer {
 
   /// Takes a request or a chunk. Returns whether a host has got further with a model from here.
   bool receive(std::size_t host, const agreement_message& message, messages::time_point now);
+  /// A download waits for a source whose connection is lost, and asks again on the next one.
+  void note_connection(std::size_t host, bool connected, messages::time_point now);
   void wake(messages::time_point now);
   [[nodiscard]] std::optional<messages::time_point> next_deadline() const;
   outbox take_messages() { return std::exchange(outbox_, {}); }

@@ -31,50 +31,20 @@ run_agreement::run_agreement(std::shared_ptr<const plan> shared)
     root_candidates_ = plan_->home->root_candidates(plan_->options.hosts);
 }
 
-bool run_agreement::change_term(std::shared_ptr<const root_term> term) {
-  if (phase_ > phase::reporting) return false;
-  term_ = std::move(term);
-  find_root();
-  if (!term_ || !term_->from) return true;
-  journal_ = root_journal(*term_);
-  hosts_.load(term_->from->notes);
-  phase_ = phase::training;
-  due_.reset();
-  return true;
-}
-
-void run_agreement::replicate(std::uint64_t round, const evaluated_round& best,
-                              std::uint64_t without_improvement) {
-  auto state = journal_.take(round);
-  state.best = best;
-  state.without_improvement = without_improvement;
-  hosts_.replicate(std::move(state));
-}
-
-/// A candidate reports and signs only once the result is agreed, so any of them can confirm it.
-void run_agreement::find_root() {
-  if (root_candidates_.empty() || phase_ > phase::reporting) return;
-  root_ = plan_->home->root();
-  for (const auto other : root_candidates_) {
-    const bool is_distant = other != here_ && !plan_->home->speaks_with(other);
-    if (!hosts_[*root_].signature &&
-        (hosts_[other].signature || (is_distant && hosts_[other].report)))
-      root_ = other;
-  }
-}
-
-/// With backup roots, waits until `ready`, however long a takeover needs.
-bool run_agreement::await_root(bool ready) {
-  if (root_candidates_.empty() || phase_ != phase::reporting || ready) return false;
-  due_.reset();
-  if (!aborted_) return true;
-  failure_ = "no root has confirmed the result with a majority of the hosts";
-  withdraw();
-  return true;
+/// A host has the whole of `hosts.finish_within` to reconnect, and again to go on.
+void run_agreement::note_connection(const host_event& event, time_point now) {
+  constexpr unsigned changes_max = 4;  // so that no host can delay the end for ever
+  if (running() || aborted_ || !hosts_[event.host].expected ||
+      ++connection_changes_[event.host] > changes_max)
+    return;
+  models_.note_connection(event.host, hosts_[event.host].connected, now);
+  if (due_ && hosts_.is_awaited(event.host))
+    due_ = std::max(*due_, now + plan_->options.hosts.finish_within);
 }
 
 void run_agreement::hear(const host_event& event, time_point now) {
   const auto message = hosts_.hear(event);
+  if (event.what != host_event::kind::message) note_connection(event, now);
   if (!message) return;
   if (message->what == agreement_message::evaluation) {
     evaluations_.add(event.host, message->number,
@@ -174,6 +144,11 @@ void run_agreement::finish(const run_result& own, bool behind, time_point now) {
   due_ = now + plan_->options.hosts.finish_within;
   phase_ = phase::reporting;
   if (!own.succeeded()) return withdraw();
+  for (std::size_t i = 0; i < hosts_.size(); ++i) {
+    const bool may_return = plan_->home->speaks_with(i) && !plan_->options.hosts.list[i].is_seat();
+    hosts_.expect(
+        i, may_return && hosts_[i].spoke && (hosts_[i].connected || !plan_->presence->gone(i)));
+  }
   if (!term_ || root_ != here_) return;
   hosts_.replicate({.term = term_->number,
                     .round = own.rounds,
@@ -215,7 +190,10 @@ bool run_agreement::await_decision(time_point now) {
 
 bool run_agreement::await_hosts(bool (*has_spoken)(const run_agreement&, const host_table::entry&),
                                 time_point now) {
-  if (now >= due_ && any_working(*plan_) && own_.stopped_by == stop_reason::rounds_done)
+  const bool root_waits = phase_ == phase::reporting && follows_root() &&
+                          hosts_[*root_].connected && hosts_[*root_].report;
+  if (now >= due_ &&
+      (root_waits || (any_working(*plan_) && own_.stopped_by == stop_reason::rounds_done)))
     due_ = now + plan_->options.hosts.finish_within;
   bool waits = false;
   for (std::size_t i = 0; i < hosts_.size(); ++i) {
@@ -233,11 +211,12 @@ void run_agreement::step(time_point now) {
   const bool undecided = root_ && await_root(root_ == here_ ? term_ && term_->result_agreed
                                                             : hosts_[*root_].report.has_value());
   // A leaf reports after the root, so that its epsilon covers all that the root has used.
-  if (!undecided && phase_ == phase::reporting && !hosts_[here_].report &&
+  if (!undecided && phase_ == phase::reporting && !reported_ &&
       !(follows_root() && await_decision(now))) {
     auto report = hosts_.own_report(own_);
     report.record.model_hash = own_.model_hash;
     hosts_.send(std::move(report));
+    reported_ = true;
     if (follows_root())
       due_ = now + 2 * plan_->options.hosts.finish_within;  // the root waits first
   }
@@ -290,6 +269,9 @@ void run_agreement::choose(time_point now) {
         merged_sites(*plan_, hosts_.statements(&host_table::entry::report), record_.rounds);
   }
   record_.protections = own.protections;
+  for (std::size_t i = 0; i < hosts_.size(); ++i) {
+    if (record_.sites[i].state != "finished") hosts_.expect(i, false);
+  }
   if (!one_model_) return;
   if (!record_.model_hash.empty()) return fetch(record_.model_hash, now);
   for (const auto& one : all) fetch(one.record->model_hash, now);

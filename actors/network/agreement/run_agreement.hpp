@@ -62,6 +62,7 @@ class run_agreement final : public result_agreement {
  private:
   enum class phase : unsigned char { training, overtaken, reporting, fetching, signing, done };
 
+  void note_connection(const host_event& event, messages::time_point now);
   void find_root();
   bool await_root(bool ready);
   void watch_others(messages::time_point now);
@@ -89,6 +90,8 @@ class run_agreement final : public result_agreement {
   agreed_record record_;
   std::uint64_t attempt_ = 0;
   std::string failure_;
+  bool reported_ = false;                               ///< In this host's present role.
+  std::map<std::size_t, unsigned> connection_changes_;  ///< By host, since training has ended.
 
   std::vector<std::size_t> root_candidates_;  ///< Empty without backup roots.
   std::shared_ptr<const root_term> term_;

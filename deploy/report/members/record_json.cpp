@@ -81,6 +81,7 @@ std::optional<std::string> read_record(const nlohmann::json& run, run_result& ou
 }
 
 std::string sites_text(const signed_result& agreed) {
+  if (agreed.record.sites.empty()) return "not signed";
   constexpr std::size_t shown_max = 12;
   std::string text;
   std::size_t shown = 0;
