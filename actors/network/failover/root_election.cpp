@@ -104,7 +104,8 @@ void root_election::confirm() {
   auto& me = self();
   auto state = me.leads ? me.held : hosts_.at(root_).confirmed;
   for (const auto other : how_.candidates) {
-    if (me.leads && hosts_.contains(other)) state = std::min(state, hosts_.at(other).held);
+    if (me.leads && hosts_.contains(other) && !lagging_.contains(other))
+      state = std::min(state, hosts_.at(other).held);
   }
   if (state.term == me.term && (!me.leads || state > me.confirmed)) me.confirmed = state;
 }

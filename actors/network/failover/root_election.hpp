@@ -59,6 +59,8 @@ class root_election {
   void lost(std::size_t host) {
     if (host != how_.here) hosts_.erase(host);
   }
+  /// A leader confirms states without a candidate that lags, as if that were cut off.
+  void set_lagging(std::set<std::size_t> candidates) { lagging_ = std::move(candidates); }
   void hold(root_position state) { self().held = state; }
   /// After each event, and several times in `silence_max`.
   void step(messages::time_point now, bool may_stand);
@@ -87,6 +89,7 @@ class root_election {
   options how_;
   std::map<std::size_t, root_status> hosts_;
   std::set<std::size_t> started_together_;  ///< Voters that were recovering while this host was.
+  std::set<std::size_t> lagging_;
   std::size_t root_;
   std::uint64_t root_term_ = 0;
   std::optional<std::uint64_t> standing_;  ///< The term that this process asks for.

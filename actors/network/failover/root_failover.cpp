@@ -111,8 +111,32 @@ void root_failover::begin_term() {
   if (on_news_) on_news_(host_name(*plan_), news);
 }
 
+/// A backup may hold the run for as long as a node may hold a round.
+void root_failover::watch_backups(messages::time_point now) {
+  const auto& options = plan_->options;
+  const auto patience = std::max<messages::duration>(
+      3 * options.hosts.silence_max,
+      options.rounds.deadline * static_cast<std::int64_t>(options.rounds.deadlines_missed_max));
+  const bool waits = any_working(*plan_) || options.rounds.deadline.count() == 0;
+  std::set<std::size_t> lagging;
+  for (auto& [host, one] : peers_) {
+    if (!election_.is_candidate(host) || !election_.hosts().contains(host)) continue;
+    const auto held = election_.hosts().at(host).held;
+    const bool progresses = std::exchange(one.held, held) != held;
+    const bool behind = term_ && held < election_.own().held;
+    if (!one.stuck_since || progresses || !behind || (waits && !one.lags)) one.stuck_since = now;
+    const bool lags = now - *one.stuck_since >= patience;
+    if (lags) lagging.insert(host);
+    if (std::exchange(one.lags, lags) || !lags || !on_news_) continue;
+    on_news_(options.hosts.list[host].name,
+             "is too slow for a backup root; it cannot take over until it has caught up");
+  }
+  election_.set_lagging(std::move(lagging));
+}
+
 root_failover::outcome root_failover::step(bool running) {
   const auto now = environment_->now();
+  watch_backups(now);
   election_.step(now, running);
   const auto& own = election_.own();
   const auto& hosts = plan_->options.hosts;
@@ -134,6 +158,10 @@ root_failover::outcome root_failover::step(bool running) {
   for (auto& [host, to] : peers_) tell(host, to);
   if (own.has_root || !running || !hosts.list[plan_->home->here()].gateway.empty())
     had_root_at_ = now;
+  const auto why = now - had_root_at_ >= 4 * hosts.silence_max ? why_no_root() : std::string();
+  if (std::exchange(told_why_, why) != why && !why.empty() && on_news_)
+    on_news_(host_name(*plan_),
+             why + "; unless missing hosts return, stop all hosts and resume them");
   if (now - had_root_at_ >= hosts.return_within + hosts.silence_max) out.given_up = why_no_root();
   return out;
 }

@@ -44,10 +44,14 @@ class root_failover {
     std::optional<root_message> told{};
     messages::time_point resend_at{};
     unsigned resent = 0;
+    root_position held{};
+    std::optional<messages::time_point> stuck_since{};  ///< It has lacked a state, and got none.
+    bool lags = false;
   };
 
   void take_state();
   void begin_term();
+  void watch_backups(messages::time_point now);
   void tell(std::size_t host, peer& to);
   void send_parts(std::size_t host, const std::vector<messages::chunk_name>& known);
   [[nodiscard]] std::string why_no_root() const;
@@ -62,6 +66,7 @@ class root_failover {
   std::vector<messages::chunk_name> names_;  ///< Of the parts of the leader's latest state.
   std::map<messages::chunk_name, messages::tensor> parts_;  ///< Those of them that are here.
   messages::time_point had_root_at_;
+  std::string told_why_;  ///< That there is no root.
 };
 
 }  // namespace starling::actors
