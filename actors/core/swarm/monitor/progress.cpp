@@ -377,9 +377,12 @@ void progress::lose_quorum(const member_report& report) {
   std::string missing;
   for (node_id m : report.missing) {
     missing += (missing.empty() ? "" : ", ") + std::to_string(m.value);
+    if (plan_->home)
+      missing += " (host " + plan_->options.hosts.list[plan_->home->host_of(m)].name + ')';
   }
   result_.detail = "round " + std::to_string(report.round.value) +
                    " found no quorum; missing: " + (missing.empty() ? "nobody" : "node " + missing);
+  if (plan_->home && !plan_->work) result_.detail += "; rounds.deadline has passed";
 }
 
 }  // namespace starling::actors

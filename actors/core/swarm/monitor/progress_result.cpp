@@ -216,6 +216,7 @@ run_result progress::own_result() const {
   // Of the rounds before a checkpoint, only the failures and the model are known.
   const auto none_before = [&] {
     return sees_all || (r.rounds > 0 && failed_in_a_row_ >= r.rounds) ||
+           (tree() && r.model.empty() && !r.per_round.empty()) ||
            (!r.model.empty() && !plan_->initial.empty() &&
             (term_ && term_->from ? r.model : result_.model) == plan_->model_in(plan_->initial));
   };
