@@ -83,6 +83,64 @@ TEST_CASE("a transfer continues after a reconnection") {
   }
 }
 
+TEST_CASE("a host that is cut off while the run ends still gets the model") {
+  for (const std::string kind : {"star", "mesh"}) {
+    auto drawn = written_scenario("swarm.nodes=3; topology.kind=" + kind, {1, 1, 1});
+    drawn.options.rounds = {.max = 1};
+    drawn.options.faults.work = 2ms;
+    for (auto at = 8ms; at < 20ms; ++at) {
+      INFO(kind, " ", at.count());
+      drawn.host_faults = {{fault::partition, 2, at, 6s}};
+      CHECK(result_of_a(drawn).agreed.value().record.sites[2].state == "finished");
+    }
+  }
+}
+
+TEST_CASE("the final model arrives after a reconnection") {
+  auto drawn = over_slow_links("topology.kind=star; exchange.shards=off");
+  drawn.options.rounds.max = 1;
+  drawn.host_faults = {{fault::partition, 1, 14s, 7s}};
+  CHECK(result_of_a(drawn).agreed.value().signatures.size() == 2);
+  drawn.host_faults.push_back({fault::partition, 1, 30s, 7s});
+  CHECK(result_of_a(drawn).agreed.value().signatures.size() == 2);
+}
+
+TEST_CASE("the default deadline waits when a fast link becomes slow, but not for ever") {
+  auto drawn = over_slow_links("topology.kind=star");
+  drawn.options.faults.work = 1s;
+  drawn.sites = {{}, {.later_bytes_per_second = 32'000, .changes_at = 1800ms}};
+  const auto last = result_of_a(drawn).per_round.at(1);
+  CHECK(last.accepted == 2);
+  CHECK(last.seconds > 200);
+  drawn.sites[1].later_bytes_per_second = 1000;
+  const auto failed = actors::run_scenario(drawn).results.at(0);
+  CHECK(failed.detail.ends_with("missing: node 1 (host b)"));
+  CHECK(failed.seconds < 400);
+}
+
+TEST_CASE("a model that is too small for chunks is not repeated while it is under way") {
+  auto drawn =
+      written_scenario("topology.kind=star; swarm.nodes=2; model.layers=[16, 500, 10]", {1, 1});
+  drawn.options.rounds = {.max = 4};
+  drawn.sites.assign(2, {16'000, 25ms});
+  const double up_and_down = 2 * 4 * (27 * 500 + 10) / 16'000.0;
+  CHECK(result_of_a(drawn).per_round.at(3).seconds < 1.15 * up_and_down);
+}
+
+TEST_CASE("a backup root that trickles does not outlast a deadline of the user's") {
+  auto drawn = written_scenario(
+      "topology.kind=star; swarm.nodes=3; model.layers=[16, 2000, 10]; rounds.quorum=0.6; "
+      "rounds.max=6",
+      {1, 1, 1});
+  drawn.options.hosts.backup_roots = {"b"};
+  drawn.sites = {{}, {.later_bytes_per_second = 1000, .changes_at = 60ms}};
+  const auto results = actors::run_scenario(drawn).results;
+  const auto root = std::ranges::find(results, "a", &run_result::host);
+  REQUIRE(root != results.end());
+  CHECK(root->succeeded());
+  CHECK(root->seconds < 60);
+}
+
 TEST_CASE("a deadline of the user's passes while a transfer makes progress") {
   auto drawn = over_slow_links("topology.kind=star; exchange.shards=off");
   drawn.sites[1].bytes_per_second = 100'000;

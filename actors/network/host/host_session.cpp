@@ -266,6 +266,10 @@ void host_session::arm(std::optional<messages::time_point> next) {
 
 void host_session::note_working(std::size_t host) {
   const auto now = io_->now();
+  // Two short steps with a long transfer between them are no long step.
+  const auto pause =
+      std::chrono::milliseconds(static_cast<std::int64_t>(5000 + 100 * options_.hosts.size()));
+  if (now - std::exchange(worked_at_[host], now) > pause) report_work_at_.erase(host);
   auto& due = report_work_at_.try_emplace(host, now + std::chrono::seconds(10)).first->second;
   if (now < due || !settings_.on_news || !plan_->work) return;
   due = now + std::chrono::minutes(1);

@@ -69,7 +69,8 @@ class host_session {
   std::optional<root_failover> failover_;
   std::optional<messages::time_point> armed_;
   std::map<std::size_t, messages::time_point> report_work_at_;  ///< By host, in this round.
-  std::map<std::size_t, std::vector<std::uint8_t>> results_;    ///< By host.
+  std::map<std::size_t, messages::time_point> worked_at_;
+  std::map<std::size_t, std::vector<std::uint8_t>> results_;  ///< By host.
   /// By host: messages may have been lost, so until then its nodes are asked again even if they
   /// work.
   std::map<std::size_t, messages::time_point> repair_until_;

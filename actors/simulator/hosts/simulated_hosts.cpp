@@ -145,9 +145,9 @@ void simulated_hosts::transmit(connection_id on, std::optional<messages::host_fr
   const auto& a = machine(end.host).site;
   const auto& b = machine(end.other).site;
   const std::uint64_t bytes = what ? messages::encoded_size(*what) : 0;
-  end.busy_until = std::max(end.busy_until, now_) +
-                   std::chrono::microseconds(bytes * 1'000'000 /
-                                             std::min(a.bytes_per_second, b.bytes_per_second));
+  const auto begin = std::max(end.busy_until, now_);
+  end.busy_until = begin + std::chrono::microseconds(bytes * 1'000'000 /
+                                                     std::min(a.rate_at(begin), b.rate_at(begin)));
   const auto due = end.busy_until + std::max(a.delay, b.delay);
   end.arriving.emplace_back(due, std::move(what));
   schedule(end.host, due, [this, on] { drain(on ^ 1U); });

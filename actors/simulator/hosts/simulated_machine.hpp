@@ -16,6 +16,13 @@ struct host_site {
   std::uint64_t bytes_per_second = 125'000'000;
   std::chrono::milliseconds delay{1};  ///< One way.
   std::chrono::seconds clock_offset{};
+  std::uint64_t later_bytes_per_second = 0;  ///< From `changes_at` on; 0: the rate stays.
+  messages::duration changes_at{};
+
+  [[nodiscard]] std::uint64_t rate_at(messages::time_point time) const {
+    const bool changed = later_bytes_per_second > 0 && time.time_since_epoch() >= changes_at;
+    return changed ? later_bytes_per_second : bytes_per_second;
+  }
 };
 
 /// An audit log in memory, on a disk that may be full.

@@ -92,7 +92,7 @@ void courier::closed(connection_id which) {
 
 void courier::tick() {
   const bool relayed = peer_.listed().is_seat() && peer_.here().is_seat();
-  if (!relayed && !peer_.settings.bans) return;
+  stream_.tick();
   keep_out();
   relay_.closing = relay_.closing || peer_.io->now() >= relay_.expires;
   if (relay_.closing) closed(relay_.id);

@@ -1,5 +1,6 @@
 #include "actors/network/host/courier/host_dialer.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -21,6 +22,8 @@ void host_dialer::postpone() {
 
 void host_dialer::note_failure(const connection_failure& what) {
   count(peer_.totals().failures[what.why]);
+  const bool explained = std::ranges::count(told_failure_, true) > 0;
+  if (explained && what.why == connection_failure::unreachable) return;
   if (!std::exchange(told_failure_[what.why], true)) peer_.report(what.text);
 }
 

@@ -23,6 +23,8 @@ constexpr auto network_latency = std::chrono::milliseconds(1);  // nobody says h
 /// one. A window must hold a step and a parcel.
 constexpr std::size_t credit_step = link_meter::parcel_min;
 constexpr std::size_t v1_credit_step = 2 * messages::parcel_max;
+/// An empty credit precedes such a parcel, which shows no progress until all of it has arrived.
+constexpr std::size_t announced_parcel_min = 4 * link_meter::parcel_min;
 static_assert(credit_step + messages::parcel_max <= memory_budget::window_min);
 
 /// What has its own timeouts, and does not depend on the updates before it.
@@ -87,6 +89,7 @@ void host_stream::close() {
   is_private_ = false;
   cutter_.forget_bases();
   meter_ = {};
+  announced_at_.reset();
   filter_.close();
   count(peer_.totals().frames_dropped, queue_.clear() + outbox_.clear());
 }
@@ -201,6 +204,7 @@ void host_stream::pump() {
   do {
     while (auto piece = queue_.next(speaks_v2_ ? meter_.parcel_size() : messages::parcel_max)) {
       meter_.sent(piece->bytes.size(), peer_.io->now());
+      if (speaks_v2_ && piece->bytes.size() >= announced_parcel_min) transmit_(messages::credit{});
       transmit_(std::move(*piece));
     }
   } while (queue_.empty() && seal_next());
@@ -229,7 +233,17 @@ void host_stream::note_transfer(std::uint64_t bytes) {
                              seen.wait);
 }
 
+void host_stream::tick() {
+  const auto now = peer_.io->now();
+  const auto due = now - transfer_progress::wait_min;
+  const bool under_way =
+      (announced_at_ && *announced_at_ <= due) || meter_.awaits_credit_since(due);
+  if (under_way && progress_.excuses_stall(now)) note_transfer(0);
+}
+
 void host_stream::take(messages::credit more) {
+  const bool is_heartbeat = peer_.listed().is_seat() && peer_.here().is_seat();
+  if (more.bytes.value == 0 && !is_heartbeat) announced_at_ = peer_.io->now();
   queue_.give_credit(more.bytes);
   if (meter_.credited(more.bytes.value, peer_.io->now())) note_transfer(more.bytes.value);
   fit_to_model();
@@ -237,6 +251,7 @@ void host_stream::take(messages::credit more) {
 }
 
 std::optional<frame> host_stream::take(messages::parcel piece) {
+  announced_at_.reset();
   if (piece.bytes.size() >= link_meter::parcel_min) {
     note_transfer(piece.bytes.size());
     receiving_until_ = peer_.io->now() + std::chrono::milliseconds(300);

@@ -33,6 +33,8 @@ class host_stream {
   void post(messages::letter what);
   void tell(messages::dispatch what);
   void request_missing();
+  /// About once a second.
+  void tick();
 
   void take(messages::credit more);
   /// Returns the frame that this completes. It is `bare` only where that is allowed.
@@ -67,6 +69,7 @@ class host_stream {
   bulk_sender cutter_;
   bulk_receiver gatherer_{0};
   messages::time_point receiving_until_{};
+  std::optional<messages::time_point> announced_at_;  ///< Of the large parcel that comes next.
   std::size_t taken_ = 0;  ///< Bytes that the other host has no credit for yet.
   bool local_address_;
   bool is_private_ = false;

@@ -3,7 +3,10 @@
 #include <optional>
 #include <variant>
 
+#include "actors/network/host/bulk/bulk_tensor.hpp"
+#include "actors/network/host/wire/link_meter.hpp"
 #include "messages/codec/encode.hpp"
+#include "messages/types/blake3.hpp"
 
 namespace starling::actors {
 
@@ -25,14 +28,17 @@ bool letter_filter::contradicts(const messages::letter& what) {
 
 bool letter_filter::repeats(const messages::letter& what, std::uint64_t sent,
                             std::uint64_t arrived_max) {
-  constexpr std::size_t letter_bytes_max = 16 << 10;
+  constexpr std::size_t letter_bytes_max = bulk_min + 1024;  // chunks are not repeated anyway
   constexpr std::size_t letters_max = 256;
   std::erase_if(under_way_, [&](const auto& one) { return one.second < arrived_max; });
-  if (sent < arrived_max || messages::encoded_size(what) > letter_bytes_max) return false;
+  const auto size = messages::encoded_size(what);
+  const auto position = size > link_meter::parcel_min ? sent + size : sent;
+  if (position < arrived_max || size > letter_bytes_max) return false;
   const auto bytes = messages::encode(what);
   if (!bytes) return false;
-  return under_way_.size() < letters_max ? !under_way_.try_emplace(*bytes, sent).second
-                                         : under_way_.contains(*bytes);
+  const auto hash = messages::blake3(*bytes);
+  return under_way_.size() < letters_max ? !under_way_.try_emplace(hash, position).second
+                                         : under_way_.contains(hash);
 }
 
 }  // namespace starling::actors

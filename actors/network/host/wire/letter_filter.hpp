@@ -28,7 +28,7 @@ class letter_filter {
   using vote_key = std::tuple<std::uint64_t, std::uint64_t, std::uint32_t, std::size_t>;
 
   std::map<vote_key, std::vector<std::byte>> votes_;
-  std::map<std::vector<std::byte>, std::uint64_t> under_way_;  ///< With `sent` at the time.
+  std::map<messages::tensor::hash, std::uint64_t> under_way_;  ///< With its place in the stream.
 };
 
 }  // namespace starling::actors

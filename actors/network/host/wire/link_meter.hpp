@@ -38,6 +38,10 @@ class link_meter {
   [[nodiscard]] std::size_t parcel_size() const;
   /// Enough to fill the link, and little enough that other messages do not queue behind it.
   [[nodiscard]] std::size_t window() const;
+  /// Whether a large parcel has been under way since before `time`.
+  [[nodiscard]] bool awaits_credit_since(messages::time_point time) const {
+    return prompt_credit_ && !under_way_.empty() && under_way_.front().at <= time;
+  }
   [[nodiscard]] std::uint64_t bytes_sent() const { return sent_; }
   /// If more of them have arrived, credit is on its way.
   [[nodiscard]] std::uint64_t bytes_arrived_max() const;

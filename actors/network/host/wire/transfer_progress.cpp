@@ -10,6 +10,7 @@ transfer_progress::verdict transfer_progress::note(std::uint64_t bytes, std::uin
                                                    messages::time_point now) {
   if (std::exchange(round_, round) != round) {
     bytes_ = 0;
+    stalled_ = {};
     began_ = last_ = reported_ = now;
   }
   if (bytes_ > bytes_max) return {};
@@ -20,10 +21,17 @@ transfer_progress::verdict transfer_progress::note(std::uint64_t bytes, std::uin
               now - began_ >= wait_min};
   if (now - reported_ >= std::chrono::seconds(10)) {
     reported_ = now;
-    out.news = "still transferring: " + std::to_string(bytes_ >> 10U) + " KiB in " +
+    out.news = "still transferring: " + std::to_string(bytes_ >> 10U) +
+               " KiB sent and received in " +
                std::to_string((now - began_) / std::chrono::seconds(1)) + " s of this round";
   }
   return out;
+}
+
+bool transfer_progress::excuses_stall(messages::time_point now) {
+  if (now - last_ < wait_min || stalled_ >= stall_max) return false;
+  stalled_ += std::min(now - last_, wait_max);
+  return true;
 }
 
 }  // namespace starling::actors

@@ -17,6 +17,9 @@ class transfer_progress {
   static constexpr messages::duration wait_min = std::chrono::seconds(1);
   static constexpr messages::duration wait_max = std::chrono::seconds(5);
 
+  /// In one round, for parcels that were sized before the link became much slower.
+  static constexpr messages::duration stall_max = std::chrono::minutes(5);
+
   struct verdict {
     messages::duration wait{};
     bool slow = false;   ///< Other hosts should wait too.
@@ -27,9 +30,13 @@ class transfer_progress {
   verdict note(std::uint64_t bytes, std::uint64_t round, std::uint64_t bytes_max,
                messages::time_point now);
 
+  /// A parcel is under way, and nothing has arrived. Returns whether to `note` it as progress.
+  bool excuses_stall(messages::time_point now);
+
  private:
   std::optional<std::uint64_t> round_;
   std::uint64_t bytes_ = 0;
+  messages::duration stalled_{};
   messages::time_point began_;
   messages::time_point last_;
   messages::time_point reported_;

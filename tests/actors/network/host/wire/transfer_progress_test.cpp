@@ -15,7 +15,9 @@ TEST_CASE("a transfer is waited for and shown, until the round's bytes are used 
     const auto seen = at(second, 1);
     CHECK(seen.wait == 2s);
     CHECK(seen.slow);
-    CHECK(seen.news == (second == 10 ? "still transferring: 11 KiB in 10 s of this round" : ""));
+    CHECK(
+        seen.news ==
+        (second == 10 ? "still transferring: 11 KiB sent and received in 10 s of this round" : ""));
   }
   CHECK(at(13, 1).wait == 0s);
   CHECK(at(14, 2).wait == 1s);
