@@ -47,7 +47,7 @@ class connecting final : public std::enable_shared_from_this<connecting> {
         stream_(std::make_unique<ws_stream>(tcp::socket(io_thread()), tls)) {}
 
   void begin(const http_target& target, messages::duration connect_max) {
-    session_->expect_opening();
+    session_->expect_opening(static_cast<bool>(target.proxy));
     session_->on_end = [weak = weak_from_this()] {
       if (const auto me = weak.lock(); me && me->stream_) me->stream_->next_layer().close();
     };

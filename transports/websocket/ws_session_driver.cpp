@@ -9,10 +9,11 @@
 
 namespace starling::transports {
 
-void ws_session::expect_opening() {
+void ws_session::expect_opening(bool through_proxy) {
   timer_.expires_after(options_.connect_max);
-  timer_.async_wait([me = self()](error_code error) {
-    if (!error) me->end("the other side did not open in time");
+  timer_.async_wait([me = self(), through_proxy](error_code error) {
+    const std::string way = through_proxy ? "through the proxy: " : "";
+    if (!error) me->end(way + "the other side did not open in time");
   });
 }
 

@@ -27,7 +27,7 @@ class ws_session final : public session {
       : session(traits, options), executor_(executor), timer_(executor), pulse_(executor) {}
 
   /// For the handshake; `start` has not been called.
-  void expect_opening();
+  void expect_opening(bool through_proxy = false);
   [[nodiscard]] bool gone() const { return over(); }
   /// Takes over a stream whose handshake is done.
   void start(std::unique_ptr<ws_stream> stream);

@@ -9,7 +9,7 @@
 
 namespace starling::deploy {
 
-std::string placement_error(const swarm_options& swarm) {
+std::string placement_error(const swarm_options& swarm, std::string* key) {
   std::size_t nodes = 0;
   for (const auto& host : swarm.hosts.list) nodes += host.nodes;
   const bool implied = swarm.program.enabled() && swarm.nodes == swarm_options().nodes;
@@ -24,6 +24,9 @@ std::string placement_error(const swarm_options& swarm) {
     const actors::residence placed(swarm.hosts.list, 0, nodes, (*graph)->aggregators());
     if (!swarm.hosts.backup_roots.empty())
       actors::plan_swarm(swarm, {}, {.known = actors::run_context::stage::swarm});
+  } catch (const invalid_swarm& error) {
+    if (key != nullptr) *key = error.key();
+    return error.what();
   } catch (const std::invalid_argument& error) {
     return error.what();
   }

@@ -192,7 +192,9 @@ class provisioner {
   /// What `starling node` would refuse later.
   void look_at_hosts() const {
     const auto& hosts = f_.swarm.hosts;
-    if (const auto why = placement_error(f_.swarm); !why.empty()) refuse_hosts(why);
+    std::string key = "hosts.list";
+    if (const auto why = placement_error(f_.swarm, &key); !why.empty())
+      refuse_file(f_.swarm_path.string() + ": " + key + ": " + why);
     const auto nobody = fresh_seeds();  // only the id is looked at
     for (std::size_t i = 0; i < hosts.list.size(); ++i) {
       if (hosts.list[i].is_seat()) continue;
