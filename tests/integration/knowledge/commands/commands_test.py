@@ -81,7 +81,7 @@ class Agents(Standing):
         self.assertIn("banned", member.log())
         until(lambda: api("GET", "bans")["bans"])
 
-        def test_a_folder_keeps_its_id_without_the_ticket(self):
+    def test_a_folder_keeps_its_id_without_the_ticket(self):
         self.coordinator()
         self.agent("invite", self.at, "--out=ticket")
         first = self.member("--folder=a", "--ticket=ticket")
