@@ -329,6 +329,7 @@ void courier::open(frame came) {
     return offend("its signed content is not a message");
   }
   count(counters.frames_received);
+  evidence_.note_alive(gate_.line().heard_at());
   if (negotiate(*what)) return;
   const auto* outline = std::get_if<messages::outline>(&*what);
   const auto* letter = outline != nullptr ? &outline->what : std::get_if<messages::letter>(&*what);

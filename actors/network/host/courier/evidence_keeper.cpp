@@ -89,6 +89,18 @@ void evidence_keeper::route_list(messages::forwarded_list what) {
   peer_.io->to_courier(signer, list_in_transit{signer, std::move(what)});
 }
 
+void evidence_keeper::compare_list(const messages::forwarded_list& what) {
+  if (const auto found = lists_.compare(what))
+    unconfirmed_.emplace(examine_list(found->second).value().at, *found);
+  note_alive(alive_at_);
+}
+
+void evidence_keeper::note_alive(messages::wall_time at) {
+  alive_at_ = at;
+  while (!unconfirmed_.empty() && unconfirmed_.begin()->first <= at)
+    report_conflict(unconfirmed_.extract(unconfirmed_.begin()).mapped());
+}
+
 /// This does not count towards a ban: in earlier releases, a node that crashes signs a new list.
 void evidence_keeper::report_conflict(const std::optional<list_witness::conflict>& found) {
   if (!found) return;

@@ -223,6 +223,7 @@ messages::result<dispatch, frame_refusal> sealed_line::open(messages::shared_byt
   const auto at = opened_at(frame.bytes(), now);
   const auto opened = endpoint_.open({frame.mutate()}, at);
   if (!opened) return messages::failure{frame_refusal(opened.error())};
+  heard_at_ = opened->header().time;
   messages::codec_limits limits;
   limits.bytes_max = terms_.frame_max;
   auto what = messages::decode<dispatch>(opened->payload(), limits);

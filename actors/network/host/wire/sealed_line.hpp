@@ -63,6 +63,8 @@ class sealed_line {
   [[nodiscard]] bool other_has(std::string_view capability) const;
   /// When the other host signed its last greeting, by its own clock.
   [[nodiscard]] messages::wall_time greeted_at() const;
+  /// When the envelope that was opened last was sealed, by the other host's clock.
+  [[nodiscard]] messages::wall_time heard_at() const { return heard_at_; }
 
   /// Errors: as `envelope_endpoint::seal`.
   messages::result<messages::shared_bytes, messages::envelope_refusal> seal(
@@ -80,6 +82,7 @@ class sealed_line {
   std::shared_ptr<const own_identity> self_;
   line_terms terms_;
   messages::peer_id other_;
+  messages::wall_time heard_at_{};
   std::int64_t greeted_at_ = 0;  // by the other host's clock
   messages::peer_registry registry_;
   messages::envelope_endpoint endpoint_;
