@@ -114,17 +114,17 @@ TEST_CASE("simulator: seeds with rare coincidences of faults pass") {
        {4000689U,  4012736U,  4014235U,  6013268U,  6005132U,  6005456U,  6006133U,
         7000942U,  7001366U,  7010677U,  9001140U,  9001975U,  9002372U,  10002036U,
         21001006U, 21001749U, 22011608U, 22013241U, 22015042U, 23002428U, 24004211U,
-        24007262U, 25000087U, 26004375U, 26010184U}) {
+        24007262U, 25000087U, 26004375U, 26010184U, 28000909U, 28004635U, 28010159U}) {
     const auto report =
         actors::simulate_scenario(actors::draw_scenario(seed, deploy::small_swarm_reader()));
     CHECK_MESSAGE(report.checks.violations.empty(), seed);
   }
 }
 
-TEST_CASE("voters without a common update reject each other's models, and have been warned") {
+TEST_CASE("voters without a common update agree once the late updates have come") {
   auto drawn = actors::draw_scenario(4000315, deploy::small_swarm_reader());
   const auto result = actors::run_scenario(drawn).results.at(0);
-  CHECK(result.stopped_by == stop_reason::quorum_lost);
+  CHECK(result.succeeded());
   CHECK(result.warnings.at(0).starts_with("with a rounds.quorum of 0.5 or less"));
   drawn.options.rounds.quorum = 0.7;
   CHECK(actors::run_scenario(drawn).results.at(0).succeeded());

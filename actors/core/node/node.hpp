@@ -160,6 +160,7 @@ class node final : public participant {
   void put_to_vote(jury::verdict decided, std::span<const messages::contribution> heard,
                    std::size_t accepted, messages::time_point now, effects& out);
   void hear_council(const messages::letter& what, messages::time_point now, effects& out);
+  void widen_radius(const messages::letter& what, messages::time_point now, council_effects& said);
   void confer(messages::time_point now, effects& out);
   void carry(council_effects& said, effects& out);
   void take_decision(effects& out);
@@ -190,6 +191,8 @@ class node final : public participant {
   std::unique_ptr<peer_mask_stage> bucket_;  ///< Null without secure aggregation.
   /// Asynchronous rounds: the latest updates that were accepted, ascending.
   std::vector<std::pair<messages::round_number, messages::node_id>> used_updates_;
+  /// During a vote: how far the updates that came late are from this node's aggregate, descending.
+  std::vector<std::pair<double, messages::node_id>> late_distances_;
 
   static auto saved_fields(auto& self) {
     return std::tie(self.state_, self.asked_, self.silent_, self.pace_, self.waits_left_,

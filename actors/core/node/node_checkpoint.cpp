@@ -46,12 +46,15 @@ bool node::restore() {
 
 void node::exchange(archive& a) {
   participant::exchange(a);
-  // The top bit of the last field says that more follows than earlier snapshots have.
+  // The top bits of the last field say that more follows than earlier snapshots have.
   constexpr auto more = std::size_t{1} << (std::numeric_limits<std::size_t>::digits - 1);
+  constexpr auto late = more >> 1U;
   if (!used_updates_.empty()) held_for_liars_ |= more;
+  if (!late_distances_.empty()) held_for_liars_ |= late;
   a(saved_fields(*this));
   if ((held_for_liars_ & more) != 0) a(used_updates_);
-  held_for_liars_ &= ~more;
+  if ((held_for_liars_ & late) != 0) a(late_distances_);
+  held_for_liars_ &= ~(more | late);
   if (shards_) a(*shards_);
   if (bucket_) a(*bucket_);
 }

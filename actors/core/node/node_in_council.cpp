@@ -3,6 +3,8 @@
 #include "actors/core/external/work_tracker.hpp"
 
 #include <algorithm>
+#include <cmath>
+#include <functional>
 #include "actors/core/node/node.hpp"
 
 namespace starling::actors {
@@ -30,6 +32,7 @@ void node::put_to_vote(jury::verdict decided, std::span<const messages::contribu
       !mine_.parameters.empty())
     own.model = mine_.parameters;
   own.reach = reach_of(heard, own.model);
+  late_distances_.clear();
   state_ = state::deciding;
   await_quorum(now);
   council_effects said;
@@ -38,9 +41,26 @@ void node::put_to_vote(jury::verdict decided, std::span<const messages::contribu
   take_decision(out);
 }
 
+/// Voters that have combined different updates may be outside each other's radius for ever. Of the
+/// f + 1 farthest late updates one is honest, so their distance is a valid radius too.
+void node::widen_radius(const messages::letter& what, time_point now, council_effects& said) {
+  if (state_ != state::deciding) return;
+  auto& late = late_distances_;
+  const auto* update = std::get_if<messages::model_update>(&what.what);
+  if (update != nullptr && update->round == number_ && what.from.value < plan_->roster().voters() &&
+      std::ranges::none_of(late, [&](const auto& one) { return one.second == what.from; })) {
+    const std::pair entry{distance(update->parameters, voting_->body.own().model), what.from};
+    if (std::isfinite(entry.first))
+      late.insert(std::ranges::lower_bound(late, entry, std::greater()), entry);
+  }
+  const auto liars = plan_->voting_liars();
+  if (late.size() > liars) voting_->body.widen(late[liars].first, now, said);
+}
+
 void node::hear_council(const messages::letter& what, time_point now, effects& out) {
   council_effects said;
   voting_->body.hear(what.from, what.what, now, said);
+  widen_radius(what, now, said);
   carry(said, out);
   take_decision(out);
   if (state_ == state::away && !std::holds_alternative<messages::heartbeat>(what.what)) {
@@ -113,6 +133,7 @@ void node::take_decision(effects& out) {
                 of_this_round ? std::move(v.failure) : std::string());
   if (of_this_round && decision->own) out.reports.back().counted = std::move(v.counted);
   v.combined.reset();
+  late_distances_.clear();
   v.failure.clear();
   timers_.stop(timer::give_up);
   state_ = state::ready;

@@ -64,6 +64,10 @@ class ballot {
                  messages::time_point now, effects& out);
   /// The model that this member is asked to vote for, if it has yet to be judged.
   [[nodiscard]] std::optional<messages::model_hash> wanted() const;
+  /// Models that were unfit are wanted again.
+  void forget_rejections() {
+    std::erase_if(fit_, [](const auto& one) { return !one.second; });
+  }
   /// Whether a model is fit to be voted for.
   void judge(const messages::model_hash& model, bool fit, messages::time_point now, effects& out);
   void wake(messages::time_point now, effects& out);

@@ -109,6 +109,13 @@ void council::seek(round_number r, time_point now, council_effects& out) {
   progress(now, out);
 }
 
+void council::widen(double reach, time_point now, council_effects& out) {
+  if (!ballot_ || ballot_->term().value < 3 || reach <= own_.reach) return;
+  own_.reach = reach;
+  ballot_->forget_rejections();
+  progress(now, out);
+}
+
 void council::restore(round_number round, const tensor& model) {
   if (round.value == 0 || model.empty()) return;
   committed_.push_front({round, {hash_of(model), {}}, model});

@@ -61,6 +61,9 @@ class council {
   void wake(messages::time_point now, council_effects& out);
   /// Finds out what was decided of round `r` or a later one, until something was.
   void seek(messages::round_number r, messages::time_point now, council_effects& out);
+  /// Raises `motion::reach`, but only once two leaders have failed.
+  void widen(double reach, messages::time_point now, council_effects& out);
+  [[nodiscard]] const motion& own() const { return own_; }
   /// What was decided, once.
   std::optional<decision> take() { return std::exchange(decided_, std::nullopt); }
   /// Of a run that goes on: what was decided before.

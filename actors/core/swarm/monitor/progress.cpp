@@ -56,7 +56,7 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
   if (agreement_) agreement_->count_senders(report);
   if (report.what == member_report::kind::quorum_lost) {
     lose_quorum(report);
-    return {};
+    return plan_->votes() ? close_ready(now) : std::vector<round_report>();
   }
   if (report.what == member_report::kind::finished) {
     if (!tree() || is_root(report.member)) stopped_by_ = stop_reason::rounds_done;
@@ -283,8 +283,11 @@ std::vector<round_report> progress::close_ready(time_point now) {
   const auto max = plan_->last_round();
   const bool last = first_open_ == max && !open_.empty();
   const auto share = plan_->options.rounds.quorum * static_cast<double>(plan_->nodes_here());
-  if (last && !give_up_at_ && plan_->options.rounds.deadline.count() > 0 &&
-      static_cast<double>(open_.front().passed) >= std::ceil(share - 1e-9)) {
+  const bool has_quorum =
+      last && static_cast<double>(open_.front().passed) >= std::ceil(share - 1e-9);
+  // Too few voters may know of the last decision to convince one that has missed it.
+  const bool stranded = committed_until_ >= max && std::ranges::any_of(open_, &open_round::lost);
+  if ((has_quorum || stranded) && !give_up_at_ && plan_->options.rounds.deadline.count() > 0) {
     const auto& rounds = plan_->options.rounds;
     give_up_at_ =
         now + rounds.deadline * static_cast<std::int64_t>(rounds.deadlines_missed_max + 1);
