@@ -238,6 +238,11 @@ void aggregator::note_presence(time_point now) {
   if (plan_->presence->any_gone()) {
     for (node_id child : round_.missing()) gone += plan_->gone(child) ? 1 : 0;
   }
+  // The smaller quorum must not close a round with too few for the rule, while more can come.
+  const auto answered = round_.answered();
+  if (gone > 0 && gone < round_.missing().size() && answered > 0 && !buckets_ &&
+      answered < jury_.contributions_min(number_, answered))
+    gone = 0;
   round_.note(gone, plan_->presence->held(), now);
 }
 
