@@ -170,6 +170,7 @@ TESTED_AT = {
     **{f"optimizers/vectors/text/{unit}.cpp": "tests/optimizers/vectors/text/text_embedder_test.cpp"
        for unit in ("sentence_model", "word_piece")},
     "deploy/report/diagnosis/agent_warnings.cpp": "tests/simulation/agent_warnings_test.cpp",
+    "actors/network/agreement/run_agreement_failover.cpp": "tests/simulation/failover_test.cpp",
     "actors/core/aggregator/aggregator_async.cpp":
         "tests/actors/core/aggregator/aggregator_test.cpp",
     **{f"actors/core/compatibility/{unit}.cpp": "tests/actors/core/compatibility/table_test.cpp"

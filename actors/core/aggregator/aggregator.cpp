@@ -234,16 +234,12 @@ void aggregator::progress(time_point now, effects& out) {
 }
 
 void aggregator::note_presence(time_point now) {
-  std::size_t gone = 0;
-  if (plan_->presence->any_gone()) {
-    for (node_id child : round_.missing()) gone += plan_->gone(child) ? 1 : 0;
-  }
-  // The smaller quorum must not close a round with too few for the rule, while more can come.
+  const auto missing = plan_->presence->any_gone() ? round_.missing() : std::vector<node_id>();
+  const auto gone = std::ranges::count_if(missing, [&](node_id m) { return plan_->gone(m); });
   const auto answered = round_.answered();
-  if (gone > 0 && gone < round_.missing().size() && answered > 0 && !buckets_ &&
-      answered < jury_.contributions_min(number_, answered))
-    gone = 0;
-  round_.note(gone, plan_->presence->held(), now);
+  const bool rule_needs_more = gone > 0 && gone < std::ssize(missing) && answered > 0 &&
+                               !buckets_ && answered < jury_.contributions_min(number_, answered);
+  round_.note(rule_needs_more ? 0 : static_cast<std::size_t>(gone), plan_->presence->held(), now);
 }
 
 void aggregator::close(effects& out) {
