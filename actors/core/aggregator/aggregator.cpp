@@ -235,11 +235,8 @@ void aggregator::progress(time_point now, effects& out) {
 
 void aggregator::note_presence(time_point now) {
   const auto missing = plan_->presence->any_gone() ? round_.missing() : std::vector<node_id>();
-  const auto gone = std::ranges::count_if(missing, [&](node_id m) { return plan_->gone(m); });
-  const auto answered = round_.answered();
-  const bool rule_needs_more = gone > 0 && gone < std::ssize(missing) && answered > 0 &&
-                               !buckets_ && answered < jury_.contributions_min(number_, answered);
-  round_.note(rule_needs_more ? 0 : static_cast<std::size_t>(gone), plan_->presence->held(), now);
+  const auto answered = buckets_ ? 0 : round_.answered();  // the rule sees only the buckets' sums
+  round_.note(jury_.count_gone(number_, missing, answered), plan_->presence->held(), now);
 }
 
 void aggregator::close(effects& out) {

@@ -267,4 +267,12 @@ std::size_t jury::contributions_min(round_number round, std::size_t n) {
   return rule.contributions_min(in_force_->byzantine(n));
 }
 
+std::size_t jury::count_gone(round_number round, std::span<const messages::node_id> missing,
+                             std::size_t answered) {
+  const auto gone = std::ranges::count_if(missing, [&](auto one) { return plan_->gone(one); });
+  const bool rule_needs_more = gone > 0 && gone < std::ssize(missing) && answered > 0 &&
+                               answered < contributions_min(round, answered);
+  return rule_needs_more ? 0 : static_cast<std::size_t>(gone);
+}
+
 }  // namespace starling::actors

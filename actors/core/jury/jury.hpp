@@ -82,6 +82,11 @@ class jury {
   void exchange(archive& a);
   /// The fewest proposals of `n` expected that the rule of `round` combines.
   [[nodiscard]] std::size_t contributions_min(messages::round_number round, std::size_t n);
+  /// How many of the `missing` senders a round need not wait for: those on hosts that are gone.
+  /// None while the rule needs more than have `answered`, and others can still come.
+  [[nodiscard]] std::size_t count_gone(messages::round_number round,
+                                       std::span<const messages::node_id> missing,
+                                       std::size_t answered);
 
   /// On a host: whose updates the rounds have accepted since the last call.
   std::vector<messages::node_id> take_senders() { return std::exchange(senders_, {}); }

@@ -164,11 +164,7 @@ void node::progress(time_point now, effects& out) {
     round_.note(count_not_awaited(), plan_->presence && plan_->presence->held(), now);
   } else if (const auto& others = plan_->presence) {
     const auto missing = others->any_gone() ? round_.missing() : std::vector<node_id>();
-    const auto gone = std::ranges::count_if(missing, [&](node_id m) { return plan_->gone(m); });
-    const auto answered = round_.answered();
-    const bool rule_needs_more = gone > 0 && gone < std::ssize(missing) && answered > 0 &&
-                                 answered < jury_->contributions_min(number_, answered);
-    round_.note(rule_needs_more ? 0 : static_cast<std::size_t>(gone), others->held(), now);
+    round_.note(jury_->count_gone(number_, missing, round_.answered()), others->held(), now);
   }
   if (pace_ == pace::behind) {
     const bool held = plan_->presence && plan_->presence->held();
