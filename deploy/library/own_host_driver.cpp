@@ -18,6 +18,7 @@
 #include "actors/network/host/evidence/list_witness.hpp"
 #include "actors/network/host/guests/seat.hpp"
 #include "actors/network/host/settings/host_counters.hpp"
+#include "actors/network/host/wire/address.hpp"
 #include "actors/system/output_directory_driver.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
@@ -227,7 +228,7 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
   auto settings = std::make_shared<actors::host_settings>();
   settings->self = std::make_shared<const actors::own_identity>(
       actors::own_identity{std::move(self), std::move(introduced)});
-  settings->listen = flags.listen;
+  settings->listen = actors::listening_text(mine->address, flags.listen);
   settings->attest = flags.attest;
   settings->said = flags.said;
   for (std::size_t i = 0; i < hosts.list.size(); ++i) {

@@ -190,6 +190,11 @@ class Connections(unittest.TestCase):
         self.assertEqual(fleet.wait(), {"a": 1, "b": 1})
         self.assertIn("its settings differ in swarm.seed", fleet.log("a"))
 
+    def test_a_plain_listening_address_keeps_the_transport(self):
+        fleet = self.make(pattern="ws://127.0.0.1:%d/swarm")
+        fleet.flags["a"] = ["--listen", f"127.0.0.1:{self.ports[0]}"]
+        self.finishes()
+
     def test_a_closed_port_is_named(self):
         self.make().start("b")
         self.logs("b", "host a: cannot connect")

@@ -67,6 +67,17 @@ messages::result<address, std::string> parse_address(std::string_view text) {
   return address{.host = std::string(host), .port = port};
 }
 
+std::string listening_text(std::string_view listed, std::string_view listen) {
+  auto dialled = transports::parse_endpoint(listed);
+  const auto own = parse_address(listen);
+  const bool has_port =
+      dialled && !dialled->host.empty() && dialled->kind != transports::channel_kind::nat;
+  if (!has_port || !own || own->channel) return std::string(listen);
+  dialled->host = own->host;
+  dialled->port = own->port;
+  return to_string(*dialled);
+}
+
 messages::result<transports::endpoint, std::string> parse_datagram_address(std::string_view text) {
   auto at = transports::parse_endpoint("udp://" + std::string(text));
   if (at && at->kind == transports::channel_kind::udp) return *std::move(at);

@@ -27,6 +27,10 @@ messages::result<address, std::string> parse_address(std::string_view text);
 /// The same, where a rendezvous leads to the host with this peer id (hexadecimal digits).
 address toward(address where, const std::string& peer);
 
+/// Where a host with the address `listed` listens if it is told `listen`. A plain HOST:PORT keeps
+/// the transport and the path that the other hosts dial.
+std::string listening_text(std::string_view listed, std::string_view listen);
+
 /// Reads HOST:PORT of a UDP port; 0 is any free one, HOST may be 0.0.0.0 or [::]. Errors: one
 /// sentence.
 messages::result<transports::endpoint, std::string> parse_datagram_address(std::string_view text);

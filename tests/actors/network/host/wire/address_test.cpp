@@ -17,6 +17,16 @@ TEST_CASE("addresses are names, IPv4 and bracketed IPv6, with a port") {
   CHECK(*parse_address("[fe80::1]:1") == address{"fe80::1", 1});
 }
 
+TEST_CASE("a plain listening address keeps the transport that the others dial") {
+  CHECK(listening_text("wss://ant.example:443/swarm", "0.0.0.0:7600") ==
+        "wss://0.0.0.0:7600/swarm");
+  CHECK(listening_text("udp://10.0.0.1:7600", "[::]:7601") == "udp://[::]:7601");
+  CHECK(listening_text("wss://ant.example:443/", "ws://127.0.0.1:80/") == "ws://127.0.0.1:80/");
+  CHECK(listening_text("udp://10.0.0.1:7600", "").empty());
+  for (const char* listed : {"10.0.0.1:7600", "", "shm:///ant", "nat://198.51.100.1:7700"})
+    CHECK(listening_text(listed, "0.0.0.0:7600") == "0.0.0.0:7600");
+}
+
 TEST_CASE("addresses are channels, too") {
   const auto udp = parse_address("udp://10.0.0.1:7600");
   REQUIRE(udp);
