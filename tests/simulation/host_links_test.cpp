@@ -127,6 +127,43 @@ TEST_CASE("a model that is too small for chunks is not repeated while it is unde
   CHECK(result_of_a(drawn).per_round.at(3).seconds < 1.15 * up_and_down);
 }
 
+TEST_CASE("hosts whose rounds have outrun the link do not succeed with different models") {
+  for (const bool asynchronous : {true, false}) {
+    CAPTURE(asynchronous);
+    auto drawn =
+        written_scenario("topology.kind=mesh; swarm.nodes=2; model.layers=[16, 640, 10]", {1, 1});
+    drawn.options.rounds = {.max = 40};
+    drawn.options.rounds.quorum = 0.5;
+    if (asynchronous) drawn.options.rounds.mode = round_mode::asynchronous;
+    drawn.sites.assign(2, {16'000, 25ms});
+    CHECK(result_of_a(drawn).agreed.value().signatures.size() == 2);
+
+    drawn.options.rounds.deadline_given = true;  // so nobody waits for the backlog
+    const auto results = actors::run_scenario(drawn).results;
+    REQUIRE(results.size() == 2);
+    for (const auto& one : results)
+      CHECK(one.stopped_by ==
+            (one.host == "a" ? stop_reason::rounds_done : stop_reason::no_agreement));
+  }
+}
+
+TEST_CASE("after the loss of a host, a round still has the updates that its rule needs") {
+  for (const std::string kind : {"star", "mesh"}) {
+    CAPTURE(kind);
+    auto drawn = written_scenario("topology.kind=" + kind +
+                                      "; swarm.nodes=7; rounds.quorum=0.7; rounds.max=12; "
+                                      "aggregation.rule=krum; aggregation.byzantine=1",
+                                  {2, 2, 1, 2});
+    drawn.sites = {{}, {}, {1'000'000, 100ms}, {}};
+    drawn.host_faults = {{fault::kill, 3, 1s}};
+    const auto results = actors::run_scenario(drawn).results;
+    const auto first = std::ranges::find(results, "a", &run_result::host);
+    REQUIRE(first != results.end());
+    REQUIRE_MESSAGE(first->succeeded(), first->detail);
+    CHECK(first->per_round.back().accepted == (kind == "star" ? 5 : 2 * 5));
+  }
+}
+
 TEST_CASE("a backup root that trickles does not outlast a deadline of the user's") {
   auto drawn = written_scenario(
       "topology.kind=star; swarm.nodes=3; model.layers=[16, 2000, 10]; rounds.quorum=0.6; "

@@ -55,19 +55,22 @@ std::string lack_of_support(const plan& run, const host_table& hosts, const agre
   for (std::size_t i = 0; i < hosts.size(); ++i)
     unanimous = unanimous && (hosts.weight(i) == 0 || hosts[i].withdrawn || confirms(i));
   if (unanimous) return {};
+  // These settings ask that a part of the swarm goes on by itself.
+  const auto& rounds = run.options.rounds;
+  const bool parts_go_on = rounds.quorum <= 0.5 || rounds.mode == round_mode::asynchronous;
   std::string others;
   for (std::size_t i = 0; i < hosts.size(); ++i) {
     if (hosts.weight(i) == 0) continue;
     const bool said = hosts[i].signature && !hosts[i].withdrawn;
     const bool agrees = confirms(i);
     if (!first_agrees) first_agrees = agrees;
+    if (!agrees) append_listed(others, run.options.hosts.list[i].name);
+    // A host that is only slow belongs to this part, and must not end with another model.
+    const bool is_apart = !hosts.is_reachable(i) || hosts[i].rounds_max > rounds.max;
+    if (!agrees && !said && parts_go_on && is_apart) continue;
     auto& side = agrees ? agreeing : said ? dissenting : silent;
     side += hosts.weight(i);
-    if (!agrees) append_listed(others, run.options.hosts.list[i].name);
   }
-  // These settings ask that a part of the swarm goes on by itself.
-  const auto& rounds = run.options.rounds;
-  if (rounds.quorum <= 0.5 || rounds.mode == round_mode::asynchronous) silent = 0;
   const auto against = dissenting + silent;
   const auto liars = run.liars_tolerated({rounds.max});
   const bool leads = agreeing > against || (agreeing == against && first_agrees.value_or(true));

@@ -218,11 +218,13 @@ void host_stream::count_sent(std::size_t bytes) const {
 void host_stream::note_transfer(std::uint64_t bytes) {
   constexpr std::size_t models_per_sender = 8;  // both ways, with results and repetitions
   const auto& shared = *peer_.run;
-  const auto model =
-      shared.dimension > 0 ? model_bytes_of(shared) : queue_sizes_to(shared, peer_.host).cache;
+  const auto sizes = queue_sizes_to(shared, peer_.host);
+  const auto model = shared.dimension > 0 ? model_bytes_of(shared) : sizes.cache;
+  const transfer_progress::allowance limit{
+      .round_bytes = models_per_sender * model * senders_to(shared, peer_.host),
+      .backlog_bytes = 2 * (sizes.queue + budget_of(shared).long_window)};
   const auto seen =
-      progress_.note(bytes, shared.between_hosts->rounds_closed,
-                     models_per_sender * model * senders_to(shared, peer_.host), peer_.io->now());
+      progress_.note(bytes, shared.between_hosts->rounds_closed, limit, peer_.io->now());
   if (!seen.news.empty()) peer_.report(seen.news);
   if (!shared.work) return;
   if (seen.slow) shared.work->note_slow_transfer();

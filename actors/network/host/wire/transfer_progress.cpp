@@ -6,13 +6,15 @@
 namespace starling::actors {
 
 transfer_progress::verdict transfer_progress::note(std::uint64_t bytes, std::uint64_t round,
-                                                   std::uint64_t bytes_max,
-                                                   messages::time_point now) {
-  if (std::exchange(round_, round) != round) {
+                                                   allowance limit, messages::time_point now) {
+  if (const auto before = std::exchange(round_, round); before != round) {
+    const auto earned = carried_over_ + (round - before.value_or(0)) * limit.round_bytes;
+    carried_over_ = std::min(earned - std::min(earned, bytes_), limit.backlog_bytes);
     bytes_ = 0;
     stalled_ = {};
     began_ = last_ = reported_ = now;
   }
+  const auto bytes_max = limit.round_bytes + carried_over_;
   if (bytes_ > bytes_max) return {};
   bytes_ += std::min(bytes, bytes_max);
   const auto gap = now - std::exchange(last_, now);

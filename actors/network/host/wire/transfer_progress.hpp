@@ -26,9 +26,15 @@ class transfer_progress {
     std::string news{};  ///< For the user, every ten seconds.
   };
 
-  /// `bytes` of a tensor have arrived, here or there. `round` changes when a round closes.
-  verdict note(std::uint64_t bytes, std::uint64_t round, std::uint64_t bytes_max,
-               messages::time_point now);
+  struct allowance {
+    std::uint64_t round_bytes = 0;
+    /// Rounds can close faster than a link carries their tensors, so this much of what they have
+    /// left unused carries over.
+    std::uint64_t backlog_bytes = 0;
+  };
+
+  /// `bytes` of a tensor have arrived, here or there. `round` counts the rounds that have closed.
+  verdict note(std::uint64_t bytes, std::uint64_t round, allowance limit, messages::time_point now);
 
   /// A parcel is under way, and nothing has arrived. Returns whether to `note` it as progress.
   bool excuses_stall(messages::time_point now);
@@ -36,6 +42,7 @@ class transfer_progress {
  private:
   std::optional<std::uint64_t> round_;
   std::uint64_t bytes_ = 0;
+  std::uint64_t carried_over_ = 0;
   messages::duration stalled_{};
   messages::time_point began_;
   messages::time_point last_;
