@@ -72,6 +72,22 @@ TEST_CASE("one result: the record and a warning name a site that is lost") {
   CHECK(std::ranges::count(results, stop_reason::hosts_gone, &run_result::stopped_by) == 2);
 }
 
+TEST_CASE("one result: the record has the rounds of a site whose aggregator is lost") {
+  auto drawn = written_scenario(
+      "topology.kind=hierarchical; topology.branching=3; swarm.nodes=9; rounds.quorum=0.6",
+      {0, 0, 0, 6, 3});
+  auto& hosts = drawn.options.hosts.list;
+  hosts[0].role = host_role::coordinator;
+  hosts[1].role = hosts[2].role = host_role::aggregator;
+  drawn.host_faults = {{actors::host_fault::kind::kill, 2, 130ms}};
+  const auto results = actors::run_scenario(drawn).results;
+  const auto root = std::ranges::find(results, "a", &run_result::host);
+  REQUIRE(root != results.end());
+  const auto& sites = root->agreed.value().record.sites;
+  CHECK(sites[3].rounds == 6);
+  CHECK(sites[4].rounds == 2);
+}
+
 TEST_CASE("one result: a ring says that its models differ") {
   const auto result =
       actors::run_scenario(written_scenario("topology.kind=ring", {3, 4})).results.at(0);

@@ -41,13 +41,15 @@ std::optional<agreement_message> decode_agreement(std::span<const std::uint8_t> 
                                                   std::size_t hosts) {
   auto message = messages::decode<agreement_message>(std::as_bytes(bytes),
                                                      {messages::posting_max, model_chunk_bytes});
-  if (!message || message->what > agreement_message::chunk ||
+  if (!message || message->what > agreement_message::senders ||
       message->bytes.size() > model_chunk_bytes || !messages::is_lowercase_hex(message->nonce, 32))
     return std::nullopt;
   const double epsilon = message->record.epsilon.value();
   if (!std::isfinite(epsilon) || std::signbit(epsilon)) return std::nullopt;
   const bool has_record =
       message->what == agreement_message::report || message->what == agreement_message::signature;
+  if (message->what == agreement_message::senders && message->bytes.size() != hosts)
+    return std::nullopt;
   if (has_record && !is_plausible(message->record, hosts)) return std::nullopt;
   return *std::move(message);
 }

@@ -36,6 +36,7 @@ struct agreement_message {
     withdrawal,  ///< Its run has failed; privacy as in a report.
     request,     ///< For the model with hash `text`, from byte `number`.
     chunk,       ///< The answer; without bytes, the sender lacks the model.
+    senders,     ///< A lower aggregator has closed round `number`. `bytes`: 1 for each host in it.
   };
 
   std::uint8_t what = hello;

@@ -75,12 +75,35 @@ void host_table::count_senders(const member_report& report) {
   if (report.round.value > 1) established_ = true;
   if (std::exchange(owes_hello_, false)) introduce(std::nullopt);
   if (!report.failure.empty()) return;
+  const auto nodes = plan_->graph->nodes();
+  std::vector<std::uint8_t> accepted;  // by host
   for (const auto sender : report.senders) {
-    if (sender.value >= plan_->graph->nodes()) continue;
-    auto& site = entries_[plan_->home->host_of(sender)];
-    if (report.round.value <= site.last_round) continue;
-    site.last_round = report.round.value;
-    ++site.rounds;
+    if (sender.value >= nodes) continue;
+    const auto host = plan_->home->host_of(sender);
+    count_round(host, report.round.value);
+    accepted.resize(size());
+    accepted[host] = 1;
+  }
+  // The root counts too, because this host may be gone or have restarted when the run ends.
+  if (report.member.value < nodes || plan_->home->root() == here_ || accepted.empty()) return;
+  post({.what = agreement_message::senders, .number = report.round.value, .bytes = accepted},
+       plan_->home->root());
+}
+
+void host_table::count_round(std::size_t host, std::uint64_t round) {
+  auto& site = entries_[host];
+  if (round <= site.last_round) return;
+  site.last_round = round;
+  ++site.rounds;
+}
+
+/// A host speaks only for the nodes below its own aggregators.
+void host_table::count_below(std::size_t host, const agreement_message& message) {
+  const auto& home = *plan_->home;
+  for (messages::node_id node{0}; node.value < plan_->graph->nodes(); ++node.value) {
+    const auto above = plan_->graph->parent(node);
+    if (above && home.host_of(*above) == host && message.bytes[home.host_of(node)] != 0)
+      count_round(home.host_of(node), message.number);
   }
 }
 
@@ -130,6 +153,8 @@ void host_table::note(std::size_t host, const agreement_message& message) {
     case agreement_message::signature:
       if (!from.signature || from.signature->number < message.number) from.signature = message;
       return;
+    case agreement_message::senders:
+      return count_below(host, message);
     default:
       return;
   }

@@ -24,7 +24,7 @@ class host_table {
     bool overdue = false;   ///< It has missed a deadline, and is not waited for until it reports.
     bool expected = false;  ///< It was there to the end, so it is awaited without a connection.
     std::uint64_t rounds_max = 0;
-    std::uint64_t rounds = 0;  ///< In which a member here accepted an update from there.
+    std::uint64_t rounds = 0;  ///< In which its updates were accepted here, or below this root.
     std::uint64_t last_round = 0;
     double epsilon = 0;  ///< Its forecast, until it reports or withdraws.
     std::string history{};
@@ -70,6 +70,8 @@ class host_table {
   void replicate(root_state state);
 
  private:
+  void count_round(std::size_t host, std::uint64_t round);
+  void count_below(std::size_t host, const agreement_message& message);
   void answer_newcomer();
   void note(std::size_t host, const agreement_message& message);
   void introduce(std::optional<std::size_t> to);

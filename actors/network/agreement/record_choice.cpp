@@ -64,7 +64,8 @@ agreed_record middle_record(std::vector<host_statement> all) {
 
 std::vector<site_record> merged_sites(const plan& run, std::span<const host_statement> reports,
                                       std::uint64_t rounds) {
-  // Only in a mesh does every host see every update. In a tree, the host above a site counts.
+  // Only in a mesh does every host see every update. In a tree, the host above a site counts,
+  // and tells the root.
   const auto liars = run.graph->kind() == "mesh" ? liars_among(run, reports) : 0;
   std::vector<site_record> sites;
   messages::node_id first{0};
@@ -77,7 +78,7 @@ std::vector<site_record> merged_sites(const plan& run, std::span<const host_stat
     const agreed_record* own = nullptr;
     for (const auto& one : reports) {
       if (one.host == number) own = one.record;
-      if (above && one.host != run.home->host_of(*above)) continue;
+      if (above && one.host != run.home->host_of(*above) && one.host != run.home->root()) continue;
       const auto& seen = one.record->sites[number];
       const auto weight = run.graph->aggregators() > 0 ? 1 : one.weight;
       counts.emplace_back(host.nodes > 0 ? seen.rounds : 0, weight);

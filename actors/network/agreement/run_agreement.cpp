@@ -49,7 +49,8 @@ void run_agreement::hear(const host_event& event, time_point now) {
   if (message->what == agreement_message::evaluation) {
     evaluations_.add(event.host, message->number,
                      {message->loss.value(), message->accuracy.value(), message->size});
-  } else if (message->what >= agreement_message::request &&
+  } else if ((message->what == agreement_message::request ||
+              message->what == agreement_message::chunk) &&
              models_.receive(event.host, *message, now) && due_) {
     due_ = now + plan_->options.hosts.finish_within;
   }

@@ -25,3 +25,10 @@ TEST_CASE("agreement: a report must fit the swarm") {
   report.record.epsilon = -1.0;
   CHECK_FALSE(actors::decode_agreement(encode_agreement(report), 1));
 }
+
+TEST_CASE("agreement: the senders of a round have one byte for each host") {
+  const actors::agreement_message senders{
+      .what = actors::agreement_message::senders, .bytes = {0, 1}, .nonce = std::string(32, 'a')};
+  CHECK(actors::decode_agreement(encode_agreement(senders), 2).value().bytes == senders.bytes);
+  CHECK_FALSE(actors::decode_agreement(encode_agreement(senders), 3));
+}
