@@ -6,6 +6,7 @@
 #include <map>
 #include <stdexcept>
 #include <string>
+#include <utility>
 
 #include "actors/core/swarm/monitor/progress.hpp"
 #include "actors/core/task/crowd.hpp"
@@ -75,20 +76,30 @@ void progress::judge_models(round_report& report, open_round& r) {
   if (!std::isfinite(report.accuracy_min))
     report.accuracy_min = report.accuracy_max = unknown_figure;
   if (report.loss_min > report.loss_max) report.loss_min = report.loss_max = unknown_figure;
-  result_.model = robust_mean_of(models, liars);
+  auto earlier = std::exchange(result_.model, robust_mean_of(models, liars));
+  const auto f =
+      liars > 0 ? plan_->live.rules->at({report.round})->byzantine(plan_->options.nodes) : 0;
+  if (!plan_->home && !tree() && models.size() <= 2 * f &&
+      static_cast<std::size_t>(std::ranges::count(models, result_.model)) <= f) {
+    // Liars could decide the mean of so few, so the last result stands in for the missing nodes.
+    const bool knows_all_rounds = !plan_->resumed || reported_before_ > 0;  // from a snapshot
+    if (earlier.empty() && knows_all_rounds) earlier = plan_->model_in(plan_->initial);
+    const bool fills_in = !earlier.empty() && earlier.size() == result_.model.size();
+    if (fills_in) {
+      auto filled = models;
+      filled.resize(2 * f + 1, earlier);
+      result_.model = robust_mean_of(filled, f);
+    }
+    const auto warning = std::string("too few nodes closed some rounds") +
+                         (fills_in ? ", so their result partly rests on the model before them"
+                                   : " to keep false models out of their result");
+    if (std::ranges::count(result_.warnings, warning) == 0) result_.warnings.push_back(warning);
+  }
   const bool one =
       std::ranges::all_of(models, [&](const tensor& m) { return m.same_storage(result_.model); });
   models_differed_ =
       models_differed_ ||
       (!one && std::ranges::any_of(models, [&](const tensor& m) { return m != result_.model; }));
-  const auto f =
-      liars > 0 ? plan_->live.rules->at({report.round})->byzantine(plan_->options.nodes) : 0;
-  if (!plan_->home && !tree() && models.size() <= 2 * f &&
-      static_cast<std::size_t>(std::ranges::count(models, result_.model)) <= f) {
-    const std::string warning =
-        "too few nodes closed some rounds to keep false models out of their result";
-    if (std::ranges::count(result_.warnings, warning) == 0) result_.warnings.push_back(warning);
-  }
   // A node's figures are not always those of the model that it reports. External members evaluate
   // on different data, and some on none. Other nodes include what they have not exchanged.
   const auto& exchange = plan_->options.exchange;
