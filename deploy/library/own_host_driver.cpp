@@ -221,6 +221,8 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
   if (auto wrong = refuse_place(flags, run)) return messages::failure{*std::move(wrong)};
   const auto mine = std::ranges::find(hosts.list, flags.name, &host_options::name);
   if (flags.key.empty()) return flag_error("--key", "a host needs its key file");
+  if (const auto at = actors::parse_address(flags.listen); !at && !flags.listen.empty())
+    return flag_error("--listen", at.error());
   const auto seeds = read_key_file(flags.key);
   if (!seeds) return flag_error("--key", seeds.error());
   messages::identity self(seeds->signing, seeds->agreement);

@@ -541,7 +541,7 @@ class Hosts(unittest.TestCase):
         self.refused(file, "--key", "a.key", "--as", "b", says="its peer is not that of the key")
         self.refused(file, "--key", "d.key", "--as", "a", says="--key: d.key")
         self.refused(*a, "--listen", "0.0.0.0:7600", says="need mutual TLS")
-        self.refused(*a, "--listen", "here", says="has no port")
+        self.refused(*a, "--listen", "here", says="--listen: 'here' has no port")
         self.refused(*a, "--certificate", "a.key", says="mutual TLS needs a certificate, its key")
         self.refused(*a, "--ca", "nowhere.pem", says="--ca: nowhere.pem")
         self.refused(*a, "--set", "swarm.nodes=7", says="the hosts have 6 nodes, the swarm 7")

@@ -91,13 +91,16 @@ void check_minimum(const hosts_options& hosts) {
                       "only " + std::to_string(sites) + " listed hosts have nodes that train");
 }
 
-void check_backup_roots(const swarm_options& o, const topology& graph) try {
+void check_backup_roots(const swarm_options& o, const topology& graph) {
   if (o.hosts.backup_roots.empty() || graph.aggregators() == 0) return;
-  if (o.hosts.list.empty()) throw std::invalid_argument("there is no hosts.list");
-  static_cast<void>(
-      residence(o.hosts.list, 0, graph.nodes(), graph.aggregators()).root_candidates(o.hosts));
-} catch (const std::invalid_argument& problem) {
-  throw invalid_swarm("hosts.backup_roots", problem.what());
+  if (o.hosts.list.empty()) throw invalid_swarm("hosts.backup_roots", "there is no hosts.list");
+  std::optional<residence> home;
+  try {
+    home.emplace(o.hosts.list, 0, graph.nodes(), graph.aggregators());
+    static_cast<void>(home->root_candidates(o.hosts));
+  } catch (const std::invalid_argument& problem) {
+    throw invalid_swarm(home ? "hosts.backup_roots" : "hosts.list", problem.what());
+  }
 }
 
 void check_observers(const swarm_options& o) {
