@@ -136,9 +136,13 @@ TEST_CASE("hosts whose rounds have outrun the link do not succeed with different
     drawn.options.rounds.quorum = 0.5;
     if (asynchronous) drawn.options.rounds.mode = round_mode::asynchronous;
     drawn.sites.assign(2, {16'000, 25ms});
-    CHECK(result_of_a(drawn).agreed.value().signatures.size() == 2);
+    const auto agreed = result_of_a(drawn);
+    CHECK(agreed.agreed.value().signatures.size() == 2);
+    CHECK(agreed.warnings.at(0).starts_with(
+        "no other host that finished has used any update of: a, b"));
 
     drawn.options.rounds.deadline_given = true;  // so nobody waits for the backlog
+    drawn.tamper = [](actors::plan& run) { run.options.rounds.max -= run.home->here(); };
     const auto results = actors::run_scenario(drawn).results;
     REQUIRE(results.size() == 2);
     for (const auto& one : results)

@@ -86,6 +86,7 @@ TEST_CASE("one result: the record has the rounds of a site whose aggregator is l
   const auto& sites = root->agreed.value().record.sites;
   CHECK(sites[3].rounds == 6);
   CHECK(sites[4].rounds == 2);
+  CHECK(root->warnings.at(0).starts_with("the run went on with fewer sites: e (2 of 6 rounds"));
 }
 
 TEST_CASE("one result: a ring says that its models differ") {

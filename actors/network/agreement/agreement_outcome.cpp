@@ -25,7 +25,8 @@ void warn_of_sites(const plan& run, const signed_result& agreed,
   for (std::size_t i = 0; i < sites.size(); ++i) {
     const auto& host = run.options.hosts.list[i];
     if (sites[i].state == "older release") append_listed(older, host.name);
-    const bool missed = sites[i].rounds < most && (needs_all || sites[i].rounds == 0);
+    const bool missed_most = rounds.sample >= 1 ? 2 * sites[i].rounds < most : sites[i].rounds == 0;
+    const bool missed = sites[i].rounds < most && (needs_all || missed_most);
     if (!host.is_site() || (sites[i].state != "absent" && !missed)) continue;
     append_listed(fewer, host.name + " (" + std::to_string(sites[i].rounds) + " of " +
                              std::to_string(agreed.record.rounds) + " rounds" +
@@ -36,6 +37,24 @@ void warn_of_sites(const plan& run, const signed_result& agreed,
   if (!older.empty())
     warnings.push_back("hosts of an older release cannot confirm the result: " + older);
   if (!dissenters.empty()) warnings.push_back("hosts have signed for another model: " + dissenters);
+}
+
+/// Among peers, the record also counts the rounds in which a site used only its own update.
+void warn_of_isolation(const plan& run, const host_table& hosts,
+                       std::vector<std::string>& warnings) {
+  if (run.graph->aggregators() > 0 || run.buckets) return;  // a bucket's mean hides its senders
+  const auto reports = hosts.statements(&host_table::entry::report);
+  std::string isolated;
+  for (const auto& site : reports) {
+    const auto accepted_by = [&](const host_statement& one) {
+      return one.record->sites[site.host].rounds > 0;
+    };
+    if (reports.size() > 1 && accepted_by(site) && std::ranges::count_if(reports, accepted_by) == 1)
+      append_listed(isolated, run.options.hosts.list[site.host].name);
+  }
+  if (isolated.empty()) return;
+  warnings.push_back("no other host that finished has used any update of: " + isolated +
+                     "\nhint: use synchronous rounds with a higher rounds.quorum");
 }
 
 }  // namespace
@@ -59,6 +78,7 @@ std::string lack_of_support(const plan& run, const host_table& hosts, const agre
   const auto& rounds = run.options.rounds;
   const bool parts_go_on = rounds.quorum <= 0.5 || rounds.mode == round_mode::asynchronous;
   std::string others;
+  bool is_any_slow = false;
   for (std::size_t i = 0; i < hosts.size(); ++i) {
     if (hosts.weight(i) == 0) continue;
     const bool said = hosts[i].signature && !hosts[i].withdrawn;
@@ -66,8 +86,8 @@ std::string lack_of_support(const plan& run, const host_table& hosts, const agre
     if (!first_agrees) first_agrees = agrees;
     if (!agrees) append_listed(others, run.options.hosts.list[i].name);
     // A host that is only slow belongs to this part, and must not end with another model.
-    const bool is_apart = !hosts.is_reachable(i) || hosts[i].rounds_max > rounds.max;
-    if (!agrees && !said && parts_go_on && is_apart) continue;
+    if (!agrees && !said && parts_go_on && !hosts.is_reachable(i)) continue;
+    is_any_slow = is_any_slow || (!agrees && !said && hosts.is_reachable(i));
     auto& side = agrees ? agreeing : said ? dissenting : silent;
     side += hosts.weight(i);
   }
@@ -75,7 +95,10 @@ std::string lack_of_support(const plan& run, const host_table& hosts, const agre
   const auto liars = run.liars_tolerated({rounds.max});
   const bool leads = agreeing > against || (agreeing == against && first_agrees.value_or(true));
   if (leads && (liars == 0 || dissenting <= liars)) return {};
-  return "too few hosts have confirmed the model of this host; not " + others;
+  return "too few hosts have confirmed the model of this host; missing: " + others +
+         (is_any_slow ? "; a connected host has not answered in time: on slow links, remove "
+                        "rounds.deadline or raise hosts.finish_within"
+                      : "");
 }
 
 void add_record(const plan& run, const host_table& hosts, const agreed_record& record,
@@ -92,7 +115,10 @@ void add_record(const plan& run, const host_table& hosts, const agreed_record& r
   }
   if (!is_signed && !result.succeeded() && run.root_elsewhere())
     agreed.record.sites.clear();  // only the root counts them
-  if (result.succeeded()) warn_of_sites(run, agreed, result.warnings);
+  if (result.succeeded()) {
+    warn_of_sites(run, agreed, result.warnings);
+    warn_of_isolation(run, hosts, result.warnings);
+  }
   if (!run.privacy) return;
   std::string rested;
   for (std::size_t i = 0; i < hosts.size(); ++i) {
