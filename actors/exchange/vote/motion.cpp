@@ -12,6 +12,20 @@ namespace starling::actors {
 
 using messages::tensor;
 
+namespace {
+
+/// How far apart rounding alone can put two aggregates of the same values.
+template <class Real>
+double rounding_distance(std::span<const Real> model) {
+  constexpr double units_in_last_place = 16;
+  double sum = 0;
+  for (const double value : model) sum += value * value;
+  if (!std::isfinite(sum)) return 0;
+  return units_in_last_place * std::numeric_limits<Real>::epsilon() * std::sqrt(sum);
+}
+
+}  // namespace
+
 double distance(const tensor& a, const tensor& b) {
   constexpr double never = std::numeric_limits<double>::infinity();
   if (a.size() != b.size() || a.precision() != b.precision()) return never;
@@ -36,7 +50,10 @@ double reach_of(std::span<const messages::contribution> heard, const tensor& mod
   for (const auto& c : heard) far.push_back(distance(c.parameters, model));
   const auto middle = far.begin() + static_cast<std::ptrdiff_t>(far.size() / 2);
   std::nth_element(far.begin(), middle, far.end());
-  return *middle;
+  // Equal updates would give a radius of 0, although their mean depends on how many were heard.
+  const bool narrow = model.precision() == messages::precision::float32;
+  return std::max(*middle,
+                  narrow ? rounding_distance(model.values()) : rounding_distance(model.doubles()));
 }
 
 messages::model_hash hash_of(const tensor& model) {

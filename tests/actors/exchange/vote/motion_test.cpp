@@ -51,6 +51,12 @@ TEST_CASE("the reach is the middle of the distances, of an even number the upper
   CHECK(reach({1, 2, 3, 4, 5, 6, 7, 8, 9, 1e30F, 1e30F, 1e30F, 1e30F}, 0) == 7);
 }
 
+TEST_CASE("the reach of equal updates covers the rounding of their mean, and little more") {
+  const double radius = reach({3, 3, 3}, 3);
+  CHECK(radius >= actors::distance(of({3}), of({std::nextafter(3.0F, 4.0F)})));
+  CHECK(radius < 1e-5);
+}
+
 TEST_CASE("models of the same bits have the same hash") {
   CHECK(actors::hash_of(of({1, 2})) == actors::hash_of(of({1, 2})));
   CHECK(actors::hash_of(of({1, 2})) != actors::hash_of(of({2, 1})));
