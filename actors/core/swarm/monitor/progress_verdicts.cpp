@@ -16,6 +16,24 @@ namespace starling::actors {
 
 using messages::tensor;
 
+namespace {
+
+/// Liars could decide the mean of so few models, so the last result stands in for the missing ones.
+void fill_in_missing(std::vector<tensor> models, std::size_t liars, const tensor& earlier,
+                     run_result& into) {
+  const bool fills_in = !earlier.empty() && earlier.size() == into.model.size();
+  if (fills_in) {
+    models.resize(2 * liars + 1, earlier);
+    into.model = robust_mean_of(models, liars);
+  }
+  const auto warning = std::string("too few nodes closed some rounds") +
+                       (fills_in ? ", so their result partly rests on the model before them"
+                                 : " to keep false models out of their result");
+  if (std::ranges::count(into.warnings, warning) == 0) into.warnings.push_back(warning);
+}
+
+}  // namespace
+
 /// The swarm's model, and the spread over the honest nodes.
 void progress::judge(round_report& report, open_round& r) {
   if (r.verdicts.empty()) return;
@@ -81,19 +99,9 @@ void progress::judge_models(round_report& report, open_round& r) {
       liars > 0 ? plan_->live.rules->at({report.round})->byzantine(plan_->options.nodes) : 0;
   if (!plan_->home && !tree() && models.size() <= 2 * f &&
       static_cast<std::size_t>(std::ranges::count(models, result_.model)) <= f) {
-    // Liars could decide the mean of so few, so the last result stands in for the missing nodes.
     const bool knows_all_rounds = !plan_->resumed || reported_before_ > 0;  // from a snapshot
     if (earlier.empty() && knows_all_rounds) earlier = plan_->model_in(plan_->initial);
-    const bool fills_in = !earlier.empty() && earlier.size() == result_.model.size();
-    if (fills_in) {
-      auto filled = models;
-      filled.resize(2 * f + 1, earlier);
-      result_.model = robust_mean_of(filled, f);
-    }
-    const auto warning = std::string("too few nodes closed some rounds") +
-                         (fills_in ? ", so their result partly rests on the model before them"
-                                   : " to keep false models out of their result");
-    if (std::ranges::count(result_.warnings, warning) == 0) result_.warnings.push_back(warning);
+    fill_in_missing(models, f, earlier, result_);
   }
   const bool one =
       std::ranges::all_of(models, [&](const tensor& m) { return m.same_storage(result_.model); });
