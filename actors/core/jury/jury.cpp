@@ -9,6 +9,7 @@
 #include "actors/core/jury/running_statistics.hpp"
 #include "actors/core/reports/run_result.hpp"
 #include "aggregation/robust/claim_bounds.hpp"
+#include "aggregation/robust/coordinate_wise/median.hpp"
 #include "messages/types/random.hpp"
 #include "optimizers/state.hpp"
 
@@ -38,6 +39,14 @@ std::vector<counted_proposal> counted_of(std::span<const messages::contribution>
     if (seen) ++next;
   }
   return out;
+}
+
+/// A node that is idle, observes or has restarted has no update of its own to compare others with.
+/// Where the rule assumes an honest majority, the median is safe in its place.
+bool needs_median(const plan& run, const aggregation::rule& rule,
+                  const messages::result<messages::combination, aggregation::rule_error>& tried) {
+  return !tried && tried.error() == aggregation::rule_error::nobody_trusted &&
+         !run.options.aggregation.trusted && rule.traits().needs_byzantine;
 }
 
 }  // namespace
@@ -154,6 +163,9 @@ jury::verdict jury::decide_with(std::span<const messages::contribution> heard, s
                       ? combine_without_statistics(*rule_, heard, context, statistics,
                                                    plan_->fragments().begin(round))
                       : rule_->combine(heard, context);
+  if (needs_median(*plan_, *rule_, combined)) {
+    combined = aggregation::median().combine(heard, context);
+  }
   if (combined) {
     for (const auto& j : combined->judgements) {
       out.refused.push_back({j.peer, j.why, j.measured, j.limit});
@@ -227,6 +239,11 @@ std::string jury::failure(aggregation::rule_error why, std::size_t n, std::size_
   using aggregation::rule_error;
   const std::string name(aggregation::to_string(why));
   if (n == 0) return name + ": no update is usable";
+  if (why == rule_error::nobody_trusted) {
+    const auto reference = plan_->options.aggregation.trusted.value_or(self_);
+    return name + ": " + in_force_->name + " has no usable update of node " +
+           std::to_string(reference.value) + " to compare with; see aggregation.trusted";
+  }
   const bool illegal = why == rule_error::too_few_contributions || why == rule_error::too_costly;
   const auto sentence = illegal ? aggregation::refuse_illegal(*rule_, n, f) : std::nullopt;
   return name + ": " +

@@ -39,6 +39,22 @@ TEST_CASE("a jury applies the rule that is in force in the round") {
   CHECK(number(j.decide(all, {2}, {}).combined->parameters) == 3);
 }
 
+TEST_CASE("a node without an update of its own takes the median in place of monna") {
+  const auto decide = [](aggregation_options o) {
+    return jury(node_id{9}, believing(std::move(o))).decide(heard({0, 1, 900}), {1}, number(0));
+  };
+  aggregation_options o;
+  o.rule = rule::monna{1};
+  CHECK(number(decide(o).combined.value().parameters) == 1);
+  o.trusted = node_id{7};
+  CHECK(decide(o).failure ==
+        "nobody_trusted: monna has no usable update of node 7 to compare with; see "
+        "aggregation.trusted");
+  o = {};
+  o.rule = rule::fltrust{};  // it assumes no honest majority
+  CHECK_FALSE(decide(o).combined);
+}
+
 TEST_CASE("the rule and the detector of a jury leave their parts to the plan's workers") {
   struct counting final : aggregation::kernels::workers {
     void each(std::size_t count, const std::function<void(std::size_t)>& part) const override {
