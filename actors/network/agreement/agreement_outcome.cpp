@@ -19,6 +19,8 @@ void warn_of_sites(const plan& run, const signed_result& agreed,
       rounds.mode != round_mode::asynchronous && rounds.quorum >= 1 && rounds.sample >= 1;
   const auto& sites = agreed.record.sites;
   const auto most = std::ranges::max(sites, {}, &site_record::rounds).rounds;
+  const auto is_uncounted = uncounted_sites(run, sites);
+  std::string uncounted;
   std::string fewer;
   std::string older;
   std::string dissenters;
@@ -26,7 +28,8 @@ void warn_of_sites(const plan& run, const signed_result& agreed,
     const auto& host = run.options.hosts.list[i];
     if (sites[i].state == "older release") append_listed(older, host.name);
     const bool missed_most = rounds.sample >= 1 ? 2 * sites[i].rounds < most : sites[i].rounds == 0;
-    const bool missed = sites[i].rounds < most && (needs_all || missed_most);
+    if (is_uncounted[i]) append_listed(uncounted, host.name);
+    const bool missed = !is_uncounted[i] && sites[i].rounds < most && (needs_all || missed_most);
     if (!host.is_site() || (sites[i].state != "absent" && !missed)) continue;
     append_listed(fewer, host.name + " (" + std::to_string(sites[i].rounds) + " of " +
                              std::to_string(agreed.record.rounds) + " rounds" +
@@ -36,6 +39,8 @@ void warn_of_sites(const plan& run, const signed_result& agreed,
   if (!fewer.empty()) warnings.push_back("the run went on with fewer sites: " + fewer);
   if (!older.empty())
     warnings.push_back("hosts of an older release cannot confirm the result: " + older);
+  if (!uncounted.empty())
+    warnings.push_back("the record omits the rounds of sites below an older release: " + uncounted);
   if (!dissenters.empty()) warnings.push_back("hosts have signed for another model: " + dissenters);
 }
 

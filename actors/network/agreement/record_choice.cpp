@@ -92,4 +92,14 @@ std::vector<site_record> merged_sites(const plan& run, std::span<const host_stat
   return sites;
 }
 
+std::vector<bool> uncounted_sites(const plan& run, std::span<const site_record> sites) {
+  std::vector<bool> uncounted(sites.size());
+  for (messages::node_id node{0}; node.value < run.graph->nodes(); ++node.value) {
+    const auto above = run.graph->parent(node);
+    if (above && sites[run.home->host_of(*above)].state == "older release")
+      uncounted[run.home->host_of(node)] = true;
+  }
+  return uncounted;
+}
+
 }  // namespace starling::actors

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/network/agreement/record_choice.hpp"
+#include "tests/actors/small_swarm.hpp"
 
 using namespace starling;
 
@@ -15,4 +16,15 @@ TEST_CASE("record choice: a record needs more weight than may lie") {
   CHECK(actors::middle_record(all).rounds == 8);
   all.push_back({3, 1, &honest});
   CHECK(actors::backed_record(all, 1, false).value().model_hash == "bb");
+}
+
+TEST_CASE("record choice: the sites below an aggregator of an older release are uncounted") {
+  const auto run = small_swarm::plan_of(topology::hierarchical{2, 2}, 4, 1);
+  std::vector<host_options> hosts{{"a", "", 2}, {"b", "", 1}, {"c", "", 1}};
+  hosts[1].role = hosts[2].role = host_role::aggregator;  // b for a, and c for b and c
+  run->home = std::make_shared<actors::residence>(hosts, 0, 4, run->graph->aggregators());
+  std::vector<site_record> sites(3, {.state = "finished"});
+  CHECK(actors::uncounted_sites(*run, sites) == std::vector{false, false, false});
+  sites[1].state = "older release";
+  CHECK(actors::uncounted_sites(*run, sites) == std::vector{true, false, false});
 }
