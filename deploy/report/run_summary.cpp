@@ -278,7 +278,7 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
   };
   const bool told = !result.detail.empty() && diagnosis.empty();
   if (!result.host.empty()) {
-    line("host", printable(result.host) + ", with nodes: " + node_range(own_nodes(result)));
+    line("host", printable(result.host) + ", node numbers: " + node_range(own_nodes(result)));
   }
   line("stopped by",
        std::string(to_string(result.stopped_by)) + (told ? ": " + printable(result.detail) : ""));

@@ -48,7 +48,7 @@ TEST_CASE("the summary of a large swarm stays short and clean") {
 
 TEST_CASE("a host's summary names it, and says what its accuracy and its bytes are of") {
   const auto text = summary(testing::sample_host_run().result);
-  CHECK(occurrences(text, "  host         south, with nodes: 1\n") == 1);
+  CHECK(occurrences(text, "  host         south, node numbers: 1\n") == 1);
   CHECK(occurrences(text, "  accuracy     89.00 %   on this host's data\n") == 1);
   CHECK(occurrences(text, "2.00 KiB to other hosts   all messages, uncompressed: 3.00 MiB\n") == 1);
   CHECK(occurrences(text, "kept out") == 0);
