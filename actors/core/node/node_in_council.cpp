@@ -12,6 +12,15 @@ namespace starling::actors {
 using messages::round_number;
 using messages::time_point;
 
+namespace {
+
+/// The vote can end on any other model only if more than f voters are faulty.
+bool is_usable(const messages::tensor& decided, const messages::tensor& own, bool size_is_fixed) {
+  return decided.all_finite() && (!size_is_fixed || own.empty() || decided.size() == own.size());
+}
+
+}  // namespace
+
 void node::convene() {
   const ballot::options how{plan_->roster().voters(), plan_->voting_liars(),
                             plan_->options.coordination.wait};
@@ -120,8 +129,14 @@ void node::take_decision(effects& out) {
   if (!decision) return;
   const bool of_this_round = state_ == state::deciding && decision->round == number_;
   const bool failed = of_this_round && decision->own && !v.combined;
+  auto failure = of_this_round ? std::move(v.failure) : std::string();
   if (of_this_round && decision->own && v.combined) {
     strategy_->adopt(*v.combined, decision->round);
+  } else if (!failed &&
+             !is_usable(decision->model, strategy_->parameters(), plan_->dimension > 0)) {
+    failure =
+        "the decided model is not finite or has the wrong size, so more voters are faulty than "
+        "coordination.byzantine allows";
   } else if (!failed) {
     messages::combination whole;
     whole.parameters = decision->model;
@@ -129,8 +144,7 @@ void node::take_decision(effects& out) {
   }
   number_ = adopted_ = decision->round;
   v.committed = decision->what;
-  report_closed(out, of_this_round ? v.accepted : 0,
-                of_this_round ? std::move(v.failure) : std::string());
+  report_closed(out, of_this_round ? v.accepted : 0, std::move(failure));
   if (of_this_round && decision->own) out.reports.back().counted = std::move(v.counted);
   v.combined.reset();
   late_distances_.clear();
