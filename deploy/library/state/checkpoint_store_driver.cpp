@@ -68,6 +68,25 @@ std::string checkpoint_store::try_out() const {
   return trial.place().as_it_is ? std::string() : trial.write("trial");
 }
 
+namespace {
+
+/// Another file with the name `kept` moves to the first free one of `kept`.1, `kept`.2 and so on.
+std::error_code keep_as(const fs::path& file, const fs::path& kept) {
+  std::error_code error;
+  if (fs::equivalent(file, kept, error)) return {};
+  auto unused = kept;
+  for (int i = 1; fs::exists(fs::symlink_status(unused, error)); ++i)
+    unused = kept.string() + '.' + std::to_string(i);
+  error.clear();
+  if (unused != kept) fs::rename(kept, unused, error);
+  if (error) return error;
+  fs::create_hard_link(file, kept, error);
+  if (error) fs::copy_file(file, kept, error);
+  return error;
+}
+
+}  // namespace
+
 std::string checkpoint_store::keep_newer(messages::round_number start) const {
   std::error_code error;
   const auto place = actors::place_of(path_);
@@ -77,9 +96,7 @@ std::string checkpoint_store::keep_newer(messages::round_number start) const {
   if (old && old->round <= start) return {};
   const auto round = old ? std::to_string(old->round.value) : "";
   const fs::path kept = place.path.string() + (old ? ".round-" + round : ".previous");
-  fs::remove(kept, error);
-  fs::create_hard_link(place.path, kept, error);
-  if (error) fs::copy_file(place.path, kept, error);
+  error = keep_as(place.path, kept);
   const auto found = old ? path_.string() + " holds a checkpoint of round " + round +
                                ", and this run starts at round " + std::to_string(start.value + 1)
                          : "checkpoint.path " + old.error();

@@ -154,6 +154,15 @@ TEST_CASE("a run that starts before the checkpoint at its path keeps that one un
   CHECK(says(store.keep_newer({0}), "state.round-5"));  // a second restart spares the first
   CHECK(store.read(here.path() / "state.round-12")->round == twelve.round);
 
+  CHECK(says(store.keep_newer({0}), "state.round-5"));
+  CHECK_FALSE(std::filesystem::exists(here.path() / "state.round-5.1"));  // it is the same file
+  const auto first = here.text("state.round-5");
+  five.notes["run"] = "second";
+  REQUIRE(store.write(five).empty());
+  CHECK(says(store.keep_newer({0}), "state.round-5"));
+  CHECK(here.text("state.round-5") == here.written());
+  CHECK(here.text("state.round-5.1") == first);
+
   const auto plain = here.written();
   CHECK(says(here.store("own.key").keep_newer({20}), "state.previous"));
   REQUIRE(here.store("own.key").write(twelve).empty());
