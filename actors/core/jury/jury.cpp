@@ -172,6 +172,10 @@ jury::verdict jury::decide_with(std::span<const messages::contribution> heard, s
     }
     if (!counted.shares.empty()) {
       out.counted = counted_of(all, heard, counted.shares, rule_->uses_weights());
+      // An update that serves only as the reference has not been kept out.
+      std::erase_if(out.counted, [&](const counted_proposal& c) {
+        return c.share == 0 && c.peer == context.trusted && rule_->needs_trusted();
+      });
     }
     out.combined = std::move(combined).value();
   } else {

@@ -55,6 +55,16 @@ TEST_CASE("a node without an update of its own takes the median in place of monn
   CHECK_FALSE(decide(o).combined);
 }
 
+TEST_CASE("the reference of fltrust is not reported as kept out") {
+  aggregation_options o;
+  o.rule = rule::fltrust{};
+  const auto counted =
+      jury(node_id{0}, believing(o)).decide(heard({1, 1, -1}), {1}, number(0)).counted;
+  REQUIRE(counted.size() == 2);
+  CHECK((counted[0].peer == node_id{1} && counted[0].share == 1));
+  CHECK((counted[1].peer == node_id{2} && counted[1].share == 0));
+}
+
 TEST_CASE("the rule and the detector of a jury leave their parts to the plan's workers") {
   struct counting final : aggregation::kernels::workers {
     void each(std::size_t count, const std::function<void(std::size_t)>& part) const override {
