@@ -168,6 +168,39 @@ TEST_CASE("after the loss of a host, a round still has the updates that its rule
   }
 }
 
+TEST_CASE("hosts that the rule needs are awaited as soon as they have restarted") {
+  for (const std::string kind : {"star", "mesh"}) {
+    for (const auto away : {500ms, 6000ms}) {
+      INFO(kind, " ", away.count());
+      auto drawn = written_scenario("topology.kind=" + kind +
+                                        "; swarm.nodes=4; aggregation.rule=median; "
+                                        "aggregation.byzantine=1",
+                                    {1, 1, 1, 1});
+      drawn.options.rounds = {.max = 60};
+      drawn.options.faults.work = 20ms;
+      drawn.sites.assign(4, {1'000'000, 20ms});
+      drawn.host_faults = {{fault::restart, 2, 1s, away}, {fault::restart, 3, 1s, away}};
+      for (const auto& round : result_of_a(drawn).per_round) CHECK(round.failed == 0);
+    }
+  }
+}
+
+TEST_CASE("a slow host rejoins rounds that have outrun its link") {
+  for (const std::string kind : {"star", "mesh"}) {
+    CAPTURE(kind);
+    auto drawn =
+        written_scenario("swarm.nodes=4; evaluation.every=0; topology.kind=" + kind, {1, 1, 1, 1});
+    drawn.options.rounds = {.max = 1500};
+    drawn.options.faults.work = 3ms;
+    drawn.sites = {{}, {}, {}, {8000, 100ms}};
+    drawn.host_faults = {{fault::partition, 3, 5s, 8s}};
+    const auto result = result_of_a(drawn);
+    CHECK(result.agreed.value().signatures.size() == 4);
+    CHECK(result.agreed.value().record.sites[3].rounds > 100);
+    CHECK(std::ranges::max(result.per_round, {}, &round_report::seconds).seconds < 30);
+  }
+}
+
 TEST_CASE("a backup root that trickles does not outlast a deadline of the user's") {
   auto drawn = written_scenario(
       "topology.kind=star; swarm.nodes=3; model.layers=[16, 2000, 10]; rounds.quorum=0.6; "

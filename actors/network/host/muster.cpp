@@ -24,6 +24,22 @@ std::optional<std::size_t> only_parent(const plan& shared) {
   return parents.size() == 1 ? std::optional(*parents.begin()) : std::nullopt;
 }
 
+/// The fewest updates that some rule of the run can aggregate here; 0 where any number will do.
+std::size_t updates_needed(const plan& shared) {
+  const auto& rules = shared.live.rules;
+  if (!rules || shared.root_elsewhere()) return 0;
+  for (std::size_t n = 1; n <= shared.graph->nodes(); ++n) {
+    for (const auto from : rules->starts()) {
+      const auto rule = rules->at(from);
+      if (!rule->defends) return 0;
+      const auto made = rule->make();
+      if (n >= made->contributions_min(byzantine_among(*rule, *made, shared.live.terms, n)))
+        return n;
+    }
+  }
+  return 0;
+}
+
 }  // namespace
 
 muster_options muster_of(const plan& shared, std::vector<std::size_t> absent) {
@@ -85,6 +101,7 @@ attendance_options attendance_of(const muster_options& muster, const plan& share
     for (const auto candidate : shared.home->root_candidates(hosts)) o.above[candidate] = true;
   }
   o.quorum = shared.options.rounds.quorum;
+  o.nodes_min = updates_needed(shared);
   if (shared.votes()) o.voters_min = (shared.roster().voters() + shared.voting_liars()) / 2 + 1;
   o.waits = shared.options.rounds.mode != round_mode::asynchronous;
   o.back_within = hosts.silence_max / 2;

@@ -99,7 +99,7 @@ attendance::notices attendance::heard(std::size_t host, const host_status& what,
     p.left = true;
     if (running_ && !p.gone) lose(host, "has left", out);
   } else if (options_.catches_up && running_ && !p.gone && restarted &&
-             what.round.value + 1 < round_.value) {
+             what.round.value + 1 < round_.value && !is_needed(host)) {
     lose(host, "has restarted", out);
   } else if (p.gone && what.phase != host_phase::ready) {
     const bool level = what.round.value + 1 >= round_.value;
@@ -157,6 +157,9 @@ void attendance::welcome(std::size_t host, notices& out) {
 
 void attendance::judge(time_point now, notices& out) {
   if (!running_ || !given_up_.empty()) return;
+  for (std::size_t i = 0; i < peers_.size(); ++i) {
+    if (peers_[i].gone && is_there(i) && is_needed(i)) welcome(i, out);
+  }
   if (enough(false)) {
     held_since_.reset();
     return;
@@ -177,6 +180,15 @@ void attendance::judge(time_point now, notices& out) {
   if (lacks_sites(false))
     given_up_ += " (hosts.minimum is " + std::to_string(options_.sites_min) + ')';
   if (!hopeful && std::ranges::any_of(peers_, &peer::finished)) given_up_ += finished_note;
+}
+
+bool attendance::is_needed(std::size_t host) const {
+  std::size_t others = 0;
+  for (std::size_t i = 0; i < peers_.size(); ++i) {
+    if (i == options_.here || (i != host && options_.speaks_with[i] && !peers_[i].gone))
+      others += options_.nodes[i];
+  }
+  return others < options_.nodes_min;
 }
 
 /// One that has come back counts once it has said how far it is: until then it may be that this
@@ -208,6 +220,11 @@ bool attendance::enough(bool hopeful) const {
   }
   if (lacks_sites(hopeful)) return false;
   if (!options_.waits) return true;
+  std::size_t updates = 0;  // the last ones of a host that has left may still be here
+  for (std::size_t i = 0; i < peers_.size(); ++i) {
+    if (counts(i) || peers_[i].left) updates += options_.nodes[i];
+  }
+  if (updates < options_.nodes_min) return false;
   std::size_t all = 0;
   std::size_t there = 0;
   std::optional<bool> first;  // whether the first that has not left is there

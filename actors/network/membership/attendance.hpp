@@ -29,16 +29,17 @@ struct attendance_options {
   std::vector<std::size_t> sites{};    ///< By number: how many sites train there, or behind it.
   std::size_t sites_min = 0;
   bool has_backup_roots = false;
-  bool catches_up = false;  ///< Restarted nodes join a later round by themselves.
+  bool catches_up = false;    ///< Restarted nodes join a later round by themselves.
+  std::size_t nodes_min = 0;  ///< The fewest updates that the aggregation rule accepts.
 };
 
 /// Finds out from the connections of a host for which others its nodes wait, and when too few are
 /// left to go on.
 ///
 /// Nobody waits for a host that has said goodbye, nor for one whose connection does not come back
-/// soon, until it works in the present round again. Where those who are left have half of the nodes
-/// or fewer (of exactly half, the part with the first host goes on), no round closes until enough
-/// are back, or the time for that is up.
+/// soon, until it works in the present round again or the rule needs it. Where those who are left
+/// have half of the nodes or fewer (of exactly half, the part with the first host goes on), no
+/// round closes until enough are back, or the time for that is up.
 class attendance {
  public:
   /// For whoever watches the run: about whom, and what.
@@ -105,6 +106,8 @@ class attendance {
   void lose(std::size_t host, const char* why, notices& out);
   void welcome(std::size_t host, notices& out);
   void judge(messages::time_point now, notices& out);
+  /// Whether the rule lacks updates without the nodes of `host`.
+  [[nodiscard]] bool is_needed(std::size_t host) const;
   [[nodiscard]] bool is_there(std::size_t host) const;
   /// Whether those who are there, and those who may come back if `hopeful`, can go on.
   [[nodiscard]] bool enough(bool hopeful) const;

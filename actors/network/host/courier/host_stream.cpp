@@ -99,6 +99,13 @@ bool host_stream::is_near() const {
   return local_address_ && meter_.delay() < std::chrono::milliseconds(10);
 }
 
+/// Only a host that has compared its settings is known to give credit for every step.
+bool host_stream::has_backlog(std::size_t allowed) const {
+  const auto& presence = peer_.run->presence;
+  return meter_.bytes_under_way() > 2 * credit_step + 3 * meter_.in_transit() + allowed &&
+         presence && presence->protocol(peer_.host) >= host_protocol::v3;
+}
+
 void host_stream::tell(messages::dispatch what) {
   show(what);
   put_out(std::move(what));
@@ -118,6 +125,11 @@ void host_stream::post(messages::letter what) {
     return pump();
   }
   if (needs_v2(what.what) && !speaks_v2_) return count(peer_.totals().frames_dropped);
+  // Rounds that do not wait for a host can outrun its link, and it would never catch up.
+  const auto& shared = *peer_.run;
+  if (has_backlog(2 * model_bytes_of(shared) * senders_to(shared, peer_.host)) &&
+      shared.presence->gone(peer_.host))
+    return count(peer_.totals().frames_dropped);
   // A peer whose deadline has passed asks again for what is merely slow.
   if (needs_v2(what.what) && outbox_.holds(what)) return;
   if (filter_.contradicts(what) ||
@@ -217,11 +229,12 @@ void host_stream::count_sent(std::size_t bytes) const {
 
 void host_stream::note_transfer(std::uint64_t bytes) {
   constexpr std::size_t models_per_sender = 8;  // both ways, with results and repetitions
+  constexpr std::size_t envelope_bytes = 512;
   const auto& shared = *peer_.run;
   const auto sizes = queue_sizes_to(shared, peer_.host);
   const auto model = shared.dimension > 0 ? model_bytes_of(shared) : sizes.cache;
   const transfer_progress::allowance limit{
-      .round_bytes = models_per_sender * model * senders_to(shared, peer_.host),
+      .round_bytes = models_per_sender * (model + envelope_bytes) * senders_to(shared, peer_.host),
       .backlog_bytes = 2 * (sizes.queue + budget_of(shared).long_window)};
   const auto seen =
       progress_.note(bytes, shared.between_hosts->rounds_closed, limit, peer_.io->now());
@@ -239,7 +252,7 @@ void host_stream::tick() {
   const auto now = peer_.io->now();
   const auto due = now - transfer_progress::wait_min;
   const bool under_way =
-      (announced_at_ && *announced_at_ <= due) || meter_.awaits_credit_since(due);
+      (announced_at_ && *announced_at_ <= due) || meter_.awaits_credit_since(due) || has_backlog();
   if (under_way && progress_.excuses_stall(now)) note_transfer(0);
 }
 
@@ -247,7 +260,9 @@ void host_stream::take(messages::credit more) {
   const bool is_heartbeat = peer_.listed().is_seat() && peer_.here().is_seat();
   if (more.bytes.value == 0 && !is_heartbeat) announced_at_ = peer_.io->now();
   queue_.give_credit(more.bytes);
-  if (meter_.credited(more.bytes.value, peer_.io->now())) note_transfer(more.bytes.value);
+  const bool clears_backlog = more.bytes.value >= credit_step && has_backlog();
+  if (meter_.credited(more.bytes.value, peer_.io->now()) || clears_backlog)
+    note_transfer(more.bytes.value);
   fit_to_model();
   pump();
 }

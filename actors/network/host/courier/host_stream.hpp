@@ -54,6 +54,8 @@ class host_stream {
   [[nodiscard]] bool is_near() const;
   void count_sent(std::size_t bytes) const;
   void fit_to_model();
+  /// Whether more than the link holds and `allowed` bytes wait for credit.
+  [[nodiscard]] bool has_backlog(std::size_t allowed = 0) const;
   /// Keeps the default deadline from passing while a tensor moves, in either direction.
   void note_transfer(std::uint64_t bytes);
 

@@ -43,6 +43,7 @@ class link_meter {
     return prompt_credit_ && !under_way_.empty() && under_way_.front().at <= time;
   }
   [[nodiscard]] std::uint64_t bytes_sent() const { return sent_; }
+  [[nodiscard]] std::uint64_t bytes_under_way() const { return sent_ - delivered_; }
   /// If more of them have arrived, credit is on its way.
   [[nodiscard]] std::uint64_t bytes_arrived_max() const;
 
