@@ -70,7 +70,8 @@ void add_host_timeouts(std::vector<key>& all) {
   all.push_back(
       make_key("hosts.return_within", duration(any),
                "How long a host waits for lost hosts to return when the remaining hosts have at "
-               "most half of the nodes. The run then ends with the result so far.",
+               "most half of the nodes, or too few for the aggregation rule. The run then ends "
+               "with the result so far.",
                [](auto& o) { return &o.hosts.return_within; }));
   all.push_back(make_key("hosts.heartbeat", duration(std::chrono::milliseconds(10)),
                          "The interval between heartbeats on a connection.",
