@@ -185,7 +185,7 @@ TEST_CASE("hosts that the rule needs are awaited as soon as they have restarted"
   }
 }
 
-TEST_CASE("a slow host rejoins rounds that have outrun its link") {
+TEST_CASE("a slow host rejoins rounds that have outrun its link" * doctest::test_suite("slow")) {
   for (const std::string kind : {"star", "mesh"}) {
     CAPTURE(kind);
     auto drawn =
