@@ -220,7 +220,7 @@ void aggregator::progress(time_point now, effects& out) {
   if (buckets_) return wake_buckets(now, out);
   if (asynchronous()) return call_overdue(now, out);
   if (pulling()) return continue_pull(now, out);
-  if (plan_->presence) note_presence(now);
+  note_presence(now);
   switch (round_.judge(now)) {
     case round::verdict::close:
       return announced_ && !announced_->hashes.empty() ? begin_pull(now, out) : close(out);
@@ -234,9 +234,7 @@ void aggregator::progress(time_point now, effects& out) {
 }
 
 void aggregator::note_presence(time_point now) {
-  const auto missing = plan_->presence->any_gone() ? round_.missing() : std::vector<node_id>();
-  const auto answered = buckets_ ? 0 : round_.answered();  // the rule sees only the buckets' sums
-  round_.note(jury_.count_gone(number_, missing, answered), plan_->presence->held(), now);
+  round_.note(jury_.count_absent(round_), plan_->presence && plan_->presence->held(), now);
 }
 
 void aggregator::close(effects& out) {
@@ -304,9 +302,12 @@ void aggregator::overdue(time_point now, effects& out) {
   } else {
     round_.extend(now);
   }
-  if (round_.deadlines_missed() < plan_->deadlines_missed_max()) {
+  // An aggregator below may be waiting just as long for a silent node, and must close first.
+  const auto levels = jury_.may_spare(number_) ? height() : 1;
+  if (round_.deadlines_missed() / levels < plan_->deadlines_missed_max()) {
     return call_again(now, out);
   }
+  if (jury_.spare_missing(round_)) return progress(now, out);
   const bool something = round_.arrived() >= jury_.contributions_min(number_, round_.arrived());
   lose_quorum(out);
   if (parent_ && something) close(out);
@@ -334,6 +335,7 @@ void aggregator::report(std::size_t accepted, double score, effects& out, std::s
   r.held_for_liars = held_for_liars_;
   r.failure = std::move(failure);
   r.senders = buckets_ ? answered_ : jury_.take_senders();
+  r.missing = std::exchange(jury_.spared_last(), {});
   save_into(r);
   if (!parent_ && plan_->evaluated(number_) && !model_.empty()) {
     r.model = plan_->model_in(model_);
@@ -382,6 +384,16 @@ std::vector<node_id> aggregator::working_children(round_number r) const {
       working.push_back(child);
   }
   return working;
+}
+
+std::size_t aggregator::height() const {
+  std::size_t levels = 0;
+  std::vector<node_id> linked;
+  for (auto member = id_; member.value >= plan_->graph->nodes(); ++levels) {
+    plan_->graph->sources(member, round_number{1}, linked);
+    member = std::ranges::min(linked);  // children have lower numbers than their parent
+  }
+  return levels;
 }
 
 bool aggregator::any_below(node_id member, round_number r, question asked) const {

@@ -27,7 +27,8 @@ namespace starling::actors {
 ///
 /// A child that stays silent is called again; a round that misses its quorum
 /// `deadlines_missed_max` times in a row ends the run (root) or goes up as it is (inner
-/// aggregator). Asynchronous rounds are lost when no child at all answers for so long.
+/// aggregator), unless the rule can spare those who are missing. Asynchronous rounds are lost when
+/// no child at all answers for so long.
 class aggregator {
  public:
   aggregator(messages::node_id id, std::shared_ptr<const plan> shared);
@@ -112,6 +113,8 @@ class aggregator {
   /// Which link leads to `child`; the one behind the last child's for anybody else.
   [[nodiscard]] std::size_t slot_of(messages::node_id child) const;
   [[nodiscard]] std::vector<messages::node_id> working_children(messages::round_number r) const;
+  /// The number of aggregators on the way from a leaf to this one, itself included.
+  [[nodiscard]] std::size_t height() const;
   /// What is asked about a node and a round.
   using question = bool (*)(const round_roster&, messages::node_id, messages::round_number);
   /// Whether the answer is yes for `member` or for any node below it.

@@ -92,13 +92,16 @@ void aggregator::exchange_extras(archive& a) {
   if (downlink_ && !parent_ && !(a.reading() && a.complete())) a(*downlink_);
 }
 
-/// Other actors follow in a snapshot, so the top bit of the last field says that more is here.
+/// Other actors follow in a snapshot, so the top bits of the last field say that more is here.
 void aggregator::exchange(archive& a) {
   constexpr auto more = std::size_t{1} << (std::numeric_limits<std::size_t>::digits - 1);
+  constexpr auto silent = more >> 1U;
   if (downlink_ || announced_) held_for_liars_ |= more;
+  if (!round_.silent_marks().empty()) held_for_liars_ |= silent;
   a(saved_fields(*this));
   if ((held_for_liars_ & more) != 0) a(downlink_, announced_);
-  held_for_liars_ &= ~more;
+  if ((held_for_liars_ & silent) != 0) a(round_.silent_marks());
+  held_for_liars_ &= ~(more | silent);
   if (buckets_) a(*buckets_);
   if (a.reading() && !a.failed() && downlink_) downlink_->replace(origin());
 }

@@ -150,12 +150,15 @@ void aggregator::end_pull(jury::verdict decided, effects& out) {
   collecting_ = false;
   auto senders = announced_->pull->senders();
   announced_.reset();
+  auto spared = jury_.spared(round_);
   for (const auto& update : round_.take()) {
     if (std::ranges::binary_search(senders, update.sender)) continue;
     refused_.push_back({update.sender, messages::refusal::late});
   }
   conclude(std::move(decided), senders, out);
-  if (plan_->home) out.reports.back().senders = std::move(senders);
+  auto& report = out.reports.back();
+  if (report.what == member_report::kind::closed) report.missing = std::move(spared);
+  if (plan_->home) report.senders = std::move(senders);
 }
 
 }  // namespace starling::actors

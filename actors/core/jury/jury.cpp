@@ -81,6 +81,8 @@ void jury::note(std::span<const refused_proposal> refused, const round& closing)
   if (plan_->agreement && plan_->home) {
     for (const auto& one : closing.contributions()) senders_.push_back(one.sender);
   }
+  spared_ = spared(closing);
+  for (const auto& one : closing.contributions()) std::erase(passed_over_, one.sender);
   if (!suspicion_) return;
   // An asynchronous round waits for nobody.
   const bool waits = plan_->options.rounds.mode != round_mode::asynchronous;
@@ -294,6 +296,58 @@ std::size_t jury::count_gone(round_number round, std::span<const messages::node_
   const bool rule_needs_more = gone > 0 && gone < std::ssize(missing) && answered > 0 &&
                                answered < contributions_min(round, answered);
   return rule_needs_more ? 0 : static_cast<std::size_t>(gone);
+}
+
+bool jury::may_spare(round_number round) const {
+  return plan_->options.rounds.spares_silent_senders() &&
+         plan_->live.rules->at(round)->byzantine(plan_->graph->nodes()) > 0;
+}
+
+bool jury::can_spare(const round& open, std::span<const messages::node_id> silent) {
+  // In a mesh with secure sums, a node's bucket mates answer for it.
+  const bool masks = plan_->buckets && self_.value < plan_->graph->nodes();
+  if (!plan_->options.rounds.spares_silent_senders() || masks) return false;
+  const auto gone_among = [this](std::span<const messages::node_id> senders) {
+    return static_cast<std::size_t>(
+        std::ranges::count_if(senders, [this](auto one) { return plan_->gone(one); }));
+  };
+  const bool any_gone = plan_->presence && plan_->presence->any_gone();
+  const auto senders = open.senders() - (any_gone ? gone_among(open.missing()) : 0);
+  const auto& rule = rule_of(open.number());
+  return silent.size() - gone_among(silent) <= silent_senders_max(*in_force_, rule, senders);
+}
+
+std::vector<messages::node_id> jury::spared(const round& open) {
+  auto silent = open.silent();
+  std::erase_if(silent, [this](auto one) { return plan_->gone(one); });
+  if (!silent.empty() && !can_spare(open, silent)) silent.clear();
+  return silent;
+}
+
+std::size_t jury::count_absent(const round& open) {
+  const bool any_gone = plan_->presence && plan_->presence->any_gone();
+  const auto gone = any_gone ? count_gone(open.number(), open.missing(), open.answered()) : 0;
+  return gone + spared(open).size();
+}
+
+bool jury::pass_over_missing(round& open) {
+  const auto missing = open.missing();
+  if (!can_spare(open, missing)) return false;
+  passed_over_.insert(passed_over_.end(), missing.begin(), missing.end());
+  const auto missed_enough = [this](auto one) {
+    return std::cmp_greater_equal(std::ranges::count(passed_over_, one),
+                                  plan_->options.rounds.deadlines_missed_max);
+  };
+  return std::ranges::all_of(missing, missed_enough) && spare_missing(open);
+}
+
+bool jury::spare_missing(round& open) {
+  auto missing = open.missing();
+  std::erase_if(missing, [this](auto one) { return plan_->gone(one); });
+  const bool waits_for_others = missing != spared(open);
+  if (!waits_for_others || !can_spare(open, missing)) return false;
+  open.mark_silent(missing);
+  return true;
 }
 
 }  // namespace starling::actors

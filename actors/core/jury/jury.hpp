@@ -87,9 +87,26 @@ class jury {
   [[nodiscard]] std::size_t count_gone(messages::round_number round,
                                        std::span<const messages::node_id> missing,
                                        std::size_t answered);
+  /// The senders that `open` does without because they are marked as silent: all whose hosts are
+  /// not gone, or none if the rule cannot spare so many.
+  [[nodiscard]] std::vector<messages::node_id> spared(const round& open);
+  /// How many missing senders `open` need not wait for, because they are gone or spared.
+  [[nodiscard]] std::size_t count_absent(const round& open);
+  /// At the last deadline: marks the missing senders as silent if the rule can spare them all.
+  bool spare_missing(round& open);
+  /// A peer leaves a round after one deadline if the missing senders are far ahead. Such deadlines
+  /// add up: whoever has missed enough of them without an update in between is marked as silent,
+  /// and the result is true.
+  bool pass_over_missing(round& open);
+  /// Whether any aggregation of that round might go on without a silent sender.
+  [[nodiscard]] bool may_spare(messages::round_number round) const;
+  /// Whether the rule can spare these senders of `open`, besides those that are gone.
+  [[nodiscard]] bool can_spare(const round& open, std::span<const messages::node_id> silent);
 
   /// On a host: whose updates the rounds have accepted since the last call.
   std::vector<messages::node_id> take_senders() { return std::exchange(senders_, {}); }
+  /// Whom the round that `note` last saw did without, until its report takes them.
+  std::vector<messages::node_id>& spared_last() { return spared_; }
 
  private:
   std::size_t byzantine_for(messages::round_number round, std::size_t heard);
@@ -113,6 +130,8 @@ class jury {
   std::unique_ptr<suspicion> suspicion_;  // null where the options ask for none
   std::vector<optimizers::server_memory> moments_;  // by fragment; none without a server step
   std::vector<messages::node_id> senders_;
+  std::vector<messages::node_id> spared_;
+  std::vector<messages::node_id> passed_over_;  // each once for every deadline that it missed
 };
 
 }  // namespace starling::actors

@@ -162,9 +162,8 @@ void node::progress(time_point now, effects& out) {
     continue_bucket(now, out);
     if (summing()) return;
     round_.note(count_not_awaited(), plan_->presence && plan_->presence->held(), now);
-  } else if (const auto& others = plan_->presence) {
-    const auto missing = others->any_gone() ? round_.missing() : std::vector<node_id>();
-    round_.note(jury_->count_gone(number_, missing, round_.answered()), others->held(), now);
+  } else {
+    round_.note(jury_->count_absent(round_), plan_->presence && plan_->presence->held(), now);
   }
   if (pace_ == pace::behind) {
     const bool held = plan_->presence && plan_->presence->held();
@@ -246,6 +245,7 @@ void node::report_closed(effects& out, std::size_t accepted, std::string failure
   if (voting_) r.committed = std::exchange(voting_->committed, std::nullopt);
   r.held_for_liars = held_for_liars_;
   r.senders = jury_->take_senders();
+  r.missing = std::exchange(jury_->spared_last(), {});
   save_into(r);
   out.reports.push_back(std::move(r));
 }
@@ -255,6 +255,7 @@ void node::report_quorum_lost(effects& out) const {
   r.member = id_;
   r.round = number_;
   r.what = member_report::kind::quorum_lost;
+  r.accepted = round_.answered();
   r.missing = voting_ ? voting_->body.silent(number_) : round_.missing();
   out.reports.push_back(std::move(r));
 }

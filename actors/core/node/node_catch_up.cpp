@@ -29,7 +29,10 @@ void node::request_update(node_id peer, effects& out) {
 /// not even know the round, so they are sent this node's proposal.
 void node::overdue(time_point now, effects& out) {
   auto missing = round_.missing();
-  std::erase_if(missing, [&](node_id peer) { return plan_->gone(peer); });
+  const bool can_spare_all = jury_->can_spare(round_, missing);
+  std::erase_if(missing, [&, spared = jury_->spared(round_)](node_id peer) {
+    return plan_->gone(peer) || std::ranges::binary_search(spared, peer);
+  });
   if (bucket_) {
     const auto all = round_.missing();
     std::erase_if(missing, [&](node_id peer) { return peer == id_ || has_dropped_out(peer, all); });
@@ -42,7 +45,8 @@ void node::overdue(time_point now, effects& out) {
       if (is_working(*plan_, peer) && !early_.any_of(peer)) ++coming;
       continue;
     }
-    const bool ahead = *furthest > number_ && early_.any_of(peer);
+    // A peer that has left this round without sending its update withholds it.
+    const bool ahead = *furthest > number_ && (early_.any_of(peer) || can_spare_all);
     if (furthest->value > number_.value + 1) {
       ++past;
     } else if (!ahead) {
@@ -64,14 +68,17 @@ void node::overdue(time_point now, effects& out) {
                           plan_->deadlines_missed_max();
   const bool last = round_.deadlines_missed() >= plan_->deadlines_missed_max() ||
                     round_.deadlines_passed() >= passed_max;
+  if (last && jury_->spare_missing(round_)) return progress(now, out);
   if (!hopeful) {
+    const bool all_alive = round_.answered() + coming + past >= needed;
+    if (all_alive && jury_->pass_over_missing(round_)) return progress(now, out);
     const auto r = latest_with(number_.value + (last ? 1 : 2), [](auto) { return 1; });
     if (r && !voting_) {
       join(*r, now, out);
       return progress(now, out);
     }
     // Nobody is lost, only their proposals are.
-    if (round_.answered() + coming + past >= needed) return close(now, out);
+    if (all_alive) return close(now, out);
   }
   if (last) {
     report_quorum_lost(out);

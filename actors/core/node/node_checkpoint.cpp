@@ -49,12 +49,15 @@ void node::exchange(archive& a) {
   // The top bits of the last field say that more follows than earlier snapshots have.
   constexpr auto more = std::size_t{1} << (std::numeric_limits<std::size_t>::digits - 1);
   constexpr auto late = more >> 1U;
+  constexpr auto silent = more >> 2U;
+  if (!round_.silent_marks().empty() || !jury_->spared_last().empty()) held_for_liars_ |= silent;
   if (!used_updates_.empty()) held_for_liars_ |= more;
   if (!late_distances_.empty()) held_for_liars_ |= late;
   a(saved_fields(*this));
   if ((held_for_liars_ & more) != 0) a(used_updates_);
   if ((held_for_liars_ & late) != 0) a(late_distances_);
-  held_for_liars_ &= ~(more | late);
+  if ((held_for_liars_ & silent) != 0) a(round_.silent_marks(), jury_->spared_last());
+  held_for_liars_ &= ~(more | late | silent);
   if (shards_) a(*shards_);
   if (bucket_) a(*bucket_);
 }

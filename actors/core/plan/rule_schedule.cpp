@@ -83,6 +83,13 @@ std::size_t rule_in_force::claims_doubted(std::size_t n) const {
   return f > 0 ? f : (n - 1) / 2;
 }
 
+std::size_t silent_senders_max(const rule_in_force& rule, const aggregation::rule& made,
+                               std::size_t senders) {
+  const auto f = rule.byzantine(senders);
+  const auto needed = std::max(2 * f + 1, made.contributions_min(f));
+  return std::min(f, senders - std::min(senders, needed));
+}
+
 std::size_t byzantine_among(const rule_in_force& rule, const aggregation::rule& made,
                             const rule_terms& terms, std::size_t heard) {
   const auto least = rule.byzantine(heard);

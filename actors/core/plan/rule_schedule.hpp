@@ -54,6 +54,11 @@ std::optional<unfit_rule> refuse_rule(const rule_in_force& rule, const rule_term
 std::size_t byzantine_among(const rule_in_force& rule, const aggregation::rule& made,
                             const rule_terms& terms, std::size_t heard);
 
+/// How many of `senders` may be silent in a round that `made` aggregates: at most f, and no more
+/// than leave enough updates to withstand f, since the silent ones may be honest.
+std::size_t silent_senders_max(const rule_in_force& rule, const aggregation::rule& made,
+                               std::size_t senders);
+
 /// The rule that these options describe; or one sentence that says why there is none.
 messages::result<rule_in_force, std::string> in_force(const aggregation_options& options);
 

@@ -48,6 +48,13 @@ struct round_options {
   /// not pass while an external member is working.
   bool deadline_given = false;
   std::optional<double> until_return{};  ///< Reinforcement learning stops at this mean return.
+  /// The swarm file sets `quorum`, if only to its default. Otherwise a round goes on without up to
+  /// `aggregation.byzantine` silent senders.
+  bool quorum_given = false;
+
+  [[nodiscard]] bool spares_silent_senders() const {
+    return !quorum_given && quorum >= 1 && mode != round_mode::asynchronous;
+  }
 };
 
 /// What a combination does to the model.
@@ -341,6 +348,8 @@ struct swarm_options {
   compliance_options compliance{};
   program_options program{};
   environment::options environment{};
+  /// The swarm file that these options were read from, which no output may replace; or empty.
+  std::filesystem::path source_file{};
 };
 
 }  // namespace starling

@@ -76,7 +76,7 @@ struct member_report {
   std::size_t held_for_liars = 0;
   std::optional<commitment> committed{};   ///< Only where nodes vote, with closed.
   std::string failure;                     ///< Why the rule combined nothing; empty where it did.
-  std::vector<messages::node_id> missing;  ///< Only with quorum_lost.
+  std::vector<messages::node_id> missing;  ///< With closed: the silent ones that it did without.
   std::vector<std::byte> extras{};         ///< With `state` and `memory`; see `checkpoint::extras`.
   /// Members whose shard lists of this round may differ between hosts. Only of use between hosts,
   /// so no snapshot holds it.

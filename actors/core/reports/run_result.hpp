@@ -34,13 +34,27 @@ constexpr bool is_unused(messages::refusal why) {
 constexpr bool is_refusal(messages::refusal why) {
   return !is_unused(why) && why != messages::refusal::stale;
 }
-/// Refusals alone.
-constexpr std::uint64_t total(const refusal_counts& counts) {
+/// The update was used, but with less than its full weight.
+constexpr bool is_down_weighting(messages::refusal why) {
+  return why == messages::refusal::clipped || why == messages::refusal::discounted ||
+         why == messages::refusal::stale;
+}
+/// The update was not used, for a fault of its own.
+constexpr bool is_rejection(messages::refusal why) {
+  return !is_unused(why) && !is_down_weighting(why) && why != messages::refusal::suspected;
+}
+/// Whether a reason is of one kind, such as `is_rejection`.
+using reason_filter = bool (*)(messages::refusal);
+constexpr std::uint64_t total(const refusal_counts& counts, reason_filter included) {
   std::uint64_t sum = 0;
   for (std::size_t i = 0; i < counts.size(); ++i) {
-    if (is_refusal(static_cast<messages::refusal>(i))) sum += counts[i];
+    if (included(static_cast<messages::refusal>(i))) sum += counts[i];
   }
   return sum;
+}
+/// Refusals alone.
+constexpr std::uint64_t total(const refusal_counts& counts) {
+  return total(counts, is_refusal);
 }
 constexpr std::uint64_t late(const refusal_counts& counts) {
   return counts[static_cast<std::size_t>(messages::refusal::late)];
@@ -196,6 +210,19 @@ struct round_report {
 
   bool reinforcement = false;  ///< See `run_result::reinforcement`.
   std::string run_id{};        ///< Only as the round closes.
+
+  /// Like `refused`, but each update counts once, under its gravest reason. This and `used` are
+  /// none for a run of a release that did not count so.
+  std::optional<refusal_counts> verdicts{};
+  std::optional<std::uint64_t> used{};  ///< Of `accepted`, those that the rule did not reject.
+  std::uint64_t silent = 0;             ///< Senders that the round went on without.
+
+  [[nodiscard]] std::uint64_t rejected() const {
+    return total(verdicts.value_or(refused), is_rejection);
+  }
+  [[nodiscard]] std::uint64_t down_weighted() const {
+    return total(verdicts.value_or(refused), is_down_weighting);
+  }
 };
 
 struct program_outcome;
@@ -272,6 +299,8 @@ struct run_result {
   /// `accuracy` are of the node's training alone: NaN without `evaluation.alone`.
   std::vector<personal_result> sites{};
   std::string diagnosis{};  ///< Why the run has learned little, and what to try; else empty.
+  /// Like `refused_by_peer`, with the counts of `round_report::verdicts`.
+  std::map<messages::node_id, refusal_counts> verdicts_by_peer{};
 
   [[nodiscard]] bool succeeded() const { return is_success(stopped_by); }
 };

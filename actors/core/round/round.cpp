@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <utility>
 
 namespace starling::actors {
@@ -52,6 +53,7 @@ void round::open(messages::round_number number, std::vector<node_id> expected,
 std::optional<refusal> round::offer(node_id from, const messages::model_update& update,
                                     time_point now) {
   const bool async = policy_->mode == round_mode::asynchronous;
+  std::erase(silent_, from);
   if (!async && update.round < number_) {
     if (recent_ && update.round.value + 1 == number_.value) note_late(from, now);
     return refusal::late;
@@ -136,6 +138,18 @@ void round::note(std::size_t absent, bool held, time_point now) {
   absent_ = std::min(absent, expected_.size() - std::min(answered(), expected_.size()));
   if (!held) return held_until_.reset();
   if (!held_until_ || *held_until_ <= now) held_until_ = now + held_for;
+}
+
+void round::mark_silent(std::span<const node_id> senders) {
+  std::vector<node_id> all;
+  std::ranges::set_union(silent_, senders, std::back_inserter(all));
+  silent_ = std::move(all);
+}
+
+std::vector<node_id> round::silent() const {
+  auto here = silent_;
+  std::erase_if(here, [this](node_id one) { return !std::ranges::binary_search(expected_, one); });
+  return here;
 }
 
 round::verdict round::judge(time_point now) const {

@@ -60,6 +60,13 @@ class round {
   /// Of those who are missing, `absent` are known to be gone: nobody waits for them, and a quorum
   /// is one of the others. `held`: the round must not close for now. Both until the next call.
   void note(std::size_t absent, bool held, messages::time_point now);
+  /// Remembers these senders, ascending, as silent: also in later rounds, until they offer
+  /// anything.
+  void mark_silent(std::span<const messages::node_id> senders);
+  /// Those of the missing that are marked as silent, ascending.
+  [[nodiscard]] std::vector<messages::node_id> silent() const;
+  /// All marks, which `saved_fields` does not have.
+  [[nodiscard]] std::vector<messages::node_id>& silent_marks() { return silent_; }
   [[nodiscard]] verdict judge(messages::time_point now) const;
   /// When `judge` may change its mind without a new proposal, or a held round is to be looked at
   /// again; none in asynchronous rounds, nor where the options set no deadline.
@@ -80,6 +87,7 @@ class round {
   static constexpr std::size_t deadlines_per_miss = 10;
 
   [[nodiscard]] messages::round_number number() const { return number_; }
+  [[nodiscard]] std::size_t senders() const { return expected_.size(); }
   [[nodiscard]] std::size_t arrived() const { return arrived_.size(); }
   /// How many have told nothing but what nobody could use; until the next round opens.
   [[nodiscard]] std::size_t spoilt() const { return spoilt_.size(); }
@@ -146,6 +154,7 @@ class round {
   std::vector<messages::node_id> expected_;
   std::vector<arrival> arrived_;           // ascending by sender
   std::vector<messages::node_id> spoilt_;  // ascending
+  std::vector<messages::node_id> silent_;  // ascending
   messages::time_point opened_;
   messages::time_point overdue_at_;
   messages::time_point repair_at_;

@@ -6,6 +6,7 @@
 
 #include "actors/core/plan/round_roster.hpp"
 #include "actors/network/host/muster.hpp"
+#include "aggregation/catalogue/rules.hpp"
 
 namespace starling::actors {
 
@@ -47,6 +48,7 @@ class round_checker {
     /// Senders of a non-finite update. It may stand in for one that was requested, without a
     /// record.
     std::set<node_id> non_finite{};
+    std::set<node_id> silent{};  ///< Senders that it has waited for in vain.
   };
 
   /// A replaced root may go on for a round beside the new one, so each host's is checked by itself.
@@ -109,6 +111,7 @@ class round_checker {
     if (!history_->options.hosts.list.empty() && !rounds_->deadline_given &&
         at - state.last_report_at >= rounds_->deadline / 4)
       state.requested = std::max(state.requested, report.round);
+    check_silent(report, state, at);
     // A secure sum has other members than senders, and its quorum counts buckets.
     if (report.accepted > 0 && !history_->buckets) {
       const auto expected = expected_senders(report.member, report.round);
@@ -158,6 +161,23 @@ class round_checker {
     return received.contains(round) || (!tree() && state.requested >= round && latest > round);
   }
 
+  /// Without a quorum of the user's, a round may do without up to f senders. The first time, it
+  /// has waited for each.
+  void check_silent(const member_report& report, member_state& state, messages::duration at) {
+    if (report.missing.empty()) return;
+    const auto& how = history_->options.aggregation;
+    auto f = aggregation::byzantine_max(how, history_->graph->nodes());
+    for (const auto& change : how.changes) f = std::max(f, change.byzantine.value_or(0));
+    const bool waited = at - state.last_report_at >= rounds_->deadline;
+    const bool known = std::ranges::includes(state.silent, report.missing);
+    const bool allowed = rounds_->spares_silent_senders() && report.missing.size() <= f;
+    checks_->check(invariant::quorum_to_close, allowed && (waited || known), [&] {
+      return closing(report) + " without " + std::to_string(report.missing.size()) +
+             " senders, which it had to wait for";
+    });
+    state.silent.insert(report.missing.begin(), report.missing.end());
+  }
+
   /// A peer may do without its quorum once a deadline has passed; an aggregator must report that.
   void check_quorum(const member_report& report, std::size_t expected, const member_state& state,
                     messages::duration at) {
@@ -172,6 +192,8 @@ class round_checker {
         unusable.insert(one.peer);
       }
     }
+    if (report.accepted + unusable.size() > 2 * report.missing.size())
+      unusable.insert(report.missing.begin(), report.missing.end());
     const auto possible = static_cast<double>(expected - std::min(expected, unusable.size()));
     const bool quorum = static_cast<double>(report.accepted) >= rounds_->quorum * possible - 1e-9;
     const bool excused =

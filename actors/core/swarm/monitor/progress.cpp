@@ -6,6 +6,7 @@
 
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/plan/registry.hpp"
+#include "actors/core/swarm/monitor/update_verdicts.hpp"
 
 namespace starling::actors {
 
@@ -16,6 +17,13 @@ namespace {
 
 double seconds_between(time_point a, time_point b) {
   return std::chrono::duration<double>(b - a).count();
+}
+
+/// "3", or on hosts "3 (host bee)".
+std::string member_name(const plan& run, node_id member) {
+  const auto number = std::to_string(member.value);
+  if (!run.home) return number;
+  return number + " (host " + run.options.hosts.list[run.home->host_of(member)].name + ')';
 }
 
 }  // namespace
@@ -52,6 +60,7 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
   if (!std::exchange(begun_, true) && !stopped()) begin(now);
   if (stopped()) return {};
   count_refusals(report);
+  const auto excluded = count_updates(report);
   warn_of_shapes(report);
   if (agreement_) agreement_->count_senders(report);
   if (report.what == member_report::kind::quorum_lost) {
@@ -76,6 +85,7 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
     if (report.replica) agreement_->replicate(number, best_, in_vain_);
     return {};
   }
+  note_silent(report, r);
   if (r != nullptr) {
     r->worked += report.worked;
     if (!plan_->lies(report.member)) r->shares.add(report, *plan_->graph);
@@ -84,6 +94,7 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
     } else if (!tree() || root) {
       ++r->reports;
       r->accepted += report.accepted;
+      r->excluded += std::min(excluded, report.accepted);
       if (!report.failure.empty() && (node || root)) {
         ++r->failed;
         r->failure = report.failure;
@@ -121,8 +132,12 @@ std::vector<round_report> progress::gone(node_id member, const std::string& why,
   const auto needed =
       std::ceil(plan_->options.rounds.quorum * static_cast<double>(plan_->nodes_here()) - 1e-9);
   if (static_cast<double>(members_live_) < needed) {
-    fail(member, why);
-    return {};
+    if (members_live_ == 0 || plan_->nodes_here() - members_live_ > silent_max()) {
+      fail(member, why);
+      return {};
+    }
+    result_.warnings.push_back("node " + std::to_string(member.value) +
+                               " failed permanently: " + why);
   }
   return close_ready(now);
 }
@@ -182,6 +197,50 @@ void progress::count_refusals(const member_report& report) {
         0,
         0,
         report.failure});
+}
+
+std::uint64_t progress::count_updates(const member_report& report) {
+  std::uint64_t excluded = 0;
+  for (const auto& one : one_verdict_each(report.refused)) {
+    if (is_unused(one.why)) continue;
+    ++verdicts_since_[static_cast<std::size_t>(one.why)];
+    ++result_.verdicts_by_peer[one.peer][static_cast<std::size_t>(one.why)];
+    if (is_exclusion(one.why)) ++excluded;
+  }
+  return excluded;
+}
+
+void progress::note_silent(const member_report& report, open_round* r) {
+  constexpr std::size_t warnings_max = 8;
+  for (const node_id sender : report.missing) {
+    if (r != nullptr && !std::ranges::binary_search(r->silent, sender))
+      r->silent.insert(std::ranges::lower_bound(r->silent, sender), sender);
+    if (ever_silent_.size() == warnings_max || !ever_silent_.insert(sender).second) continue;
+    const bool is_node = sender.value < plan_->graph->nodes();
+    result_.warnings.push_back("round " + std::to_string(report.round.value) + " went on without " +
+                               (is_node ? "node " : "all nodes below aggregator ") +
+                               member_name(*plan_, sender) +
+                               ", which sent nothing; no round waits for it until it sends again");
+  }
+}
+
+std::size_t progress::silent_max() const {
+  const auto& sizes = plan_->live.terms.heard;
+  if (!plan_->options.rounds.spares_silent_senders() || sizes.empty()) return 0;
+  const auto rule = plan_->live.rules->at({first_open_});
+  // Every peer must be able to go on. In a tree, the node's own aggregator will tell.
+  const auto senders = plan_->graph->aggregators() > 0 ? *sizes.rbegin() : *sizes.begin();
+  return silent_senders_max(*rule, *rule->make(), senders);
+}
+
+std::size_t progress::passed_or_silent() const {
+  const auto& r = open_.front();
+  if (tree()) return r.passed;
+  const auto is_behind = [this](node_id one) {
+    return one.value < passed_.size() && plan_->lives_here(one) && !down_[one.value] &&
+           passed_[one.value] < first_open_;
+  };
+  return r.passed + static_cast<std::size_t>(std::ranges::count_if(r.silent, is_behind));
 }
 
 void progress::note(audit_record record) {
@@ -276,7 +335,7 @@ bool progress::decided() const {
 
 std::vector<round_report> progress::close_ready(time_point now) {
   std::vector<round_report> closed;
-  while (!stopped() && !open_.empty() && open_.front().passed >= enough() && decided()) {
+  while (!stopped() && !open_.empty() && passed_or_silent() >= enough() && decided()) {
     close_front(now, closed);
   }
   if (stopped()) return closed;
@@ -304,7 +363,15 @@ void progress::close_front(time_point now, std::vector<round_report>& closed) {
   report.loss = report.accuracy = report.loss_min = report.loss_max = unknown_figure;
   report.accuracy_min = report.accuracy_max = unknown_figure;
   report.accepted = r.accepted;
+  report.used = r.accepted - r.excluded;
+  report.verdicts = std::exchange(verdicts_since_, {});
+  report.silent = r.silent.size();
   report.failed = r.failed;
+  // A silent node's report may come in time or not, and its model may be rounds old.
+  const auto is_silent = [&r](const verdict& v) {
+    return std::ranges::binary_search(r.silent, v.node);
+  };
+  if (!std::ranges::all_of(r.verdicts, is_silent)) std::erase_if(r.verdicts, is_silent);
   if (!plan_->program) note_rule(report.round);
   judge_guarantee(report, r);
   if (r.committed) {
@@ -363,9 +430,11 @@ void progress::lose_quorum(const member_report& report) {
   auto* r = find(plan_->votes() ? std::max(report.round.value, first_open_) : report.round.value);
   if (r != nullptr) ++r->lost;
   const auto here = plan_->nodes_here();
-  const double spare = plan_->votes()
-                           ? static_cast<double>(std::min(plan_->voting_liars(), here - 1))
-                           : static_cast<double>(here) * (1 - plan_->options.rounds.quorum);
+  double spare = plan_->votes() ? static_cast<double>(std::min(plan_->voting_liars(), here - 1))
+                                : static_cast<double>(here) * (1 - plan_->options.rounds.quorum);
+  // A few nodes that hear only each other are silent to the rest, which go on without them.
+  if (const auto few = silent_max(); !plan_->votes() && few > 0 && report.accepted <= few)
+    spare = static_cast<double>(std::min(few, here - 1));
   // Nodes that are away do not vote either.
   auto lost = r == nullptr ? 0 : r->lost + (plan_->votes() ? r->away : 0);
   // Some voters may have seen a decision that the others lack, and be stuck in the next round.
@@ -378,14 +447,20 @@ void progress::lose_quorum(const member_report& report) {
     return;
   }
   std::string missing;
-  for (node_id m : report.missing) {
-    missing += (missing.empty() ? "" : ", ") + std::to_string(m.value);
-    if (plan_->home)
-      missing += " (host " + plan_->options.hosts.list[plan_->home->host_of(m)].name + ')';
-  }
+  for (node_id m : report.missing)
+    missing += (missing.empty() ? "" : ", ") + member_name(*plan_, m);
   result_.detail = "round " + std::to_string(report.round.value) +
                    " found no quorum; missing: " + (missing.empty() ? "nobody" : "node " + missing);
   if (plan_->home && !plan_->work) result_.detail += "; rounds.deadline has passed";
+  const auto& rounds = plan_->options.rounds;
+  if (plan_->live.rules->at(report.round)->byzantine(plan_->graph->nodes()) == 0) return;
+  if (rounds.spares_silent_senders()) {
+    result_.detail +=
+        "; a round goes on without at most aggregation.byzantine silent nodes, and "
+        "only if enough updates remain to withstand that many";
+  } else if (rounds.quorum >= 1) {
+    result_.detail += "; remove rounds.quorum to go on without up to aggregation.byzantine nodes";
+  }
 }
 
 }  // namespace starling::actors

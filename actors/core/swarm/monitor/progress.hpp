@@ -30,7 +30,8 @@ inline constexpr double unknown_figure = std::numeric_limits<double>::quiet_NaN(
 /// Turns members' reports into closed rounds of the whole swarm and knows when the run is over.
 ///
 /// A tree's round is closed by its root. A peer swarm's round is closed when every live member has
-/// got past it; with a quorum below 1, when that fraction has. Rounds close in order.
+/// got past it, but for those that it went on without; with a quorum below 1, when that fraction
+/// has. Rounds close in order.
 class progress {
  public:
   progress(std::shared_ptr<const plan> shared, messages::time_point now);
@@ -97,6 +98,9 @@ class progress {
     std::optional<std::pair<messages::node_id, commitment>> committed{};  ///< By whom first.
     round_shares shares{};
     std::vector<verdict> verdicts;
+    // A snapshot has these after all `saved_fields`.
+    std::uint64_t excluded = 0;               ///< Of `accepted`, those that a rule rejected.
+    std::vector<messages::node_id> silent{};  ///< Whom any member did without, ascending.
 
     static auto saved_fields(auto& self) {
       return std::tie(self.passed, self.away, self.reports, self.lost, self.accepted, self.bytes,
@@ -131,6 +135,13 @@ class progress {
   /// Leaves the finite models of the commonest size.
   static void drop_unusable(std::vector<verdict>& verdicts);
   void count_refusals(const member_report& report);
+  /// Counts each update's verdict once. Returns how many a rule has rejected.
+  std::uint64_t count_updates(const member_report& report);
+  void note_silent(const member_report& report, open_round* r);
+  /// How many silent nodes the run can go on without.
+  [[nodiscard]] std::size_t silent_max() const;
+  /// The live nodes here that have got past the first open round, or are not waited for in it.
+  [[nodiscard]] std::size_t passed_or_silent() const;
   void count_verdict(const member_report& report, open_round& r);
   void count_overrun(const member_report& report, open_round& r);
   void count_commitment(const member_report& report, open_round& r);
@@ -181,6 +192,7 @@ class progress {
   std::vector<bool> down_;
   std::size_t members_live_;
   refusal_counts refused_since_{};
+  refusal_counts verdicts_since_{};
   run_shares shares_;
   std::uint64_t bytes_before_ = 0;
   std::uint64_t worked_before_ = 0;
@@ -201,6 +213,7 @@ class progress {
   std::uint64_t last_evaluated_ = 0;
   mutable std::uint64_t examples_evaluated_ = 0;  ///< By the last evaluation of external members.
   std::set<messages::node_id> wrongly_shaped_;
+  std::set<messages::node_id> ever_silent_;
   std::shared_ptr<result_agreement> agreement_;  ///< Null in one process.
   std::deque<judged_round> undecided_;
   std::shared_ptr<const root_term> term_;

@@ -94,7 +94,7 @@ void progress::continue_after(const progress& earlier) {
     return std::tie(self.result_, self.best_, self.in_vain_, self.last_evaluated_, self.shares_,
                     self.bytes_before_, self.worked_before_, self.positions_kept_,
                     self.failed_in_a_row_, self.usual_noted_, self.models_differed_,
-                    self.wrongly_shaped_);
+                    self.wrongly_shaped_, self.ever_silent_);
   };
   lasting(*this) = lasting(earlier);
   result_.nodes = plan_->graph->nodes();
@@ -114,7 +114,15 @@ void progress::resume_snapshot(const checkpoint& from, archive& a, messages::tim
 }
 
 void progress::exchange(archive& a) {
+  // The top bit of the last field says that more follows than earlier snapshots have.
+  constexpr auto more = std::uint64_t{1} << 63U;
+  in_vain_ |= more;
   a(saved_fields(*this));
+  if ((in_vain_ & more) != 0) {
+    a(verdicts_since_);
+    for (auto& r : open_) a(r.excluded, r.silent);
+  }
+  in_vain_ &= ~more;
 }
 
 }  // namespace starling::actors

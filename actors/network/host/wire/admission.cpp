@@ -1,4 +1,7 @@
 #include "actors/network/host/wire/admission.hpp"
+#include "actors/core/compatibility/rule_limits.hpp"
+#include "actors/core/topology/edge_limit.hpp"
+#include "aggregation/catalogue/rules.hpp"
 
 #include <algorithm>
 #include <vector>
@@ -30,8 +33,31 @@ std::string binding_sections(const setting_map& own, std::string_view sections,
   return names;
 }
 
+namespace {
+
+/// How many nodes may never come, because every aggregation can do without as many silent ones.
+std::size_t absent_nodes_max(const swarm_options& options) {
+  auto how = options.aggregation;
+  const auto f = aggregation::byzantine_max(how, options.nodes);
+  if (f == 0 || !options.rounds.spares_silent_senders() || options.secure_aggregation.enabled)
+    return 0;
+  if (std::holds_alternative<rule::automatic>(how.rule)) how.rule = rule::trimmed_mean{f};
+  const auto rule = in_force(how);
+  auto graph = make_runnable_topology(options.topology, options.nodes, options.seed);
+  if (!rule || !graph) return 0;
+  plan run;
+  run.options = options;
+  run.graph = *std::move(graph);
+  const auto sizes = terms_of(run).heard;
+  return sizes.empty() ? 0 : silent_senders_max(*rule, *rule->make(), *sizes.begin());
+}
+
+}  // namespace
+
 double start_quorum(const swarm_options& options) {
-  return std::min(options.rounds.quorum, options.hosts.backup_roots.empty() ? 1 : 0.5);
+  const auto absent = static_cast<double>(absent_nodes_max(options));
+  return std::min({options.rounds.quorum, options.hosts.backup_roots.empty() ? 1 : 0.5,
+                   1 - absent / static_cast<double>(std::max<std::size_t>(options.nodes, 1))});
 }
 
 bool is_start_quorum(std::size_t ready, std::size_t rejected, std::size_t all, double quorum) {
