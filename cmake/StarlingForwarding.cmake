@@ -9,6 +9,9 @@ function(starling_forward header place)
     message(FATAL_ERROR "${header} forwards to ${place}, which does not exist")
   endif()
   set(text "#pragma once\n#include \"${place}\"  // IWYU pragma: export\n")
+  if(NOT header MATCHES "/")
+    string(APPEND text "#include \"version.hpp\"  // IWYU pragma: export\n")
+  endif()
   set(aliases "")
   foreach(more IN LISTS ARGN)
     if(more MATCHES "\\.hpp$")
@@ -26,6 +29,14 @@ function(starling_forward header place)
   file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/include/starling/${header} CONTENT "${text}" @ONLY)
   set(public_headers ${public_headers} ${place} PARENT_SCOPE)
 endfunction()
+
+file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/include/starling/version.hpp @ONLY CONTENT [[
+#pragma once
+#define STARLING_VERSION "@PROJECT_VERSION@"
+#define STARLING_VERSION_MAJOR @PROJECT_VERSION_MAJOR@
+#define STARLING_VERSION_MINOR @PROJECT_VERSION_MINOR@
+#define STARLING_VERSION_PATCH @PROJECT_VERSION_PATCH@
+]])
 
 file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/released_headers.txt public_headers)
 starling_forward(starling.hpp deploy/library/starling.hpp

@@ -35,15 +35,28 @@ install(CODE "
   include(\"${CMAKE_CURRENT_LIST_DIR}/StarlingHeaders.cmake\")")
 install(PROGRAMS ${CMAKE_CURRENT_LIST_DIR}/precompile.sh
   DESTINATION ${CMAKE_INSTALL_DATADIR}/starling)
-if(TARGET starling_core)
-  list(APPEND starling_parts core)
-endif()
 list(TRANSFORM starling_parts PREPEND starling_)
 install(TARGETS starling_public ${starling_parts} EXPORT StarlingTargets
   ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
-
 set(starling_package ${CMAKE_INSTALL_LIBDIR}/cmake/Starling)
 install(EXPORT StarlingTargets NAMESPACE Starling:: DESTINATION ${starling_package})
+if(TARGET starling_core)
+  install(TARGETS starling_core EXPORT StarlingCoreTargets
+    ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
+  install(EXPORT StarlingCoreTargets NAMESPACE Starling:: DESTINATION ${starling_package})
+endif()
+if(TARGET starling_program)
+  include(StarlingPkgConfig)
+endif()
+
+# Builds everything that is installed.
+add_custom_target(starling_installed)
+foreach(part IN LISTS starling_parts ITEMS starling_core starling starling_python starling_torch)
+  if(TARGET ${part})
+    add_dependencies(starling_installed ${part})
+  endif()
+endforeach()
+
 set(starling_system "")  # StarlingConfig.cmake compares it with the system where it is used
 if(EXISTS /etc/os-release AND NOT CMAKE_CROSSCOMPILING)
   file(STRINGS /etc/os-release starling_system REGEX "^(ID|VERSION_CODENAME)=")
@@ -61,14 +74,10 @@ install(FILES
 
 # Programs to begin with. They are no documents, which small systems leave out when they install.
 set(starling_examples ${CMAKE_INSTALL_DATADIR}/starling/examples)
-file(GLOB starling_programs CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/examples/*.cpp)
-install(FILES ${starling_programs} DESTINATION ${starling_examples})
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples/robots ${PROJECT_SOURCE_DIR}/examples/continual
-  DESTINATION ${starling_examples} FILES_MATCHING PATTERN "*.cpp" PATTERN "*.hpp")
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples/project ${PROJECT_SOURCE_DIR}/examples/own_program
-  ${PROJECT_SOURCE_DIR}/examples/codec ${PROJECT_SOURCE_DIR}/examples/topics
-  ${PROJECT_SOURCE_DIR}/examples/embedding ${PROJECT_SOURCE_DIR}/examples/module
-  DESTINATION ${starling_examples})
+set(starling_projects "/examples/(project|own_program|codec|topics|embedding|module|programs)(/|$)")
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples/ DESTINATION ${starling_examples}
+  FILES_MATCHING PATTERN "*.cpp" PATTERN "*.hpp" REGEX "${starling_projects}"
+    PATTERN "jobs" EXCLUDE PATTERN "__pycache__" EXCLUDE)
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR}-dev
   RENAME copyright)
 
@@ -79,13 +88,11 @@ if(TARGET starling)
     install(DIRECTORY ${PROJECT_BINARY_DIR}/javascript
       DESTINATION ${CMAKE_INSTALL_DATADIR}/starling)
   endif()
+  # The swarm files, with the tables, texts and scripts that they name.
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples/ DESTINATION ${starling_examples}
-    FILES_MATCHING PATTERN "project" EXCLUDE PATTERN "own_program" EXCLUDE PATTERN "module" EXCLUDE
-      PATTERN "codec" EXCLUDE PATTERN "topics" EXCLUDE PATTERN "embedding" EXCLUDE
-      PATTERN "*.yaml" PATTERN "*.tsp" PATTERN "*.wat" PATTERN "README.md"
-      REGEX "/jobs/[^/]+$")
-  file(GLOB starling_robot_scripts CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/examples/robots/*.sh)
-  install(PROGRAMS ${starling_robot_scripts} DESTINATION ${starling_examples}/robots)
+    USE_SOURCE_PERMISSIONS FILES_MATCHING REGEX "/jobs/[^/]+$"
+      REGEX "\\.(csv|ipynb|md|mjs|py|sh|toml|tsp|txt|yaml)$" REGEX "${starling_projects}" EXCLUDE
+      PATTERN "CMakeLists.txt" EXCLUDE PATTERN "__pycache__" EXCLUDE)
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR}
     REGEX "/docs/site$" EXCLUDE)
   install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/CHANGELOG.md

@@ -10,8 +10,11 @@ function(starling_packages result command)
 endfunction()
 
 starling_packages(needed [[echo ${packages_compiler[*]} ${packages_libraries[*]}]])
+starling_packages(wanted
+  [[echo ${packages_compiler[*]} ${packages_libraries[*]} ${packages_optional[*]}]])
 if(NOT EXISTS "${Python3_INCLUDE_DIR}/Python.h")
   string(APPEND needed " python3-dev")
+  string(APPEND wanted " python3-dev")
 endif()
 starling_packages(install [[[ $EUID = 0 ] || echo sudo]])
 string(STRIP "${install} apt-get install --no-install-recommends" install)
@@ -22,9 +25,10 @@ if(DPKG_QUERY AND NOT DEFINED ENV{STARLING_SKIP_PACKAGE_CHECK})
   starling_packages(missing "missing_packages ${needed}")
 endif()
 if(missing)
+  starling_packages(missing "missing_packages ${wanted}")
   message(FATAL_ERROR  # CMake does not wrap lines that are indented
     "Starling needs system packages that are not installed. This command installs them:\n"
     "  ${install} ${missing}\n"
     "Then run pip again. If you have them from elsewhere, set STARLING_SKIP_PACKAGE_CHECK=1.")
 endif()
-message(STATUS "On Debian 12 or 13, this installs all that the build needs: ${install} ${needed}")
+message(STATUS "On Debian 12 or 13, this installs all that the build needs: ${install} ${wanted}")

@@ -7,16 +7,18 @@
 packages_compiler=(g++ pkg-config)
 packages_libraries=(
   libcaf-dev libarmadillo-dev libopenblas-dev libhwy-dev libsodium-dev libssl-dev zlib1g-dev
-  libutf8proc-dev libexpat1-dev libzip-dev libprotozero-dev
+  libutf8proc-dev libexpat1-dev libzip-dev
   librust-blake3-dev  # has the sources in C
-  libpng-dev libturbojpeg0-dev  # not with -DSTARLING_PICTURES=OFF
-  libmsgpack-cxx-dev liblz4-dev libzstd-dev libboost-dev libminiupnpc-dev libnatpmp-dev
+  libmsgpack-cxx-dev liblz4-dev libzstd-dev libboost-dev
   prometheus-cpp-dev libcli11-dev libyaml-cpp-dev nlohmann-json3-dev
-  libsqlite3-dev wabt
+)
+# Without these, the parts that need them are left out.
+packages_optional=(
+  libprotozero-dev libpng-dev libturbojpeg0-dev libminiupnpc-dev libnatpmp-dev libsqlite3-dev wabt
 )
 packages_build=(
   "${packages_compiler[@]}" cmake ninja-build ccache "${packages_libraries[@]}"
-  cyclonedds-dev cyclonedds-tools  # without them, `pip install` leaves out the ROS 2 bridge
+  "${packages_optional[@]}" cyclonedds-dev cyclonedds-tools
 )
 packages_python=(python3-dev python3-numpy python3-venv ca-certificates)  # of the Python package
 packages_firmware=(  # the images, and what runs them
@@ -62,7 +64,7 @@ install_missing() {
   local missing=() as_root=()
   if ! command -v apt-get >/dev/null; then
     say "no apt-get here: install your system's equivalents of these Debian packages: $*"
-    say "CAF must be 0.17, and wabt 1.0.32 to 1.0.36. Then build with:"
+    say "CAF must be 0.17, and jobs need wabt 1.0.32 to 1.0.36. Then build with:"
     say "cmake --preset quick ${options_program[*]} && cmake --build --preset quick"
     return 1
   fi

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs missing packages on Debian 12 or 13, builds Starling, and trains a digit classifier on
-# ten nodes, two of them Byzantine. The results replace those in runs/quickstart.
+# ten nodes, two of them Byzantine. The results are in runs/quickstart; earlier ones move aside.
 # Usage: deploy/quickstart.sh [--core] [OPTION OF "starling run"]…
 #   --core  stop at the result, and do not go on to build build/release/bin/starling.
 #           Options of "starling run" need that program, so it is then built first.

@@ -21,7 +21,6 @@ if(STARLING_PICTURES)
   target_link_libraries(starling_optimizers PUBLIC PkgConfig::PICTURES)
 endif()
 if(STARLING_ONNX)  # headers only, and in none of ours
-  find_path(PROTOZERO_INCLUDE_DIR protozero/pbf_reader.hpp REQUIRED)
   target_include_directories(starling_optimizers SYSTEM PRIVATE ${PROTOZERO_INCLUDE_DIR})
 endif()
 

@@ -12,6 +12,8 @@
 #include "deploy/library/swarm_builder.hpp"
 #include "optimizers/external_member.hpp"
 
+static_assert(CAF_VERSION / 100 == 17, "an application must use Starling's CAF, which is 0.17");
+
 namespace starling {
 
 /// What a swarm's actor sends to its subscribers. No message here can leave the process.

@@ -19,6 +19,7 @@ Python3_add_library(starling_python MODULE ${drivers})
 set_target_properties(starling_python PROPERTIES
   OUTPUT_NAME _native.abi3 CXX_VISIBILITY_PRESET hidden LIBRARY_OUTPUT_DIRECTORY ${package})
 target_compile_definitions(starling_python PRIVATE Py_LIMITED_API=0x030A0000
+  STARLING_VERSION="${PROJECT_VERSION}"
   STARLING_FEDERATION=$<BOOL:${STARLING_FEDERATION}>
   STARLING_KNOWLEDGE=$<BOOL:${STARLING_KNOWLEDGE}> STARLING_ONNX=$<BOOL:${STARLING_ONNX}>)
 target_link_libraries(starling_python PRIVATE starling_build starling::deploy)

@@ -2,6 +2,7 @@
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/privacy/compliance_commands.hpp"
 #include "deploy/cli/run_command.hpp"
+#include "deploy/fleet/provision/host_faults.hpp"
 #include "deploy/server/live/live_site_driver.hpp"
 #include "deploy/server/replication_driver.hpp"
 
@@ -56,6 +57,11 @@ void register_tools(command_registry& into) {
           add_simulate, add_completion, add_manual})
       add(app, status);
   });
+  into.check_hosts = [](const swarm_options& swarm) -> std::optional<config_error> {
+    auto fault = find_host_fault(swarm);
+    if (!fault) return std::nullopt;
+    return config_error{"", 0, 0, fault->key, "start.sh would not start: " + fault->message, ""};
+  };
   into.observe_run = [](const run_arguments& a,
                         run_wishes& wishes) -> std::unique_ptr<run_observer> {
     return std::make_unique<page_and_replicas>(a, wishes);

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Configuring rejects other versions of CAF and wabt, and accepts an installed BLAKE3.
+# Configuring rejects another CAF, leaves out jobs for another wabt, and takes an installed BLAKE3.
 set -euo pipefail
 source_folder=$(readlink -f "$(dirname "$0")/../../..")
 scratch=$(mktemp -d)
@@ -23,8 +23,10 @@ echo '#define CAF_VERSION 10100' >include/caf/config.hpp
 echo '#define WABT_VERSION_STRING "1.0.40"' >include/wabt/config.h
 if find_in_project CAF; then exit 1; fi
 grep 'unsuitable version "1.1.0"' log
-if find_in_project WABT; then exit 1; fi
-grep 'unsuitable version "1.0.40"' log
+cmake -S "$source_folder" -B whole -G Ninja "-DWABT_INCLUDE_DIR=$scratch/include" >log 2>&1
+grep 'STARLING_JOBS is left out, because it needs wabt .*found: 1.0.40' log
+grep 'STARLING_FEDERATION is left out' log
+ninja -C whole -n starling starling-core >/dev/null
 
 find_in_project BLAKE3  # a header alone is not taken for the sources
 sources=$(sed -n 's/^BLAKE3_SOURCE_DIR:PATH=//p' build/CMakeCache.txt)
