@@ -9,7 +9,6 @@ topology:
 
 rounds:
   max: 40
-  deadline: 10s
 
 model:
   kind: mlp

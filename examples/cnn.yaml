@@ -4,7 +4,7 @@
 # starling run cnn.yaml --set data.path=DIR
 swarm: {name: cnn, nodes: 10, seed: 7}
 topology: {kind: mesh}
-rounds: {max: 40, deadline: 60s}
+rounds: {max: 40}
 model: {kind: cnn-small}
 strategy: {kind: sgd, learning_rate: 0.05, momentum: 0.9, batch: 32, local_steps: 20}
 data: {kind: idx, path: mnist}

@@ -5,7 +5,7 @@
 # start scripts for the machines: see docs/guides/deploy.md.
 swarm: {name: diloco, nodes: 9, seed: 7}
 topology: {kind: mesh}
-rounds: {max: 20, deadline: 1min}
+rounds: {max: 20}
 model: {kind: mlp, layers: [784, 64, 10]}
 strategy: {kind: adamw, learning_rate: 0.002, batch: 32, local_steps: 50}
 server: {kind: nesterov, learning_rate: 0.7, momentum: 0.9}

@@ -3,7 +3,7 @@
 # `starling provision` creates the keys and start scripts: see docs/guides/deploy.md.
 swarm: {name: distributed, nodes: 3, seed: 7}
 topology: {kind: mesh}
-rounds: {max: 200, deadline: 10min}
+rounds: {max: 200}
 model: {kind: gpt-small, recompute: true}
 strategy:
   kind: adamw
@@ -18,6 +18,6 @@ aggregation: {rule: median}
 hosts:
   compression: int8
   list:
-    - {name: ant, nodes: 1, address: "tcp://ant.example:7600"}
-    - {name: bee, nodes: 1, address: "tcp://bee.example:7600"}
-    - {name: cat, nodes: 1, address: "tcp://cat.example:7600"}
+    - {name: ant, nodes: 1, address: "ant.example:7600"}
+    - {name: bee, nodes: 1, address: "bee.example:7600"}
+    - {name: cat, nodes: 1, address: "cat.example:7600"}

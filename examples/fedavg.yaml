@@ -14,7 +14,6 @@ rounds:
   max: 200
   sample: 0.1
   until_accuracy: 0.97
-  deadline: 30s
 
 model:
   kind: mlp

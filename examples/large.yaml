@@ -4,7 +4,7 @@
 # See how much memory it needs: starling describe large.yaml
 swarm: {name: large, nodes: 2, seed: 7}
 topology: {kind: star}
-rounds: {max: 200, deadline: 2h}
+rounds: {max: 200}
 model: {kind: gpt-large, recompute: true}
 strategy:
   kind: adamw

@@ -4,7 +4,7 @@
 # starling run local.yaml --set data.path=FILE
 swarm: {name: local, nodes: 4, seed: 7}
 topology: {kind: mesh}
-rounds: {max: 200, deadline: 5min}
+rounds: {max: 200}
 model: {kind: gpt-small, recompute: true}
 strategy:
   kind: adamw

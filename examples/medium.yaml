@@ -4,7 +4,7 @@
 # See how much memory it needs: starling describe medium.yaml
 swarm: {name: medium, nodes: 2, seed: 7}
 topology: {kind: star}
-rounds: {max: 200, deadline: 2h}
+rounds: {max: 200}
 model: {kind: gpt-medium, recompute: true}
 strategy:
   kind: adamw

@@ -13,7 +13,6 @@ topology:
 rounds:
   max: 60
   quorum: 1.0
-  deadline: 4s
 
 model:
   kind: mlp

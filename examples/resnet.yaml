@@ -4,7 +4,7 @@
 # starling run resnet.yaml --set data.path=DIR
 swarm: {name: resnet, nodes: 10, seed: 7}
 topology: {kind: mesh}
-rounds: {max: 45, deadline: 60s}
+rounds: {max: 45}
 model: {kind: resnet-8}
 strategy: {kind: adam, learning_rate: 0.005, batch: 32, local_steps: 30, schedule: cosine}
 data: {kind: idx, path: mnist}

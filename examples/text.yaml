@@ -4,7 +4,7 @@
 # run: starling run text.yaml --set data.path=FILE
 swarm: {name: text, nodes: 10, seed: 7}
 topology: {kind: mesh}
-rounds: {max: 30, deadline: 60s}
+rounds: {max: 30}
 model: {kind: transformer-tiny}
 strategy: {kind: adam, learning_rate: 0.002, batch: 16, local_steps: 10}
 data: {kind: text, path: book.txt}

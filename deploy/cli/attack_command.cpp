@@ -17,6 +17,7 @@
 #include "actors/system/output_directory_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/flags/output_flags.hpp"
 #include "deploy/cli/process/terminal_text.hpp"
 #include "deploy/experiments/attack/cell_log.hpp"
 #include "deploy/experiments/attack/cell_runs_driver.hpp"
@@ -24,6 +25,7 @@
 #include "deploy/experiments/attack/heat_map.hpp"
 #include "deploy/experiments/attack/results_json.hpp"
 #include "deploy/experiments/attack/tables.hpp"
+#include "deploy/library/earlier/earlier_run_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "optimizers/core/kernels/blas.hpp"
@@ -122,6 +124,8 @@ messages::result<cell_log, int> open_log(const attack_arguments& a, const grid& 
   if (a.resume && !fs::exists(cell_log_path(directory))) {
     return messages::failure{refuse("--resume: there is no " + cell_log_path(directory).string())};
   }
+  if (!fs::exists(cell_log_path(directory)))
+    tell_kept("result", move_aside(directory, {json_file, tables_file, page_file}));
   auto log = cell_log::open(directory, g, optimizers::blas_kernel());
   if (log) return std::move(*log);
   return messages::failure{

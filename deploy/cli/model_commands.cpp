@@ -36,6 +36,12 @@ bool is_program_result(const std::string& model) {
   return file_of && !file_of(model).empty();
 }
 
+bool is_model_path(const std::filesystem::path& path) {
+  std::error_code missing;
+  return path.extension() == ".safetensors" || path.extension() == ".onnx" ||
+         exists(path / "model.safetensors", missing) || is_program_result(path);
+}
+
 struct model_arguments {
   std::string model;
   optimizers::examples_source from;
@@ -53,10 +59,19 @@ messages::result<std::pair<optimizers::trained_model, optimizers::model_examples
   if (a.output) {
     if (const auto why = unwritable_file(*a.output); !why.empty()) return refused("-o: " + why);
   }
+  auto arrays = take_array_names(a.sets);
+  if (!arrays) return refused(arrays.error());
+  if (!arrays->empty() && !a.from.file.ends_with(".npz"))
+    return refused("--set data.arrays: " + a.from.file + " is not an .npz file");
+  a.from.arrays = *std::move(arrays);
   auto written = table_format(a.sets);
   if (!written) return refused(written.error());
   a.from.written = *std::move(written);
   auto model = load_model(a.model);
+  if (!model && is_model_path(a.from.file)) {
+    return refused(model.error() + "\nhint: the model comes first, then the data: " + a.from.file +
+                   ' ' + a.model);
+  }
   if (!model) return refused(model.error());
   auto rows = optimizers::read_examples(*model, a.from);
   if (!rows) return refused(rows.error());

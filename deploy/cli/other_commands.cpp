@@ -9,13 +9,17 @@
 #include <CLI/Formatter.hpp>
 
 #include "deploy/cli/flags/build_kind.hpp"
+#include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/flags/output_flags.hpp"
 #include "deploy/config/presets.hpp"
 #include "deploy/config/reference.hpp"
 #include "deploy/config/suggestions/nearest.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/config/value.hpp"
+#include "deploy/library/earlier/earlier_run_driver.hpp"
+#include "deploy/library/earlier/replaced_inputs.hpp"
 #include "deploy/report/page/search/comparison.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/report/verify_run.hpp"
@@ -57,6 +61,16 @@ messages::result<std::string, int> effective(const config_arguments& a) {
   const auto file = known ? read_swarm_text(known->text, a.preset, ".", *overrides)
                           : read_swarm_file(a.preset, *overrides);
   if (!file) return messages::failure{refuse(file.error())};
+  if (const auto why = why_replaces_input(a.output.value_or(""), inputs_of(file->options));
+      !why.empty()) {
+    return messages::failure{refuse("-o: " + why)};
+  }
+  if (const auto& check = module_commands().check_hosts;
+      check && !file->options.hosts.list.empty()) {
+    if (const auto fault = check(file->options)) {
+      std::cerr << "warning: " << to_string(error_at(*file, fault->key, fault->message)) << '\n';
+    }
+  }
   return to_yaml(file->options);
 }
 
@@ -105,6 +119,7 @@ int config(const config_arguments& a) {
     std::cout << *text << std::flush;
     return std::cout ? exit_success : exit_failed;
   }
+  tell_kept(*a.output, keep_earlier_file(*a.output, *text));
   const auto written = write_whole(*a.output, *text);
   if (!written) std::cerr << "starling: " << written.error() << '\n';
   return written ? exit_success : exit_failed;
@@ -145,7 +160,9 @@ void add_config(CLI::App& program, int& status) {
                    "are listed")
       ->type_name("")
       ->check(offered(preset_names()));
-  command->add_option("-o,--output", a->output, "Write to this file instead of stdout")
+  command
+      ->add_option("-o,--output", a->output,
+                   "Write to this file instead of stdout. An earlier one is kept as `FILE.1`")
       ->type_name("FILE");
   command->add_flag("--print", a->print,
                     "Print the effective value of every key, after applying defaults, environment "

@@ -11,6 +11,7 @@
 #include "actors/core/resources/page_advice_driver.hpp"
 #include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/commands.hpp"
+#include "deploy/cli/flags/output_flags.hpp"
 #include "deploy/cli/help/command_groups.hpp"
 #include "deploy/cli/help/complaint.hpp"
 #include "deploy/cli/help/program_tree.hpp"
@@ -62,6 +63,7 @@ int run_program(int count, char** arguments, const extensions& own) {
   deploy::add_help(app, status);  // it knows those before it
   deploy::accept_home_folder(app);
   deploy::use_help_text(app);
+  app.parse_complete_callback([&app] { deploy::protect_named_files(app); });
   // After the subcommands, which would have it too.
   app.footer(
       "To get started, run `starling config quickstart -o my.yaml` and then `starling run "

@@ -98,7 +98,7 @@ run_wishes wishes_of(const run_arguments& a) {
     if (news.what == run_news::kind::warning || lost_host) return log_line("warning: " + news.text);
     if (news.what == run_news::kind::problem) {
       std::cerr << "starling: " + news.text + '\n';  // in one piece: any thread may call
-    } else if (!quiet || !news.host.empty()) {
+    } else if (!quiet || !news.host.empty() || news.moves_files) {
       std::cerr << news.text + '\n';
     }
   };
@@ -157,6 +157,7 @@ int run(const run_arguments& a) {
     auto wishes = wishes_of(a);
     wishes.restart_if_changed = a.restart_if_changed;
     if (a.signing_key) wishes.signing_key = *a.signing_key;
+    if (a.json && a.json != "-") reject_outputs_over_inputs(file->options, wishes, *a.json);
     if (!a.replicate.list.empty() || !a.page.address.empty())
       others = module_commands().observe_run(a, wishes);
     all.emplace(file->options, actors::plug_ins(), std::move(wishes));

@@ -205,11 +205,24 @@ std::vector<std::string> kinds_of(std::string_view path) {
   return names;
 }
 
+std::string key_called(std::string_view word) {
+  auto name = synonym_of(word);
+  if (name == "rounds") return "rounds.max";
+  if (find_key(name) != nullptr) return name;
+  if (find_key(name + ".kind") != nullptr) return name + ".kind";
+  const auto found = std::ranges::find_if(
+      keys(), [&](const key& one) { return one.name == name && one.name != "kind"; });
+  return found == keys().end() ? std::string() : found->path;
+}
+
 std::string nearest_key(std::string_view path) {
   constexpr std::size_t considered_max = 100;
   if (path.size() > considered_max) return {};
   const std::string_view above = path.substr(0, path.size() - last_word(path).size());
   const std::string_view parent = above.substr(0, above.empty() ? 0 : above.size() - 1);
+  if (parent.empty() && find_section(synonym_of(path)) == nullptr) {
+    if (auto called = key_called(path); !called.empty()) return called;
+  }
   if (parent.empty() || find_section(parent) != nullptr) {
     const std::string near = nearest(last_word(path), names_below(parent, nullptr));
     if (!near.empty()) return std::string(above) + near;
@@ -227,7 +240,7 @@ std::string nearest_key(std::string_view path) {
   for (const key& one : keys()) consider(one.path);
   if (!best.empty()) return best;
   for (const key& one : keys()) {  // The right word in the wrong section.
-    if (one.name == last_word(path) && !one.chooses()) return one.path;
+    if (one.name == synonym_of(last_word(path)) && !one.chooses()) return one.path;
   }
   return {};
 }

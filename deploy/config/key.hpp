@@ -74,6 +74,8 @@ const section* find_section(std::string_view path);
 std::vector<std::string> names_below(std::string_view path, const swarm_options* holding);
 /// The known key or section that `path` most likely means; empty where nothing is near.
 std::string nearest_key(std::string_view path);
+/// The key that a single word stands for, such as `quorum`, `lr` or `topology`; empty if none.
+std::string key_called(std::string_view word);
 /// The words that a key takes which chooses the kind of its section; none for other keys.
 std::vector<std::string> kinds_of(std::string_view path);
 

@@ -4,6 +4,7 @@
 #include <system_error>
 #include <utility>
 
+#include "aggregation/catalogue/rules.hpp"
 #include "deploy/config/key.hpp"
 #include "deploy/config/key_registry.hpp"
 #include "deploy/config/lasting_keys.hpp"
@@ -179,7 +180,9 @@ messages::result<setting, config_error> setting_of(const override_value& one) {
     config_error error = unknown_key(one.origin, {}, one.key);
     error.line = error.column = 0;
     if (find_section(one.key) != nullptr) {
-      error.message = "a section; one key of it takes a value";
+      const auto meant = key_called(one.key);
+      error.message = "a section; one key of it takes a value" +
+                      (meant.empty() ? "" : "; did you mean " + meant + '?');
       error.accepted = listed(names_below(one.key, nullptr));
     }
     return messages::failure{error};
@@ -257,6 +260,7 @@ messages::result<swarm_file, config_error> read_swarm_document(
   if (!wrong && !overrides.empty()) wrong = apply_overrides(all, overrides, file);
   if (wrong) return messages::failure{*wrong};
   file.options.privacy.mentioned = privacy_mention(file);
+  file.options.rounds.quorum_given = file.positions.contains("rounds.quorum");
   file.options.rounds.deadline_given = file.positions.contains("rounds.deadline");
   return file;
 }
@@ -277,8 +281,10 @@ messages::result<swarm_file, config_error> read_swarm_file(
     return messages::failure{missing_file(path, document.error())};
   }
   if (!document) return messages::failure{document.error()};
-  return read_swarm_document(*std::move(document), document_name(path), path.parent_path(),
-                             overrides);
+  auto file =
+      read_swarm_document(*std::move(document), document_name(path), path.parent_path(), overrides);
+  if (file && path != standard_input) file->options.source_file = absolute(path, error);
+  return file;
 }
 
 namespace {
@@ -296,6 +302,16 @@ std::vector<const key*> keys_to_write(const swarm_options& options) {
   return all;
 }
 
+/// Whether the key is not set, and setting it to its default would change the run.
+bool is_better_unset(const key& one, const swarm_options& options) {
+  const auto& rounds = options.rounds;
+  if (one.path == "rounds.deadline")
+    return !rounds.deadline_given && rounds.deadline == round_options{}.deadline;
+  if (one.path != "rounds.quorum" || !rounds.spares_silent_senders()) return false;
+  const auto& how = options.aggregation;
+  return aggregation::byzantine_max(how, options.nodes) > 0 || !how.changes.empty();
+}
+
 }  // namespace
 
 std::string to_yaml(const swarm_options& options) {
@@ -305,7 +321,9 @@ std::string to_yaml(const swarm_options& options) {
 std::string to_stable_yaml(const swarm_options& options) {
   auto all = keys_to_write(options);
   std::erase_if(all, [&](const key* one) { return is_unused_addition(*one, options); });
-  return to_yaml(options, all);
+  auto explicit_options = options;
+  explicit_options.rounds.quorum_given = explicit_options.rounds.deadline_given = true;
+  return to_yaml(explicit_options, all);
 }
 
 std::string to_yaml(const swarm_options& options, std::span<const key* const> of) {
@@ -329,7 +347,8 @@ std::string to_yaml(const swarm_options& options, std::span<const key* const> of
               one->section.substr(one->section.rfind('.') + 1) + ":\n";
       open = one->section;
     }
-    text += std::string(2 * depth(one->path), ' ') + one->name + ": " + *value + '\n';
+    text += std::string(2 * depth(one->path), ' ') + (is_better_unset(*one, options) ? "# " : "") +
+            one->name + ": " + *value + '\n';
   }
   return text;
 }

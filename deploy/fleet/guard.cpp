@@ -42,7 +42,14 @@ while IFS= read -r line; do
       [ "$line" = . ] && mv -f -- "$rest.part" "$rest" || fail "$rest cannot be written" ;;
     silence) half=$rest ;;
     word) set -- "$@" "$rest" ;;
-    fresh) rm -rf report checkpoint ;;
+    fresh)
+      number=1
+      while [ -e "report.$number" ] || [ -e "checkpoint.$number" ]; do number=$((number + 1)); done
+      for old in report checkpoint; do
+        [ -e "$old" ] || continue
+        mv "$old" "$old.$number" || fail "the earlier $old cannot be kept"
+        printf 'the earlier %s is now in %s\n' "$old" "$PWD/$old.$number" >&2
+      done ;;
     resume) [ -s checkpoint ] && set -- "$@" --resume checkpoint ;;
     start) break ;;
     *) fail "no word '$word'" ;;

@@ -18,7 +18,8 @@ recorder_options recorder_options_of(const run_wishes& wishes) {
     if (tell) tell({run_news::kind::problem, text});
   };
   options.on_remark = [tell = wishes.on_news](const std::string& text) {
-    if (tell) tell({run_news::kind::remark, text});
+    if (tell) tell({run_news::kind::remark, text, {}, true});
+    if (!tell) std::cerr << text + '\n';
   };
   if (!wishes.report) return options;
   auto signer = signer_of(wishes.signing_key.value_or(""));

@@ -28,6 +28,7 @@ struct run_news {
   kind what = kind::remark;
   std::string text;
   std::string host{};  ///< The hosts that it is about, with whose names `text` begins; or empty.
+  bool moves_files = false;  ///< It says where the user's files now are, so it is always shown.
 };
 
 }  // namespace starling

@@ -110,6 +110,7 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
   if (wishes_.host && !modules().join_hosts)
     throw invalid_swarm("--as", modules().join_hosts.why_missing());
   check_bounds(options_);
+  reject_outputs_over_inputs(options_, wishes_);
   if (wishes_.metrics || wishes_.collector) add_service(modules().open_metrics);
   recording_ = recorder_options_of(wishes_);
   if (wishes_.report) {

@@ -30,6 +30,10 @@ namespace starling::deploy {
 /// Throws: invalid_swarm where a value is none that a swarm file could have.
 void check_bounds(const swarm_options& options);
 
+/// `json`: a further output, or empty. Throws: invalid_swarm, with the flag or key of the output.
+void reject_outputs_over_inputs(const swarm_options& options, const run_wishes& wishes,
+                                const std::filesystem::path& json = {});
+
 /// One run with all its files, from what can be known to fail before it begins to what it leaves
 /// behind: `starling run`, `starling node` and `training::run` are this.
 class whole_run {

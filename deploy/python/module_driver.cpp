@@ -33,6 +33,8 @@ PyMODINIT_FUNC PyInit__native() {
          }) {
       if (PyModule_AddFunctions(native.get(), functions) != 0) throw python_error();
     }
+    if (PyModule_AddStringConstant(native.get(), "version", STARLING_VERSION) != 0)
+      throw python_error();
     return native.release();
   } catch (...) {
     raise_current_exception();

@@ -23,6 +23,8 @@ object dict_of(const round_report& r) {
   out.set("train_loss", r.train_loss);
   out.set("accepted", r.accepted);
   out.set("refused", total(r.refused));
+  out.set("updates_rejected", r.rejected());
+  out.set("updates_down_weighted", r.down_weighted());
   out.set("nodes", r.live_nodes);
   out.set("seconds", r.seconds);
   out.set("bytes", r.bytes);

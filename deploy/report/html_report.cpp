@@ -173,7 +173,8 @@ std::string figures_of(const report_input& input) {
 /// Which peers were refused, where any was.
 std::string peers_of(const run_result& r) {
   const auto refused = [](const auto& peer) { return total(peer.second) > 0; };
-  return std::ranges::any_of(r.refused_by_peer, refused) ? peer_figure(r) : "";
+  const bool some = !r.verdicts_by_peer.empty() || std::ranges::any_of(r.refused_by_peer, refused);
+  return some ? peer_figure(r) : "";
 }
 /// How long rounds took. A search has no such figure where there is nothing in it.
 std::string durations_of(const report_input& input) {

@@ -81,10 +81,13 @@ std::string figures(const round_report& r) {
 std::string plain_line(const round_report& r, std::uint64_t rounds_max) {
   std::string out = "round " + std::to_string(r.round);
   if (rounds_max > 0) out += "/" + std::to_string(rounds_max);
-  return out + "  " + figures(r) + "  accepted " + std::to_string(r.accepted) + "  refused " +
-         std::to_string(total(r.refused)) +
-         (r.failed > 0 ? "  failed " + std::to_string(r.failed) : "") +
-         (r.guarantee_lost ? "  guarantee lost" : "") +
+  const auto if_any = [](const char* label, std::uint64_t n) {
+    return n > 0 ? label + std::to_string(n) : std::string();
+  };
+  return out + "  " + figures(r) + "  accepted " + std::to_string(r.used.value_or(r.accepted)) +
+         "  rejected " + std::to_string(r.rejected()) +
+         if_any("  down-weighted ", r.down_weighted()) + if_any("  silent ", r.silent) +
+         if_any("  failed ", r.failed) + (r.guarantee_lost ? "  guarantee lost" : "") +
          (r.committed.empty()
               ? ""
               : "  committed " + r.committed.substr(0, 8) + " in term " + std::to_string(r.term)) +
@@ -104,7 +107,7 @@ void progress::on_round(const round_report& report, std::uint64_t rounds_max) {
   if (!options_.terminal) return add_line(report, rounds_max);
   if (std::isfinite(report.loss)) loss_ = report.loss;
   if (std::isfinite(report.accuracy)) accuracy_ = report.accuracy;
-  refused_ += total(report.refused);
+  refused_ += report.rejected();
   ++rounds_;
   if (options_.elapsed) {
     seconds_ = options_.elapsed().count();
@@ -170,7 +173,7 @@ std::vector<std::string> progress::figures(const round_report& report,
                   ascii(measure::fraction, accuracy_));
   }
   if (!std::isnan(report.epsilon)) all.push_back(round_epsilon_text(report));
-  if (refused_ > 0) all.push_back("refused " + count(refused_));
+  if (refused_ > 0) all.push_back("rejected " + count(refused_));
   if (!(seconds_ > 0)) return all;
   const double rate = static_cast<double>(rounds_) / seconds_;
   if (rounds_max > report.round) {

@@ -70,6 +70,13 @@ ordered to_object(const round_report& r) {
                  {"live_nodes", r.live_nodes},
                  {"seconds", json_number<ordered>(r.seconds)},
                  {"bytes", r.bytes}};
+  if (r.used) out["used"] = *r.used;
+  if (r.verdicts) {
+    out["rejected"] = r.rejected();
+    out["down_weighted"] = r.down_weighted();
+    out["verdicts"] = to_object(*r.verdicts, false);
+  }
+  if (r.silent > 0) out["silent"] = r.silent;
   if (any_unused(r.refused)) out["unused"] = unused(r.refused);
   if (!std::isnan(r.loss_median)) out["loss_median"] = json_number<ordered>(r.loss_median);
   if (!std::isnan(r.diversity)) out["diversity"] = json_number<ordered>(r.diversity);
@@ -188,6 +195,9 @@ round_report to_round(const json& object, std::size_t index,
   in.read("accepted", r.accepted);
   in.read("refused_by_reason", r.refused);  // older files have all reasons there
   in.read("unused", r.refused);
+  if (in.find("used") != nullptr) in.read("used", r.used.emplace());
+  if (in.find("verdicts") != nullptr) in.read("verdicts", r.verdicts.emplace());
+  in.read("silent", r.silent);
   in.read("failed", r.failed);
   in.read("live_nodes", r.live_nodes);
   in.read("seconds", r.seconds);
@@ -325,18 +335,21 @@ std::string to_json(const run_result& result, std::string_view diagnosis) {
   text.erase(text.size() - 2);  // "\n}"
   if (result.privacy) text += ",\n  \"privacy\": " + privacy_json(*result.privacy);
   if (result.agreed) text += ",\n  \"result_record\": " + record_json(*result.agreed);
-  const auto by_peer = [&](const char* open, bool wanted(const refusal_counts&), auto&& counts_of) {
+  const auto by_peer = [&](const char* open, const std::map<node_id, refusal_counts>& all,
+                           bool wanted(const refusal_counts&), auto&& counts_of) {
     std::map<node_id, refusal_counts> some;
-    for (const auto& [peer, counts] : result.refused_by_peer) {
+    for (const auto& [peer, counts] : all) {
       if (wanted(counts)) some.emplace(peer, counts);
     }
     append_lines(text, open, some, "}", [&](const auto& entry) {
       text += '"' + std::to_string(entry.first.value) + "\": " + counts_of(entry.second).dump();
     });
   };
-  by_peer(",\n  \"refused_by_peer\": {", any_refused,
-          [](const refusal_counts& counts) { return to_object(counts, false); });
-  by_peer(",\n  \"unused_by_peer\": {", any_unused, unused);
+  const auto by_reason = [](const refusal_counts& counts) { return to_object(counts, false); };
+  by_peer(",\n  \"refused_by_peer\": {", result.refused_by_peer, any_refused, by_reason);
+  by_peer(",\n  \"unused_by_peer\": {", result.refused_by_peer, any_unused, unused);
+  if (!result.verdicts_by_peer.empty())
+    by_peer(",\n  \"verdicts_by_peer\": {", result.verdicts_by_peer, any_refused, by_reason);
   text += counted_members(result.counted) + held_out_member(result.held_out.get()) +
           personal_member(result.personal) + sites_member(result.sites) +
           reinforcement_member(result);
@@ -367,6 +380,7 @@ messages::result<run_result, std::string> from_json(std::string_view text, std::
   if (diagnosis != nullptr) in.read("diagnosis", *diagnosis);
   read_peers(in, "refused_by_peer", out.refused_by_peer);
   read_peers(in, "unused_by_peer", out.refused_by_peer);
+  read_peers(in, "verdicts_by_peer", out.verdicts_by_peer);
   read_reputation(in, out.reputation);
   read_adversaries(in, out.adversaries);
   read_groups(in, out.groups, complaint);

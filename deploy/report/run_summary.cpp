@@ -50,10 +50,14 @@ std::string shown_point(std::span<const double> point) {
   return out + ")";
 }
 
+/// Each update once.
 refusal_counts counts_of(const run_result& result) {
   refusal_counts sum{};
   for (const round_report& r : result.per_round) {
-    for (std::size_t i = 0; i < sum.size(); ++i) sum[i] += r.refused[i];
+    const auto counts = r.verdicts.value_or(r.refused);
+    for (std::size_t i = 0; i < sum.size(); ++i) {
+      sum[i] += is_unused(static_cast<messages::refusal>(i)) ? r.refused[i] : counts[i];
+    }
   }
   return sum;
 }
@@ -121,10 +125,10 @@ std::string sent_in_words(const run_result& result) {
          " to other hosts   all messages, uncompressed: " + byte_size(result.bytes_encoded);
 }
 
-std::string refusals(const refusal_counts& sum) {
+std::string reasons_text(const refusal_counts& sum, reason_filter shown) {
   std::string out;
   for (std::size_t i = 0; i < sum.size(); ++i) {
-    if (sum[i] == 0 || is_unused(static_cast<messages::refusal>(i))) continue;
+    if (sum[i] == 0 || !shown(static_cast<messages::refusal>(i))) continue;
     out +=
         (out.empty() ? "" : ", ") + std::string(messages::refusal_names[i]) + " " + grouped(sum[i]);
   }
@@ -313,7 +317,11 @@ std::string summary(const run_result& result, std::string_view diagnosis) {
     line("", printable(sums->protection));
   }
   const refusal_counts counts = counts_of(result);
-  line("refused", refusals(counts));
+  line("rejected", reasons_text(counts, is_rejection));
+  if (total(counts, is_down_weighting) > 0)
+    line("less weight", reasons_text(counts, is_down_weighting));
+  if (const auto flagged = counts[static_cast<std::size_t>(messages::refusal::suspected)])
+    line("suspected", grouped(flagged) + ", used all the same");
   if (late(counts) + repeated(counts) > 0) {
     line("not needed", grouped(late(counts)) + " that came late, " + grouped(repeated(counts)) +
                            " that came twice");

@@ -154,9 +154,11 @@ std::string tiles(const report_input& input) {
   const run_result& r = input.result;
   std::uint64_t refused = 0;
   std::uint64_t accepted = 0;
+  std::uint64_t down_weighted = 0;
   for (const round_report& report : r.per_round) {
-    accepted += report.accepted;
-    refused += total(report.refused);
+    accepted += report.used.value_or(report.accepted);
+    refused += report.verdicts ? report.rejected() : total(report.refused);
+    down_weighted += report.verdicts ? report.down_weighted() : 0;
   }
   std::string out = "<div class=\"tiles\">";
   out += looked_for_least(input) ? found(input) : learned(r);
@@ -171,7 +173,9 @@ std::string tiles(const report_input& input) {
               r.virtual_seconds > 0 ? describe(measure::seconds, r.virtual_seconds) + " virtual"
                                     : "wall clock");
   out += tile("Sent", bytes(r.bytes_sent), r.host.empty() ? "as if encoded" : "to other hosts");
-  out += tile("Updates rejected", number_of(refused), number_of(accepted) + " accepted");
+  out += tile("Updates rejected", number_of(refused),
+              number_of(accepted) + " accepted" +
+                  (down_weighted > 0 ? ", " + number_of(down_weighted) + " down-weighted" : ""));
   out += tile("Restarts", grouped(r.restarts), "of crashed nodes");
   out += tile("Memory", r.peak_rss_bytes == 0 ? "–" : bytes(r.peak_rss_bytes), "resident at peak");
   return out + "</div>" + hashes(input);

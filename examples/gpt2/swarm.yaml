@@ -4,7 +4,7 @@
 # The first host also aggregates. See docs/guides/pretrained.md for separate machines.
 swarm: {name: gpt2, nodes: 4, seed: 7}
 topology: {kind: star}
-rounds: {max: 3, deadline: 10min}
+rounds: {max: 3}
 model: {kind: pretrained}
 strategy: {kind: adamw, learning_rate: 0.0001, batch: 1, local_steps: 4, clip: 1}
 server: {kind: nesterov, learning_rate: 0.7, momentum: 0.9}

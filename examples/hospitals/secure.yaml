@@ -4,7 +4,7 @@ swarm: {name: hospitals, nodes: 3, seed: 7}
 topology: {kind: mesh}
 coordination: {mode: vote}
 secure_aggregation: {enabled: true}
-rounds: {max: 60, deadline: 20s}
+rounds: {max: 60}
 model: {kind: mlp, layers: [auto, 16, auto]}
 strategy: {kind: sgd, learning_rate: 0.03, batch: 16, local_steps: 10}
 data: {kind: csv, path: "data/{host}.csv", test_fraction: 0.5}

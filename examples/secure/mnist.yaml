@@ -7,7 +7,7 @@
 # `starling provision mnist.yaml` prepares the same swarm as four processes.
 swarm: {name: secure-mnist, nodes: 20, seed: 7}
 topology: {kind: star}
-rounds: {max: 450, deadline: 30s}
+rounds: {max: 450}
 model: {kind: mlp, layers: [784, 128, 10]}
 
 # Shared noise needs one step of plain SGD in each round.

@@ -122,7 +122,7 @@ result<model_examples, data_error> read_arrays(const trained_model& model,
         .file = from.file, .expected = "a table", .found = "an array; " + by_input.error()}};
   npz_examples read;
   if (kind == file_kind::npz) {
-    auto both = read_npz(from.file);
+    auto both = read_npz(from.file, from.arrays);
     if (!both) return failure{both.error()};
     read = *std::move(both);
   } else {

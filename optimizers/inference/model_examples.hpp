@@ -25,6 +25,7 @@ struct examples_source {
   std::string site{};  ///< Whose unit factors apply; empty: see `fit_table_of_any_site`.
   /// The bytes of a table that is in memory; `file` then only names it in messages.
   std::optional<std::string_view> table{};
+  std::vector<std::string> arrays{};  ///< Of an .npz file, as `data.arrays`.
 };
 
 /// Examples as the model learned them, one for each row of the file, in its order.

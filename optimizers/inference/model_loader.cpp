@@ -92,6 +92,12 @@ result<safetensors_model, std::string> read_model_file(const std::filesystem::pa
   }
   auto file = from_safetensors(*bytes);
   if (!file && is_of_python_members(*bytes)) return failure{name + ": " + of_python_members};
+  constexpr std::size_t header_start = 8;
+  if (!file && bytes->find('{', header_start) != header_start) {
+    return failure{name +
+                   ": is not a safetensors file, so it is no model (accepted: a directory that "
+                   "--report has written, or its model.safetensors)"};
+  }
   if (!file) {
     return failure{name +
                    (has_safetensors_header(*bytes) ? ": " : ": is not a safetensors file: ") +

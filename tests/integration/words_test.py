@@ -107,6 +107,31 @@ class Meaning(Cli):
                 (["run", "small.yaml", "--set", "rounds.maxx=3"], "did you mean rounds.max?")):
             self.refused(*words, says=says)
 
+    def test_the_words_of_other_tools_and_misplaced_arguments_are_understood(self):
+        self.call("run", "small.yaml", "--report", "out")
+        self.write("ages.csv", "x,age\n" + "".join(f"{i % 7},{20 + i % 31}\n" for i in range(200)))
+        for line, hint in (
+                ("train small.yaml", "did you mean run?"), ("help quorum", "rounds.quorum?"),
+                ("run small.yaml --rounds 5", "--set rounds.max="),
+                ("run small.yaml --topology=ring", "--set topology.kind="),
+                ("run small.yaml --set rounds=5", "rounds.max?"),
+                ("run small.yaml --set lr=0.1", "strategy.learning_rate?"),
+                ("run small.yaml --set strategy.batch_size=8", "strategy.batch?"),
+                ("run small.yaml --set strategy.kind=fedavg", "did you mean sgd?"),
+                ("run small.yaml --set aggregation.rule=FedAvg", "did you mean mean?"),
+                ("run small.yaml --set data.kind=mnist", "did you mean idx?"),
+                ("run small.yaml --set strategy.device=gpu", "did you mean cuda?"),
+                ("run small.yaml rounds.max=5", "--set rounds.max=5?"),
+                ("run small.yaml --resume out", "--start-from"),
+                ("predict ages.csv out", "the model comes first")):
+            with self.subTest(line):
+                self.assertIn(hint, self.call(*line.split(), status=2).stderr)
+        self.assertIn("a directory that --report has written",
+                      self.call("verify", "small.yaml", status=1).stderr)
+        self.write("ages.yaml", "model: {kind: softmax}\ndata: {kind: csv, path: ages.csv}\n")
+        self.assertRegex(self.call("run", "ages.yaml", "--set", "rounds.max=2").stdout,
+                         "diagnosis .*data.regression: true\n")
+
     def test_a_newcomer_is_told_the_first_steps(self):
         self.refused(says="starling config quickstart -o my.yaml")
 

@@ -2,10 +2,12 @@
 
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <span>
 
 #include "actors/system/native_tasks.hpp"
 #include "deploy/cli/flags/commands.hpp"
+#include "deploy/config/config_error.hpp"
 #include "messages/types/hook.hpp"
 #include "messages/types/result.hpp"
 #include "optimizers/data_options.hpp"
@@ -48,6 +50,8 @@ struct command_registry {
 
   module_hook<std::unique_ptr<run_observer>(const run_arguments&, run_wishes&)> observe_run{
       "tools"};
+  /// Why `starling node` would not start the hosts of a swarm; none if it would.
+  module_hook<std::optional<config_error>(const swarm_options&)> check_hosts{"tools"};
   module_hook<void(std::span<char*, 4>, const actors::native_tasks&)> be_cell{"jobs"};
   module_hook<void(const std::string&, const std::string&)> verify_job_result{"jobs"};
   module_hook<std::filesystem::path(const std::filesystem::path&)> results_file_of{"programs"};

@@ -2,6 +2,7 @@
 #include <iostream>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -14,11 +15,14 @@
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
+#include "deploy/cli/flags/output_flags.hpp"
 #include "deploy/fleet/fleet_driver.hpp"
 #include "deploy/fleet/fleet_file.hpp"
 #include "deploy/fleet/fleet_plan.hpp"
 #include "deploy/fleet/fleet_results.hpp"
 #include "deploy/fleet/schedulers/manifests.hpp"
+#include "deploy/library/earlier/earlier_run_driver.hpp"
+#include "deploy/library/earlier/replaced_inputs.hpp"
 #include "deploy/library/state/run_recorder_driver.hpp"
 #include "deploy/report/run_directory.hpp"
 
@@ -86,6 +90,24 @@ bool sign_results(const fleet& f, const fs::path& output) {
   return well;
 }
 
+/// Moves the reports of an earlier start out of `output`. Returns why the fleet's inputs forbid
+/// its outputs; else empty.
+std::string keep_earlier_reports(const up_arguments& a, const fleet& f, const fs::path& output) {
+  auto inputs = inputs_of(f.swarm);
+  inputs.push_back({"the swarm file", f.swarm_path});
+  for (const auto& host : f.hosts) inputs.push_back({"the key of " + host.name, host.key});
+  if (auto why = why_replaces_input(a.json.value_or(""), inputs); !why.empty())
+    return "--json: " + why;
+  std::set<std::string> names;
+  for (const auto& host : f.hosts) {
+    if (auto why = why_holds_input(output / host.name, inputs); !why.empty())
+      return "--report: " + why;
+    names.insert(host.name);
+  }
+  tell_kept("run", move_aside(output, names));
+  return {};
+}
+
 int up(const up_arguments& a) {
   const auto file = read_fleet_file(a.file);
   if (!file) return refuse(file.error());
@@ -103,12 +125,12 @@ int up(const up_arguments& a) {
   if (a.json && a.json != "-") {
     if (const auto why = unwritable_file(*a.json); !why.empty()) return refuse("--json: " + why);
   }
+  if (const auto why = keep_earlier_reports(a, *file, output); !why.empty()) return refuse(why);
   for (const auto& host : file->hosts) {
     actors::output_directory folder;
     if (const auto why = folder.claim((output / host.name).string()); !why.empty()) {
       return refuse("--report: " + why);
     }
-    actors::remove_manifest(output / host.name);
   }
   fleet_settings settings{own, output, a.quiet ? nullptr : &std::cerr};
   const auto outcomes = run_fleet(*file, settings);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "deploy/config/key.hpp"
 #include "deploy/config/suggestions/nearest.hpp"
 
 namespace starling::deploy {
@@ -41,9 +42,19 @@ std::string accepted(const std::vector<std::string>& names) {
   return text.empty() ? text : text + ')';
 }
 
+/// A long list would hide the suggestion.
+std::string suggestion_or_list(const std::string& word, const std::vector<std::string>& names) {
+  constexpr std::size_t listed_max = 12;
+  const auto suggestion = did_you_mean(word, names);
+  return suggestion + (suggestion.empty() || names.size() <= listed_max ? accepted(names) : "");
+}
+
 /// A flag that is none, or a word where no more are taken.
 std::string unexpected(const CLI::App& command, const std::string& word) {
+  const bool sets_keys = command.get_option_no_throw("--set") != nullptr;
   if (!word.starts_with('-') || word == "-") {
+    if (sets_keys && word.find('=') != word.npos)
+      return "'" + word + "' is not an argument; did you mean --set " + word + '?';
     return "'" + word + "' is one word too many: quote what has blanks in it";
   }
   std::vector<std::string> names;
@@ -52,7 +63,11 @@ std::string unexpected(const CLI::App& command, const std::string& word) {
     for (const auto& name : option->get_snames()) names.push_back('-' + name);
   }
   const std::string flag = word.substr(0, word.find('='));
-  return "no flag " + flag + did_you_mean(flag, names) + accepted(names);
+  const auto name = flag.substr(std::min(flag.size(), flag.find_first_not_of('-')));
+  const bool reads_swarm = sets_keys && command.get_option_no_throw("--seed") != nullptr;
+  if (const auto meant = reads_swarm ? key_called(name) : ""; !meant.empty())
+    return "no flag " + flag + "; did you mean --set " + meant + "=VALUE?";
+  return "no flag " + flag + suggestion_or_list(flag, names);
 }
 
 /// "FILE is required", with what it is.
@@ -88,7 +103,7 @@ std::string why_wrong(const CLI::App& command, const CLI::ParseError& error) {
 
 std::string no_such_command(const CLI::App& above, const std::string& word) {
   const auto names = names_below(above);
-  return "no subcommand " + word + did_you_mean(word, names) + accepted(names);
+  return "no subcommand " + word + suggestion_or_list(word, names);
 }
 
 std::string complaint_about(const CLI::App& program, const CLI::ParseError& error) {

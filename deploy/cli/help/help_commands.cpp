@@ -11,8 +11,10 @@
 #include "deploy/cli/help/complaint.hpp"
 #include "deploy/cli/help/program_tree.hpp"
 #include "deploy/cli/texts/help_text.hpp"
+#include "deploy/config/key.hpp"
 #include "deploy/config/key_registry.hpp"
 #include "deploy/config/reference.hpp"
+#include "deploy/config/suggestions/nearest.hpp"
 
 namespace starling::deploy {
 
@@ -28,6 +30,11 @@ int help(CLI::App& program, const std::vector<std::string>& words) {
   if (words.size() == 1 && command_of(program, words.front()) == nullptr) {
     if (const auto text = explained_key(words.front()); !text.empty()) return print_text(text);
     if (const auto why = why_keys_missing(words.front()); !why.empty()) return refuse(why);
+    const bool means_command = command_of(program, synonym_of(words.front())) != nullptr;
+    const bool has_section = words.front().find('.') != std::string::npos;
+    const auto meant = has_section ? nearest_key(words.front()) : key_called(words.front());
+    if (!means_command && !meant.empty())
+      return refuse("no subcommand or key " + words.front() + "; did you mean " + meant + '?');
   }
   CLI::App* command = &program;
   std::string above;

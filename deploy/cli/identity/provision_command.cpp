@@ -11,6 +11,7 @@
 
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/inputs/swarm_paths.hpp"
 #include "deploy/config/document.hpp"
 #include "deploy/config/key.hpp"
@@ -211,6 +212,7 @@ int provision_hosts(const provision_arguments& a) {
   wishes.valid_for = std::chrono::days(a.days);
   wishes.now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
   wishes.requests.assign(a.requests.begin(), a.requests.end());
+  wishes.on_remark = log_line;
   wishes.fleet = is_fleet_file(*document);
   if (wishes.fleet && a.added) {
     return refuse("--add takes a swarm file; of a fleet, write the host into both files");

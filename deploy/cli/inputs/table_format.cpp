@@ -38,6 +38,20 @@ messages::result<starling::dataset::csv, std::string> table_format(
   return std::get<starling::dataset::csv>(file->options.data);
 }
 
+messages::result<std::vector<std::string>, std::string> take_array_names(
+    std::vector<std::string>& sets) {
+  const auto names_arrays = [](const std::string& one) { return one.starts_with("data.arrays="); };
+  std::vector<override_value> all{{"data.kind", "npz", "data.kind"},
+                                  {"data.path", "arrays", "data.path"}};
+  for (const auto& text : sets) {
+    if (names_arrays(text)) all.push_back(parse_set(text).value());
+  }
+  std::erase_if(sets, names_arrays);
+  const auto file = read_swarm_text("{}", "", ".", all);
+  if (!file) return messages::failure{to_string(file.error())};
+  return std::get<starling::dataset::npz>(file->options.data).arrays;
+}
+
 void add_table_format_flag(CLI::App& command, std::vector<std::string>& sets) {
   std::vector<std::string> offers;
   for (const auto& key : table_format_keys()) offers.push_back(key + '=');

@@ -17,4 +17,8 @@ void add_table_format_flag(CLI::App& command, std::vector<std::string>& sets);
 messages::result<starling::dataset::csv, std::string> table_format(
     const std::vector<std::string>& sets);
 
+/// Removes `data.arrays=…` from `sets`, and returns the names; none if it is not there.
+messages::result<std::vector<std::string>, std::string> take_array_names(
+    std::vector<std::string>& sets);
+
 }  // namespace starling::deploy

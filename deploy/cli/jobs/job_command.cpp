@@ -8,12 +8,14 @@
 #include "actors/jobs/format/result_check.hpp"
 #include "actors/jobs/sandbox/cell_driver.hpp"
 #include "deploy/cli/flags/command_registry.hpp"
+#include "deploy/cli/flags/output_flags.hpp"
 #include "deploy/cli/jobs/command_files.hpp"
 #include "deploy/cli/jobs/job_list_command.hpp"
 #include "deploy/cli/jobs/simulate_command.hpp"
 #include "deploy/cli/jobs/task_flags.hpp"
 #include "deploy/cli/jobs/worker_admission_commands.hpp"
 #include "deploy/jobs/job_client_driver.hpp"
+#include "deploy/library/earlier/earlier_run_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "deploy/server/api/stamps_driver.hpp"
@@ -35,10 +37,15 @@ struct job_arguments : task_flags {
 
 /// What a command has written goes into a folder, and what it has printed is printed.
 void fetch_files(job_client& client, const web_json& files, const std::filesystem::path& folder) {
-  actors::remove_manifest(folder);
+  std::set<std::string> replaced;
   for (const auto& [name, hash] : files.items()) {
     if (!actors::is_inner_path(name))
       throw std::runtime_error("the worker names a file outside of its folder");
+    replaced.insert(std::filesystem::path(name).begin()->string());
+  }
+  tell_kept("result", move_aside(folder, replaced));
+  actors::remove_manifest(folder);
+  for (const auto& [name, hash] : files.items()) {
     const auto bytes = client.get(hash);
     if (name == "stdout.txt") std::cout << bytes;
     create_directories((folder / name).parent_path());
@@ -204,7 +211,14 @@ void add_job(CLI::App& program, int& status) {
 }
 
 void verify_job_result(const std::string& file, const std::string& trusted_signer) {
-  const auto result = parse_object(bytes_of_file(file));
+  const auto bytes = bytes_of_file(file);
+  if (const auto first = bytes.find_first_not_of(" \t\r\n\xEF\xBB\xBF");
+      first == bytes.npos || bytes[first] != '{') {
+    throw std::runtime_error(file +
+                             " is not a result (accepted: a directory that --report has written, "
+                             "or the JSON of `starling job status`)");
+  }
+  const auto result = parse_object(bytes);
   const auto signer = actors::check_result(result);
   if (!trusted_signer.empty() && signer != trusted_signer)
     throw std::runtime_error("it is signed by " + signer);

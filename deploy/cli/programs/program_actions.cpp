@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <set>
 #include <stdexcept>
 
 #include "actors/core/plan/swarm_options.hpp"
@@ -8,7 +9,9 @@
 #include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
+#include "deploy/cli/flags/output_flags.hpp"
 #include "deploy/cli/programs/program_arguments.hpp"
+#include "deploy/library/earlier/earlier_run_driver.hpp"
 #include "deploy/programs/results/program_review.hpp"
 #include "deploy/programs/results/results_report.hpp"
 #include "deploy/programs/study_file.hpp"
@@ -65,34 +68,32 @@ std::string compiled_program(const program_arguments& a,
   throw std::runtime_error(text);
 }
 
-/// Also removes the tables of an earlier run there, which would pass for this one's.
-void write_program_report(const std::filesystem::path& folder,
+/// An earlier report there moves aside, with all its tables: they would pass for this one's.
+void write_program_report(const program_arguments& a, const std::filesystem::path& folder,
                           const programs::program_results& results) {
-  const auto earlier = optimizers::read_whole(folder / "results.json");
-  std::map<std::string, std::string> stale;
+  const auto files = results_files(results);
+  std::set<std::string> replaced;
+  for (const auto& [name, content] : files) replaced.insert(name);
   try {
-    if (earlier)
-      std::ranges::move(results_files(programs::read_results(*earlier)),
-                        std::inserter(stale, stale.end()));
+    if (const auto earlier = optimizers::read_whole(folder / "results.json")) {
+      for (const auto& [name, content] : results_files(programs::read_results(*earlier))) {
+        if (programs::is_identifier(name)) replaced.insert(name);
+      }
+    }
   } catch (const std::invalid_argument&) {
-    stale.clear();  // it names no tables
+    // It names no tables.
   }
-  for (const auto& [name, content] : results_files(results)) {
-    write_program_output(folder / name, content);
-    stale.erase(name);
-  }
-  for (const auto& [name, content] : stale) {
-    if (std::error_code error; programs::is_identifier(name))
-      std::filesystem::remove(folder / name, error);
-  }
+  for (const auto& name : replaced) check_program_output(a, "--report", folder / name);
+  tell_kept("report", move_aside(folder, replaced));
+  for (const auto& [name, content] : files) write_program_output(folder / name, content);
 }
 
 int present_results(const program_arguments& a, const programs::program_results& results,
                     const std::optional<std::string>& report) {
   print_warnings(results.warnings);
+  if (report) write_program_report(a, *report, results);
   if (a.json) write_program_output(*a.json, to_json(results));
   if (a.csv) write_program_output(*a.csv, results.tables.empty() ? "" : to_csv(results.tables[0]));
-  if (report) write_program_report(*report, results);
   if (!results.failure.empty()) return refuse(results.failure, exit_failed);
   if (a.json != "-" && a.csv != "-") write_program_output("-", results_text(results));
   return std::ranges::all_of(results.analyses, [](const auto& one) { return one.failure.empty(); })

@@ -16,11 +16,14 @@
 #include "actors/system/passing_folder_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/flags/output_flags.hpp"
 #include "deploy/cli/process/end_signals.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/config/value.hpp"
 #include "deploy/experiments/sweep/sweep_page.hpp"
 #include "deploy/experiments/sweep/sweep_runs_driver.hpp"
+#include "deploy/library/earlier/earlier_run_driver.hpp"
+#include "deploy/library/earlier/replaced_inputs.hpp"
 #include "deploy/library/state/run_recorder_driver.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
@@ -165,6 +168,23 @@ std::string privacy_of_sweep(const sweep& s, const privacy_options& common) {
          optimizers::exact_text(common.delta) + " for each " + printable(*units.begin()) + '.';
 }
 
+/// Moves an earlier sweep out of `folder`. Returns why it cannot; else empty.
+std::string keep_earlier_sweep(const sweep& s, const fs::path& folder, const swarm_options& first) {
+  std::set<std::string> names{"sweep.csv", "sweep.html"};
+  for (const auto& run : s.runs) names.insert(run.folder);
+  for (const auto& entry : fs::directory_iterator(folder)) {
+    const auto name = entry.path().filename().string();
+    const bool is_number = name.find_first_not_of("0123456789") == name.npos;
+    if (is_number && fs::exists(entry.path() / "run.json")) names.insert(name);
+  }
+  const auto inputs = inputs_of(first);
+  for (const auto& name : names) {
+    if (auto why = why_holds_input(folder / name, inputs); !why.empty()) return why;
+  }
+  tell_kept("sweep", move_aside(folder, names));
+  return {};
+}
+
 int sweep_over(const sweep_arguments& a) {
   if (a.file == standard_input) return refuse("sweep needs a file, for each run reads it");
   const auto common = collect_overrides(a.overrides);
@@ -179,6 +199,8 @@ int sweep_over(const sweep_arguments& a) {
   const std::string folder = a.report ? *a.report : passing->path().string();
   actors::output_directory claimed;
   if (const auto why = claimed.claim(folder); !why.empty()) return refuse("--report: " + why);
+  if (const auto why = keep_earlier_sweep(*s, folder, first); !why.empty())
+    return refuse("--report: " + why);
   heed_end_signals();
   work_has_begun();
   const auto cores = optimizers::usable_cores();

@@ -89,13 +89,14 @@ void add_round_closing(std::vector<key>& all) {
                          [](auto& o) { return &o.rounds.mode; }));
   all.push_back(make_key(
       "rounds.quorum", real<double>({0, 1, true}),
-      "The fraction of the expected updates, including the node's own, that closes a round.",
+      "The fraction of the expected updates, including the node's own, that closes a round. "
+      "Unless this key is set, a round waits for all until its last deadline, and then goes on "
+      "without up to `aggregation.byzantine` silent nodes.",
       [](auto& o) { return &o.rounds.quorum; }));
   all.push_back(make_key(
       "rounds.deadline", duration(std::chrono::microseconds(0)),
       "How long a round waits for its quorum; `0s` waits indefinitely. Unless this key is set, the "
-      "deadline does not expire while a Python client or a `process` program is working, or while "
-      "a host trains or transfers a model.",
+      "deadline does not expire while a node trains, or while a host transfers a model.",
       [](auto& o) { return &o.rounds.deadline; }));
   all.push_back(make_key(
       "rounds.deadlines_missed_max", whole<std::uint64_t>(1, count_max),

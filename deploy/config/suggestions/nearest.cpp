@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <utility>
 #include <vector>
 
 namespace starling::deploy {
@@ -11,6 +12,18 @@ constexpr std::size_t considered_max = 100;  ///< Letters; whatever is longer is
 constexpr std::size_t slips_max = 2;
 constexpr std::size_t beginning_min = 3;  ///< Letters that can stand for a whole word.
 constexpr std::size_t held_min = 4;       ///< The same, where they stand within it.
+
+/// What other tools call a command, a key or a value, and what it is called here.
+constexpr std::pair<std::string_view, std::string_view> synonyms[] = {
+    {"train", "run"},           {"fit", "run"},           {"start", "run"},
+    {"init", "config"},         {"infer", "predict"},     {"test", "evaluate"},
+    {"deploy", "provision"},    {"lr", "learning_rate"},  {"batch_size", "batch"},
+    {"epochs", "local_epochs"}, {"steps", "local_steps"}, {"optimizer", "strategy"},
+    {"dataset", "data"},        {"clients", "nodes"},     {"num_clients", "nodes"},
+    {"timeout", "deadline"},    {"target", "label"},      {"num_rounds", "rounds"},
+    {"fedavg", "sgd"},          {"fedavg", "mean"},       {"average", "mean"},
+    {"mnist", "idx"},           {"fashion_mnist", "idx"}, {"table", "csv"},
+    {"images", "pictures"},     {"gpu", "cuda"},          {"logistic", "softmax"}};
 
 /// A word, unless there was another.
 class only_one {
@@ -60,6 +73,10 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
 std::string nearest(std::string_view typed, std::span<const std::string> known) {
   if (typed.empty() || typed.size() > considered_max) return {};
   const std::string meant = plain(typed);
+  const auto is_known = [&](std::string_view word) { return std::ranges::count(known, word) > 0; };
+  for (const auto& [other, own] : synonyms) {
+    if (other == meant && is_known(own) && !is_known(other)) return std::string(own);
+  }
   only_one begun;
   only_one held;
   std::string best;
@@ -80,6 +97,12 @@ std::string nearest(std::string_view typed, std::span<const std::string> known) 
   }
   if (!begun.word().empty()) return begun.word();
   return best.empty() ? held.word() : best;
+}
+
+std::string synonym_of(std::string_view typed) {
+  auto word = plain(typed);
+  const auto* found = std::ranges::find(synonyms, word, [](const auto& one) { return one.first; });
+  return found == std::end(synonyms) ? word : std::string(found->second);
 }
 
 std::string did_you_mean(std::string_view typed, std::span<const std::string> known) {

@@ -57,8 +57,7 @@ class workshop {
 
   void start(sweep_run& run) {
     const auto folder = settings_.folder / run.folder;
-    std::error_code ignored;  // an earlier sweep's result is none of this one
-    std::filesystem::remove(folder / "run.json", ignored);
+    std::error_code ignored;
     std::filesystem::create_directories(folder, ignored);  // or the run says why not
     std::vector<std::string> words{settings_.program, "run"};
     words.insert(words.end(), settings_.words.begin(), settings_.words.end());

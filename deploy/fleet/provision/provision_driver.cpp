@@ -7,18 +7,17 @@
 #include <utility>
 
 #include "actors/network/host/caf/tls_files_driver.hpp"
-#include "actors/network/host/guests/seat.hpp"
-#include "actors/network/host/settings/host_settings.hpp"
 #include "actors/system/pending_file_driver.hpp"
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/fleet/provision/certificate_driver.hpp"
+#include "deploy/fleet/provision/host_faults.hpp"
 #include "deploy/fleet/provision/host_files.hpp"
 #include "deploy/fleet/provision/host_names.hpp"
-#include "deploy/fleet/provision/host_placement.hpp"
 #include "deploy/fleet/provision/hosts_text.hpp"
 #include "deploy/fleet/provision/site_requests_driver.hpp"
 #include "deploy/fleet/provision/start_script.hpp"
 #include "deploy/fleet/provision/tar_archive.hpp"
+#include "deploy/library/earlier/earlier_run_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "messages/security/certificates/certificate_check_driver.hpp"
@@ -79,6 +78,7 @@ class provisioner {
     for (const auto& host : f_.swarm.hosts.list) identify(host);
     fill_in_peers();
     look_at_hosts();
+    reject_own_swarm_file();
     read_program_file();
     tls_ = wishes_.tls || is_there(authority_file()) || need_certificates(f_.swarm.hosts.list);
     if (tls_) prepare_authority();
@@ -90,6 +90,9 @@ class provisioner {
       put(authority_key(), authority_.key, owner_only);
       put(authority_file(), authority_.certificate, everybody_reads);
     }
+    if (is_there(wishes_.output / "swarm.yaml"))
+      earlier_swarm_ = text_of(wishes_.output / "swarm.yaml");
+    keep(wishes_.output / "swarm.yaml", f_.swarm_text);
     put(wishes_.output / "swarm.yaml", f_.swarm_text, everybody_reads);
     copy_program_to(wishes_.output);
     for (std::size_t i = 0; i < members_.size(); ++i) {
@@ -191,24 +194,36 @@ class provisioner {
 
   /// What `starling node` would refuse later.
   void look_at_hosts() const {
-    const auto& hosts = f_.swarm.hosts;
-    std::string key = "hosts.list";
-    if (const auto why = placement_error(f_.swarm, &key); !why.empty())
-      refuse_file(f_.swarm_path.string() + ": " + key + ": " + why);
-    const auto nobody = fresh_seeds();  // only the id is looked at
-    for (std::size_t i = 0; i < hosts.list.size(); ++i) {
-      if (hosts.list[i].is_seat()) continue;
-      messages::registration shown{};
-      shown.id = *messages::octets_from_hex<messages::peer_id>(members_[i].peer);
-      actors::host_settings settings;
-      settings.self = std::make_shared<const actors::own_identity>(actors::own_identity{
-          messages::identity(nobody.signing, nobody.agreement), std::move(shown)});
-      if (hosts.list[i].address.empty()) settings.listen = "0.0.0.0:1";
-      settings.certificate = settings.key = settings.authority = "made later";
-      if (auto why = actors::refuse_hosts(hosts, settings, i); !why.empty()) {
-        refuse_hosts(why);
-      }
+    const auto fault = find_host_fault(f_.swarm);
+    if (!fault) return;
+    const auto text = f_.swarm_path.string() + ": " + fault->key + ": " + fault->message;
+    if (fault->stops_every_program) refuse_file(text);
+    tell("warning: start.sh will not start, only a host in Python or C++ can: " + text);
+  }
+
+  /// The swarm file of an earlier call is meant to be edited and provisioned again.
+  void reject_own_swarm_file() const {
+    const auto copy = wishes_.output / "swarm.yaml";
+    std::error_code missing;
+    const auto has_folder = [this](const auto& host) {
+      return is_there(folder(host) / "start.sh");
+    };
+    if (fs::equivalent(copy, f_.swarm_path, missing) && text_of(copy) != f_.swarm_text &&
+        std::ranges::none_of(f_.swarm.hosts.list, has_folder)) {
+      refuse_file("-o: " + copy.string() + " is an input (the swarm file); name another directory");
     }
+  }
+
+  void tell(const std::string& text) const {
+    if (wishes_.on_remark) wishes_.on_remark(text);
+  }
+
+  /// Keeps a file that someone may have edited. The hosts' copies of the swarm file are kept once.
+  void keep(const fs::path& file, const std::string& replacement) const {
+    const bool is_copy =
+        file != wishes_.output / "swarm.yaml" && is_there(file) && text_of(file) == earlier_swarm_;
+    const auto kept = is_copy ? fs::path() : keep_earlier_file(file, replacement);
+    if (!kept.empty()) tell("the earlier " + file.string() + " is now in " + kept.string());
   }
 
   /// Each copy of the swarm file needs the federated program at the same relative path.
@@ -305,9 +320,12 @@ class provisioner {
     known.certificate = tls_ ? made.folder / "certificate.pem" : fs::path();
     known.tls_key = tls_ ? made.folder / "tls.key.pem" : fs::path();
     known.authority = tls_ ? made.folder / "authority.pem" : fs::path();
+    const auto script = start_script(f_, known);
+    keep(made.folder / "swarm.yaml", f_.swarm_text);
+    keep(made.folder / "start.sh", script);
     give(made, "swarm.yaml", f_.swarm_text);
     if (copy_program_to(made.folder)) made.changed.push_back(program_path_.string());
-    give(made, "start.sh", start_script(f_, known));
+    give(made, "start.sh", script);
     const auto packed = made.folder.string() + ".tar.gz";
     if (wishes_.archive || is_there(packed)) archive(made, packed);
     made_.push_back(std::move(made));
@@ -367,7 +385,9 @@ class provisioner {
         if (!path->empty()) *path = fs::absolute(*path).lexically_normal();
       }
     }
-    put(here / "fleet.yaml", to_yaml(f_, here), everybody_reads);
+    const auto text = to_yaml(f_, here);
+    keep(here / "fleet.yaml", text);
+    put(here / "fleet.yaml", text, everybody_reads);
   }
 
   fleet f_;
@@ -376,6 +396,7 @@ class provisioner {
   std::vector<member> members_{};  // by the order of hosts.list
   fs::path program_path_{};        // relative to the swarm file; empty without a program
   std::string program_{};
+  std::string earlier_swarm_{};  // what the output had before
   bool tls_ = false;
   certificate_authority authority_{};  // without its key where that is elsewhere
   std::vector<provisioned_host> made_{};

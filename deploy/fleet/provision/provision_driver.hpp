@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,6 +23,7 @@ struct provision_wishes {
   bool fleet = false;                ///< Also a fleet file that names what was made.
   /// Certificate requests. No key is created for their hosts, in this call or a later one.
   std::vector<std::filesystem::path> requests{};
+  std::function<void(const std::string&)> on_remark{};  ///< Warnings, and where files were kept.
 };
 
 /// What a host has been given.

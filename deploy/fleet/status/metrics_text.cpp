@@ -1,9 +1,11 @@
 #include "deploy/fleet/status/metrics_text.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <limits>
 #include <optional>
 
+#include "actors/core/reports/run_result.hpp"
 #include "deploy/report/figures/figures.hpp"
 #include "transports/http/wire_format.hpp"
 
@@ -35,6 +37,13 @@ std::optional<double> sample_value(std::string_view text) {
   const auto [stop, wrong] = std::from_chars(text.data(), end, value);
   if (wrong != std::errc() || (stop != end && *stop != ' ')) return std::nullopt;  // then: a time
   return value;
+}
+
+bool is_of_used_updates(std::string_view line) {
+  return std::ranges::any_of(messages::refusal_names, [line](const std::string_view& reason) {
+    const auto why = static_cast<messages::refusal>(&reason - messages::refusal_names.data());
+    return !is_rejection(why) && line.find("reason=\"" + std::string(reason) + '"') != line.npos;
+  });
 }
 
 }  // namespace
@@ -78,6 +87,8 @@ messages::result<metric_values, std::string> read_metrics(std::string_view text)
     }
     if (name.ends_with("_bucket")) continue;
     all[std::string(name)] += *value;
+    if (name == "starling_proposals_refused_total" && is_of_used_updates(line))
+      all[used_updates_figure] += *value;
     if (all.size() > samples_max) return failure{std::string("more figures than a node has")};
   }
   return all;

@@ -26,6 +26,8 @@ messages::result<std::string, std::string> http_body(std::string answer);
 
 /// Figures by name, those with labels summed up; histograms' buckets are left out.
 using metric_values = std::map<std::string, double, std::less<>>;
+/// Among these: the part of starling_proposals_refused_total whose updates were used all the same.
+inline constexpr const char* used_updates_figure = "refused but used";
 
 /// Reads Prometheus' text format, version 0.0.4. Any text gives values or one sentence.
 messages::result<metric_values, std::string> read_metrics(std::string_view text);

@@ -24,13 +24,20 @@ double or_nothing(double x) {
   return std::isnan(x) ? 0 : x;
 }
 
+double refusals_of(const node_status& n) {
+  return figure(n, "starling_proposals_refused_total") +
+         or_nothing(figure(n, "starling_host_refused_total")) +
+         or_nothing(figure(n, "starling_host_strangers_total"));
+}
+
 struct status_column {
   const char* name;
   measure unit;
   double (*of)(const node_status&);
+  bool in_table = true;
 };
 
-constexpr std::array<status_column, 7> columns{{
+constexpr std::array<status_column, 8> columns{{
     {"round", measure::count,
      [](const node_status& n) {
        return std::fmax(figure(n, "starling_round"), figure(n, "starling_rounds_total"));
@@ -47,11 +54,10 @@ constexpr std::array<status_column, 7> columns{{
        const double between = figure(n, "starling_host_bytes_sent_total");
        return std::isnan(between) ? figure(n, "starling_link_bytes_total") : between;
      }},
-    {"refused", measure::count,
+    {"refused", measure::count, refusals_of, false},
+    {"rejected", measure::count,
      [](const node_status& n) {
-       return figure(n, "starling_proposals_refused_total") +
-              or_nothing(figure(n, "starling_host_refused_total")) +
-              or_nothing(figure(n, "starling_host_strangers_total"));
+       return refusals_of(n) - or_nothing(figure(n, used_updates_figure));
      }},
     {"accuracy", measure::fraction,
      [](const node_status& n) { return figure(n, "starling_accuracy_ratio"); }},
@@ -67,12 +73,14 @@ const char* phase(const node_status& of) {
 
 std::string status_table(const std::vector<node_status>& all) {
   std::vector<std::vector<std::string>> rows{{"host", "phase"}};
-  for (const auto& c : columns) rows.front().emplace_back(c.name);
+  for (const auto& c : columns) {
+    if (c.in_table) rows.front().emplace_back(c.name);
+  }
   rows.front().emplace_back("why");
   for (const auto& one : all) {
     std::vector<std::string> row{one.host, phase(one)};
     for (const auto& c : columns) {
-      row.push_back(one.figures ? describe(c.unit, c.of(one)) : std::string("–"));
+      if (c.in_table) row.push_back(one.figures ? describe(c.unit, c.of(one)) : std::string("–"));
     }
     row.push_back(one.why);
     rows.push_back(std::move(row));

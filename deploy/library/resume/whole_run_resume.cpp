@@ -13,6 +13,12 @@ namespace starling::deploy {
 data_names whole_run::resume(actors::plug_ins& own) {
   data_names recorded;
   if (!wishes_.resume) return recorded;
+  if (std::error_code missing; is_directory(*wishes_.resume, missing)) {
+    throw invalid_swarm("--resume",
+                        wishes_.resume->string() +
+                            " is a directory (accepted: the file of checkpoint.path); to train on "
+                            "from the model of a run directory, use --start-from");
+  }
   auto read = checkpoints_.read(*wishes_.resume, &recorded);
   if (!read) {
     // A run that began with another reading of its data goes on with that, or its numbers would

@@ -17,6 +17,7 @@
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/key_file_driver.hpp"
 #include "deploy/report/run_directory.hpp"
+#include "deploy/report/run_json.hpp"
 #include "messages/text/base64.hpp"
 #include "messages/types/blake3.hpp"
 #include "messages/types/content_hash.hpp"
@@ -45,14 +46,12 @@ std::vector<std::string> replaced(const actors::plug_ins& own, const swarm_optio
   return all;
 }
 
-/// A new run may not replace these, and they would then pass for its own.
-bool has_further_models(const std::filesystem::path& folder) {
-  std::error_code unknown;
-  return std::ranges::any_of(
-      std::filesystem::directory_iterator(folder, unknown), [](const auto& entry) {
-        const auto name = entry.path().filename().string();
-        return name.starts_with("personal-") || name == "adapter_model.safetensors";
-      });
+/// Empty where the report cannot be read, or is of a release without run ids.
+std::string run_id_in(const std::filesystem::path& folder) {
+  const auto text = read_whole(folder / "run.json");
+  if (!text) return {};
+  const auto earlier = from_json(*text);
+  return earlier ? earlier->run_id : "";
 }
 
 /// The salt is a signature that is never stored, so only the owner of the key can test a guess.
@@ -132,13 +131,20 @@ run_recorder::run_recorder(recorder_options options, const report_input& describ
   log_start(described, ready);
   if (ready.run.options.compliance.log_access) log_access(ready);
   follow_rounds(ready.run, settings);
-  must_keep_earlier_ = options_.resumed_from.empty() && has_earlier_report() &&
-                       (settings.host || has_further_models(*options_.directory));
-  if (!has_earlier_report()) log_->flush();
+  must_keep_earlier_ = has_earlier_report();
+  if (must_keep_earlier_) return;
+  const auto kept = move_aside(*options_.directory, run_file_names());
+  if (!kept.empty() && options_.on_remark)
+    options_.on_remark("the files that this run would replace are now in " + kept.string());
+  log_->flush();
 }
 
-void run_recorder::keep_earlier_run() {
+void run_recorder::keep_earlier_run(const std::string& run_id) {
   if (!std::exchange(must_keep_earlier_, false)) return;
+  if (!options_.resumed_from.empty()) {
+    const auto earlier = run_id_in(*options_.directory);
+    if (earlier.empty() || run_id.empty() || earlier == run_id) return;
+  }
   const auto copy = move_run_aside(*options_.directory);
   if (options_.on_remark) options_.on_remark("the earlier run is now in " + copy.string());
 }
@@ -206,7 +212,7 @@ void run_recorder::follow_rounds(actors::plan& run, actors::run_settings& settin
   };
   settings.on_round = [this, hosts = listed_host_names(run),
                        next = std::move(settings.on_round)](const round_report& round) {
-    keep_earlier_run();
+    keep_earlier_run(round.run_id);
     const auto hash = model_hashes_.extract(round.round);
     if (access_) append_all(access_->round_closed(round.round));
     log_->append(actors::round_record(round, hosts, hash ? hash.mapped() : std::string()));
@@ -221,7 +227,7 @@ void run_recorder::conclude(const report_input& input) {
   keeps_earlier_ =
       options_.directory && result.per_round.empty() && !result.succeeded() && has_earlier_report();
   if (!options_.directory || keeps_earlier_) return log_->finish();
-  keep_earlier_run();
+  keep_earlier_run(result.run_id);
   actors::file_digests files;
   for_each_run_file(input, [&](const std::string& name, std::string_view content) {
     const auto& key = options_.key;

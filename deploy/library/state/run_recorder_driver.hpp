@@ -72,8 +72,8 @@ class run_recorder {
   void follow_rounds(actors::plan& run, actors::run_settings& settings);
   [[nodiscard]] bool has_earlier_report() const;
 
-  /// Before a host's new run first writes to its directory.
-  void keep_earlier_run();
+  /// Before the run first writes to its directory. A resumed run continues its own report.
+  void keep_earlier_run(const std::string& run_id);
 
   recorder_options options_;
   bool must_keep_earlier_ = false;

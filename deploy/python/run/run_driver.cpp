@@ -1,5 +1,6 @@
 // Runs a swarm for Python.
 
+#include <iostream>
 #include <map>
 #include <memory>
 #include <stdexcept>
@@ -163,6 +164,7 @@ void set_up(training& t, const object& options, const std::shared_ptr<trouble>& 
              on_warning = share(options.at("on_warning"))](const run_news& news) {
     const auto text = [&] { return to_python(news.text); };
     notify(*on_news, *told, text);
+    if (news.moves_files) std::cerr << news.text + '\n';
     const bool hosts_differ =
         !news.host.empty() && (news.text.find("its swarm file differs") != std::string::npos ||
                                news.text.find("its starting model differs") != std::string::npos);

@@ -4,6 +4,7 @@
 >>> swarm = starling.Swarm(nodes=10, aggregation={"rule": "median"})
 >>> result = swarm.train(lambda node: MyClient(node), rounds=5)   # doctest: +SKIP
 """
+from starling import _native
 from starling import privacy as privacy  # noqa: F401
 from starling.agent import Agent, Link, sea_decrypt, sea_encrypt
 from starling.aggregation import aggregate
@@ -17,6 +18,8 @@ from starling.result import Result, RunFailed
 from starling.running import RunningSwarm
 from starling.swarm import Swarm, join
 from starling.verification import Verification, verify
+
+__version__: str = _native.version
 
 __all__ = ["Agent", "Client", "Examples", "JobClient", "JobFailed", "Link", "Model", "NumPyClient",
            "Peer", "PeerEvent", "PeerHost", "Policy", "Result", "RunFailed", "RunningSwarm",

@@ -23,7 +23,7 @@ _REDRAW_SECONDS = 0.1
 _LOG_LINE_SECONDS = 5.0
 _FIRST = ("loss", "accuracy", "epsilon", "seeded_noise", "train_loss")
 _HIDDEN = frozenset(("accuracy_min", "accuracy_max", "accepted", "refused", "nodes", "seconds",
-                     "bytes"))
+                     "bytes", "updates_rejected", "updates_down_weighted"))
 
 
 def wanted() -> bool:

@@ -141,6 +141,11 @@ std::vector<std::string> likeliest(const run_result& result, const swarm_options
   if (blind.commonest == 1) {
     return {"all held-out examples have one label: name another column with data.label"};
   }
+  if (blind.numeric_label) {
+    return {"the label has " + grouped(blind.classes) +
+            " different numbers, and each was taken for a class; to predict a quantity, set "
+            "data.regression: true"};
+  }
   const bool believes_all = std::holds_alternative<starling::rule::mean>(options.aggregation.rule);
   const std::string defence = against_adversaries(options);
   if (!defence.empty()) advice.push_back(defence);
@@ -148,7 +153,7 @@ std::vector<std::string> likeliest(const run_result& result, const swarm_options
   std::uint64_t refused = 0;
   for (const auto& r : result.per_round) {
     accepted += r.accepted;
-    refused += total(r.refused);
+    refused += r.rejected();
   }
   if (refused > accepted / 2 && !believes_all) {
     advice.push_back(std::string("most updates were rejected or excluded: ") +
@@ -173,6 +178,16 @@ std::vector<std::string> likeliest(const run_result& result, const swarm_options
     advice.push_back("look whether the labels belong to the inputs");
   }
   return advice;
+}
+
+bool has_numeric_label(const optimizers::dataset& examples, const swarm_options& options) {
+  constexpr std::size_t digits = 10;
+  const auto is_number = [](const std::string& name) {
+    return name.find_first_not_of("0123456789+-.,eE") == name.npos;
+  };
+  return std::holds_alternative<dataset::csv>(options.data) &&
+         examples.class_names.size() > digits &&
+         std::ranges::all_of(examples.class_names, is_number);
 }
 
 /// The settings that trade accuracy for the recall of a class, as advice to change them.
@@ -244,9 +259,12 @@ guessing guessing_of(const optimizers::data_split& data, const swarm_options& op
   const bool several =
       data.train && std::ranges::adjacent_find(data.train->targets, std::not_equal_to()) !=
                         data.train->targets.end();
-  return {data.test->classes, asked == 0 ? all : std::min(asked, all),
+  return {data.test->classes,
+          asked == 0 ? all : std::min(asked, all),
           static_cast<double>(std::ranges::max(counts)) / static_cast<double>(all),
-          std::ranges::any_of(data.members, elsewhere), several};
+          std::ranges::any_of(data.members, elsewhere),
+          several,
+          has_numeric_label(*data.test, options)};
 }
 
 std::string success_rate_warning(const run_result& result, const swarm_options& options) {

@@ -32,6 +32,7 @@ struct guessing {
   double commonest = std::numeric_limits<double>::quiet_NaN();
   bool is_one_site = false;  ///< Other hosts hold out other examples, perhaps of other classes.
   bool trains_on_several = false;  ///< The training examples have more than one class.
+  bool numeric_label = false;      ///< A table has many classes, and their names are all numbers.
 };
 
 guessing guessing_of(const optimizers::data_split& data, const swarm_options& options);

@@ -99,10 +99,14 @@ std::string not_needed(const run_result& result) {
 std::string audit_figure(const run_result& result) {
   if (result.audit.empty()) return "";
   const std::vector<audit_row> rows = most_frequent(result);
+  const std::string caption =
+      result.verdicts_by_peer.empty()
+          ? "Rules and rejections</h2><p>The rules in use, and the rejections by peer, reason and "
+            "rule, each with its last measurement."
+          : "Rules and their decisions</h2><p>The rules in use, and their decisions by peer and "
+            "reason, each with its last measurement. Several steps may decide on one update.";
   std::string out =
-      "<figure class=\"wide\"><figcaption><h2>Rules and rejections</h2><p>The rules in use, and "
-      "the rejections by peer, reason and rule, each with its last measurement.</p></figcaption>" +
-      sentences(result);
+      "<figure class=\"wide\"><figcaption><h2>" + caption + "</p></figcaption>" + sentences(result);
   if (rows.empty()) {
     return out + "<p class=\"remark\">No update was rejected." + not_needed(result) +
            "</p></figure>";

@@ -106,7 +106,7 @@ std::string training_tiles(const swarm_view& view, const std::string& states) {
          tile("Accuracy", describe(measure::fraction, all.accuracy), here) + privacy +
          tile("Members", grouped(all.nodes - seats), absent) +
          tile("Sent", describe(measure::bytes, static_cast<double>(all.bytes_sent)),
-              grouped(total(view.refused)) + " updates rejected");
+              grouped(view.rejected) + " updates rejected");
 }
 
 void add_agent_parts(const web_json& known, std::map<std::string, std::string>& parts) {

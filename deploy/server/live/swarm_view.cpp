@@ -29,6 +29,7 @@ void swarm_view::closed(round_report round) {
   if (!std::isnan(round.loss))
     std::tie(all.loss, all.accuracy) = std::pair(round.loss, round.accuracy);
   for (std::size_t i = 0; i < refused.size(); ++i) refused[i] += round.refused[i];
+  rejected += round.rejected();
   nodes.resize(std::max(nodes.size(), round.counted.size()));
   hosts = std::exchange(round.hosts, {});
   if (!hosts.empty() && all.nodes <= counted_nodes_max) nodes.resize(all.nodes);

@@ -19,6 +19,7 @@ struct swarm_view {
   report_input known{};  ///< Its result grows, with the latest rounds and model.
   topology_drawing drawing{};
   refusal_counts refused{};
+  std::uint64_t rejected = 0;   ///< Updates, each once.
   std::vector<member> nodes{};  ///< Empty where nobody counts who is heard.
   /// How many of the first `known.result.groups` are hosts.
   std::size_t host_count = 0;

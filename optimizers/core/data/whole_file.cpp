@@ -26,7 +26,11 @@ messages::result<std::string, std::string> read_part(const std::filesystem::path
   };
   std::error_code error;
   if (!std::filesystem::is_regular_file(path, error)) {
-    return unreadable(error ? error : std::make_error_code(std::errc::invalid_argument));
+    if (error) return unreadable(error);
+    const bool is_directory = std::filesystem::is_directory(path, error);
+    return messages::failure{path.string() + ": cannot be read: it is " +
+                             (is_directory ? "a directory" : "a pipe or a device") +
+                             ", and a regular file is expected"};
   }
   const std::uintmax_t file_bytes = std::filesystem::file_size(path, error);
   if (error) return unreadable(error);

@@ -118,12 +118,22 @@ result<array_choice, std::string> choose_arrays(const std::vector<std::string>& 
 }
 
 result<npz_examples, data_error> read_npz(const std::filesystem::path& path) {
+  return read_npz(path, {});
+}
+
+result<npz_examples, data_error> read_npz(const std::filesystem::path& path,
+                                          const std::vector<std::string>& arrays) {
   auto archive = zip_archive::open(path);
   if (!archive) return failure{archive.error()};
   const npz_reader reader(*std::move(archive), path.string());
   const auto names = reader.names();
   std::string x = names.size() == 1 ? names.front() : "";
   std::string y;
+  if (!arrays.empty()) {
+    if (const auto chosen = reader.choose(arrays); !chosen) return failure{chosen.error()};
+    x = arrays.end()[-2];
+    y = arrays.back();
+  }
   for (const std::string half : {"test", ""}) {
     if (!x.empty()) break;
     x = find(names, inputs, half);

@@ -33,6 +33,9 @@ struct npz_examples {
   std::optional<stored_array> labels;
 };
 messages::result<npz_examples, data_error> read_npz(const std::filesystem::path& path);
+/// The same of the arrays that `data.arrays` names, if any.
+messages::result<npz_examples, data_error> read_npz(const std::filesystem::path& path,
+                                                    const std::vector<std::string>& arrays);
 
 /// Inputs and labels of an .npz file; see `examples_of`.
 messages::result<data_split, data_error> load_npz(const starling::dataset::npz& options,

@@ -77,9 +77,10 @@ bool repeats(const table_values& table, std::size_t at, std::size_t label) {
   return true;
 }
 
+constexpr std::size_t classes_without_doubt = 10;
+
 std::optional<table_fault> refuse_label(const table_values& table, std::size_t at,
                                         table_scope scope) {
-  constexpr std::size_t classes_without_doubt = 10;
   const auto& column = table.columns[at];
   const std::size_t classes = different(table, at);
   const std::string where = "column '" + column.name + "'";
@@ -157,6 +158,11 @@ result<column_roles, table_fault> assign_roles(const table_values& table,
     return failure{table_fault{0,
                                "numbers in column '" + label.name + "', the target of regression",
                                label.words ? "'" + label.first_word + "'" : "nothing"}};
+  }
+  if (const auto classes = regression || label.words ? 0 : different(table, out.label);
+      classes > classes_without_doubt) {
+    out.remarks.push_back("each of the " + std::to_string(classes) + " numbers in '" + label.name +
+                          "' is taken for a class; data.regression: true predicts a quantity");
   }
   left_out others;
   std::vector<std::size_t> counters;

@@ -28,9 +28,9 @@ TEST_CASE("without a terminal each round is one plain line") {
   r.loss = r.accuracy = not_a_number;
   p.on_round(r, 0);
   CHECK(out.str() ==
-        "round 3/40  loss 0.5123  accuracy 87.50 %  accepted 18  refused 2  live 10  250 ms  12.0 "
+        "round 3/40  loss 0.5123  accuracy 87.50 %  accepted 18  rejected 2  live 10  250 ms  12.0 "
         "KiB\n"
-        "round 4  loss -  accuracy -  accepted 18  refused 2  live 10  250 ms  12.0 KiB\n");
+        "round 4  loss -  accuracy -  accepted 18  rejected 2  live 10  250 ms  12.0 KiB\n");
 }
 
 TEST_CASE("on a terminal one line is redrawn with bar, rate and time left") {
@@ -43,7 +43,7 @@ TEST_CASE("on a terminal one line is redrawn with bar, rate and time left") {
   p.on_round(r, 40);
   const std::string line = out.str();
   CHECK(line ==
-        "\r█████                10/40  loss 0.5000  acc 87.50 %  refused 2  7.50 s left  4 "
+        "\r█████                10/40  loss 0.5000  acc 87.50 %  rejected 2  7.50 s left  4 "
         "rounds/s"
         "\x1b[K");
   r.round = 11;

@@ -25,7 +25,7 @@ TEST_CASE("the summary is a block of label and value") {
         "  examples     38.4 k   39.4 k a second\n"
         "  time         3.25 s\n"
         "  sent         118 MiB\n"
-        "  refused      outvoted 6\n"
+        "  rejected     outvoted 6\n"
         "  not needed   3 that came late, 0 that came twice\n"
         "  adversaries  8, 9\n"
         "  kept out     8 and 9 (counted 2 % and 2 % of an equal share)\n"
@@ -43,7 +43,7 @@ TEST_CASE("the summary of a large swarm stays short and clean") {
   const std::string text = summary(r);
   CHECK(text.starts_with("a?]0;b?: 1,000,000 nodes"));
   CHECK(text.find("8, 9 and 990 more\n") != std::string::npos);
-  CHECK(text.find("refused      none") != std::string::npos);
+  CHECK(text.find("rejected     none") != std::string::npos);
 }
 
 TEST_CASE("a host's summary names it, and says what its accuracy and its bytes are of") {

@@ -32,6 +32,18 @@ class Runs(consortium.Consortium):
         (self.folder / runs[0] / "model.safetensors").write_text("another")
         self.assertIn("was changed", self.call("verify", runs[0], status=1))
 
+    def test_a_model_is_evaluated_where_a_site_states_the_format_of_its_table(self):
+        self.found(("north", "west"))
+        run = self.submit()
+        self.verified(run)
+        plain = self.verified(self.submit("--data=patients", file=run))["figures"]
+        table = self.folder / "west.csv"
+        table.write_text((ROOT / "examples/hospitals/data/west.csv").read_text()
+                         .replace(",", ";").replace(".", ","), encoding="utf-16")
+        self.configure("west", {"path": str(table), "decimal": "comma", "separator": "semicolon",
+                                "header": True, "encoding": "utf-16le"})
+        self.assertEqual(self.verified(self.submit("--data=patients", file=run))["figures"], plain)
+
     def test_a_regression_equals_that_on_local_tables(self):
         self.found()
         self.assertEqual(

@@ -71,8 +71,12 @@ names host_words(const run_task& task) {
     names words{
         actors::this_program(), "evaluate", "../files/model.safetensors", data.path, "--json", "-o",
         "../evaluation.json"};
-    for (const auto& one : data.format.items())
-      words.push_back("--set=" + one.key() + '=' + as_text(one.value()));
+    for (const auto& one : data.format.items()) {
+      // `--set` takes a single value as it stands, without the quotes of JSON.
+      const auto& value = one.value();
+      words.push_back("--set=" + one.key() + '=' +
+                      (value.is_string() ? value.get<std::string>() : as_text(value)));
+    }
     if (!data.factors.empty()) words.push_back("--set=data.columns=" + as_text(data.factors));
     return words;
   }

@@ -18,6 +18,7 @@ std::vector<node_status> sample() {
                         {"starling_host_bytes_sent_total", 2048},
                         {"starling_link_bytes_total", 7},
                         {"starling_proposals_refused_total", 1},
+                        {used_updates_figure, 1},
                         {"starling_host_refused_total", 2},
                         {"starling_host_strangers_total", 4},
                         {"starling_accuracy_ratio", 0.5},
@@ -30,9 +31,9 @@ std::vector<node_status> sample() {
 
 TEST_CASE("the table has a line for each node, also for one that does not answer") {
   CHECK(status_table(sample()) ==
-        "host  phase        round  nodes  connections  bytes_sent  refused  accuracy  loss  why\n"
-        "ant   running      12     2      2            2.00 KiB    7        50.00 %   –\n"
-        "bee   unreachable  –      –      –            –           –        –         –     "
+        "host  phase        round  nodes  connections  bytes_sent  rejected  accuracy  loss  why\n"
+        "ant   running      12     2      2            2.00 KiB    6         50.00 %   –\n"
+        "bee   unreachable  –      –      –            –           –         –         –     "
         "Connection refused\n");
 }
 
@@ -44,6 +45,7 @@ TEST_CASE("JSON has the same, and null for what is not known") {
   CHECK(ant["connections"] == 2);
   CHECK(ant["bytes_sent"] == 2048);
   CHECK(ant["refused"] == 7);
+  CHECK(ant["rejected"] == 6);
   CHECK(ant["loss"].is_null());
   CHECK(read["hosts"][1]["phase"] == "unreachable");
   CHECK(read["hosts"][1]["why"] == "Connection refused");

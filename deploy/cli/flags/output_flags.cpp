@@ -1,0 +1,61 @@
+#include "deploy/cli/flags/output_flags.hpp"
+
+#include <string>
+#include <vector>
+
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+
+#include "deploy/cli/flags/log_lines.hpp"
+#include "deploy/cli/texts/command_tree.hpp"
+#include "deploy/library/earlier/earlier_run_driver.hpp"
+#include "deploy/library/earlier/replaced_inputs.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+bool is_output_option(const std::string& name) {
+  return name == "--output" || name == "--out" || name == "--json" || name == "--csv" ||
+         name == "--outgoing";
+}
+
+/// The label of an array is a file.
+bool may_name_input(const CLI::Option& option) {
+  const auto name = option.get_name();
+  if (name == "--report") return false;
+  const auto type = option.get_positional() ? name : option.get_type_name();
+  return name == "--label" || kind_of(type.substr(0, type.find(':'))) != value_kind::text;
+}
+
+}  // namespace
+
+void protect_named_files(const CLI::App& program) {
+  const auto* command = &program;
+  while (!command->get_subcommands().empty()) command = command->get_subcommands().front();
+  std::vector<input_place> inputs;
+  std::vector<input_place> outputs;
+  for (const CLI::Option* option : command->get_options()) {
+    if (option->get_items_expected_max() == 0) continue;
+    const auto name = option->get_name();
+    if (!is_output_option(name) && !may_name_input(*option)) continue;
+    for (const auto& path : option->results()) {
+      if (path != "-") (is_output_option(name) ? outputs : inputs).push_back({name, path});
+    }
+  }
+  for (const auto& [flag, path] : outputs) {
+    const auto why = why_replaces_input(path, inputs, true);
+    if (!why.empty()) throw CLI::ValidationError(flag, why);
+  }
+  if (command->get_name() == "config") return;  // it knows whether the content changes
+  for (const auto& [flag, path] : outputs) {
+    if (path.extension() == ".yaml" || path.extension() == ".yml")
+      tell_kept(path, keep_earlier_file(path, {}));
+  }
+}
+
+void tell_kept(const std::filesystem::path& earlier, const std::filesystem::path& kept) {
+  if (!kept.empty()) log_line("the earlier " + earlier.string() + " is now in " + kept.string());
+}
+
+}  // namespace starling::deploy

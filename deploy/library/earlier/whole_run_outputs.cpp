@@ -1,0 +1,45 @@
+// No output of a run replaces one of its inputs.
+#include <system_error>
+
+#include "deploy/library/earlier/earlier_run_driver.hpp"
+#include "deploy/library/earlier/replaced_inputs.hpp"
+#include "deploy/library/whole_run.hpp"
+
+namespace starling::deploy {
+
+void reject_outputs_over_inputs(const swarm_options& options, const run_wishes& wishes,
+                                const std::filesystem::path& json) {
+  auto inputs = inputs_of(options);
+  const auto host = wishes.host.value_or(host_flags{});
+  inputs.insert(inputs.end(), {{"--start-from", wishes.start_from.value_or("")},
+                               {"--key", wishes.signing_key.value_or(host.key)},
+                               {"--data", host.data},
+                               {"--certificate", host.certificate},
+                               {"--tls-key", host.tls_key},
+                               {"--ca", host.authority},
+                               {"--ledger", host.ledger}});
+  const auto reject = [&inputs](const char* output, const std::filesystem::path& file) {
+    if (auto why = why_replaces_input(file, inputs); !why.empty()) throw invalid_swarm(output, why);
+  };
+  // A run may replace the checkpoint that it resumes from.
+  std::erase_if(inputs, [](const auto& one) { return one.named_by == "checkpoint.path"; });
+  if (options.checkpoint.every > 0) reject("checkpoint.path", options.checkpoint.path);
+  inputs.insert(inputs.end(), {{"checkpoint.path", options.checkpoint.path},
+                               {"--resume", wishes.resume.value_or("")}});
+  reject("--json", json);
+  reject("--outgoing", host.outgoing);
+  if (!wishes.report) return;
+  // The files of an earlier run there are kept, so a run may start from them.
+  const std::filesystem::path folder = *wishes.report;
+  std::error_code missing;
+  const bool has_run = exists(folder / "run.json", missing);
+  const bool is_signed = exists(folder / actors::manifest_file, missing);
+  for (const auto& name : run_file_names()) {
+    const auto why = why_replaces_input(folder / name, inputs);
+    if (why.empty()) continue;
+    const bool edited = name == "swarm.yaml" && is_signed && !is_unchanged_output(folder / name);
+    if (!has_run || edited) throw invalid_swarm("--report", why);
+  }
+}
+
+}  // namespace starling::deploy
