@@ -27,17 +27,20 @@ minutes_needed() {
   echo $((${group_minutes[$1]} + build_minutes))
 }
 
-# group_order TURN CHANGED_FILES: prints the groups after `slow`, rotated by TURN. First comes the
-# one whose turn it is, so that long groups run too; then those that the files touch; then the rest.
+# group_order TURN CHANGED_FILES: prints the groups after `shipped`, rotated by TURN. First comes
+# the one whose turn it is, so that long groups run too; then those that the files touch; then the
+# rest.
 group_order() {
-  local first=$((1 + $1 % (${#groups[@]} - 1))) name touched=() others=()
-  for name in "${groups[@]:first+1}" "${groups[@]:1:first-1}"; do
+  local first=$((2 + $1 % (${#groups[@]} - 2))) name touched=() others=()
+  for name in "${groups[@]:first+1}" "${groups[@]:2:first-2}"; do
     if grep -qE "${group_paths[$name]}" <<<"$2"; then touched+=("$name"); else others+=("$name"); fi
   done
   echo "${groups[first]}" "${touched[@]}" "${others[@]}"
 }
 
-group slow 8 . ''  # CI always runs it
+# CI always runs the first two.
+group slow 8 . ''
+group shipped 6 . "iproute2 python3-torch ${packages_package[*]}"
 python_paths='^(deploy/(python|library|config)|examples/(python|flower)|actors/.*/(task|calls))/'
 python_paths+='|^tests/python/|^README|^docs/guides/(python|flower)'
 group python 3 "$python_paths" \

@@ -24,7 +24,8 @@ def with_groups(command):
 class Selection(unittest.TestCase):
     def test_each_group_has_a_turn_and_touched_groups_come_next(self):
         groups = with_groups('echo "${groups[@]}"')
-        groups.remove("slow")  # which always runs
+        self.assertEqual(groups[:2], ["slow", "shipped"])  # which always run
+        del groups[:2]
         self.assertIn("docs", groups)
         for turn, name in enumerate(groups, start=3 * len(groups)):
             order = with_groups(f"group_order {turn} docs/architecture.md")

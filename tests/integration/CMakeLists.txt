@@ -4,6 +4,8 @@ set(source ${PROJECT_SOURCE_DIR})
 if(TARGET starling)
   starling_script_test("integration: the command line keeps its contract"
     cli_test.py ${program} ${source})
+  starling_script_test("integration: no command destroys a user's file"
+    outputs_test.py ${program} ${source})
   starling_script_test("integration: starling privacy computes epsilon and noise, and shows ledgers"
     privacy_command_test.py ${program} ${source})
   starling_script_test("integration: shells complete words, and mistyped ones are understood"
@@ -230,6 +232,7 @@ if(TARGET starling AND STARLING_KNOWLEDGE)
 endif()
 add_subdirectory(docs)
 add_subdirectory(install)
+add_subdirectory(shipped)
 if(TARGET starling)
   add_subdirectory(firmware)
   add_subdirectory(robots)

@@ -1,0 +1,34 @@
+#!/usr/bin/env bash
+# Installs a build into PLACE/prefix, packs it into PLACE/packages, and runs what was packed.
+# Usage: pack.sh BUILD_FOLDER PLACE
+set -euo pipefail
+build=$1 place=$2
+rm -rf "$place"
+mkdir -m 700 "$place"
+cd "$place"
+
+# This build has all targets, so a file that deploy/package.sh would lack only shows in the graph.
+ninja -C "$build" -t targets all | cut -d : -f 1 | sort -u >built
+ninja -C "$build" -t inputs starling_installed | sort -u >needed
+find "$build" -name cmake_install.cmake -not -path '*/bare/*' -exec grep -h 'file(INSTALL' {} + |
+  grep -oP "\"\Q$build\E/\K[^\"]+" | sort -u | comm -12 - built >installed
+grep -q libstarling_core.a installed
+if comm -23 installed needed | grep .; then
+  echo 'These are installed, but the target starling_installed does not build them.'
+  exit 1
+fi
+
+cmake --install "$build" --prefix prefix >/dev/null
+cpack --config "$build/CPackConfig.cmake" -D CPACK_STARLING_TRIAL=ON -B "$place/packages"
+(cd packages && sha256sum --check SHA256SUMS)
+mkdir archive debian
+tar --extract --file packages/starling-*.tar.gz --directory archive --strip-components 1
+for package in packages/*.deb; do dpkg-deb --extract "$package" debian; done
+version=$(sed -n 's/^CMAKE_PROJECT_VERSION:STATIC=//p' "$build/CMakeCache.txt")
+for root in prefix archive debian/usr; do
+  [ "$("$root/bin/starling" --version)" = "starling $version" ]
+  [ "$(PYTHONPATH=$root/lib/python3/dist-packages /usr/bin/python3 -c \
+    'import starling; print(starling.__version__)')" = "$version" ]
+  [ "$(PKG_CONFIG_PATH=$root/lib/pkgconfig pkg-config --modversion starling)" = "$version" ]
+done
+rm -rf archive debian packages
