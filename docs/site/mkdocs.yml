@@ -277,5 +277,6 @@ nav:
           - docs/decisions/0042-clients-compute-gradients.md
           - docs/decisions/0043-sites-merge-small-cells.md
           - docs/decisions/0044-an-agent-is-its-folder.md
+          - docs/decisions/0045-no-limits-on-files-and-folders.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md
