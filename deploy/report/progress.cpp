@@ -85,8 +85,9 @@ std::string plain_line(const round_report& r, std::uint64_t rounds_max) {
     return n > 0 ? label + std::to_string(n) : std::string();
   };
   return out + "  " + figures(r) + "  accepted " + std::to_string(r.used.value_or(r.accepted)) +
-         "  rejected " + std::to_string(r.rejected()) +
-         if_any("  down-weighted ", r.down_weighted()) + if_any("  silent ", r.silent) +
+         (r.down_weighted() > 0 ? " (" + std::to_string(r.down_weighted()) + " down-weighted)"
+                                : "") +
+         "  rejected " + std::to_string(r.rejected()) + if_any("  silent ", r.silent) +
          if_any("  failed ", r.failed) + (r.guarantee_lost ? "  guarantee lost" : "") +
          (r.committed.empty()
               ? ""

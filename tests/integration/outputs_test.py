@@ -68,6 +68,29 @@ class Outputs(Cli):
                 self.assertIn("is an input", self.call(*line.split(), status=2).stderr)
                 self.assertEqual(self.files(), before)
 
+    def test_a_key_a_model_and_a_table_under_an_output_are_kept(self):
+        self.call("run", "table.yaml", "--report", "model")
+        self.call("keygen", "-o", "secret")
+        for line in ("predict model sites/west.csv -o secret",
+                     "run small.yaml --json model/model.safetensors",
+                     "run small.yaml --json sites/north.csv"):
+            name = line.split()[-1]
+            before = (self.folder / name).read_bytes()
+            self.assertIn(f"is now in {name}.1", self.call(*line.split()).stderr)
+            self.assertEqual((self.folder / f"{name}.1").read_bytes(), before)
+        self.assertEqual((self.folder / "secret.1").stat().st_mode & 0o777, 0o600)
+        clash = self.call("run", "small.yaml", "--report", "sites", "--json", "sites/rounds.csv",
+                          status=2)
+        self.assertIn("is a file of --report", clash.stderr)
+
+    def test_a_resumed_run_keeps_the_earlier_rounds(self):
+        run = "run small.yaml --report out --set checkpoint.every=1 --set checkpoint.path=saved"
+        self.call(*run.split(), "--set", "rounds.max=2")
+        before = (self.folder / "out/rounds.csv").read_bytes()
+        self.call(*run.split(), "--set", "rounds.max=3", "--resume", "saved")
+        self.assertEqual((self.folder / "out/rounds.csv.1").read_bytes(), before)
+        self.call("verify", "out")
+
     def test_a_script_can_reuse_the_paths_of_its_results(self):
         for _ in range(2):
             self.call("run", "table.yaml", "--report", "model", "--json", "result.json")
@@ -143,6 +166,9 @@ class Outputs(Cli):
                 self.assertFalse((self.folder / "hosts").exists())
                 self.assertRegex(self.call("config", "bad.yaml", "--print").stderr,
                                  f"^warning: .*{cause}")
+        self.write("bad.yaml", TABLE.replace("nodes: 2", "nodes: 4") + HOSTS.removeprefix(SWARM)
+                   + "privacy: {epsilon: 1}\n")
+        self.refused("provision", "bad.yaml", says="needs privacy.columns")
         self.write("good.yaml", HOSTS)
         self.assertEqual(self.call("config", "good.yaml", "--print").stderr, "")
 
@@ -154,7 +180,7 @@ class Outputs(Cli):
         self.assertEqual((first["accepted"], first["used"], first["rejected"]), (100, 80, 20))
         self.assertGreater(first["refused"], 100)
         self.assertTrue(0 < first["down_weighted"] <= 80)
-        self.assertIn(f"accepted 80  rejected 20  down-weighted {first['down_weighted']} ",
+        self.assertIn(f"accepted 80 ({first['down_weighted']} down-weighted)  rejected 20 ",
                       done.stderr)
         for peer, verdicts in run["verdicts_by_peer"].items():
             self.assertEqual(verdicts, {"outvoted" if int(peer) >= 8 else "clipped": 10})

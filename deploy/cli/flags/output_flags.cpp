@@ -6,6 +6,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/audit/manifest/directory_driver.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/texts/command_tree.hpp"
 #include "deploy/library/earlier/earlier_run_driver.hpp"
@@ -28,6 +29,22 @@ bool may_name_input(const CLI::Option& option) {
   return name == "--label" || kind_of(type.substr(0, type.find(':'))) != value_kind::text;
 }
 
+/// A swarm file, or what this output cannot have written before: a table, a run's model or a key.
+bool is_worth_keeping(const CLI::App& command, const input_place& output) {
+  constexpr std::size_t key_bytes_max = 16'384;
+  const auto& [flag, file] = output;
+  const auto ending = file.extension();
+  if (ending == ".yaml" || ending == ".yml") return true;
+  std::error_code missing;
+  if (!is_regular_file(file, missing) || command.get_option_no_throw("--force") != nullptr)
+    return false;
+  if (ending == ".csv" && (flag == "--json" || command.get_name() == "export")) return true;
+  if (file.filename() == "model.safetensors" && is_unchanged_output(file)) return true;
+  const auto text = actors::read_bounded(file, key_bytes_max);
+  return text && (text->find("\nstarling-key ") != text->npos ||
+                  text->find("PRIVATE KEY-----") != text->npos);
+}
+
 }  // namespace
 
 void protect_named_files(const CLI::App& program) {
@@ -48,9 +65,9 @@ void protect_named_files(const CLI::App& program) {
     if (!why.empty()) throw CLI::ValidationError(flag, why);
   }
   if (command->get_name() == "config") return;  // it knows whether the content changes
-  for (const auto& [flag, path] : outputs) {
-    if (path.extension() == ".yaml" || path.extension() == ".yml")
-      tell_kept(path, keep_earlier_file(path, {}));
+  for (const auto& output : outputs) {
+    if (is_worth_keeping(*command, output))
+      tell_kept(output.path, keep_earlier_file(output.path, {}));
   }
 }
 

@@ -115,7 +115,8 @@ void add_belief(std::vector<key>& all) {
   };
   all.push_back(rule_choice(rule::options()));
   all.push_back(make_key("aggregation.byzantine", whole<std::size_t>(0, 1'000'000),
-                         "The number of Byzantine nodes in the swarm to tolerate. Without `rule` "
+                         "The number of Byzantine nodes in the swarm to tolerate, including those "
+                         "that send nothing. Without `rule` "
                          "and `before`, it selects a defence. With `mean`, `centered_clipping`, "
                          "`foolsgold` and `fltrust`, it applies only to the steps in `before`.",
                          [](auto& o) { return byzantine_of(o.aggregation); }));

@@ -92,6 +92,17 @@ std::optional<host_fault> find_plan_fault(const swarm_options& swarm, const acto
   return std::nullopt;
 }
 
+std::optional<host_fault> find_undeclared_table(const swarm_options& swarm) {
+  const auto* table = std::get_if<dataset::csv>(&swarm.data);
+  const auto& privacy = swarm.privacy;
+  if (table == nullptr || !privacy.enabled()) return std::nullopt;
+  if (!privacy.columns.empty() && (table->regression || privacy.classes.size() >= 2))
+    return std::nullopt;
+  return host_fault{privacy.columns.empty() ? "privacy.columns" : "privacy.classes",
+                    "a private table needs privacy.columns, and two or more privacy.classes unless "
+                    "data.regression is set; starling run on one site's table prints a template"};
+}
+
 }  // namespace
 
 std::optional<host_fault> find_host_fault(swarm_options swarm) {
@@ -103,7 +114,7 @@ std::optional<host_fault> find_host_fault(swarm_options swarm) {
                            !actors::make_runnable_topology(swarm.topology, swarm.nodes, swarm.seed);
   if (swarm.program.enabled() || lacks_graph) return std::nullopt;
   auto fault = find_plan_fault(swarm, {});
-  if (!fault) return std::nullopt;
+  if (!fault) return find_undeclared_table(swarm);
   actors::plug_ins clients;
   clients.external_clients = true;
   clients.strategies = [](messages::node_id) { return nullptr; };

@@ -35,6 +35,10 @@ void reject_outputs_over_inputs(const swarm_options& options, const run_wishes& 
   const bool has_run = exists(folder / "run.json", missing);
   const bool is_signed = exists(folder / actors::manifest_file, missing);
   for (const auto& name : run_file_names()) {
+    if (!json.empty() && name != "run.json" &&
+        weakly_canonical(absolute(json), missing) ==
+            weakly_canonical(absolute(folder / name), missing))
+      throw invalid_swarm("--json", json.string() + " is a file of --report; name another place");
     const auto why = why_replaces_input(folder / name, inputs);
     if (why.empty()) continue;
     const bool edited = name == "swarm.yaml" && is_signed && !is_unchanged_output(folder / name);

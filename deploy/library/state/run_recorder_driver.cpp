@@ -143,7 +143,13 @@ void run_recorder::keep_earlier_run(const std::string& run_id) {
   if (!std::exchange(must_keep_earlier_, false)) return;
   if (!options_.resumed_from.empty()) {
     const auto earlier = run_id_in(*options_.directory);
-    if (earlier.empty() || run_id.empty() || earlier == run_id) return;
+    if (earlier.empty() || run_id.empty() || earlier == run_id) {
+      // The new report begins with the round of the checkpoint.
+      const auto rounds = keep_earlier_file(*options_.directory / "rounds.csv", {});
+      if (!rounds.empty() && options_.on_remark)
+        options_.on_remark("the figures of the earlier rounds are in " + rounds.string());
+      return;
+    }
   }
   const auto copy = move_run_aside(*options_.directory);
   if (options_.on_remark) options_.on_remark("the earlier run is now in " + copy.string());

@@ -3,6 +3,8 @@
 >>> import starling
 >>> swarm = starling.Swarm(nodes=10, aggregation={"rule": "median"})
 >>> result = swarm.train(lambda node: MyClient(node), rounds=5)   # doctest: +SKIP
+
+`starling.__version__` is the version of the package, such as "0.4.0".
 """
 from starling import _native
 from starling import privacy as privacy  # noqa: F401

@@ -24,7 +24,7 @@ class Result:
             clients, one array for each entry of the `state_dict`; bfloat16 is given as float32.
             Without Python clients, one flat array.
         history: A dict for each round: "round", "loss", "accuracy", "train_loss", the clients' own
-            metrics, and more.
+            metrics, "updates_rejected", "updates_down_weighted", and more.
         figures: Everything else by name, such as "rounds", "stopped_by", "metrics", "adversaries"
             and "model_hash". A private run has "privacy", with "epsilon" and "delta". A run with
             secure aggregation has its counts in "secure_aggregation". A federated program has

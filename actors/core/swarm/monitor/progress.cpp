@@ -88,13 +88,13 @@ std::vector<round_report> progress::add(const member_report& report, time_point 
   note_silent(report, r);
   if (r != nullptr) {
     r->worked += report.worked;
+    if (!tree() || !node) r->used += report.accepted - std::min(excluded, report.accepted);
     if (!plan_->lies(report.member)) r->shares.add(report, *plan_->graph);
     if (report.what == member_report::kind::away) {
       ++r->away;
     } else if (!tree() || root) {
       ++r->reports;
       r->accepted += report.accepted;
-      r->excluded += std::min(excluded, report.accepted);
       if (!report.failure.empty() && (node || root)) {
         ++r->failed;
         r->failure = report.failure;
@@ -363,7 +363,7 @@ void progress::close_front(time_point now, std::vector<round_report>& closed) {
   report.loss = report.accuracy = report.loss_min = report.loss_max = unknown_figure;
   report.accuracy_min = report.accuracy_max = unknown_figure;
   report.accepted = r.accepted;
-  report.used = r.accepted - r.excluded;
+  report.used = r.used;
   report.verdicts = std::exchange(verdicts_since_, {});
   report.silent = r.silent.size();
   report.failed = r.failed;
@@ -458,6 +458,9 @@ void progress::lose_quorum(const member_report& report) {
     result_.detail +=
         "; a round goes on without at most aggregation.byzantine silent nodes, and "
         "only if enough updates remain to withstand that many";
+    if (!plan_->live.terms.heard.empty() &&
+        *plan_->live.terms.heard.begin() < plan_->graph->nodes())
+      result_.detail += "; a mesh, a star or a larger topology.fanout gives each rule more";
   } else if (rounds.quorum >= 1) {
     result_.detail += "; remove rounds.quorum to go on without up to aggregation.byzantine nodes";
   }

@@ -99,7 +99,7 @@ class progress {
     round_shares shares{};
     std::vector<verdict> verdicts;
     // A snapshot has these after all `saved_fields`.
-    std::uint64_t excluded = 0;               ///< Of `accepted`, those that a rule rejected.
+    std::uint64_t used = 0;                   ///< Updates that a rule used, at any level.
     std::vector<messages::node_id> silent{};  ///< Whom any member did without, ascending.
 
     static auto saved_fields(auto& self) {

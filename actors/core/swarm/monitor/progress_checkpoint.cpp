@@ -120,7 +120,7 @@ void progress::exchange(archive& a) {
   a(saved_fields(*this));
   if ((in_vain_ & more) != 0) {
     a(verdicts_since_);
-    for (auto& r : open_) a(r.excluded, r.silent);
+    for (auto& r : open_) a(r.used, r.silent);
   }
   in_vain_ &= ~more;
 }
