@@ -131,7 +131,7 @@ class Encryption(Compliance):
         key = "--key", "files.key"
         self.refused("decrypt", "run", *key, "-o", "run/out", says="outside")
         self.refused("decrypt", "run", *key, "-o", ".", says="not empty")
-        self.refused("decrypt", "run/run.json", *key, "-o", "files.key", says="would replace")
+        self.refused("decrypt", "run/run.json", *key, "-o", "files.key", says="is an input")
         self.refused("decrypt", "canary.csv", *key, "-o", "out", says="not encrypted")
 
     def test_commands_that_cannot_keep_the_promise_reject_it(self):

@@ -136,7 +136,7 @@ class Tables(Model):
                 (["predict", "out"], "FILE is required"),
                 (["predict", "nowhere", bare], "nowhere: cannot be read: No such file"),
                 (["predict", "empty", bare], "empty: holds no model.safetensors"),
-                (["predict", bare, bare], "bare.csv: is not a safetensors file: the header"),
+                (["predict", bare, bare], "bare.csv: is not a safetensors file, so it is no"),
                 (["predict", "out", "nowhere"], "nowhere: expected a file, found no such file"),
                 (["predict", "out", self.write("no.csv", "")], "no.csv, line 1: expected a table"),
                 (["predict", "out", self.write("less.csv", "height,girth\n2,200\n")],

@@ -72,8 +72,8 @@ class Outputs(Cli):
         self.call("run", "table.yaml", "--report", "model")
         self.call("keygen", "-o", "secret")
         for line in ("predict model sites/west.csv -o secret",
-                     "run small.yaml --json model/model.safetensors",
-                     "run small.yaml --json sites/north.csv"):
+                     "export model --format onnx -o sites/north.csv",
+                     "run small.yaml --json model/model.safetensors"):
             name = line.split()[-1]
             before = (self.folder / name).read_bytes()
             self.assertIn(f"is now in {name}.1", self.call(*line.split()).stderr)

@@ -108,7 +108,8 @@ class Provision(unittest.TestCase):
 
     def test_files_that_are_not_copied_are_named(self):
         self.write(swarm="radio:\n  key: gateway.key\n  agents:\n"
-                         "    - {name: door, port: 'unix:door', public_key: door.pub}\n" + SWARM)
+                         "    - {name: door, port: 'unix:door', public_key: door.pub}\n"
+                         + SWARM.replace("mesh", "star"))
         said = self.call("provision", "swarm.yaml")
         self.assertEqual([line.split(":")[0] for line in said.splitlines() if "not copied" in line],
                          ["radio.key", "radio.agents.public_key"])
@@ -162,10 +163,11 @@ class Provision(unittest.TestCase):
                 (["swarm.yaml", "--add", "d", "--address", "10.0.0.1"], "10.0.0.1"),
                 (["swarm.yaml", "--days", "0"], "1 to 3650"),
                 (["none.yaml"], "none.yaml"),
-                (["swarm.yaml", "-o", "swarm.yaml"], "cannot be made a folder")):
+                (["swarm.yaml", "-o", "swarm.yaml"], "is an input"),
+                (["swarm.yaml", "-o", "swarm.yaml/hosts"], "cannot be made a folder")):
             with self.subTest(words):
                 before = (self.folder / "swarm.yaml").read_bytes()
-                status = 1 if "-o" in words else 2
+                status = 1 if "swarm.yaml/hosts" in words else 2
                 self.assertIn(says, self.call("provision", *words, status=status))
                 self.assertFalse((self.folder / "hosts").exists())
                 self.assertEqual((self.folder / "swarm.yaml").read_bytes(), before)

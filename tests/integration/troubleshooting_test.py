@@ -101,7 +101,7 @@ PROVOKED = {
     "are Byzantine and aggregation.rule mean includes":
         f"{RUN} --set adversaries.count=1 --set adversaries.scale=100 --set rounds.max=8",
     "the model learned nothing": f"{RUN} --set strategy.learning_rate=1e-9",
-    "refused … non_finite": f"{RUN} --set strategy.learning_rate=1e30",
+    "rejected … non_finite": f"{RUN} --set strategy.learning_rate=1e30",
     "quorum_lost … found no quorum; missing: …": f"{RUN} --set links.emulate.loss=1",
     "needs at least … of memory, with … available":
         f"{RUN} --set model.layers=[64,1000000,1000000,10]",

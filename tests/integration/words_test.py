@@ -94,7 +94,7 @@ class Completion(Cli):
 class Meaning(Cli):
     def test_mistyped_words_are_told_the_right_ones(self):
         for words, says in (
-                (["rnu"], "no subcommand rnu; did you mean run? (accepted: agent, "),
+                (["rnu"], "no subcommand rnu; did you mean run?\n"),
                 (["bench", "trian"], "did you mean train?"),
                 (["run", "small.yaml", "--reprot", "out"], "no flag --reprot; did you mean --rep"),
                 (["run", "--reprot=out", "small.yaml"], "no flag --reprot; did you mean --rep"),
@@ -191,7 +191,7 @@ class Documents(Cli):
         installed = (self.source / "cmake/StarlingForwarding.cmake").read_text("utf-8")
         headers = re.findall(r"^starling_forward\((\w+\.hpp) ", installed, re.M)
         self.assertEqual(self.first_table("docs/reference/cpp.md"),
-                         {f"<starling/{header}>" for header in headers})
+                         {f"<starling/{header}>" for header in [*headers, "version.hpp"]})
 
     def test_the_tuning_guide_names_each_strategy_that_has_a_schedule(self):
         kinds = re.search(r"only for +(.*)", self.call("help", "strategy.schedule").stdout).group(1)

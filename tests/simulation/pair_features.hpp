@@ -40,7 +40,7 @@ inline const std::vector<feature> features = [] {
   auto all = starling::actors::swarm_features;
   all.push_back(starling::actors::alone_feature);
   all.push_back({"silent", "adversaries.count=1; adversaries.attack=drop",
-                 "aggregation.rule=auto; aggregation.byzantine=1"});
+                 "aggregation.rule=auto; aggregation.byzantine=1", effect::report});
   all.insert(all.end(), features_with_plug_ins.begin(), features_with_plug_ins.end());
   all.insert(all.end(), reinforcement_learners.begin(), reinforcement_learners.end());
   return all;

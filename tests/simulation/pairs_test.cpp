@@ -24,7 +24,8 @@ std::string check_metrics(const outcome& run) {
   const auto& r = run.result;
   if (!r.succeeded())
     return "it ends with " + std::string(to_string(r.stopped_by)) + ": " + r.detail;
-  const auto failed = [](const round_report& round) { return round.failed > 0; };
+  // With shards, the round fails at a silent node itself, for nobody has a result to give it.
+  const auto failed = [](const round_report& round) { return round.failed > round.silent; };
   // A quorum does not wait for the trusted node; a round without it fails, and is reported so.
   const bool may_fail = run.options.aggregation.trusted && run.options.rounds.quorum < 1;
   if (!may_fail && std::ranges::any_of(r.per_round, failed)) return "the rule fails in some rounds";
@@ -91,6 +92,11 @@ std::string check_resuming(const settings& all) {
   return same ? "" : "the resumed run ends with other bits";
 }
 
+/// Each rule there combines three updates, and two do not withstand a Byzantine one.
+bool cannot_spare_a_node(const pair_case& one) {
+  return name_of(one) == "ring,silent" || name_of(one) == "hierarchy,silent";
+}
+
 void check_case(const pair_case& one) {
   const auto all = settings_of(one);
   if (!all || !selected(one)) return;
@@ -102,6 +108,10 @@ void check_case(const pair_case& one) {
   if (run.what == outcome::kind::invalid)
     report("rejected, but not by the table: " + run.rejection);
   if (run.what != outcome::kind::ran) return;
+  if (cannot_spare_a_node(one)) {
+    CHECK_MESSAGE(run.result.stopped_by == stop_reason::quorum_lost, name_of(one));
+    return;
+  }
   if (!report(check_metrics(run))) return;
   for (std::size_t i = 1; i < one.size(); ++i) report(check_effect(one, *one[i]));
   report(check_resuming(*all));

@@ -56,6 +56,12 @@ TEST_CASE("silent: the model is that of a quorum which leaves out the same node"
   CHECK(checked_result(star).model_hash == checked_result(star + "rounds.quorum=0.8").model_hash);
 }
 
+TEST_CASE("silent: shards do not change the model") {
+  const auto mesh = one_of_seven + dropping + "topology.kind=mesh; aggregation.rule=trimmed_mean; ";
+  CHECK(checked_result(mesh + "exchange.shards=on").model_hash ==
+        checked_result(mesh + "exchange.shards=off").model_hash);
+}
+
 TEST_CASE("silent: in gossip the waiting ends once each node has found out") {
   const auto result =
       checked_result("swarm.nodes=7; rounds.max=60; rounds.deadline=1s; aggregation.byzantine=1; " +

@@ -117,6 +117,12 @@ void leaf::hear_start(const messages::start_round& s, time_point now, effects& o
     return;
   }
   if (asynchronous() && unsent()) return;  // called again for being slow
+  // The rounds take it for silent, and wait for it again once its update arrives, however late.
+  if (telling_ == telling::working && s.round.value <= plan_->last_round() &&
+      plan_->options.rounds.spares_silent_senders() &&
+      plan_->live.rules->at(s.round)->byzantine(plan_->graph->nodes()) > 0) {
+    return;
+  }
   const auto roster = plan_->roster();
   if (roster.away(id_, s.round)) return;
   const bool waits = telling_ == telling::awaited;

@@ -30,15 +30,14 @@ bool may_name_input(const CLI::Option& option) {
 }
 
 /// A swarm file, or what this output cannot have written before: a table, a run's model or a key.
-bool is_worth_keeping(const CLI::App& command, const input_place& output) {
+bool is_worth_keeping(const CLI::App& command, const std::filesystem::path& file) {
   constexpr std::size_t key_bytes_max = 16'384;
-  const auto& [flag, file] = output;
   const auto ending = file.extension();
   if (ending == ".yaml" || ending == ".yml") return true;
   std::error_code missing;
   if (!is_regular_file(file, missing) || command.get_option_no_throw("--force") != nullptr)
     return false;
-  if (ending == ".csv" && (flag == "--json" || command.get_name() == "export")) return true;
+  if (ending == ".csv" && command.get_name() == "export") return true;
   if (file.filename() == "model.safetensors" && is_unchanged_output(file)) return true;
   const auto text = actors::read_bounded(file, key_bytes_max);
   return text && (text->find("\nstarling-key ") != text->npos ||
@@ -66,7 +65,7 @@ void protect_named_files(const CLI::App& program) {
   }
   if (command->get_name() == "config") return;  // it knows whether the content changes
   for (const auto& output : outputs) {
-    if (is_worth_keeping(*command, output))
+    if (is_worth_keeping(*command, output.path))
       tell_kept(output.path, keep_earlier_file(output.path, {}));
   }
 }

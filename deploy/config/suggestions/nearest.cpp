@@ -15,15 +15,19 @@ constexpr std::size_t held_min = 4;       ///< The same, where they stand within
 
 /// What other tools call a command, a key or a value, and what it is called here.
 constexpr std::pair<std::string_view, std::string_view> synonyms[] = {
-    {"train", "run"},           {"fit", "run"},           {"start", "run"},
-    {"init", "config"},         {"infer", "predict"},     {"test", "evaluate"},
-    {"deploy", "provision"},    {"lr", "learning_rate"},  {"batch_size", "batch"},
-    {"epochs", "local_epochs"}, {"steps", "local_steps"}, {"optimizer", "strategy"},
-    {"dataset", "data"},        {"clients", "nodes"},     {"num_clients", "nodes"},
-    {"timeout", "deadline"},    {"target", "label"},      {"num_rounds", "rounds"},
-    {"fedavg", "sgd"},          {"fedavg", "mean"},       {"average", "mean"},
-    {"mnist", "idx"},           {"fashion_mnist", "idx"}, {"table", "csv"},
-    {"images", "pictures"},     {"gpu", "cuda"},          {"logistic", "softmax"}};
+    {"train", "run"},          {"fit", "run"},
+    {"start", "run"},          {"init", "config"},
+    {"infer", "predict"},      {"test", "evaluate"},
+    {"deploy", "provision"},   {"lr", "learning_rate"},
+    {"batch_size", "batch"},   {"epochs", "local_epochs"},
+    {"optimizer", "strategy"}, {"dataset", "data"},
+    {"clients", "nodes"},      {"num_clients", "nodes"},
+    {"timeout", "deadline"},   {"target", "label"},
+    {"num_rounds", "rounds"},  {"fedavg", "sgd"},
+    {"fedavg", "mean"},        {"average", "mean"},
+    {"mnist", "idx"},          {"fashion_mnist", "idx"},
+    {"table", "csv"},          {"images", "pictures"},
+    {"gpu", "cuda"},           {"logistic", "softmax"}};
 
 /// A word, unless there was another.
 class only_one {

@@ -30,7 +30,8 @@ class Consumer(Installed):
     def without_libzip(self):
         packages = self.folder / "packages"
         packages.mkdir()
-        for folder in self.call("pkg-config", "--variable=pc_path", "pkg-config").strip().split(":"):
+        searched = self.call("pkg-config", "--variable=pc_path", "pkg-config")
+        for folder in searched.strip().split(":"):
             for file in pathlib.Path(folder).glob("*.pc"):
                 if file.exists() and file.name != "libzip.pc":
                     shutil.copy(file, packages)

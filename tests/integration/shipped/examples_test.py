@@ -56,7 +56,8 @@ class Examples(Installed):
         for file in (file for file in FILES if file.startswith("examples/attacks/")):
             with self.subTest(file):
                 self.provide_inputs(file)
-                grid = self.start("starling", "attack", file, "--set", "rounds.max=2")
+                grid = self.start("starling", "attack", file, "--set", "rounds.max=3",
+                                  "--set", "evaluation.every=1")
                 self.wait_for(grid, r"\b1/\d+ .*%")
                 self.end(grid)
 

@@ -9,7 +9,7 @@ cd "$place"
 
 # This build has all targets, so a file that deploy/package.sh would lack only shows in the graph.
 ninja -C "$build" -t targets all | cut -d : -f 1 | sort -u >built
-ninja -C "$build" -t inputs starling_installed | sort -u >needed
+ninja -C "$build" -t graph starling_installed | grep -oP 'label="\K[^"]+' | sort -u >needed
 find "$build" -name cmake_install.cmake -not -path '*/bare/*' -exec grep -h 'file(INSTALL' {} + |
   grep -oP "\"\Q$build\E/\K[^\"]+" | sort -u | comm -12 - built >installed
 grep -q libstarling_core.a installed

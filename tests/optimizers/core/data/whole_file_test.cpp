@@ -14,5 +14,7 @@ TEST_CASE("a whole file is read as it is stored, and an error names the path and
   CHECK(read_whole(folder.path() / "b")
             .error()
             .ends_with("/b: cannot be read: No such file or directory"));
-  CHECK(read_whole(folder.path()).error().ends_with(": cannot be read: Invalid argument"));
+  CHECK(read_whole(folder.path())
+            .error()
+            .ends_with(": it is a directory, and a regular file is expected"));
 }

@@ -1,11 +1,26 @@
 // No output of a run replaces one of its inputs.
 #include <system_error>
 
+#include "actors/audit/manifest/directory_driver.hpp"
+#include "deploy/config/swarm_file.hpp"
 #include "deploy/library/earlier/earlier_run_driver.hpp"
 #include "deploy/library/earlier/replaced_inputs.hpp"
 #include "deploy/library/whole_run.hpp"
 
 namespace starling::deploy {
+
+namespace {
+
+/// Whether the file is as `write_swarm` leaves it, without a word of the user's.
+bool is_generated(const std::filesystem::path& file) {
+  const auto read = read_swarm_file(file);
+  if (!read) return false;
+  const auto written = to_yaml(read->options);
+  const auto text = actors::read_bounded(file, written.size());
+  return text && *text == written;
+}
+
+}  // namespace
 
 void reject_outputs_over_inputs(const swarm_options& options, const run_wishes& wishes,
                                 const std::filesystem::path& json) {
@@ -42,6 +57,7 @@ void reject_outputs_over_inputs(const swarm_options& options, const run_wishes& 
     const auto why = why_replaces_input(folder / name, inputs);
     if (why.empty()) continue;
     const bool edited = name == "swarm.yaml" && is_signed && !is_unchanged_output(folder / name);
+    if (name == "swarm.yaml" && is_generated(folder / name)) continue;
     if (!has_run || edited) throw invalid_swarm("--report", why);
   }
 }
