@@ -21,7 +21,7 @@ double seconds_between(time_point a, time_point b) {
 
 /// "3", or on hosts "3 (host bee)".
 std::string member_name(const plan& run, node_id member) {
-  const auto number = std::to_string(member.value);
+  auto number = std::to_string(member.value);
   if (!run.home) return number;
   return number + " (host " + run.options.hosts.list[run.home->host_of(member)].name + ')';
 }
