@@ -35,11 +35,11 @@ std::ptrdiff_t rounds_that_waited(const run_result& result) {
 }  // namespace
 
 TEST_CASE("silent: one round waits for a node that sends nothing, and no other") {
-  for (const std::string kind :
+  for (const char* kind :
        {"topology.kind=star", "topology.kind=mesh", "topology.kind=mesh; exchange.shards=on",
         "topology.kind=mesh; coordination.mode=vote",
         "topology.kind=star; rounds.mode=semi_synchronous"}) {
-    INFO(kind);
+    INFO(std::string(kind));
     const auto result = checked_result(one_of_seven + dropping + kind);
     REQUIRE(result.succeeded());
     CHECK(result.rounds == 8);
@@ -81,8 +81,8 @@ TEST_CASE("silent: the root of a hierarchy outwaits the aggregator of a silent n
 }
 
 TEST_CASE("silent: a node that sends again is waited for again") {
-  for (const std::string kind : {"star", "mesh"}) {
-    INFO(kind);
+  for (const char* kind : {"star", "mesh"}) {
+    INFO(std::string(kind));
     const auto result = checked_result(
         one_of_seven + "faults.absences=[{node: 2, from: 2, until: 4}]; " +
         "faults.work=10ms; faults.slow=3; faults.slow_factor=1.5; topology.kind=" + kind);
@@ -109,8 +109,8 @@ TEST_CASE("silent: a node that is cut off, or has failed for good, does not end 
 }
 
 TEST_CASE("silent: hosts go on without a connected host that sends nothing, with one model") {
-  for (const std::string kind : {"star", "mesh"}) {
-    INFO(kind);
+  for (const char* kind : {"star", "mesh"}) {
+    INFO(std::string(kind));
     const auto history = actors::run_scenario(
         written_scenario(one_of_seven + dropping + "topology.kind=" + kind, {3, 3, 1}));
     CHECK(history.results.size() == 3);
@@ -129,7 +129,7 @@ TEST_CASE("silent: hosts begin without one that never comes, if it has at most f
     return std::ranges::count_if(actors::run_scenario(drawn).results, &run_result::succeeded);
   };
   for (const std::string kind : {"topology.kind=star", "topology.kind=mesh"}) {
-    INFO(kind);
+    INFO(std::string(kind));
     CHECK(finishing(kind, {3, 3, 1}) == 2);
     CHECK(finishing(kind, {3, 2, 2}) == 0);
     CHECK(finishing(kind + "; rounds.quorum=1", {3, 3, 1}) == 0);
@@ -138,10 +138,10 @@ TEST_CASE("silent: hosts begin without one that never comes, if it has at most f
 
 TEST_CASE("silent: the run ends where the bound would not hold, or the user has set a quorum") {
   const auto ends = [](const std::string& settings, const char* hint) {
-    for (const std::string kind : {"star", "mesh"}) {
-      INFO(settings, " ", kind);
+    for (const char* kind : {"star", "mesh"}) {
+      INFO(settings, " ", std::string(kind));
       const auto result =
-          checked_result("adversaries.attack=drop; topology.kind=" + kind + "; " + settings);
+          checked_result(settings + "; adversaries.attack=drop; topology.kind=" + kind);
       CHECK(result.stopped_by == stop_reason::quorum_lost);
       CHECK(result.detail.find(hint) != std::string::npos);
     }
