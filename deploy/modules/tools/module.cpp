@@ -1,3 +1,4 @@
+#include "actors/core/plan/plug_ins.hpp"
 #include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/privacy/compliance_commands.hpp"
