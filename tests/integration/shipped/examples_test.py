@@ -58,7 +58,7 @@ class Examples(Installed):
                 self.provide_inputs(file)
                 grid = self.start("starling", "attack", file, "--set", "rounds.max=3",
                                   "--set", "evaluation.every=1")
-                self.wait_for(grid, r"\b1/\d+ .*%")
+                self.wait_for(grid, r"^cell 1/\d+ .* accuracy ")
                 self.end(grid)
 
     def test_the_flower_swarm_trains_and_the_study_compiles(self):
