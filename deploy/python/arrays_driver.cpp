@@ -66,7 +66,7 @@ template <class Number>
 contiguous_array<Number>::contiguous_array(const object& source) {
   // NumPy would turn None into NaN.
   if (source.is_none()) throw std::invalid_argument("expected an array of numbers, found None");
-  array_ = numpy("require")(source, type_string<Number>(), "CAE");
+  array_ = numpy("require")(source, type_string<Number>(), tuple_of("C", "A", "E"));
   const auto interface = array_.attribute("__array_interface__");
   std::size_t size = 1;
   for (const auto& extent : interface.at("shape").as_vector()) {
