@@ -2,7 +2,7 @@ include(config/presets.cmake)
 
 # With the servers that run jobs, so that the Python module does not link wabt.
 set(commands cli/ experiments/bench/ modules/tools/module server/agents/coordinator_driver
-  "server/federation/(hub|site|links)/")
+  "server/federation/(hub|site)/")
 starling_sources(command_texts ONLY "cli/inputs/(input_files|swarm_paths)" cli/texts/)
 starling_library(deploy EXCEPT ${commands} firmware/ python/
   SHELLS .*/module.cpp .*_service.cpp .*/whole_run modules/inference/input_record

@@ -79,6 +79,8 @@ struct csv {
   /// Set for a run that resumes from a checkpoint written before sites' spellings were unified:
   /// its model has an input or a class for each spelling.
   bool verbatim = false;
+  /// A site names no category or class of fewer training rows. It is no key: see `host_flags`.
+  std::size_t smallest_cell = 0;
 };
 /// Two .npy files: inputs (n × features) and labels (n).
 struct npy {

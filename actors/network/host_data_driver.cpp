@@ -53,7 +53,9 @@ struct own_data {
 
 result<own_data, optimizers::data_error> read_table(const host_options& here, dataset::csv options,
                                                     const std::filesystem::path& own,
-                                                    const swarm_options& o) {
+                                                    const swarm_options& o,
+                                                    std::size_t smallest_cell) {
+  options.smallest_cell = smallest_cell;
   options.path = own.empty() ? data_of(here, options.path) : own;
   options.columns.insert(options.columns.end(), here.columns.begin(), here.columns.end());
   const auto seed = optimizers::split_seed(o.seed, options.path, o.split_by_file_name);
@@ -70,11 +72,13 @@ result<own_data, optimizers::data_error> read_table(const host_options& here, da
 
 result<own_data, optimizers::data_error> read_examples(const host_options& here,
                                                        const std::filesystem::path& own,
-                                                       const swarm_options& o) {
+                                                       const swarm_options& o,
+                                                       std::size_t smallest_cell) {
   const auto path = own.empty() ? data_of(here, *optimizers::path_of(o.data)) : own;
   const auto seed = optimizers::split_seed(o.seed, path, o.split_by_file_name);
-  auto read = optimizers::read_own_examples(
-      here.name, optimizers::at_path(data_options_of(o), path), seed, o.split_by_file_name);
+  auto read =
+      optimizers::read_own_examples(here.name, optimizers::at_path(data_options_of(o), path), seed,
+                                    o.split_by_file_name, smallest_cell);
   if (!read) return failure{read.error()};
   auto told = read->told;
   const auto held = std::make_shared<optimizers::own_examples>(*std::move(read));
@@ -183,7 +187,8 @@ result<host_data, no_host_data> compare_declared_data(const std::shared_ptr<cons
                       ? optimizers::empty_declared_table(std::get<dataset::csv>(o.data),
                                                          {o.privacy.columns, o.privacy.classes})
                       : load_private_data(o, {&site, 1});
-  if (!examples) return failure{no_host_data{to_string(examples.error())}};
+  if (!examples)
+    return failure{no_host_data{to_string(examples.error()), false, examples.error().why}};
   const auto declared = public_schema_hash(*examples);
   auto said = exchange_notices(
       shared, settings, learns(here) && !here.is_seat() ? declared : std::vector<std::uint8_t>(),
@@ -226,9 +231,10 @@ result<host_data, no_host_data> agree_on_data(std::shared_ptr<const plan> shared
   const auto* table = std::get_if<dataset::csv>(&o.data);
   const bool has_data = !lacks_table(here, own, o);
   auto mine_alone = !has_data          ? no_table()
-                    : table == nullptr ? read_examples(here, own, o)
-                                       : read_table(here, *table, own, o);
-  if (!mine_alone) return failure{no_host_data{to_string(mine_alone.error())}};
+                    : table == nullptr ? read_examples(here, own, o, settings.smallest_cell)
+                                       : read_table(here, *table, own, o, settings.smallest_cell);
+  if (!mine_alone)
+    return failure{no_host_data{to_string(mine_alone.error()), false, mine_alone.error().why}};
 
   if (auto& summary = mine_alone->told.schema.summary; summary && !balances_classes(o)) {
     summary->class_counts.clear();
@@ -247,12 +253,14 @@ result<host_data, no_host_data> agree_on_data(std::shared_ptr<const plan> shared
   if (!joint) return failure{no_host_data{joint.error()}};
   if (has_data && !is_among_notices(mine_alone->told, *members)) {
     for (auto& remark : optimizers::compare_units(mine_alone->told, *members)) {
-      joint->remarks.push_back(std::move(remark));
+      joint->remarks.push_back(
+          attributed(joint->causes, {run_cause::units_differ}, std::move(remark)));
     }
   }
 
   auto examples = mine_alone->fit(*std::move(joint));
-  if (!examples) return failure{no_host_data{to_string(examples.error())}};
+  if (!examples)
+    return failure{no_host_data{to_string(examples.error()), false, examples.error().why}};
   add_other_hosts(*examples, hosts, here);
   return host_data{*std::move(examples), *std::move(said)};
 }

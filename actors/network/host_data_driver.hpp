@@ -29,6 +29,7 @@ struct host_data {
 struct no_host_data {
   std::string why;
   bool alone = false;  ///< The others did not come, or the waiting for them was ended.
+  attribution cause{alone ? run_cause::hosts_missing : run_cause::tables_differ};
 };
 
 /// Reads this host's own table and agrees with the others on columns, words, classes and scale. Of

@@ -34,8 +34,10 @@ optimizers::ledger_unit ledger_unit_of(const privacy_options& options) {
   const auto limit = optimizers::rounded_text(budget.epsilon, 4) +
                      (ledger.limit ? ", the ledger's own limit" : "");
   if (ledger.entries.empty()) {
-    throw invalid_swarm("privacy.epsilon", "the next round would spend more than epsilon " + limit +
-                                               ": raise the budget or privacy.noise_multiplier");
+    throw invalid_swarm("privacy.epsilon",
+                        "the next round would spend more than epsilon " + limit +
+                            ": raise the budget or privacy.noise_multiplier",
+                        {run_cause::budget_spent});
   }
   const double spent = optimizers::epsilon_spent(ledger.entries, budget.delta);
   throw invalid_swarm("privacy.epsilon",
@@ -43,7 +45,8 @@ optimizers::ledger_unit ledger_unit_of(const privacy_options& options) {
                           optimizers::rounded_text(spent, 4) + " of " + limit +
                           ", which leaves no room for a round" +
                           (location.empty() ? "" : " (ledger: " + location + ")") +
-                          "; the budget covers all runs together");
+                          "; the budget covers all runs together",
+                      {run_cause::budget_spent});
 }
 
 using step_list = std::vector<gaussian_steps>;

@@ -37,7 +37,7 @@ int status_of(int waited) {
 /// Everything the new process needs, prepared in advance because it must not allocate.
 struct launch {
   std::vector<char*> arguments;
-  std::array<int, 3> streams;  ///< Become stdin, stdout and stderr.
+  std::vector<int> streams;  ///< Become stdin, stdout, stderr and perhaps descriptor 3.
   child::lifetime bound;
   pid_t parent = ::getpid();
   volatile int error = 0;  ///< Set by the new process if it cannot execute the program.
@@ -100,7 +100,7 @@ pid_t spawn(launch& plan) {
 }  // namespace
 
 messages::result<std::unique_ptr<child>, std::string> child::start(
-    const std::vector<std::string>& words, lifetime bound) {
+    const std::vector<std::string>& words, lifetime bound, output read) {
   auto in = make_pipe();
   auto out = make_pipe();
   auto err = make_pipe();
@@ -108,6 +108,8 @@ messages::result<std::unique_ptr<child>, std::string> child::start(
     return messages::failure{words[0] + ": no pipe: " + std::strerror(errno)};
   }
   launch plan{{}, {in->reading.number(), out->writing.number(), err->writing.number()}, bound};
+  if (read == output::descriptor_3)
+    plan.streams.push_back(std::exchange(plan.streams[1], plan.streams[2]));
   for (const auto& word : words) plan.arguments.push_back(const_cast<char*>(word.c_str()));
   plan.arguments.push_back(nullptr);
   std::unique_ptr<child> made(new child);

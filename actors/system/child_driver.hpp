@@ -27,9 +27,13 @@ class child {
     starting_thread
   };
 
+  /// What `read_out` reads. With `descriptor_3`, the child's stdout goes to `read_err`.
+  enum class output { standard, descriptor_3 };
+
   /// Errors: one sentence: there is no such program, or no process to be had.
   static messages::result<std::unique_ptr<child>, std::string> start(
-      const std::vector<std::string>& words, lifetime bound = lifetime::independent);
+      const std::vector<std::string>& words, lifetime bound = lifetime::independent,
+      output read = output::standard);
   child(const child&) = delete;
   child& operator=(const child&) = delete;
   ~child();

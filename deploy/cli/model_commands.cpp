@@ -13,6 +13,7 @@
 
 #include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/commands.hpp"
+#include "deploy/cli/flags/event_flag.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/cli/inputs/table_format.hpp"
@@ -73,8 +74,9 @@ messages::result<std::pair<optimizers::trained_model, optimizers::model_examples
                    ' ' + a.model);
   }
   if (!model) return refused(model.error());
-  auto rows = optimizers::read_examples(*model, a.from);
-  if (!rows) return refused(rows.error());
+  attribution why{run_cause::bad_setting};
+  auto rows = optimizers::read_examples(*model, a.from, why);
+  if (!rows) return messages::failure{refuse(rows.error(), why)};
   return std::pair(*std::move(model), *std::move(rows));
 }
 
@@ -180,7 +182,8 @@ int show_judgement(model_arguments& a) {
   if (rows.label.empty()) {
     const auto& wanted = a.from.label.empty() ? model.schema.label : a.from.label;
     return refuse(a.from.file + ": has no column " + (wanted.empty() ? "" : "'" + wanted + "' ") +
-                  "with the truth; --label names the column, or the .npy file for an array");
+                      "with the truth; --label names the column, or the .npy file for an array",
+                  {run_cause::missing_column, wanted});
   }
   if (const auto why = a.held_out ? why_none_held_out(model, rows) : ""; !why.empty()) {
     print_warnings(rows.warnings);
@@ -256,6 +259,7 @@ void add_evaluate(CLI::App& program, int& status) {
                     "For a file used in the run, evaluate only the held-out rows. This reproduces "
                     "the metrics that the run reported");
   command->add_flag("--json", a->json, "Write the metrics as JSON");
+  add_events_flag(*command);
   command->footer(
       "Rows with a missing label, or with a class that the model does not know, are skipped. For a "
       "policy, FILE can be a swarm file (`.yaml`): the policy then plays in its environment, and "

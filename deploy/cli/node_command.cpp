@@ -108,6 +108,10 @@ void add_node(CLI::App& program, int& status) {
   add_count(*command, "--replicate-above", a->replicate.above,
             "Start replicating when more than `N` nodes take part in a round", 0, 1023)
       ->needs("--replicate");
+  add_count(
+      *command, "--smallest-cell", host.smallest_cell,
+      "Name no category or class of fewer training rows to the other hosts, nor of fewer than 3", 0,
+      1'000'000'000);
   const auto* check = command->add_flag("--check")->description(
       "Only test the connections to the other hosts, which must be running or checking too");
   command->callback([a, check, &status] {

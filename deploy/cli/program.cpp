@@ -11,6 +11,7 @@
 #include "actors/core/resources/page_advice_driver.hpp"
 #include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/commands.hpp"
+#include "deploy/cli/flags/event_flag.hpp"
 #include "deploy/cli/flags/output_flags.hpp"
 #include "deploy/cli/help/command_groups.hpp"
 #include "deploy/cli/help/complaint.hpp"
@@ -18,6 +19,7 @@
 #include "deploy/cli/process/own_process.hpp"
 #include "deploy/cli/process/terminal_text.hpp"
 #include "deploy/library/extension/extensions.hpp"
+#include "messages/types/attributed_error.hpp"
 #include "optimizers/core/kernels/blas.hpp"
 #include "optimizers/core/machine/memory.hpp"
 
@@ -99,6 +101,7 @@ int program(int count, char** words, const extensions& own) {
     return deploy::exit_usage;
   } catch (const std::exception& e) {
     std::cerr << "starling: " << optimizers::failure_text(e) << '\n';
+    deploy::emit_failure(optimizers::failure_text(e), attribution_of(e));
     return deploy::exit_failed;
   }
 }

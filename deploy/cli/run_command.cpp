@@ -15,6 +15,7 @@
 #include "actors/system/output_place_driver.hpp"
 #include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/commands.hpp"
+#include "deploy/cli/flags/event_flag.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/cli/process/end_signals.hpp"
@@ -52,7 +53,10 @@ progress_options terminal_options(std::size_t line_seconds_min) {
 bool write_results(const run_arguments& a, const whole_run& done, const report_input& input) {
   bool well = true;
   const auto check = [&well](const messages::result<std::filesystem::path, std::string>& written) {
-    if (!written) std::cerr << "starling: " << written.error() << '\n';
+    if (!written) {
+      std::cerr << "starling: " << written.error() << '\n';
+      emit_failure(written.error(), {run_cause::write_failed});
+    }
     well = well && written;
     return static_cast<bool>(written);
   };
@@ -78,23 +82,18 @@ int finish(const run_arguments& a, const whole_run& done, const report_input& in
   const bool well = write_results(a, done, input);
   const bool stopped = result.stopped_by == stop_reason::interrupted && stopped_successfully();
   if ((a.quiet || logs_as_json()) && !result.succeeded() && !stopped) {
-    const std::string& why = input.diagnosis.empty() ? result.detail : input.diagnosis;
-    std::cerr << "starling: " << to_string(result.stopped_by) << (why.empty() ? "" : ": " + why)
-              << '\n';
+    std::cerr << "starling: " << ending_event(result).text << '\n';
   }
   return well && (result.succeeded() || stopped) ? exit_success : exit_failed;
 }
 
 int refuse_flag(const std::string& flag, const std::string& why) {
-  std::cerr << "starling: " << flag << ": " << why << '\n';
-  return exit_usage;
+  return refuse(flag + ": " + why);
 }
 
 run_wishes wishes_of(const run_arguments& a) {
   const auto tell = [quiet = a.quiet](const run_news& news) {
-    const bool lost_host =
-        logs_as_json() && (news.text.find(": is gone;") != std::string::npos ||
-                           news.text.find(": needed to continue;") != std::string::npos);
+    const bool lost_host = logs_as_json() && event_of(news).what == run_event::kind::host_lost;
     if (news.what == run_news::kind::warning || lost_host) return log_line("warning: " + news.text);
     if (news.what == run_news::kind::problem) {
       std::cerr << "starling: " + news.text + '\n';  // in one piece: any thread may call
@@ -123,6 +122,22 @@ const report_input& train(const run_arguments& a, const swarm_options& options, 
   if (others != nullptr) others->ended(input.result);
   if (!a.quiet) shown.finish(input.result, input.diagnosis);
   return input;
+}
+
+void add_supervision_flags(CLI::App& command, run_arguments& a) {
+  add_events_flag(command);
+  const auto choose = [&a](const std::string& word) {
+    a.checkpoints = word == "all" ? checkpoint_pace::all : checkpoint_pace::latest;
+  };
+  command
+      .add_option_function<std::string>(
+          "--background-checkpoints", choose,
+          "Write checkpoints while the next round runs, and none after the last round. `latest` "
+          "skips those that the disk cannot keep up with, except with privacy or secure "
+          "aggregation")
+      ->check(one_word_of({"all", "latest"}))
+      ->needs("--report")
+      ->type_name("WORD");
 }
 
 }  // namespace
@@ -156,6 +171,8 @@ int run(const run_arguments& a) {
   try {
     auto wishes = wishes_of(a);
     wishes.restart_if_changed = a.restart_if_changed;
+    wishes.checkpoints = a.checkpoints;
+    if (emits_events()) wishes.on_event = emit_event;
     if (a.signing_key) wishes.signing_key = *a.signing_key;
     if (a.json && a.json != "-") reject_outputs_over_inputs(file->options, wishes, *a.json);
     if (!a.replicate.list.empty() || !a.page.address.empty())
@@ -163,12 +180,13 @@ int run(const run_arguments& a) {
     all.emplace(file->options, actors::plug_ins(), std::move(wishes));
     if (a.json && a.json != "-") all->expect_json(*a.json);
   } catch (const invalid_swarm& e) {
-    if (e.key().starts_with("--")) return refuse_flag(e.key(), e.what());
-    return refuse(error_at(*file, e.key(), e.what()));
+    return refuse(e.key().starts_with("--") ? e.key() + ": " + e.what()
+                                            : to_string(error_at(*file, e.key(), e.what())),
+                  e.origin);
   }
   const auto& input = train(a, file->options, *all, others.get());
   const auto unwritten = all->write_reputations();
-  if (!unwritten.empty()) std::cerr << "starling: " << unwritten << '\n';
+  if (!unwritten.empty()) refuse(unwritten, {run_cause::write_failed});
   const int status = finish(a, *all, input);
   return unwritten.empty() ? status : exit_failed;
 }
@@ -228,6 +246,7 @@ void add_more_run_flags(CLI::App& command, run_arguments& a) {
   command.add_flag("--exit-zero-on-stop", a.exit_zero_on_stop,
                    "Exit with status 0 instead of 1 when a signal stops the run. Use this under a "
                    "service manager");
+  add_supervision_flags(command, a);
   add_log_flag(command);
   add_page_flags(command, a.page);
   command.footer(

@@ -30,6 +30,7 @@ struct run_arguments {
   bool restart_if_changed = false;
   bool exit_zero_on_stop = false;
   std::optional<std::string> signing_key{};
+  checkpoint_pace checkpoints = checkpoint_pace::blocking;
 };
 
 /// The flags that running a swarm and running one host of it have in common.

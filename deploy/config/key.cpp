@@ -60,8 +60,12 @@ std::string_view last_word(std::string_view path) {
 
 }  // namespace
 
-key described(std::string path, std::string type, std::string accepted, std::string sentence) {
+key described(key_head head, std::string type, std::string accepted, std::string sentence) {
   key made;
+  made.who = head.who;
+  made.holds = head.holds;
+  made.applies_to = head.applies_to;
+  auto& path = head.path;
   const std::size_t dot = path.rfind('.');
   made.section = path.substr(0, dot);
   made.name = path.substr(dot + 1);

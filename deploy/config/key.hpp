@@ -16,6 +16,38 @@
 
 namespace starling::deploy {
 
+/// Who may set a key, besides whoever writes the swarm file.
+enum class set_by : unsigned char {
+  file,
+  plan,     ///< A researcher, in the plan of a federation.
+  request,  ///< A client of `starling serve`.
+  anybody,
+};
+/// Where a key must keep its value.
+enum class hold : unsigned char {
+  free,       ///< It decides how long, where or how fast a run goes, and not what it computes.
+  on_resume,  ///< A checkpoint of another value is rejected.
+  all_hosts,  ///< So is a host with another value.
+};
+enum class scope : unsigned char { training, programs_too };
+
+/// What every declaration of a key begins with.
+struct key_head {
+  key_head(std::string dotted, set_by setter, hold held, scope used)
+      : path(std::move(dotted)), who(setter), holds(held), applies_to(used) {}
+  // NOLINTBEGIN(*-explicit-*)
+  [[deprecated("state the key's traits")]] key_head(std::string dotted)
+      : key_head(std::move(dotted), set_by::file, hold::on_resume, scope::training) {}
+  [[deprecated("state the key's traits")]] key_head(const char* dotted)
+      : key_head(dotted, set_by::file, hold::on_resume, scope::training) {}
+  // NOLINTEND(*-explicit-*)
+
+  std::string path;
+  set_by who;
+  hold holds;
+  scope applies_to;
+};
+
 /// One key of the swarm file: the single place that says what it means, what it accepts, and which
 /// part of `swarm_options` it stands for.
 struct key {
@@ -43,9 +75,16 @@ struct key {
   std::function<outcome(const node&, const std::filesystem::path& folder, swarm_options&)> read;
   /// None where the key does not belong to the kind that is held.
   std::function<std::optional<std::string>(const swarm_options&)> write;
-  bool binds_hosts = false;  ///< A host with another value is rejected; see `binding_settings`.
+  bool binds_hosts = false;  ///< It is in a section that an application has added.
+  // From its `key_head`.
+  set_by who{};
+  hold holds{};
+  scope applies_to{};
 
   [[nodiscard]] bool chooses() const { return !alternatives.empty(); }
+  [[nodiscard]] bool is_set_by(set_by party) const {
+    return who == party || who == set_by::anybody;
+  }
   /// Whether it holds paths, which are each machine's own.
   [[nodiscard]] bool is_place() const { return type == "path" || type == "list of paths"; }
   /// Whether the hosts of one swarm should all have the same value.
@@ -106,7 +145,7 @@ std::vector<key> program_keys();
 
 // How the table is written.
 
-key described(std::string path, std::string type, std::string accepted, std::string sentence);
+key described(key_head head, std::string type, std::string accepted, std::string sentence);
 
 /// Finds what a key stands for in the options; nothing where the kind that is held has no such key.
 template <class T>
@@ -127,9 +166,9 @@ struct plain_finder : finder<T> {
 
 /// A key that stands for something in each kind that has it.
 template <class T>
-key make_key(std::string path, value<T> how, std::string sentence,
+key make_key(key_head head, value<T> how, std::string sentence,
              std::type_identity_t<plain_finder<T>> find) {
-  key made = described(std::move(path), how.type, how.accepted, std::move(sentence));
+  key made = described(std::move(head), how.type, how.accepted, std::move(sentence));
   made.is_list = how.is_list;
   made.parts = std::move(how.parts);
   made.write = [find, write = std::move(how.write)](
@@ -193,13 +232,13 @@ struct part_finder {
 /// For a key that exists in some alternatives of a variant only: those for which `get` compiles.
 /// `member` finds the variant in the options.
 template <class T, class Member, class Get>
-key held_key(std::string path, value<T> how, std::string sentence, Member member, Get get) {
+key held_key(key_head head, value<T> how, std::string sentence, Member member, Get get) {
   if constexpr (std::is_empty_v<Get> && std::is_default_constructible_v<Get>) {
     using shared = part_finder<T, Member>;  // one type for all keys of a section
     const auto part = [](typename shared::variant held) { return part_of<T>(held, Get()); };
-    return make_key(std::move(path), std::move(how), std::move(sentence), shared{member, part});
+    return make_key(std::move(head), std::move(how), std::move(sentence), shared{member, part});
   } else {
-    return make_key(std::move(path), std::move(how), std::move(sentence),
+    return make_key(std::move(head), std::move(how), std::move(sentence),
                     [member, get](swarm_options& options) {
                       return part_of<T>(std::invoke(member, options), get);
                     });
@@ -230,12 +269,12 @@ constexpr std::size_t place_in = []<std::size_t... I>(std::index_sequence<I...>)
 
 /// The key that chooses the alternative of a variant: one word for each.
 template <class Variant, class... Alternatives>
-key choice_key(std::string path, std::string sentence, std::type_identity_t<finder<Variant>> find,
+key choice_key(key_head head, std::string sentence, std::type_identity_t<finder<Variant>> find,
                kind<Alternatives>... kinds) {
   static_assert(sizeof...(Alternatives) == std::variant_size_v<Variant>);
   const value<std::size_t> how =
       one_of<std::size_t>({{kinds.name, place_in<Alternatives, Variant>}...});
-  key made = described(std::move(path), how.type, how.accepted, std::move(sentence));
+  key made = described(std::move(head), how.type, how.accepted, std::move(sentence));
   made.read = [find, read = how.read](const node& from, const std::filesystem::path& folder,
                                       swarm_options& options) -> outcome {
     std::size_t index = 0;

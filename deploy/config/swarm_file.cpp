@@ -45,7 +45,8 @@ config_error unknown_key(const std::string& file, const node& at, const std::str
           at.key_column,
           path,
           "unknown key" + (near.empty() ? std::string() : "; did you mean " + near + '?'),
-          listed(names_below(known_parent ? parent : "", nullptr))};
+          listed(names_below(known_parent ? parent : "", nullptr)),
+          config_error::kind::unknown_key};
 }
 
 /// Turns a document into settings; knows the file's names, not its values.
@@ -103,7 +104,8 @@ problem foreign(const setting& s, const swarm_options& options) {
                       "belongs to " + chooser->path + ' ' + kinds + ", not to " +
                           chooser->write(options).value_or("") +
                           (means_discount ? "; did you mean strategy.discount?" : ""),
-                      listed(names_below(s.what->section, &options))};
+                      listed(names_below(s.what->section, &options)),
+                      config_error::kind::key_of_other_kind};
 }
 
 /// Settings in rising rank to options: first the kinds, then what belongs to them.

@@ -1,11 +1,13 @@
 #include "deploy/library/described_swarm.hpp"
 
+#include <iostream>
 #include <stdexcept>
 #include <utility>
 
 #include "actors/core/swarm/prepare.hpp"
 #include "deploy/config/overrides.hpp"
 #include "deploy/config/swarm_file.hpp"
+#include "deploy/library/earlier/earlier_run_driver.hpp"
 #include "deploy/report/run_directory.hpp"
 
 namespace starling {
@@ -26,7 +28,10 @@ swarm_options read_swarm(const std::filesystem::path& file, const std::vector<st
 }
 
 void write_swarm(const std::filesystem::path& file, const swarm_options& options) {
-  const auto written = deploy::write_whole(file, deploy::to_yaml(options));
+  const auto text = deploy::to_yaml(options);
+  if (const auto kept = deploy::keep_earlier_file(file, text); !kept.empty())
+    std::cerr << "the earlier " + file.string() + " is now " + kept.string() + '\n';
+  const auto written = deploy::write_whole(file, text);
   if (!written) throw std::runtime_error(written.error());
 }
 

@@ -197,15 +197,20 @@ void forget_connections(actors::host_counters& counters) {
 
 actors::news_callback news_of_hosts(const news_listener& on_news) {
   if (!on_news) return {};
-  return [on_news](std::string_view host, std::string_view news) {
-    on_news({run_news::kind::remark, "host " + printable(host) + ": " + printable(news),
-             std::string(host)});
+  return [on_news](std::string_view host, std::string_view news, run_cause cause) {
+    on_news({run_news::kind::remark,
+             "host " + printable(host) + ": " + printable(news),
+             std::string(host),
+             false,
+             {cause}});
   };
 }
 
 void bind_settings(const host_flags& flags, const actors::plan& run, actors::host_settings& into) {
   if (!flags.on_mismatch) return;
-  into.on_mismatch = flags.on_mismatch;
+  into.on_mismatch = [tell = flags.on_mismatch](auto host, auto keys, run_cause) {
+    tell(host, keys);
+  };
   auto& binding = into.binding.emplace(binding_settings(run.options));
   if (!flags.invitation.empty()) return;  // a guest takes the model as it finds it
   if (!flags.start_fingerprint.empty())
@@ -232,6 +237,7 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
       actors::own_identity{std::move(self), std::move(introduced)});
   settings->listen = actors::listening_text(mine->address, flags.listen);
   settings->attest = flags.attest;
+  settings->smallest_cell = flags.smallest_cell;
   settings->said = flags.said;
   for (std::size_t i = 0; i < hosts.list.size(); ++i) {
     if (std::ranges::count(flags.absent, hosts.list[i].name) > 0) settings->absent.push_back(i);
@@ -312,8 +318,8 @@ messages::result<agreed_host, host_error> agree_as_host(
   const auto shared = std::make_shared<const actors::plan>(std::move(place));
   auto agreed = actors::agree_on_data(shared, **settings, flags.data, interrupt);
   if (!agreed) {
-    const auto& [why, alone] = agreed.error();
-    return messages::failure{host_error{{}, alone ? "" : "data", why}};
+    const auto& [why, alone, cause] = agreed.error();
+    return messages::failure{host_error{{}, alone ? "" : "data", why, cause}};
   }
   forget_connections(*out.between_hosts);
   out.examples = std::move(agreed->examples);

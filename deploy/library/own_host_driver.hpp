@@ -19,6 +19,7 @@ struct host_error {
   std::string flag;
   std::string key;
   std::string why;
+  attribution cause{run_cause::bad_setting, key};
 };
 
 using news_listener = std::function<void(const run_news&)>;

@@ -3,7 +3,27 @@
 #include <iostream>
 #include <utility>
 
+#include "actors/core/reports/run_event.hpp"
 #include "deploy/library/state/run_recorder_driver.hpp"
+
+namespace starling {
+
+run_event event_of(const run_news& news) {
+  using kind = run_event::kind;
+  const auto cause = news.why.cause;
+  const bool is_lost = cause == run_cause::host_lost || cause == run_cause::hosts_missing;
+  const bool is_plain = news.what == run_news::kind::remark &&
+                        (cause == run_cause::unspecified || cause == run_cause::host_left);
+  return {.what = is_lost                             ? kind::host_lost
+                  : cause == run_cause::host_rejected ? kind::host_rejected
+                  : is_plain                          ? kind::remark
+                                                      : kind::warning,
+          .why = news.why,
+          .other_hosts = news.host,
+          .text = news.text};
+}
+
+}  // namespace starling
 
 namespace starling::deploy {
 
@@ -15,7 +35,7 @@ recorder_options recorder_options_of(const run_wishes& wishes) {
   }
   recorder_options options;
   options.on_problem = [tell = wishes.on_news](const std::string& text) {
-    if (tell) tell({run_news::kind::problem, text});
+    if (tell) tell({run_news::kind::problem, text, {}, false, {run_cause::write_failed}});
   };
   options.on_remark = [tell = wishes.on_news](const std::string& text) {
     if (tell) tell({run_news::kind::remark, text, {}, true});
@@ -33,9 +53,9 @@ recorder_options recorder_options_of(const run_wishes& wishes) {
   return options;
 }
 
-void run_wishes::tell(run_news::kind what, const std::string& text) const {
+void run_wishes::tell(run_news::kind what, const std::string& text, attribution why) const {
   if (text.empty()) return;
-  if (on_news) on_news({what, text});
+  if (on_news) on_news({what, text, {}, false, std::move(why)});
   if (!on_news && what == run_news::kind::warning) std::cerr << "warning: " + text + '\n';
 }
 

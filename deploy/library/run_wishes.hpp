@@ -10,11 +10,13 @@
 #include <vector>
 
 #include "messages/security/peer_registry.hpp"
+#include "messages/types/run_cause.hpp"
 #include "messages/types/tensor.hpp"
 
 namespace starling {
 
 class metrics_collector;
+struct run_event;
 struct run_result;
 class topics;
 
@@ -29,6 +31,17 @@ struct run_news {
   std::string text;
   std::string host{};  ///< The hosts that it is about, with whose names `text` begins; or empty.
   bool moves_files = false;  ///< It says where the user's files now are, so it is always shown.
+  attribution why{};
+};
+
+run_event event_of(const run_news& news);
+
+/// When a run writes its checkpoints. Except with `blocking`, it writes none after the last round,
+/// so that it can be resumed until its report is complete.
+enum class checkpoint_pace : unsigned char {
+  blocking,  ///< Each is on the disk before the next round is reported.
+  all,       ///< Each is written while the next round runs.
+  latest,    ///< As `all`, but it skips so many that it writes for a twentieth of the time.
 };
 
 }  // namespace starling
@@ -63,6 +76,8 @@ struct host_flags {
   std::string start_fingerprint{};
   /// The run sets it where hosts with other settings are to be rejected, and hears of each.
   std::function<void(std::string_view host, std::string_view keys)> on_mismatch{};
+  /// It names no category or class of fewer training rows to the other hosts, nor of fewer than 3.
+  std::size_t smallest_cell = 0;
 };
 
 /// What is asked of a run beside its figures.
@@ -87,9 +102,12 @@ struct run_wishes {
   std::shared_ptr<metrics_collector> collector{};  ///< The application's; null: it has none.
   /// Makes further files of the report, by name. They replace those of the same name.
   std::function<std::map<std::string, std::string>(const run_result&)> report_files{};
+  /// Gets the news too. On any thread. An exception of the run is no event: see `ending_event`.
+  std::function<void(const run_event&)> on_event{};
+  checkpoint_pace checkpoints = checkpoint_pace::blocking;
 
   /// To `on_news`; without it, warnings go to stderr. An empty text is no news.
-  void tell(run_news::kind what, const std::string& text) const;
+  void tell(run_news::kind what, const std::string& text, attribution why = {}) const;
 };
 
 struct recorder_options;

@@ -36,8 +36,8 @@ std::shared_ptr<const actors::host_settings> host_settings_for(const host_flags&
                                                                const news_listener& on_news) {
   auto settings = own_host(host, run, on_news);
   if (settings) return *std::move(settings);
-  const auto& [flag, key, why] = settings.error();
-  throw invalid_swarm(flag.empty() ? key : flag, why);
+  const auto& [flag, key, why, cause] = settings.error();
+  throw invalid_swarm(flag.empty() ? key : flag, why, cause);
 }
 
 agreed_start exchange_start(const swarm_options& options, host_flags host, actors::payload own,
@@ -54,7 +54,8 @@ agreed_start exchange_start(const swarm_options& options, host_flags host, actor
     actors::choose_best(run->options, {});
   auto settings = host_settings_for(host, *run, on_news);
   auto ending = run_start_exchange({run, std::move(settings)}, std::move(own), interrupt);
-  if (!ending.error.empty()) throw std::runtime_error(ending.error);
+  if (!ending.error.empty())
+    throw attributed_error<std::runtime_error>({run_cause::hosts_missing}, ending.error);
   agreed_start agreed{std::move(ending.start), {}};
   for (const auto number : ending.absent) agreed.absent.push_back(options.hosts.list[number].name);
   return agreed;

@@ -110,6 +110,14 @@ training& training::on_news(std::function<void(const run_news&)> callback) & {
   wishes_.on_news = std::move(callback);
   return *this;
 }
+training& training::on_event(std::function<void(const run_event&)> callback) & {
+  wishes_.on_event = std::move(callback);
+  return *this;
+}
+training& training::pace_checkpoints(checkpoint_pace pace) & {
+  wishes_.checkpoints = pace;
+  return *this;
+}
 
 training::training(swarm_options options, actors::plug_ins own, actors::run_settings settings)
     : options_(std::move(options)), own_(std::move(own)), settings_(std::move(settings)) {}
@@ -195,6 +203,12 @@ training training::topics(std::shared_ptr<class topics> said) && {
 }
 training training::on_news(std::function<void(const run_news&)> callback) && {
   return std::move(on_news(std::move(callback)));
+}
+training training::on_event(std::function<void(const run_event&)> callback) && {
+  return std::move(on_event(std::move(callback)));
+}
+training training::pace_checkpoints(checkpoint_pace pace) && {
+  return std::move(pace_checkpoints(pace));
 }
 
 run_result training::run() {

@@ -14,6 +14,7 @@
 #include "actors/core/plan/plug_ins.hpp"
 #include "actors/core/plan/run_settings.hpp"
 #include "actors/core/plan/swarm_options.hpp"
+#include "actors/core/reports/run_event.hpp"
 #include "actors/core/reports/run_result.hpp"
 #include "deploy/library/run_wishes.hpp"
 #include "deploy/library/running_swarm.hpp"
@@ -102,6 +103,9 @@ class training {
   training& topics(std::shared_ptr<class topics> said) &;
   /// Told what is found, assumed or goes wrong without ending the run; on any thread.
   training& on_news(std::function<void(const run_news&)> callback) &;
+  /// Gets the news, the rounds and the end as typed events, on any thread.
+  training& on_event(std::function<void(const run_event&)> callback) &;
+  training& pace_checkpoints(checkpoint_pace pace) &;
 
   training max_rounds(std::uint64_t rounds) &&;
   training until_loss_below(double loss) &&;
@@ -127,6 +131,8 @@ class training {
   training as_host(std::string name, deploy::host_flags how) &&;
   training topics(std::shared_ptr<class topics> said) &&;
   training on_news(std::function<void(const run_news&)> callback) &&;
+  training on_event(std::function<void(const run_event&)> callback) &&;
+  training pace_checkpoints(checkpoint_pace pace) &&;
 
   /// To change the rule or where the particles are while it runs, for example from `on_round`. It
   /// serves `run` of this object: a copy has its own, and so has the handle from `start`.

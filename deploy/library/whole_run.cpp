@@ -21,6 +21,7 @@
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/model_record.hpp"
+#include "deploy/library/state/checkpoint_writer_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/first_data.hpp"
 #include "deploy/library/state/reputation_file.hpp"
@@ -107,6 +108,7 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
       wishes_(std::move(wishes)),
       key_(checked_key_of(options_, wishes_.report.has_value())),
       checkpoints_(usable_store(options_)) {
+  start_events();
   if (wishes_.host && !modules().join_hosts)
     throw invalid_swarm("--as", modules().join_hosts.why_missing());
   check_bounds(options_);
@@ -143,7 +145,7 @@ void whole_run::prepare_training(actors::plug_ins own) {
   const auto& with_warning = actors::modules().warning_of_unsaved_state;
   if (with_warning && own.strategies && (checkpoints_.writes() || wishes_.resume)) {
     own.strategies = with_warning(std::move(own.strategies), [this](const auto& text) {
-      tell(run_news::kind::warning, text);
+      tell(run_news::kind::warning, text, {run_cause::code_warning});
     });
   }
   const auto recorded = resume(own);
@@ -177,10 +179,11 @@ void whole_run::prepare_training(actors::plug_ins own) {
   check_combinations(own);
   if (wishes_.start_from) {
     for (const auto& warning : modules().warnings_on_start(*wishes_.start_from, ready_.data)) {
-      tell(run_news::kind::warning, warning);
+      tell(run_news::kind::warning, warning, {run_cause::model_warning});
     }
   }
-  for (const auto& remark : ready_.data.remarks) tell(run_news::kind::remark, remark);
+  for (const auto& remark : ready_.data.remarks)
+    tell(run_news::kind::remark, remark, attribution_in(ready_.data.causes, remark));
   tell(run_news::kind::remark, std::string(actors::remark_of(*ready_.run.graph)));
   if (wishes_.host) add_service(modules().join_hosts);
   actors::check_resumed_host(ready_.run);
@@ -240,20 +243,48 @@ void whole_run::review_training(actors::run_settings& settings) {
   began_ = true;
   tell(run_news::kind::warning, actors::resume_warning(ready_.run, settings));
   context.site_data = !ready_.data.members.empty();
-  const auto warn = [this](const std::string& text) { tell(run_news::kind::warning, text); };
-  std::ranges::for_each(actors::compatibility_warnings({ready_.run, own_, context}), warn);
-  std::ranges::for_each(actors::unusual_value_warnings({ready_.run, own_, context}), warn);
-  std::ranges::for_each(agent_data_warnings(options_.radio, ready_.data), warn);
-  std::ranges::for_each(ready_.run.warnings, warn);
+  const auto warn = [this](run_cause cause) {
+    return [this, cause](const std::string& text) { tell(run_news::kind::warning, text, {cause}); };
+  };
+  attributions ignored;
+  for (const auto& text : actors::compatibility_warnings({ready_.run, own_, context}, ignored))
+    tell(run_news::kind::warning, text, ignored[text]);
+  std::ranges::for_each(actors::unusual_value_warnings({ready_.run, own_, context}),
+                        warn(run_cause::unusual_setting));
+  std::ranges::for_each(agent_data_warnings(options_.radio, ready_.data),
+                        warn(run_cause::unusual_setting));
+  for (const auto& text : ready_.run.warnings)
+    tell(run_news::kind::warning, text, attribution_in(ready_.run.causes, text));
   warned_before_ = ready_.run.warnings.size();
   const auto threads = settings.threads > 0 ? settings.threads : optimizers::usable_cores();
-  warn(memory_.warning(ready_.run, settings.virtual_time ? 1 : threads));
+  warn(run_cause::low_memory)(memory_.warning(ready_.run, settings.virtual_time ? 1 : threads));
 
-  if (ready_.run.external) ready_.run.external->on_warning(warn);
+  if (ready_.run.external) ready_.run.external->on_warning(warn(run_cause::code_warning));
+}
+
+void whole_run::write_checkpoints(actors::run_settings& settings) {
+  settings.on_checkpoint = [this](const actors::checkpoint& c) {
+    const auto why = checkpoints_.write(c);
+    for (const auto& service : services_) service->checkpoint_tried(why.empty());
+    tell(run_news::kind::problem, news_.tried(c.round, why), {run_cause::write_failed});
+  };
+  if (wishes_.checkpoints == checkpoint_pace::blocking) return;
+  writer_ = std::make_shared<checkpoint_writer>(ready_.run, wishes_.checkpoints,
+                                                std::move(settings.on_checkpoint));
+  settings.on_checkpoint = [this](const actors::checkpoint& c) { writer_->take(c); };
+  settings.on_round = [this, next = std::move(settings.on_round)](const round_report& r) {
+    writer_->round_closed(r.round);
+    if (next) next(r);
+  };
 }
 
 const report_input& whole_run::run(actors::run_settings settings) {
   settings.host = state_.host;
+  if (wishes_.checkpoints != checkpoint_pace::blocking &&
+      (ready_.run.program || settings.virtual_time || !wishes_.report)) {
+    throw invalid_swarm("--background-checkpoints",
+                        "it needs a training on the real clock, and --report for the last round");
+  }
   if (!ready_.run.program) {
     review_training(settings);
   } else if (settings.virtual_time && state_.host) {
@@ -261,18 +292,15 @@ const report_input& whole_run::run(actors::run_settings settings) {
   }
   began_ = true;
   const auto external = ready_.run.external;
-  if (checkpoints_.writes()) {
-    settings.on_checkpoint = [this](const actors::checkpoint& c) {
-      const auto why = checkpoints_.write(c);
-      for (const auto& service : services_) service->checkpoint_tried(why.empty());
-      tell(run_news::kind::problem, news_.tried(c.round, why));
-    };
-  }
+  if (checkpoints_.writes()) write_checkpoints(settings);
+  emit_rounds(settings);
   settings.on_growth = [this](const actors::prepared& larger) {
     describe_nodes(larger);
     if (books_) books_ = larger.run.books;
     if (const auto& clients = larger.run.external)
-      clients->on_warning([this](const auto& text) { tell(run_news::kind::warning, text); });
+      clients->on_warning([this](const auto& text) {
+        tell(run_news::kind::warning, text, {run_cause::code_warning});
+      });
   };
   if (ready_.run.graph->kind() == "mesh") {
     if (const auto& home = ready_.run.home) {
@@ -301,6 +329,7 @@ const report_input& whole_run::run(actors::run_settings settings) {
 }
 
 void whole_run::complete(run_result outcome, bool external) {
+  if (writer_) writer_->finish();
   auto& result = input_.result;
   result = std::move(outcome);
   labels_.describe(result);
@@ -308,7 +337,8 @@ void whole_run::complete(run_result outcome, bool external) {
   for (const auto& service : services_) service->finish(result);
   if (result.program) {
     for (const auto& warning : modules().present_program(input_))
-      tell(run_news::kind::warning, warning);
+      tell(run_news::kind::warning, warning, {run_cause::result_warning});
+    emit_ending(result, run_cause::unspecified);
     return recorder_->conclude(input_);
   }
   if (part_ && !result.model.empty()) {  // whoever asks it wants all of it
@@ -321,15 +351,19 @@ void whole_run::complete(run_result outcome, bool external) {
     result.model_hash = hash.hex();
   }
   if (result.privacy) record_privacy(*result.privacy, input_);
-  tell(run_news::kind::warning, clipping_warning(result));
+  tell(run_news::kind::warning, clipping_warning(result), {run_cause::sums_clipped});
   tell(run_news::kind::warning, success_rate_warning(result, options_));
   tell(run_news::kind::warning, idle_agents_warning(result));
   for (auto i = warned_before_; i < result.warnings.size(); ++i)
-    tell(run_news::kind::warning, result.warnings[i]);
+    tell(run_news::kind::warning, result.warnings[i],
+         attribution_in(result.causes, result.warnings[i]));
   auto found = diagnose(input_.result, options_, guessing_of(ready_.data, options_));
   if (found.found() && !result.warnings.empty())
     found.advice.insert(found.advice.begin(), "first check the warning below");
   result.diagnosis = input_.diagnosis = to_string(external ? for_external_members(found) : found);
+  emit_ending(result, !found.found()       ? run_cause::unspecified
+                      : found.has_diverged ? run_cause::diverged
+                                           : run_cause::learned_nothing);
   if (wishes_.report && wishes_.model_file) {
     auto bytes = wishes_.model_file(result);
     if (!bytes.empty()) input_.beside_model["model.safetensors"] = std::move(bytes);
@@ -342,7 +376,7 @@ void whole_run::complete(run_result outcome, bool external) {
 }
 
 std::string whole_run::write_reputations() {
-  tell(run_news::kind::problem, news_.at_the_end());
+  tell(run_news::kind::problem, news_.at_the_end(), {run_cause::write_failed});
   return books_ ? write_books(options_.aggregation.reputation.path, *books_) : std::string();
 }
 

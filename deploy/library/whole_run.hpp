@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "actors/core/reports/run_event.hpp"
 #include "actors/core/resources/memory_check.hpp"
 #include "actors/core/swarm/prepare.hpp"
 #include "actors/core/swarm/swarm_driver.hpp"
@@ -26,6 +27,8 @@ class partial_model;
 }
 
 namespace starling::deploy {
+
+class checkpoint_writer;
 
 /// Throws: invalid_swarm where a value is none that a swarm file could have.
 void check_bounds(const swarm_options& options);
@@ -91,7 +94,15 @@ class whole_run {
   void read_reputations();
   /// After this `input_` must not change: the audit log has the hashes of its files.
   void complete(run_result outcome, bool external);
-  void tell(run_news::kind what, const std::string& text) const { wishes_.tell(what, text); }
+  void tell(run_news::kind what, const std::string& text, attribution why = {}) const {
+    wishes_.tell(what, text, std::move(why));
+  }
+  /// These four do nothing without `run_wishes::on_event`.
+  void emit(run_event event) const;
+  void start_events();
+  void emit_rounds(actors::run_settings& settings);
+  void emit_ending(const run_result& result, run_cause diagnosed) const;
+  void write_checkpoints(actors::run_settings& settings);
   void add_service(const registry::service& make) { services_.push_back(make(state_)); }
 
   swarm_options options_;
@@ -116,6 +127,7 @@ class whole_run {
   std::size_t warned_before_ = 0;
   run_state state_{options_, wishes_, ready_, input_};
   std::vector<std::unique_ptr<run_service>> services_;
+  std::shared_ptr<checkpoint_writer> writer_;  ///< Last, because its thread uses the others.
 };
 
 }  // namespace starling::deploy

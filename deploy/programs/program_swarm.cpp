@@ -1,7 +1,6 @@
 #include "deploy/programs/program_swarm.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <numeric>
 #include <stdexcept>
@@ -25,21 +24,11 @@ namespace starling::deploy {
 
 namespace {
 
-/// Whether a federated program uses the key, if it has this value.
-bool takes_effect_in_program(const key& one, const std::string& value) {
-  constexpr std::array<std::string_view, 5> sections = {"program", "swarm", "links",
-                                                        "links.emulate", "checkpoint"};
-  constexpr std::array<std::string_view, 10> names = {
-      "privacy.ledger", "rounds.deadline", "secure_aggregation.enabled",
-      "data.path",      "data.columns",    "data.separator",
-      "data.decimal",   "data.header",     "data.encoding",
-      "data.sheet"};
-  constexpr std::array<std::string_view, 5> for_models = {"compression", "bandwidth", "buffer_max",
-                                                          "keep_majority", "peers_max"};
-  if (one.path == "topology.kind") return value == "star";
-  if (one.path == "data.kind") return value == "csv";
-  if (one.section == "hosts") return std::ranges::count(for_models, one.name) == 0;
-  return std::ranges::count(sections, one.section) > 0 || std::ranges::count(names, one.path) > 0;
+/// Of the keys that choose a kind, a federated program takes one value.
+bool fits_program(const key& one, const std::string& value) {
+  return one.applies_to == scope::programs_too &&
+         (one.path != "topology.kind" || value == "star") &&
+         (one.path != "data.kind" || value == "csv");
 }
 
 std::string remedy_for_program(const key& one) {
@@ -114,7 +103,7 @@ programs::program_results noisy_crosstab(const programs::program_file& file,
 actors::plan plan_program(const swarm_options& options, const actors::plug_ins& own) {
   for (const key& one : keys()) {
     const auto value = one.write(options);
-    if (!value || holds_default(one, options) || takes_effect_in_program(one, *value)) continue;
+    if (!value || holds_default(one, options) || fits_program(one, *value)) continue;
     throw invalid_swarm(
         one.path, one.path + " does not work with a federated program: " + remedy_for_program(one));
   }

@@ -86,8 +86,9 @@ struct described_host {
     }
   }
 
-  [[nodiscard]] std::invalid_argument error(const invalid_swarm& wrong) const {
-    return std::invalid_argument(message_of(deploy::error_at(file, wrong.key(), wrong.what())));
+  [[nodiscard]] auto error(const invalid_swarm& wrong) const {
+    return attributed_error<std::invalid_argument>(
+        wrong.origin, message_of(deploy::error_at(file, wrong.key(), wrong.what())));
   }
 
   std::optional<deploy::guest_seat> seat;

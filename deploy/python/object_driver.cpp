@@ -1,4 +1,8 @@
 #include "deploy/python/object_driver.hpp"
+#include "actors/core/reports/run_event.hpp"
+#include "deploy/config/config_error.hpp"
+#include "messages/text/printable.hpp"
+#include "messages/types/attributed_error.hpp"
 
 #include <new>
 #include <stdexcept>
@@ -20,6 +24,26 @@ void raise_as(PyObject* type, std::string_view message) {
   if (text == nullptr) return;  // a MemoryError is set
   PyErr_SetObject(type, text);
   Py_DecRef(text);
+}
+
+/// The exception gets the attributes `_cause` and `_subject`; of an unknown key, also `_accepted`.
+void raise_with_cause(PyObject* type, const std::exception& error) noexcept try {
+  const std::string_view message = error.what();
+  const auto text = object::steal(
+      PyUnicode_DecodeUTF8(message.data(), static_cast<Py_ssize_t>(message.size()), "replace"));
+  const auto raised = object::borrow(type)(text);
+  const auto set = [&raised](const char* name, const std::string& value) {
+    PyObject_SetAttrString(raised.get(), name, to_python(messages::printable(value)).get());
+  };
+  const auto why = attribution_of(error);
+  set("_cause", std::string(to_string(why.cause)));
+  set("_subject", why.subject);
+  const auto* wrong = dynamic_cast<const deploy::config_exception*>(&error);
+  if (wrong != nullptr && wrong->error.what == deploy::config_error::kind::unknown_key)
+    set("_accepted", wrong->error.accepted);
+  PyErr_SetObject(type, raised.get());
+} catch (...) {
+  raise_as(type, error.what());
 }
 
 }  // namespace
@@ -159,9 +183,9 @@ void raise_current_exception() noexcept {
   } catch (const std::bad_alloc& error) {
     raise_as(PyExc_MemoryError, error.what());
   } catch (const std::invalid_argument& error) {
-    raise_as(PyExc_ValueError, error.what());
+    raise_with_cause(PyExc_ValueError, error);
   } catch (const std::exception& error) {
-    raise_as(PyExc_RuntimeError, error.what());
+    raise_with_cause(PyExc_RuntimeError, error);
   } catch (...) {
     raise_as(PyExc_RuntimeError, "an unknown C++ exception");
   }

@@ -25,7 +25,7 @@ std::vector<deploy::override_value> read_overrides(const std::string& text) {
 deploy::swarm_file read_options(const std::string& text, const std::string& file) {
   auto read = file.empty() ? deploy::read_swarm_text(text, "", ".")
                            : deploy::read_swarm_file(file, read_overrides(text));
-  if (!read) throw std::invalid_argument(message_of(read.error()));
+  if (!read) throw deploy::config_exception(read.error(), message_of(read.error()));
   return *std::move(read);
 }
 

@@ -11,7 +11,7 @@ namespace starling::deploy {
 namespace {
 
 /// Whoever may ask for a training may not have files read or written, or programs run.
-override_value harmless_override(const std::string& path, const web_json& value) {
+override_value requested_override(const std::string& path, const web_json& value) {
   const key* one = find_key(path);
   if (one == nullptr) {
     const auto near = nearest_key(path.substr(0, 100));
@@ -19,13 +19,13 @@ override_value harmless_override(const std::string& path, const web_json& value)
                      path.substr(0, 100) + ": unknown key" +
                          (near.empty() ? "" : "; did you mean " + near + '?'));
   }
-  if (one->is_place() || one->name == "command" || one->section == "hosts" ||
-      one->path.starts_with("radio.")) {
+  if (!one->is_set_by(set_by::request)) {
+    const bool by_section =
+        !one->is_place() && (one->section == "privacy" || one->section == "compliance");
     throw http_error(403, "not_settable",
-                     path + ": paths, programs and addresses are set in the file alone");
-  }
-  if (one->section == "privacy" || one->section == "compliance") {
-    throw http_error(403, "not_settable", path + ": " + one->section + " is set in the file alone");
+                     path + ": " +
+                         (by_section ? one->section + " is" : "paths, programs and addresses are") +
+                         " set in the file alone");
   }
   return {path, value.is_string() ? value.get<std::string>() : as_text(value), "set " + path};
 }
@@ -44,7 +44,7 @@ std::optional<std::uint64_t> resumable_round(const swarm_options& options) {
 swarm_file training_desk::read_file(const web_json& sets) const {
   auto overrides = what_.overrides;
   for (const auto& [path, value] : sets.get<web_json::object_t>())
-    overrides.push_back(harmless_override(path, value));
+    overrides.push_back(requested_override(path, value));
   auto file = read_swarm_file(what_.file, overrides);
   if (!file) throw http_error(400, "invalid", to_string(file.error()));
   if (const auto& asked = file->options.compliance; asked.encrypt || asked.retention_days > 0) {

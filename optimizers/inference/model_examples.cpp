@@ -22,6 +22,7 @@
 #include "optimizers/datasets/picture/picture.hpp"
 #include "optimizers/datasets/picture/picture_folder.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
+#include "optimizers/inference/inputs/site_factors.hpp"
 #include "optimizers/inference/model_tables.hpp"
 
 namespace starling::optimizers {
@@ -276,6 +277,12 @@ std::vector<std::string> remarks_on_array_units(const trained_model& model, cons
 
 result<model_examples, std::string> read_examples(const trained_model& model,
                                                   const examples_source& from) {
+  attribution unused;
+  return read_examples(model, from, unused);
+}
+
+result<model_examples, std::string> read_examples(const trained_model& model,
+                                                  const examples_source& from, attribution& why) {
   const auto factors = choose_factors(model.units, model.schema, from.site, from.written.columns);
   if (!factors) return failure{factors.error()};
   auto record = read_splits(model);
@@ -284,11 +291,14 @@ result<model_examples, std::string> read_examples(const trained_model& model,
   auto read = kind == file_kind::pictures ? read_picture_files(model, from)
               : kind != file_kind::table  ? read_arrays(model, from, kind, *factors)
                                           : read_model_table(model, from, *factors, splits);
+  if (!read) why = read.error().why;
   if (!read) return failure{to_string(read.error())};
   if (kind != file_kind::table || model.reads_sentences) as_learned(model, splits, *read);
   remark_on_target_unit(model, from, *factors, read->remarks);
   read->held_out = find_held_out_rows(splits, read->examples);
   if (!record) read->warnings.push_back(record.error());
+  if (model.units.needs_site && from.site.empty() && from.written.columns.empty())
+    read->warnings.push_back(unnamed_site_warning(model.units));
   std::ranges::move(input_warnings(model, read->examples, "--site NAME"),
                     std::back_inserter(read->warnings));
   return *std::move(read);

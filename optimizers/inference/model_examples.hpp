@@ -53,5 +53,9 @@ std::vector<std::string> remarks_on_array_units(const trained_model& model, cons
 /// Errors: one sentence with the file, the place, what was expected there and what was found.
 messages::result<model_examples, std::string> read_examples(const trained_model& model,
                                                             const examples_source& from);
+/// Sets `why` where the file cannot be read.
+messages::result<model_examples, std::string> read_examples(const trained_model& model,
+                                                            const examples_source& from,
+                                                            attribution& why);
 
 }  // namespace starling::optimizers

@@ -20,6 +20,8 @@
 #include "optimizers/core/models/mlp.hpp"
 #include "optimizers/core/models/picture_inputs.hpp"
 #include "optimizers/datasets/text/tokenizer_files.hpp"
+#include "optimizers/inference/inputs/held_out_rows.hpp"
+#include "optimizers/inference/inputs/site_factors.hpp"
 #include "optimizers/inference/model/model_notes.hpp"
 #include "optimizers/networks/build_network.hpp"
 #include "optimizers/networks/pretrained/transformers_folder.hpp"
@@ -340,6 +342,13 @@ result<trained_model, std::string> read_trained_model(const std::filesystem::pat
   auto model = to_trained_model(*file, folder, own);
   if (!model) return failure{name + ": " + model.error()};
   model->folder = folder.empty() ? "." : folder;
+  auto sites = read_site_factors(model->folder);
+  if (!sites) return failure{sites.error()};
+  if (sites->empty()) return model;
+  model->units.sites = *std::move(sites);
+  for (auto& site : model->units.sites)
+    site.second.insert(model->units.common.begin(), model->units.common.end());
+  model->units.needs_site = true;
   return model;
 }
 
@@ -372,6 +381,25 @@ result<messages::tensor, std::string> read_parameters(const std::filesystem::pat
   return found;
 }
 
+namespace {
+
+/// False where the model's folder has no record of its split.
+bool has_other_split(const std::filesystem::path& folder, const data_split& data) {
+  const auto text = read_whole(folder / held_out_file_name);
+  if (!text || !data.test || data.test->size() == 0) return false;
+  const auto before = held_out_splits_from_json(*text);
+  if (!before) return false;
+  const auto is_known = [&](const held_out_split& now) {
+    return std::ranges::any_of(*before, [&](const held_out_split& then) {
+      return then.fingerprint == now.fingerprint &&
+             std::ranges::equal(then.evaluated, now.evaluated, std::less_equal());
+    });
+  };
+  return !std::ranges::all_of(held_out_splits(data, starling::dataset::csv{}, 0), is_known);
+}
+
+}  // namespace
+
 std::vector<std::string> warnings_on_start(const std::filesystem::path& path,
                                            const data_split& data) {
   auto warnings = tokenizer_warnings(path, data);
@@ -394,7 +422,14 @@ std::vector<std::string> warnings_on_start(const std::filesystem::path& path,
   if (other_inputs) return warnings;
   auto schema = notes->schema;
   schema.scaling = data.scaling;
+  const auto folder = std::filesystem::path(name).parent_path();
   name += ": ";
+  if (!schema.inputs.empty() && has_other_split(folder, data)) {
+    warnings.push_back(
+        name +
+        "its run had other rows, or held out others; rows that it was trained on may "
+        "be held out now, and then the figures are too good");
+  }
   for (const auto& warning : cell_unit_warnings(schema, data)) warnings.push_back(name + warning);
   for (const auto& warning : range_warnings(notes->range, schema, *data.train)) {
     warnings.push_back(name + warning);

@@ -25,7 +25,10 @@ std::string check_metrics(const outcome& run) {
   if (!r.succeeded())
     return "it ends with " + std::string(to_string(r.stopped_by)) + ": " + r.detail;
   // With shards, the round fails at a silent node itself, for nobody has a result to give it.
-  const auto failed = [](const round_report& round) { return round.failed > round.silent; };
+  const bool has_shards = run.options.exchange.shards == shard_mode::on;
+  const auto failed = [&](const round_report& round) {
+    return round.failed > (has_shards ? round.silent : 0);
+  };
   // A quorum does not wait for the trusted node; a round without it fails, and is reported so.
   const bool may_fail = run.options.aggregation.trusted && run.options.rounds.quorum < 1;
   if (!may_fail && std::ranges::any_of(r.per_round, failed)) return "the rule fails in some rounds";

@@ -1,5 +1,7 @@
 #include "transports/http/client_driver.hpp"
 
+#include <openssl/err.h>
+#include <openssl/ssl.h>
 #include <poll.h>
 
 #include <cstdlib>
@@ -34,7 +36,12 @@ struct http_client::state {
     using enum connection_error::cause;
     if (stream->timed_out()) throw connection_error(timed_out, "the other side takes too long");
     const bool in_tls = error.category().name() == std::string_view("asio.ssl");
-    throw connection_error(closed, in_tls ? error.message() : "the connection has ended");
+    const int reason = in_tls ? ERR_GET_REASON(static_cast<unsigned long>(error.value())) : 0;
+    using detail = connection_error::detail;
+    throw connection_error(closed, in_tls ? error.message() : "the connection has ended",
+                           reason == SSL_R_CERTIFICATE_VERIFY_FAILED ? detail::certificate
+                           : reason == SSL_R_WRONG_VERSION_NUMBER    ? detail::not_tls
+                                                                     : detail::none);
   }
 
   void connect() {
@@ -49,8 +56,9 @@ struct http_client::state {
       stream.emplace(std::move(socket), nullptr, limits, start);
       const auto response = exchange(target.tunnel_request());
       if (response.status / 100 != 2)
-        throw connection_error(connection_error::cause::not_opened,
-                               target.tunnel_refusal(response));
+        throw connection_error(connection_error::cause::not_opened, target.tunnel_refusal(response),
+                               response.status == 403 ? connection_error::detail::proxy_forbids
+                                                      : connection_error::detail::none);
       socket = std::move(stream->next_layer().socket());
     }
     stream.emplace(std::move(socket), target.tls, limits, start);

@@ -85,8 +85,11 @@ struct http_error : std::runtime_error {
 
 struct connection_error : std::runtime_error {
   enum class cause : unsigned char { not_opened, timed_out, closed };
-  connection_error(cause what, const std::string& message) : runtime_error(message), why(what) {}
+  enum class detail : unsigned char { none, not_tls, certificate, proxy_forbids };
+  connection_error(cause what, const std::string& message, detail more = detail::none)
+      : runtime_error(message), why(what), known(more) {}
   cause why;
+  detail known;
 };
 
 }  // namespace starling::transports

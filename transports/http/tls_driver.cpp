@@ -33,6 +33,9 @@ std::shared_ptr<tls_context> https_client_context(const std::string& authority) 
   SSL_CTX* native = SSL_CTX_new(TLS_client_method());
   auto context = adopt_tls_context(native);
   SSL_CTX_set_verify(native, SSL_VERIFY_PEER, nullptr);
+  // The file may hold an issuing CA without its root.
+  if (!authority.empty())
+    X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(native), X509_V_FLAG_PARTIAL_CHAIN);
   const int loaded = authority.empty() ? SSL_CTX_set_default_verify_paths(native)
                                        : SSL_CTX_load_verify_file(native, authority.c_str());
   if (loaded != 1) throw_tls_error("'" + authority + "' holds no authority");

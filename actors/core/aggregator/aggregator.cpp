@@ -7,6 +7,7 @@
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/external/work_tracker.hpp"
 #include "actors/core/plan/registry.hpp"
+#include "messages/assertion.hpp"
 
 namespace starling::actors {
 
@@ -238,6 +239,7 @@ void aggregator::note_presence(time_point now) {
 }
 
 void aggregator::close(effects& out) {
+  STARLING_ASSERT(collecting_, "an aggregator closes a round that is not open");
   collecting_ = false;
   jury_.note(refused_, round_);
   const auto heard = round_.take();
@@ -252,6 +254,7 @@ void aggregator::close(effects& out) {
 
 /// `senders`: whose updates the rule was given, ascending.
 void aggregator::conclude(jury::verdict decided, std::vector<node_id> senders, effects& out) {
+  STARLING_ASSERT(!collecting_, "an aggregator concludes a round that is still open");
   refused_.insert(refused_.end(), decided.refused.begin(), decided.refused.end());
   held_for_liars_ = decided.held_for_liars;
   if (!decided.combined) return fail(std::move(decided.failure), out);

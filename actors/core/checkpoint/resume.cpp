@@ -18,8 +18,9 @@ using messages::round_number;
 
 namespace {
 
-[[noreturn]] void reject_checkpoint(const std::string& why) {
-  throw invalid_swarm("--resume", why);
+[[noreturn]] void reject_checkpoint(const std::string& why,
+                                    run_cause cause = run_cause::other_checkpoint) {
+  throw invalid_swarm("--resume", why, {cause});
 }
 
 /// Restores a node's strategy on trial; returns what follows it: the memory of a liar's attack.
@@ -47,17 +48,18 @@ bool note_has_changed(const plan& run, const std::string& name) {
   return !then.empty() && now != run.checkpoint_notes.end() && now->second != then;
 }
 
-void continue_from_model(plan& run, const std::string& change) {
+void continue_from_model(plan& run, const std::string& change, run_cause cause) {
   check_rounds_left(run);
   const auto& from = *run.resumed;
   const auto last = progress_of(from).value_or(saved_progress{}).best_point;
   if (last.model.empty() || run.best_wins() ||
       (run.dimension != 0 && last.model.size() != run.dimension)) {
     reject_checkpoint(
-        change + ", and it holds no model to continue from; begin a new run with --start-from");
+        change + ", and it holds no model to continue from; begin a new run with --start-from",
+        cause);
   }
-  run.warnings.push_back(change + ": the run continues from the model of round " +
-                         std::to_string(last.round) + ", with fresh optimizer states");
+  run.warn(cause, change + ": the run continues from the model of round " +
+                      std::to_string(last.round) + ", with fresh optimizer states");
   auto reduced = std::make_shared<checkpoint>(
       checkpoint{from.round, std::vector<std::vector<std::byte>>(run.graph->members())});
   reduced->host = from.host;
@@ -122,17 +124,20 @@ void record_data(plan& run, const optimizers::dataset& train) {
 void prepare_resume(plan& run) {
   if (!run.resumed) return;
   if (const auto change = run.resumed->note(changed_sites_note); !change.empty())
-    return continue_from_model(run, change);
+    return continue_from_model(run, change, run_cause::sites_changed);
   if (run.resumed->notes.contains(live_changes_note)) run.checkpoint_notes[live_changes_note] = "";
   if (note_has_changed(run, "rows")) {
-    return continue_from_model(run, "the training rows have changed from " +
-                                        run.resumed->note("rows") + " in the checkpoint to " +
-                                        run.checkpoint_notes["rows"]);
+    return continue_from_model(run,
+                               "the training rows have changed from " + run.resumed->note("rows") +
+                                   " in the checkpoint to " + run.checkpoint_notes["rows"],
+                               run_cause::data_changed);
   }
   if (note_has_changed(run, "labels"))
-    run.warnings.emplace_back("the labels of the training data have changed since the checkpoint");
+    run.warn(run_cause::data_changed,
+             "the labels of the training data have changed since the checkpoint");
   if (note_has_changed(run, "inputs"))
-    run.warnings.emplace_back(
+    run.warn(
+        run_cause::data_changed,
         "the inputs of the training data, or their scaling, have changed since the checkpoint");
   check_checkpoint_shape(run);
   restore_attack(run);

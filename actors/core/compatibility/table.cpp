@@ -68,10 +68,17 @@ void check_compatibility(const swarm_facts& facts) {
 }
 
 std::vector<std::string> compatibility_warnings(const swarm_facts& facts) {
+  attributions unused;
+  return compatibility_warnings(facts, unused);
+}
+
+std::vector<std::string> compatibility_warnings(const swarm_facts& facts, attributions& causes) {
   std::vector<std::string> warnings;
   std::set<std::string> reported;
   for (const auto& one : find_conflicts(ineffective_combinations(), facts)) {
-    if (reported.insert(one.setting).second) warnings.push_back(warning_about(one));
+    if (reported.insert(one.setting).second)
+      warnings.push_back(
+          attributed(causes, {run_cause::ignored_setting, one.key}, warning_about(one)));
   }
   return warnings;
 }

@@ -65,5 +65,6 @@ void check_compatibility(const swarm_facts& facts);
 
 /// One sentence for each setting that has no effect.
 std::vector<std::string> compatibility_warnings(const swarm_facts& facts);
+std::vector<std::string> compatibility_warnings(const swarm_facts& facts, attributions& causes);
 
 }  // namespace starling::actors

@@ -1,4 +1,5 @@
 #include "actors/core/node/node.hpp"
+#include "messages/assertion.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -97,6 +98,7 @@ std::optional<time_point> node::next_deadline() const {
 void node::begin(round_number r, time_point now, effects& out) {
   if (shards_) shards_->abandon(out);
   if (r.value > plan_->last_round()) return finish();
+  STARLING_ASSERT(state_ != state::finished, "a node that has finished begins a round");
   if (bucket_) bucket_->enter(r);
   enter(r);
   timers_.stop(timer::listen);
@@ -185,6 +187,7 @@ void node::progress(time_point now, effects& out) {
 }
 
 void node::close(time_point now, effects& out) {
+  STARLING_ASSERT(state_ == state::collecting, "a node closes a round that is not open");
   jury_->note(refused_, round_);
   release_previous_round();
   if (sharded()) return begin_gather(now, out);
@@ -206,6 +209,8 @@ void node::close(time_point now, effects& out) {
 }
 
 void node::end_round(jury::verdict decided, std::size_t accepted, effects& out) {
+  STARLING_ASSERT(state_ == state::collecting || state_ == state::gathering,
+                  "a node ends a round twice");
   const bool idle = !decided.combined && decided.failure.empty();
   auto counted = std::move(decided.counted);
   auto failure = idle ? std::string() : believe(std::move(decided), number_);

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <functional>
 #include "actors/core/node/node.hpp"
+#include "messages/assertion.hpp"
 
 namespace starling::actors {
 
@@ -42,6 +43,7 @@ void node::put_to_vote(jury::verdict decided, std::span<const messages::contribu
     own.model = mine_.parameters;
   own.reach = reach_of(heard, own.model);
   late_distances_.clear();
+  STARLING_ASSERT(state_ == state::collecting, "a node votes on a round that is not open");
   state_ = state::deciding;
   await_quorum(now);
   council_effects said;

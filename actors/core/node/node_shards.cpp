@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "actors/core/node/node.hpp"
+#include "messages/assertion.hpp"
 
 namespace starling::actors {
 
@@ -105,6 +106,7 @@ void node::begin_gather(time_point now, effects& out) {
   shards_->start_gather(std::move(counted), *std::move(decided.combined), std::move(late), now);
   shards_->aggregator().start(number_, shards_->layout(), *jury_, strategy_->parameters(),
                               round_.spoilt());
+  STARLING_ASSERT(state_ == state::collecting, "a node gathers shards of a round that is not open");
   state_ = state::gathering;
   gather(now, out);
 }

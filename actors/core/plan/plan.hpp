@@ -21,6 +21,7 @@
 #include "aggregation/kernels/workers.hpp"
 #include "aggregation/reputation/book_text.hpp"
 #include "messages/types/content_hash.hpp"
+#include "messages/types/run_cause.hpp"
 #include "messages/types/time.hpp"
 #include "optimizers/core/federated/update_codec.hpp"
 #include "optimizers/core/gradient/stepping_model.hpp"
@@ -65,6 +66,8 @@ struct run_counters {
   std::atomic<bool> defence_weakened{false};  ///< Too few updates were left for the ratio's f.
   alignas(64)
       phase_times phases;  ///< Each step reads it, so it shares no cache line with a counter.
+  /// The one round after which the next checkpoint is due; 0: as `checkpoint.every` says.
+  std::atomic<std::uint64_t> next_checkpoint{0};
   /// As the hosts have agreed on it; null in one process.
   std::atomic<std::shared_ptr<const std::string>> run_id;
 };
@@ -214,6 +217,7 @@ struct plan {
   /// What identifies the run, and signs its result; null: it has no id, and hosts end separately.
   std::shared_ptr<const agreement_terms> agreement{};
   std::vector<std::string> warnings{};  ///< Given before the run, and again in its result.
+  attributions causes;                  ///< Of `warnings`.
   std::map<std::string, std::string> checkpoint_notes{};
   std::uint64_t held_out_examples = 1;  ///< Behind `evaluate`: the weight of this host's figures.
   bool starts_trained = false;          ///< `initial` is the result of an earlier run.
@@ -298,9 +302,13 @@ struct plan {
   [[nodiscard]] std::uint64_t last_round() const {
     return std::min(options.rounds.max, live.gate->last());
   }
+  void warn(run_cause cause, std::string text) {
+    warnings.push_back(attributed(causes, {cause}, std::move(text)));
+  }
   /// Whether a checkpoint is due after round `r`.
   [[nodiscard]] bool checkpointed(messages::round_number r) const {
     const auto every = options.checkpoint.every;
+    if (const std::uint64_t next = counters->next_checkpoint; next != 0) return r.value == next;
     return every != 0 && (r.value % every == 0 || r.value == options.rounds.max);
   }
   /// Whether a run cannot go on after round `r` without the state of `member`. Among peers all are

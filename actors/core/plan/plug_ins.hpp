@@ -13,6 +13,7 @@
 #include "aggregation/attacks/attack.hpp"
 #include "aggregation/attacks/data/poison.hpp"
 #include "aggregation/rule.hpp"
+#include "messages/types/attributed_error.hpp"
 #include "optimizers/core/data/dataset.hpp"
 #include "optimizers/core/gradient/gradient_learner.hpp"
 #include "optimizers/core/models/model.hpp"
@@ -31,10 +32,12 @@ namespace starling {
 
 /// A swarm that cannot be: refused once, at the start. `key` names the setting as the swarm file
 /// does.
-class invalid_swarm : public std::invalid_argument {
+class invalid_swarm : public std::invalid_argument, public has_attribution {
  public:
-  invalid_swarm(std::string key, const std::string& why)
-      : std::invalid_argument(why), key_(std::move(key)) {}
+  invalid_swarm(const std::string& key, const std::string& why)
+      : invalid_swarm(key, why, {run_cause::bad_setting, key}) {}
+  invalid_swarm(std::string key, const std::string& why, attribution cause)
+      : std::invalid_argument(why), has_attribution{std::move(cause)}, key_(std::move(key)) {}
   [[nodiscard]] const std::string& key() const { return key_; }
 
  private:

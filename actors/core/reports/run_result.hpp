@@ -13,6 +13,7 @@
 #include "actors/core/reports/audit_record.hpp"
 #include "actors/core/reports/result_record.hpp"
 #include "messages/types/refusal.hpp"
+#include "messages/types/run_cause.hpp"
 #include "messages/types/strong.hpp"
 #include "messages/types/tensor.hpp"
 #include "optimizers/core/metrics/held_out_figures.hpp"
@@ -216,6 +217,8 @@ struct round_report {
   std::optional<refusal_counts> verdicts{};
   std::optional<std::uint64_t> used{};  ///< Of `accepted`, those that the rule did not reject.
   std::uint64_t silent = 0;             ///< Senders that the round went on without.
+  std::uint64_t examples = 0;           ///< Behind `loss` and `accuracy`; only as the round closes.
+  std::string slowest_host{};  ///< Whose update came last; only on a host, as the round closes.
 
   [[nodiscard]] std::uint64_t rejected() const {
     return total(verdicts.value_or(refused), is_rejection);
@@ -301,7 +304,13 @@ struct run_result {
   std::string diagnosis{};  ///< Why the run has learned little, and what to try; else empty.
   /// Like `refused_by_peer`, with the counts of `round_report::verdicts`.
   std::map<messages::node_id, refusal_counts> verdicts_by_peer{};
+  std::uint64_t examples = 0;  ///< Behind `loss`, `accuracy` and `metrics`, in this process.
+  attributions causes{};       ///< Of `warnings`.
+  attribution failure{};       ///< Where more is known than `stopped_by` says.
 
+  void warn(run_cause cause, std::string text) {
+    warnings.push_back(attributed(causes, {cause}, std::move(text)));
+  }
   [[nodiscard]] bool succeeded() const { return is_success(stopped_by); }
 };
 

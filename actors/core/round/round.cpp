@@ -5,6 +5,8 @@
 #include <iterator>
 #include <utility>
 
+#include "messages/assertion.hpp"
+
 namespace starling::actors {
 
 using messages::node_id;
@@ -29,6 +31,7 @@ time_point after(time_point now, std::chrono::microseconds deadline) {
 
 void round::open(messages::round_number number, std::vector<node_id> expected,
                  std::size_t dimension, time_point now) {
+  STARLING_ASSERT(std::ranges::is_sorted(expected), "the senders of a round are not in order");
   number_ = number;
   if (expected_.capacity() < expected.size()) {
     expected_ = std::move(expected);
@@ -141,6 +144,7 @@ void round::note(std::size_t absent, bool held, time_point now) {
 }
 
 void round::mark_silent(std::span<const node_id> senders) {
+  STARLING_ASSERT(std::ranges::is_sorted(senders), "silent senders are not in order");
   std::vector<node_id> all;
   std::ranges::set_union(silent_, senders, std::back_inserter(all));
   silent_ = std::move(all);
@@ -224,6 +228,8 @@ void round::withdraw(node_id sender) {
 std::vector<messages::contribution> round::take() {
   std::vector<messages::contribution> all;
   all.reserve(arrived_.size());
+  STARLING_ASSERT(policy_->mode == round_mode::asynchronous || answered() <= expected_.size(),
+                  "a round has more answers than senders");
   if (recent_) recent_->owing = missing();
   for (auto& a : arrived_) all.push_back(std::move(a.what));
   arrived_ = {};

@@ -276,9 +276,12 @@ plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& c
   if (!own.rules) choose_defence(run);
   add_rules(run, own);
   add_changes(run);
-  if (!own.rules) run.warnings = defence_warnings(run);
+  if (!own.rules) {
+    for (auto& text : defence_warnings(run)) run.warn(run_cause::weak_defence, std::move(text));
+  }
   if (run.votes() && run.options.rounds.quorum <= 0.5) {
-    run.warnings.emplace_back(
+    run.warn(
+        run_cause::unusual_setting,
         "with a rounds.quorum of 0.5 or less, voters may have no update in common, and then reject "
         "each other's models; raise it if the run ends with quorum_lost");
   }
@@ -287,7 +290,7 @@ plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& c
     if (promised)
       throw invalid_swarm("aggregation.byzantine",
                           why + "\nhint: keep more nodes working, or lower aggregation.byzantine");
-    run.warnings.push_back("population: " + why);
+    run.warn(run_cause::weak_defence, "population: " + why);
   }
   check_weights(run.options, *run.graph);
   check_coordination(run);

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "actors/core/adversary/late_poisoner.hpp"
+#include "actors/core/checkpoint/held_out_record.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/resources/memory_needs.hpp"
 #include "actors/core/task/federated.hpp"
@@ -103,16 +104,18 @@ optimizers::data_split load_data(const swarm_options& o, const plug_ins& own) tr
                 : tables.empty()
                     ? optimizers::load(data_options_of(o), o.seed)
                     : load_sites(tables, data_options_of(o), o.seed, o.split_by_file_name);
-  if (!loaded) throw invalid_swarm("data", optimizers::to_string(loaded.error()));
+  if (!loaded)
+    throw invalid_swarm("data", optimizers::to_string(loaded.error()), loaded.error().why);
   return *std::move(loaded);
 } catch (const missing_module& absent) {
   throw invalid_swarm("data.kind", absent.what());
 } catch (const std::bad_alloc&) {
   const auto* path = optimizers::path_of(o.data);
   const auto available = optimizers::memory_shortage{0, optimizers::measure_memory()};
-  throw invalid_swarm("data", (path != nullptr ? path->string() + ": " : "") +
-                                  "loading needs more memory than the " +
-                                  available.available_text());
+  throw invalid_swarm("data",
+                      (path != nullptr ? path->string() + ": " : "") +
+                          "loading needs more memory than the " + available.available_text(),
+                      {run_cause::out_of_memory});
 }
 
 std::shared_ptr<const optimizers::model> model_for(const swarm_options& o, const plug_ins& own,
@@ -223,6 +226,7 @@ void add_learners(prepared& out, const plug_ins& own) {
   auto& run = out.run;
   const auto& o = run.options;
   out.data = load_data(o, own);
+  keep_held_out_rows(run, out.data, own.resumed.get());
   out.learned = model_for(o, own, out.data);
   if (own.device) out.data.remarks.push_back("large products go to " + own.device->name());
   const auto& data = out.data;

@@ -66,7 +66,8 @@ void plan_training_alone(plan& run, optimizers::strategy_factory make) {
         site.loss = measured.value_of("loss");
         site.accuracy = measured.value_of("accuracy");
       } catch (const std::exception& error) {  // the swarm's result stands
-        result.warnings.push_back(site.name + " has failed to train alone: " + error.what());
+        result.warn(run_cause::code_failed,
+                    site.name + " has failed to train alone: " + error.what());
       }
     }
   };

@@ -44,7 +44,8 @@ void register_secure(registry& into) {
   into.summarise.add([](const plan& run, run_result& result) {
     if (!run.buckets) return;
     result.secure_aggregation = summarise_buckets(run);
-    for (auto& warning : bucket_warnings(run)) result.warnings.push_back(std::move(warning));
+    for (auto& warning : bucket_warnings(run))
+      result.warn(run_cause::sums_inexact, std::move(warning));
   });
 }
 

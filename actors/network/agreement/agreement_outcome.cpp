@@ -12,8 +12,7 @@ void append_listed(std::string& list, const std::string& item) {
   list.append(list.empty() ? "" : ", ").append(item);
 }
 
-void warn_of_sites(const plan& run, const signed_result& agreed,
-                   std::vector<std::string>& warnings) {
+void warn_of_sites(const plan& run, const signed_result& agreed, run_result& result) {
   const auto& rounds = run.options.rounds;
   const bool needs_all =
       rounds.mode != round_mode::asynchronous && rounds.quorum >= 1 && rounds.sample >= 1;
@@ -36,17 +35,20 @@ void warn_of_sites(const plan& run, const signed_result& agreed,
                              (sites[i].state == "absent" ? ", absent at the end)" : ")"));
   }
   for (const auto& name : agreed.dissenters) append_listed(dissenters, name);
-  if (!fewer.empty()) warnings.push_back("the run went on with fewer sites: " + fewer);
+  if (!fewer.empty())
+    result.warn(run_cause::fewer_sites, "the run went on with fewer sites: " + fewer);
   if (!older.empty())
-    warnings.push_back("hosts of an older release cannot confirm the result: " + older);
+    result.warn(run_cause::older_release,
+                "hosts of an older release cannot confirm the result: " + older);
   if (!uncounted.empty())
-    warnings.push_back("the record omits the rounds of sites below an older release: " + uncounted);
-  if (!dissenters.empty()) warnings.push_back("hosts have signed for another model: " + dissenters);
+    result.warn(run_cause::older_release,
+                "the record omits the rounds of sites below an older release: " + uncounted);
+  if (!dissenters.empty())
+    result.warn(run_cause::no_agreement, "hosts have signed for another model: " + dissenters);
 }
 
 /// Among peers, the record also counts the rounds in which a site used only its own update.
-void warn_of_isolation(const plan& run, const host_table& hosts,
-                       std::vector<std::string>& warnings) {
+void warn_of_isolation(const plan& run, const host_table& hosts, run_result& result) {
   if (run.graph->aggregators() > 0 || run.buckets) return;  // a bucket's mean hides its senders
   const auto reports = hosts.statements(&host_table::entry::report);
   std::string isolated;
@@ -58,8 +60,9 @@ void warn_of_isolation(const plan& run, const host_table& hosts,
       append_listed(isolated, run.options.hosts.list[site.host].name);
   }
   if (isolated.empty()) return;
-  warnings.push_back("no other host that finished has used any update of: " + isolated +
-                     "\nhint: use synchronous rounds with a higher rounds.quorum");
+  result.warn(run_cause::fewer_sites,
+              "no other host that finished has used any update of: " + isolated +
+                  "\nhint: use synchronous rounds with a higher rounds.quorum");
 }
 
 }  // namespace
@@ -121,8 +124,8 @@ void add_record(const plan& run, const host_table& hosts, const agreed_record& r
   if (!is_signed && !result.succeeded() && run.root_elsewhere())
     agreed.record.sites.clear();  // only the root counts them
   if (result.succeeded()) {
-    warn_of_sites(run, agreed, result.warnings);
-    warn_of_isolation(run, hosts, result.warnings);
+    warn_of_sites(run, agreed, result);
+    warn_of_isolation(run, hosts, result);
   }
   if (!run.privacy) return;
   std::string rested;
@@ -131,8 +134,8 @@ void add_record(const plan& run, const host_table& hosts, const agreed_record& r
     if (report && report->number == 1) append_listed(rested, run.options.hosts.list[i].name);
   }
   if (!rested.empty())
-    result.warnings.push_back("their privacy budget ran out, so some rounds have no training of: " +
-                              rested);
+    result.warn(run_cause::privacy_warning,
+                "their privacy budget ran out, so some rounds have no training of: " + rested);
   auto [epsilon, history] = hosts.largest_privacy(record.rounds);
   if (!is_signed) agreed.record.epsilon = epsilon;
   auto& privacy = result.privacy.emplace(run.privacy->summary());

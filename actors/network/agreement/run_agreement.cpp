@@ -357,10 +357,11 @@ void run_agreement::complete(run_result& result) const {
   if (root_candidates_.empty() ||
       (plan_->home->root() == root_candidates_.front() && !(term_ && term_->from)))
     return;
-  result.warnings.push_back(
-      "host " + plan_->options.hosts.list[plan_->home->root()].name +
-      " has taken over the root; each root reports the shares and rejections of its own rounds" +
-      (plan_->buckets ? ", and a takeover skips two secure rounds" : ""));
+  result.warn(run_cause::root_changed,
+              "host " + plan_->options.hosts.list[plan_->home->root()].name +
+                  " has taken over the root; each root reports the shares and rejections of its "
+                  "own rounds" +
+                  (plan_->buckets ? ", and a takeover skips two secure rounds" : ""));
 }
 
 }  // namespace starling::actors

@@ -250,8 +250,8 @@ void host_session::note(const attendance::notices& news) {
     changed = changed || presence.gone(i) != others_.gone(i);
     presence.set_gone(i, others_.gone(i), lookout::connections);
   }
-  for (const auto& [hosts, what] : news) {
-    if (settings_.on_news) settings_.on_news(hosts, what);
+  for (const auto& [hosts, what, cause] : news) {
+    if (settings_.on_news) settings_.on_news(hosts, what, cause);
   }
   if (!others_.given_up().empty()) return io_->interrupt();
   if (changed) io_->wake_members(false, false);  // wakes those who have begun

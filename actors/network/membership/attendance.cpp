@@ -121,7 +121,8 @@ attendance::notices attendance::proposed(std::size_t host, round_number round, t
 attendance::notices attendance::wake(time_point now) {
   notices out;
   for (std::size_t i = 0; i < peers_.size(); ++i) {
-    if (running_ && peers_[i].gone_at && *peers_[i].gone_at <= now) lose(i, "is gone", out);
+    if (running_ && peers_[i].gone_at && *peers_[i].gone_at <= now)
+      lose(i, "is gone", out, run_cause::host_lost);
   }
   judge(now, out);
   return out;
@@ -143,10 +144,11 @@ void attendance::miss(std::size_t host, time_point now, notices& out) {
                                            in_seconds(options_.back_within) + " at most"});
 }
 
-void attendance::lose(std::size_t host, const char* why, notices& out) {
+void attendance::lose(std::size_t host, const char* why, notices& out, run_cause cause) {
   peers_[host].gone = true;
   peers_[host].gone_at.reset();
-  out.push_back({options_.hosts[host], std::string(why) + "; its nodes are no longer awaited"});
+  out.push_back(
+      {options_.hosts[host], std::string(why) + "; its nodes are no longer awaited", cause});
 }
 
 void attendance::welcome(std::size_t host, notices& out) {
@@ -170,8 +172,10 @@ void attendance::judge(time_point now, notices& out) {
     held_since_ = now;
     out.clear();  // that they are gone is said with it
     if (hopeful) {
-      out.push_back({missing(), "needed to continue; waiting " + within +
-                                    " at most; then the run ends with the result so far"});
+      out.push_back({missing(),
+                     "needed to continue; waiting " + within +
+                         " at most; then the run ends with the result so far",
+                     run_cause::hosts_missing});
     }
   }
   if (hopeful && now < *held_since_ + options_.return_within) return;

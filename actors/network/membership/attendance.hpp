@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/core/reports/host_presence.hpp"
+#include "messages/types/run_cause.hpp"
 #include "messages/types/time.hpp"
 #include "messages/vocabulary/host_messages.hpp"
 
@@ -46,6 +47,7 @@ class attendance {
   struct notice {
     std::string hosts;
     std::string what;
+    run_cause cause = run_cause::unspecified;
   };
   using notices = std::vector<notice>;
   /// How `given_up` ends where a host has left because the run was over for it.
@@ -103,7 +105,8 @@ class attendance {
   };
 
   void miss(std::size_t host, messages::time_point now, notices& out);
-  void lose(std::size_t host, const char* why, notices& out);
+  void lose(std::size_t host, const char* why, notices& out,
+            run_cause cause = run_cause::host_left);
   void welcome(std::size_t host, notices& out);
   void judge(messages::time_point now, notices& out);
   /// Whether the rule lacks updates without the nodes of `host`.

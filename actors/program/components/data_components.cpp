@@ -6,6 +6,7 @@
 #include "actors/program/components/registry.hpp"
 #include "actors/program/roles/data_source.hpp"
 #include "actors/program/roles/roles.hpp"
+#include "messages/types/attributed_error.hpp"
 
 namespace starling::programs {
 
@@ -39,7 +40,8 @@ class table_source final : public data_source {
 
   optimizers::column_values read(const std::vector<optimizers::column_request>& requests) override {
     auto columns = table_.view(requests);
-    if (!columns) throw std::runtime_error(to_string(columns.error()));
+    if (!columns)
+      throw attributed_error<std::runtime_error>(columns.error().why, to_string(columns.error()));
     if (columns->rows == 0) throw std::runtime_error("it has no rows; leave this site out");
     return std::move(*columns);
   }

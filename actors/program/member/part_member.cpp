@@ -119,7 +119,8 @@ void part_member::run_part(time_point now) {
   has_work_ = done.more;
   auto& totals = host_->totals(me_);
   totals.values_rejected = part_->counters().values_rejected;
-  if (done.failure) return fail(stop_cause{done.failure->message, done.failure->public_message});
+  if (done.failure)
+    return fail(stop_cause{done.failure->message, done.failure->public_message, done.failure->why});
   for (const auto& value : done.emitted) host_->emitted(me_, value);
   events_due_.reset();
   if (!part_->awaited_events().empty()) {
@@ -244,20 +245,21 @@ void part_member::watch_others(time_point now) {
     for (const auto other : counterparts()) {
       if (!ready_.contains(other)) missing.append(missing.empty() ? "" : ", ") += name_of(other);
     }
-    return fail(missing + " did not join; every host must run this program");
+    return fail_for_other(missing + " did not join; every host must run this program");
   }
   for (const auto other : counterparts()) {
     const auto where = host_->where(other);
-    if (where == member_host::place::left) return fail(name_of(other) + " has left the run");
+    if (where == member_host::place::left)
+      return fail_for_other(name_of(other) + " has left the run");
     if (where != member_host::place::gone) {
       gone_until_.erase(other);
     } else if (now >= gone_until_.try_emplace(other, now + terms_->patience).first->second) {
-      return fail(name_of(other) + " has been gone for longer than hosts.return_within");
+      return fail_for_other(name_of(other) + " has been gone for longer than hosts.return_within");
     }
   }
   for (const auto& [other, stream] : streams_) {
     if (!terms_->links_may_fail || stream.silence() <= terms_->patience) continue;
-    return fail(name_of(other) + " has not answered within hosts.return_within");
+    return fail_for_other(name_of(other) + " has not answered within hosts.return_within");
   }
 }
 
@@ -287,16 +289,16 @@ void part_member::report(report_kind what, std::vector<std::byte> state) {
 }
 
 void part_member::fail(const stop_cause& cause) {
-  stop(name_of(me_) + ": " + cause.local, name_of(me_) + ": " + cause.remote);
+  stop(name_of(me_) + ": " + cause.local, name_of(me_) + ": " + cause.remote, cause.why);
 }
 
-void part_member::stop(const std::string& local, std::string remote) {
+void part_member::stop(const std::string& local, std::string remote, const attribution& why) {
   if (!is_active()) return;
   phase_ = phase::stopping;
   remote.resize(std::min(remote.size(), stop_reason_bytes_max));
   stop_reason_ = std::move(remote);
   for (const auto other : counterparts()) stop_unconfirmed_.insert(other);
-  host_->run_stopped(local);
+  host_->run_stopped(local, why);
 }
 
 void part_member::hear_stop(node_id from, const stop_notice& notice, actors::effects& out) {
@@ -306,7 +308,7 @@ void part_member::hear_stop(node_id from, const stop_notice& notice, actors::eff
     auto reason = messages::printable(notice.reason);
     const auto speaker = name_of(from) + ": ";
     if (is_centre() && !reason.starts_with(speaker)) reason.insert(0, speaker);
-    stop(reason, reason);
+    stop(reason, reason, {run_cause::stopped_elsewhere});
     send_stop(from, {.reply = true}, out);
   }
   stop_unconfirmed_.erase(from);

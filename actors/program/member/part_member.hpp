@@ -40,6 +40,7 @@ struct run_terms {
 struct stop_cause {
   std::string local;   ///< May depend on rows.
   std::string remote;  ///< What the other members are told.
+  attribution why{run_cause::program_stopped};
 };
 
 /// Totals of one member, which any thread may read.
@@ -76,7 +77,7 @@ class member_host {
   [[nodiscard]] virtual event_source events() = 0;
   virtual void part_finished(messages::node_id member, const part& done) = 0;
   virtual void run_finished() = 0;
-  virtual void run_stopped(const std::string& reason) = 0;
+  virtual void run_stopped(const std::string& reason, const attribution& why) = 0;
   [[nodiscard]] virtual member_totals& totals(messages::node_id member) = 0;
 };
 
@@ -152,7 +153,10 @@ class part_member final : public actors::program_member {
 
   void fail(const stop_cause& cause);
   void fail(const std::string& reason) { fail(stop_cause{reason, reason}); }
-  void stop(const std::string& local, std::string remote);
+  void stop(const std::string& local, std::string remote, const attribution& why);
+  void fail_for_other(const std::string& reason) {
+    fail(stop_cause{reason, reason, {run_cause::hosts_gone}});
+  }
   void hear_stop(node_id from, const stop_notice& notice, actors::effects& out);
   void repeat_stop(messages::time_point now, actors::effects& out);
   void send_stop(node_id to, const stop_notice& notice, actors::effects& out) const;

@@ -9,6 +9,7 @@
 #include "actors/program/roles/data_source.hpp"
 #include "messages/text/listed.hpp"
 #include "messages/text/printable.hpp"
+#include "messages/types/attributed_error.hpp"
 #include "messages/types/content_hash.hpp"
 #include "messages/types/random.hpp"
 #include "optimizers/programs/graph/passport.hpp"
@@ -240,8 +241,12 @@ class part_installer {
       if (auto* source = dynamic_cast<data_source*>(made.get())) {
         source->load(context);
         const auto& loaded = source->loaded();
-        state_->tables[context.slot] = {loaded.rows, source->dropped(), loaded.remarks,
-                                        source->excluded_lines(), source->incomplete_lines()};
+        state_->tables[context.slot] = {loaded.rows,
+                                        source->dropped(),
+                                        loaded.remarks,
+                                        source->excluded_lines(),
+                                        source->incomplete_lines(),
+                                        loaded.causes};
         state_->rows = std::max(state_->rows, static_cast<std::int64_t>(loaded.rows));
       }
       if (auto* protocol = dynamic_cast<protocol_component*>(made.get())) {
@@ -252,7 +257,9 @@ class part_installer {
       const auto what = type.kind == role::data
                             ? std::string("the table cannot be read")
                             : "the slot " + context.slot + ": " + type.name + " cannot start";
-      reject_install(install_fault::failed_construction, what + ": " + error.what(), what);
+      reject_install(install_fault::failed_construction, what + ": " + error.what(), what,
+                     attribution_of(error, type.kind == role::data ? run_cause::bad_data
+                                                                   : run_cause::program_rejected));
     }
   }
 

@@ -13,6 +13,7 @@
 #include "actors/program/part/site_policy.hpp"
 #include "actors/program/roles/roster.hpp"
 #include "messages/types/result.hpp"
+#include "messages/types/run_cause.hpp"
 #include "optimizers/datasets/columns/column_table.hpp"
 
 namespace starling::programs {
@@ -56,6 +57,7 @@ struct install_error {
   install_fault kind = install_fault::malformed;
   std::string message{};         ///< May quote the table: show it at the site only.
   std::string public_message{};  ///< Depends only on the program, the policy and the roster.
+  attribution why{run_cause::program_rejected};
 };
 
 /// BLAKE2b-256 of the bytes, in hexadecimal.

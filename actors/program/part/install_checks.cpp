@@ -33,9 +33,10 @@ void require_allowed_component(const part_state& state, const slot_bindings& bin
 }  // namespace
 
 void reject_install(install_fault kind, const std::string& message,
-                    const std::string& public_message) {
+                    const std::string& public_message, attribution why) {
   throw install_error{kind, messages::printable_lines(message),
-                      messages::printable_lines(public_message.empty() ? message : public_message)};
+                      messages::printable_lines(public_message.empty() ? message : public_message),
+                      std::move(why)};
 }
 
 void check_permissions(part_state& state, const slot_bindings& bindings, const derived_part& each) {
@@ -92,7 +93,8 @@ void check_amounts(const part_state& state) {
            << policy.parameters_per_row << " parameters per row";
       const auto public_text = text.str();
       text << ", and the table has " << table.rows << " complete rows";
-      reject_install(install_fault::policy, text.str(), public_text);
+      reject_install(install_fault::policy, text.str(), public_text,
+                     {run_cause::too_many_parameters});
     }
   }
 }
@@ -113,7 +115,8 @@ void check_columns(part_state& state) {
     if (rows > 0 && !state.failure)
       state.failure = {part_failure::reason::policy,
                        what + text + " (one has " + std::to_string(rows) + ')',
-                       "a column or filter" + text};
+                       "a column or filter" + text,
+                       {run_cause::small_cell}};
   };
   for (const auto& [slot, made] : state.components) {
     const auto* source = dynamic_cast<const data_source*>(made.get());
@@ -133,7 +136,8 @@ void check_columns(part_state& state) {
           std::min(policy.levels_max, policy.levels_per_row * static_cast<double>(cells.size())))
         reject_install(install_fault::policy,
                        what + " has more categories than levels_max or levels_per_row allow",
-                       "a column has more categories than the policy allows");
+                       "a column has more categories than the policy allows",
+                       {run_cause::too_many_categories, column.name});
     }
   }
 }

@@ -15,7 +15,8 @@ using slot_bindings = std::map<std::string, binding>;
 
 /// `public_message` empty: the message may leave the site.
 [[noreturn]] void reject_install(install_fault kind, const std::string& message,
-                                 const std::string& public_message = {});
+                                 const std::string& public_message = {},
+                                 attribution why = {run_cause::program_rejected});
 
 /// Columns, reveal and components. Also records the sums that the cell rule applies to.
 void check_permissions(part_state& state, const slot_bindings& bindings, const derived_part& each);

@@ -68,6 +68,7 @@ void run_guarded(part_state& state, const Work& work) {
   } catch (const part_stopped& stopped) {
     state.failure = {stopped.kind, stopped.what(),
                      stopped.public_message.empty() ? stopped.what() : stopped.public_message};
+    if (stopped.is_small_cell) state.failure->why = {run_cause::small_cell};
   } catch (const std::exception& error) {
     state.failure = {part_failure::reason::computation,
                      "a protocol has failed: " + messages::printable(error.what()),

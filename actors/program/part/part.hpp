@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "actors/program/part/part_message.hpp"
+#include "messages/types/run_cause.hpp"
 #include "messages/types/time.hpp"
 #include "optimizers/programs/analysis/disclosure.hpp"
 
@@ -27,6 +28,8 @@ struct part_failure {
   reason kind = reason::computation;
   std::string message{};         ///< May depend on rows: show it at the site only.
   std::string public_message{};  ///< Depends only on the program, the policy and the roster.
+  attribution why{kind == reason::policy || kind == reason::limit ? run_cause::program_rejected
+                                                                  : run_cause::program_stopped};
 };
 
 /// What the owner of a part must do after a poll.
@@ -55,6 +58,7 @@ struct table_summary {
   std::vector<std::uint64_t> excluded_lines{};  ///< By the filter.
   /// The dropped rows, by the first column that each lacks.
   std::map<std::string, std::vector<std::uint64_t>> incomplete_lines{};
+  attributions causes{};  ///< Of `remarks`.
 };
 
 /// Gives the next value of an `event`, or none if there is none yet. It must not block a swarm.

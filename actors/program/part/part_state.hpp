@@ -21,11 +21,16 @@ namespace starling::programs {
 
 /// Ends a poll. `public_message` empty: the text may leave the site.
 struct part_stopped : std::runtime_error {
-  part_stopped(part_failure::reason why, const std::string& text, std::string public_text = {})
-      : std::runtime_error(text), kind(why), public_message(std::move(public_text)) {}
+  part_stopped(part_failure::reason why, const std::string& text, std::string public_text = {},
+               bool of_small_cell = false)
+      : std::runtime_error(text),
+        kind(why),
+        public_message(std::move(public_text)),
+        is_small_cell(of_small_cell) {}
 
   part_failure::reason kind;
   std::string public_message;
+  bool is_small_cell;
 };
 
 struct part_state {

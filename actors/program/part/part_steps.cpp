@@ -195,7 +195,7 @@ void part_state::run_stage(const part_plan::step& step) {
         part_failure::reason::policy,
         text + " (one has " + std::to_string(count) + ')' +
             cell_name(*this, sum, exit->second, computed.small_cell_positions.at(sum)),
-        text);
+        text, true);
   }
   for (const auto position : step.outputs) {
     store_checked(position, std::move(computed.values.at(plan.entries[position].name)));

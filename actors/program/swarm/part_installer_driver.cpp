@@ -120,7 +120,7 @@ void process_installer::open_table(std::size_t site, bool is_only_site) {
   auto table = optimizers::column_table::open(planned.table);
   if (!table) {
     throw invalid_swarm(context_.table.empty() ? "data.path" : "--data",
-                        optimizers::to_string(table.error()));
+                        optimizers::to_string(table.error()), table.error().why);
   }
   settings_[site].table = *std::move(table);
 }
@@ -133,7 +133,7 @@ std::optional<stop_cause> process_installer::receive(std::string file) {
   if (auto problem = folder_->store_program(file); !problem.empty()) {
     return stop_cause{std::move(problem), "it cannot store the program"};
   }
-  context_.on_remark("received the program from the centre: " + file_path_.string());
+  context_.on_remark("received the program from the centre: " + file_path_.string(), {});
   file_ = std::move(file);
   return std::nullopt;
 }
@@ -198,7 +198,8 @@ messages::result<part, rejected_part> process_installer::install_part(messages::
   auto installed = install(member, peers, file_, settings);
   if (!installed) {
     const auto& error = installed.error();
-    return messages::failure{rejected_part{"program.file", {error.message, error.public_message}}};
+    return messages::failure{
+        rejected_part{"program.file", {error.message, error.public_message, error.why}}};
   }
   if (auto unfit = check_swarm_fit(*installed, is_site))
     return messages::failure{*std::move(unfit)};
@@ -214,7 +215,11 @@ messages::result<part, rejected_part> process_installer::install_part(messages::
     charge_ = std::max(charge_, precision);
   }
   const auto place = (is_site ? sites_[member.value].name : std::string(centre)) + ": ";
-  for (const auto& remark : remarks_on_tables(*installed)) context_.on_remark(place + remark);
+  attributions causes;
+  for (const auto& slot : installed->tables())
+    causes.insert(slot.second.causes.begin(), slot.second.causes.end());
+  for (const auto& remark : remarks_on_tables(*installed))
+    context_.on_remark(place + remark, attribution_in(causes, remark));
   return *std::move(installed);
 }
 
@@ -227,7 +232,8 @@ std::string process_installer::use_approval() {
     if (!charged) return charged.error().message;
     charge_ = 0;
     context_.on_remark(path.empty() ? "no ledger records this release; privacy.ledger names one"
-                                    : "the release is recorded in " + path.string());
+                                    : "the release is recorded in " + path.string(),
+                       {});
   }
   return folder_ && approval_ ? folder_->use_run(*approval_) : std::string();
 }

@@ -76,6 +76,7 @@ class program_process final : public actors::program_run,
     outcome.outputs = outputs_of(centre_member());
     result.program = std::make_shared<const program_outcome>(std::move(outcome));
     if (!finished_ && !stop_reason_.empty()) result.detail = stop_reason_;
+    if (!finished_) result.failure = stop_cause_;
     if (finished_) {
       result.stopped_by = stop_reason::rounds_done;
       result.detail.clear();
@@ -119,7 +120,7 @@ class program_process final : public actors::program_run,
     for (std::size_t i = 0; i < std::min(numbers.size(), shown_max); ++i) {
       text.append(" ") += std::to_string(numbers[i]);
     }
-    installer_.context().on_remark(text + (numbers.size() > shown_max ? " ..." : ""));
+    installer_.context().on_remark(text + (numbers.size() > shown_max ? " ..." : ""), {});
   }
   event_source events() override { return events_; }
 
@@ -131,9 +132,11 @@ class program_process final : public actors::program_run,
     const std::scoped_lock lock(mutex_);
     finished_ = true;
   }
-  void run_stopped(const std::string& reason) override {
+  void run_stopped(const std::string& reason, const attribution& why) override {
     const std::scoped_lock lock(mutex_);
-    if (stop_reason_.empty()) stop_reason_ = reason;
+    if (!stop_reason_.empty()) return;
+    stop_reason_ = reason;
+    stop_cause_ = why;
   }
   member_totals& totals(node_id member) override { return totals_[member.value]; }
 
@@ -176,7 +179,7 @@ class program_process final : public actors::program_run,
     auto installed = installer_.install_part(member);
     if (!installed) {
       const auto& error = installed.error();
-      throw invalid_swarm(error.key, place_of(member) + ": " + error.cause.local);
+      throw invalid_swarm(error.key, place_of(member) + ": " + error.cause.local, error.cause.why);
     }
     state.installed.emplace(*std::move(installed));
   }
@@ -247,6 +250,7 @@ class program_process final : public actors::program_run,
   program_outcome outcome_;
   bool finished_ = false;
   std::string stop_reason_;
+  attribution stop_cause_;
 };
 
 }  // namespace

@@ -29,7 +29,7 @@ struct process_context {
   std::function<messages::result<site_policy, std::string>(const std::string& text,
                                                            const std::string& name)>
       parse_policy{};
-  std::function<void(const std::string&)> on_remark{};  ///< On any thread.
+  std::function<void(const std::string&, const attribution&)> on_remark{};  ///< On any thread.
   /// The L2 sensitivity of a program's sums, for `program.noise`; 0 if it is not known.
   std::function<double(std::string_view file)> sensitivity_of{};
 };

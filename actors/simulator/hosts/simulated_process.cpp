@@ -95,10 +95,11 @@ std::shared_ptr<const plan> simulated_process::start(plan run) {
   settings_.self = simulated_self(run, wall_clock());
   settings_.bans = world_->machine(host_).bans;
   if (run.agreement) settings_.binding.emplace();
-  settings_.on_news = [this](std::string_view host, std::string_view news) {
+  settings_.on_news = [this](std::string_view host, std::string_view news, run_cause cause) {
     notices_.push_back(std::string(host) + ": " + std::string(news));
-    if (news.ends_with("no longer awaited")) recorder_->record(run_history::connection_lost{});
-    if (news.starts_with("is banned: ") || news.starts_with("has signed two"))
+    if (cause == run_cause::host_lost || cause == run_cause::host_left)
+      recorder_->record(run_history::connection_lost{});
+    if (cause == run_cause::host_accused)
       recorder_->history().accusations.push_back(notices_.back());
   };
   settings_.said = std::make_shared<topics>();

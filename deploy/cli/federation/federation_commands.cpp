@@ -1,51 +1,13 @@
 #include "deploy/cli/federation/federation_commands.hpp"
 
-#include <sys/stat.h>
-
 #include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/flags.hpp"
-#include "deploy/fleet/schedulers/manifests.hpp"
 #include "messages/text/listed.hpp"
 
 namespace starling::deploy::federation {
 
 void print(const std::string& text) {
   if (print_text(text) != exit_success) throw std::runtime_error("stdout cannot be written");
-}
-
-void add_unit_command(CLI::App& group, const std::string& role) {
-  struct arguments {
-    std::string folder, image;
-  };
-  subcommand<arguments> unit(
-      group, "unit", "Print a systemd unit or Kubernetes manifests", [role](const arguments& a) {
-        const auto self = member::open(a.folder, {role});
-        const bool is_hub = role == "hub";
-        standing_service service{is_hub ? "hub" : self.name + "-site",
-                                 is_hub ? "federation serve" : "site serve",
-                                 is_hub ? self.url.substr(self.url.rfind(':') + 1) : ""};
-        std::ranges::replace(service.name, '_', '-');
-        struct stat owner {};
-        ::stat(self.folder.c_str(), &owner);
-        if (a.image.empty())
-          return print(standing_unit(service, fs::read_symlink("/proc/self/exe"), self.folder,
-                                     owner.st_uid));
-        require(!fs::exists(self.folder / "ledgers"),
-                "this site has spent privacy, and a new volume would lack its ledgers; move "
-                "`ledgers` to the volume first");
-        std::vector<archived_file> files;
-        for (const auto* name :
-             {"member.json", "roster.json", "ca.pem", "token", "member.key", "site.yaml",
-              "pins.json", "gateway.key", "authority.key", "issuer.key", "issuer.pem", "tls.key"}) {
-          if (fs::exists(self.folder / name))
-            files.push_back({name, read_file(self.folder / name)});
-        }
-        print(standing_manifests(service, files, a.image));
-      });
-  unit.option("DIR", &arguments::folder, "The folder to serve");
-  unit.option("--kubernetes", &arguments::image,
-              "Print manifests for this container image instead. They contain the folder's keys",
-              "IMAGE");
 }
 
 namespace {
@@ -101,6 +63,7 @@ void register_federation(command_registry& into) {
              ->require_subcommand(1));
   });
   into.verify_fetched_run = federation::findings_on;
+  into.simulate_federations = federation::simulate_federations;
   into.submit_program = federation::submit_program;
 }
 

@@ -37,6 +37,11 @@ void add_hub_commands(CLI::App& group);
 void add_researcher_commands(CLI::App& group);
 void add_site_commands(CLI::App& group);
 void add_demo_command(CLI::App& group);
+/// See `command_registry::simulate_federations`.
+int simulate_federations(std::uint64_t first, std::uint64_t count,
+                         const std::function<bool()>& stop, bool as_json, bool with_trace);
+/// Sets the variables in the folder's file `environment` that the process does not have.
+void use_folder_environment(const member& self);
 void add_unit_command(CLI::App& group, const std::string& role);
 
 /// Sets up the process of a hub or a site.

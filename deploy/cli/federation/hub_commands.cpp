@@ -53,15 +53,12 @@ void serve_with_certificate(const member& self, const std::string& address) {
                [&] { runs.check_ready(); }, [&](auto& parts) { runs.add_parts(parts); }});
   log_line("page at " + self.url + ", with the token in " + (self.folder / "token").string());
   work_has_begun();
-  for (std::string problem;
-       !asked_to_end() && expires - seconds_now() > std::chrono::days(runs.is_idle() ? 30 : 15);
-       std::this_thread::sleep_for(std::chrono::milliseconds(250))) {
-    try {
-      runs.tick();
-    } catch (const std::exception& error) {
-      if (std::exchange(problem, error.what()) != error.what()) log_line("starling: " + problem);
-    }
-  }
+  const auto is_due = [&] {
+    const auto left = expires - seconds_now();
+    return left <= std::chrono::days(15) || (left <= std::chrono::days(30) && runs.is_idle());
+  };
+  for (; !asked_to_end() && !is_due(); std::this_thread::sleep_for(std::chrono::milliseconds(250)))
+    runs.tick();
   runs.stop();
   jobs.stop();
   server.close();
@@ -73,6 +70,8 @@ void serve_hub(const hub_arguments& a) {
   auto address = self.url.substr(self.url.rfind('/') + 1);
   if (!transports::names_loopback(address))
     address = (address.starts_with('[') ? "[::]" : "0.0.0.0") + address.substr(address.rfind(':'));
+  if (!a.address.empty()) write_file(self.folder / "listen", a.address);  // for `federation unit`
+  if (a.address.empty()) fs::remove(self.folder / "listen");
   prepare_to_serve(self);
   while (!asked_to_end()) serve_with_certificate(self, a.address.empty() ? address : a.address);
 }
@@ -137,6 +136,7 @@ void add_roster_commands(CLI::App& group) {
 }  // namespace
 
 void prepare_to_serve(const member& self) {
+  use_folder_environment(self);
   set_log_context("", self.name, 0);
   heed_end_signals();
   transports::raise_open_files_limit();
@@ -156,7 +156,19 @@ void add_hub_commands(CLI::App& group) {
   subcommand<arguments> backup(
       group, "backup", "Copy the hub's state, also while it runs",
       [](const arguments& a) { back_up(member::open(a.folder, {"hub"}), a.other_folder); });
-  for (auto* one : {&init, &serve, &backup})
+  subcommand<arguments> moves(
+      group, "move", "Give the hub another address, and print the notice for its members",
+      [](const arguments& a) { print(move_hub(a.folder, a.address, a.ca) + '\n'); });
+  subcommand<arguments> follows(
+      group, "follow", "Point a member's folder at the address in the hub's notice",
+      [](const arguments& a) {
+        const auto self = follow_hub(a.ticket, a.folder);
+        print(self.name + " now dials " + self.url +
+              (self.role == "site" ? "; restart `starling site serve`\n" : "\n"));
+      });
+  follows.option("NOTICE", &arguments::ticket, "A file from `starling federation move`");
+  follows.option("DIR", &arguments::folder, "The member's folder");
+  for (auto* one : {&init, &serve, &backup, &moves})
     one->option("DIR", &arguments::folder, "The hub's folder");
   init.option("--address", &arguments::address, "The address that members dial", "HOST:PORT")
       ->required();
@@ -166,6 +178,9 @@ void add_hub_commands(CLI::App& group) {
       "--ca", &arguments::ca,
       "The CA (PEM) of a proxy that ends TLS before the hub, or `system`. Default: the hub's own",
       "FILE");
+  moves.option("--address", &arguments::address, "The address that members dial", "HOST:PORT")
+      ->required();
+  moves.option("--ca", &arguments::ca, "As for `init`. Default: as before", "FILE");
   serve.option("--listen", &arguments::address,
                "Address to listen on. Default: the port of `init --address`", "HOST:PORT");
   add_log_flag(serve.app);

@@ -18,7 +18,7 @@ namespace starling::deploy::federation {
 namespace {
 
 struct site_arguments {
-  std::string folder, metrics, reason;
+  std::string folder, metrics, reason, code, researcher, dataset;
   std::string page = "127.0.0.1:0";
   names runs;
 };
@@ -68,7 +68,8 @@ live_site::standing site_page(const member& self, site& served) {
   page.metrics = [&served] { return site_metrics(served.view()); };
   page.check_ready = [&served] {
     if (!is_ready(served.view()))
-      throw http_error(503, "not_ready", "the hub is not connected, or site.yaml has an error");
+      throw http_error(503, "not_ready",
+                       "the hub is not connected, or site.yaml or a ledger needs the steward");
   };
   page.add_parts = [&self, &served](auto& parts) {
     const auto view = served.view();
@@ -107,13 +108,47 @@ void serve_site(const site_arguments& a) {
 void print_checks(const site_arguments& a) {
   table_rows rows{{"check", "result", "finding"}};
   bool passed = true;
-  for (const auto& one : check_site(member::open(a.folder, {"site"}))) {
+  const auto self = member::open(a.folder, {"site"});
+  use_folder_environment(self);
+  for (const auto& one : check_site(self)) {
     rows.push_back({one.subject, one.remedy.empty() ? "ok" : "FAILED", one.text});
     if (!one.remedy.empty()) rows.push_back({"", "remedy", one.remedy});
     passed = passed && one.remedy.empty();
   }
   print(text_table(rows));
   if (!passed) throw std::runtime_error("the site is not ready");
+}
+
+void add_steward_commands(CLI::App& group) {
+  using arguments = site_arguments;
+  subcommand<arguments> approvals(
+      group, "approvals", "List the approved code, with its researcher and data set",
+      [](const arguments& a) {
+        table_rows rows{{"code", "researcher", "data set", "approved with run"}};
+        for (const auto& one : code_approvals(member::open(a.folder, {"site"})))
+          rows.push_back({short_id(one.hash), one.researcher, one.dataset, short_id(one.run)});
+        print(rows.size() > 1 ? text_table(rows) : "No code is approved.\n");
+      });
+  subcommand<arguments> revoke(
+      group, "revoke", "Withdraw the approval of code, and stop it at this site",
+      [](const arguments& a) {
+        const auto count =
+            revoke_code(member::open(a.folder, {"site"}), a.code, a.researcher, a.dataset);
+        require(count > 0, "no approval matches; see `starling site approvals`");
+        print("approvals revoked: " + std::to_string(count) + '\n');
+      });
+  subcommand<arguments> reconcile(
+      group, "reconcile", "After a restore, add to the ledgers what the site has signed",
+      [](const arguments& a) {
+        const auto lines = reconcile_ledgers(member::open(a.folder, {"site"}));
+        if (lines.empty()) print("No ledger is behind what the site has heard from the hub.\n");
+        for (const auto& line : lines) print(line + '\n');
+      });
+  for (auto* one : {&approvals, &revoke, &reconcile})
+    one->option("DIR", &arguments::folder, "The site's folder");
+  revoke.option("CODE", &arguments::code, "The code's hash, or its first digits");
+  revoke.option("--researcher", &arguments::researcher, "Only for this researcher", "NAME");
+  revoke.option("--data", &arguments::dataset, "Only for this data set", "NAME");
 }
 
 }  // namespace
@@ -156,6 +191,7 @@ void add_site_commands(CLI::App& group) {
                "HOST:PORT");
   add_metrics_flag(serve.app, serve.arguments->metrics);
   add_log_flag(serve.app);
+  add_steward_commands(group);
   add_unit_command(group, "site");
 }
 

@@ -59,6 +59,11 @@ struct command_registry {
       const std::filesystem::path&, const dataset::csv&, const results_request&)>
       predict_from_results{"programs"};
   module_hook<std::vector<measurement>(const knowledge_case&)> bench_knowledge{"knowledge"};
+  /// Takes the first seed, the number of seeds, when to stop, and whether to print JSON or the
+  /// trace.
+  module_hook<int(std::uint64_t, std::uint64_t, const std::function<bool()>&, bool json,
+                  bool trace)>
+      simulate_federations{"federation"};
   /// Takes the folder and the trusted signer. Returns the findings; empty: it holds no such result.
   module_hook<std::string(const std::string&, const std::string&, bool json)> verify_fetched_run{
       "federation"};

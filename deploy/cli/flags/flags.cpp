@@ -11,6 +11,7 @@
 
 #include "actors/system/output_place_driver.hpp"
 #include "deploy/cli/flags/commands.hpp"
+#include "deploy/cli/flags/event_flag.hpp"
 #include "deploy/config/suggestions/nearest.hpp"
 #include "deploy/config/value.hpp"
 
@@ -86,11 +87,18 @@ bool rejects_other_words(const CLI::Validator& validator) {
 }
 
 int refuse(const config_error& error) {
-  return refuse(to_string(error));
+  return refuse(to_string(error), {run_cause::bad_setting, error.key});
+}
+
+int refuse(const std::string& why, const attribution& cause) {
+  std::cerr << "starling: " << why << '\n';
+  emit_failure(why, cause);
+  return exit_usage;
 }
 
 int refuse(const std::string& why, int status) {
   std::cerr << "starling: " << why << '\n';
+  emit_failure(why, {status == exit_usage ? run_cause::bad_setting : run_cause::unspecified});
   return status;
 }
 

@@ -13,6 +13,7 @@
 #include "deploy/config/config_error.hpp"
 #include "deploy/config/overrides.hpp"
 #include "messages/types/result.hpp"
+#include "messages/types/run_cause.hpp"
 
 // What several subcommands have in common on the command line.
 
@@ -47,6 +48,7 @@ bool rejects_other_words(const CLI::Validator& validator);
 /// Prints why a configuration, or anything else that was asked for, is refused, and returns the
 /// exit status for it.
 int refuse(const config_error& error);
+int refuse(const std::string& why, const attribution& cause);
 int refuse(const std::string& why, int status = exit_usage);
 
 /// Why nothing could be written there, known before there is anything to write; empty where it can.

@@ -2,13 +2,18 @@
 
 #include <iostream>
 
+#include "deploy/cli/flags/event_flag.hpp"
 #include "deploy/library/extension/installed_model.hpp"
 #include "deploy/report/figures/figures.hpp"
 
 namespace starling::deploy {
 
 void print_warnings(const std::vector<std::string>& warnings) {
-  for (const auto& warning : warnings) std::cerr << "warning: " << printable(warning) << '\n';
+  for (const auto& warning : warnings) {
+    std::cerr << "warning: " << printable(warning) << '\n';
+    emit_event(
+        {.what = run_event::kind::warning, .why = {run_cause::model_warning}, .text = warning});
+  }
 }
 
 messages::result<optimizers::trained_model, std::string> load_model(const std::string& path) {

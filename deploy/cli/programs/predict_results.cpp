@@ -4,13 +4,51 @@
 #include <system_error>
 
 #include "deploy/cli/flags/command_registry.hpp"
+#include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/cli/flags/model_loading.hpp"
+#include "deploy/config/value.hpp"
 #include "deploy/programs/results/program_review.hpp"
 #include "deploy/programs/results/results_report.hpp"
+#include "messages/text/listed.hpp"
 #include "optimizers/core/data/whole_file.hpp"
+#include "optimizers/datasets/table/column_choice.hpp"
+#include "optimizers/inference/inputs/site_factors.hpp"
 #include "optimizers/programs/statistics/predict.hpp"
 
 namespace starling::deploy {
+
+namespace {
+
+/// Adds the factors that a federation's site has declared, for the columns that the table has.
+messages::result<starling::dataset::csv, std::string> with_site_factors(
+    const std::filesystem::path& folder, starling::dataset::csv table, const std::string& site) {
+  const auto sites = optimizers::read_site_factors(folder);
+  if (!sites) return messages::failure{sites.error()};
+  if (sites->empty()) return table;
+  if (site.empty()) {
+    if (table.columns.empty()) print_warnings({optimizers::unnamed_site_warning({{}, *sites})});
+    return table;
+  }
+  std::vector<std::string> known;
+  for (const auto& one : *sites) known.push_back(one.first);
+  if (!sites->contains(site))
+    return messages::failure{"--site: no site is named " + site +
+                             " (accepted: " + messages::listed(known) + ')'};
+  if (!table.columns.empty() || table.path == "-")
+    return messages::failure{
+        std::string("--site needs a file, and no factors in --set data.columns")};
+  const auto plain = optimizers::column_table::open(table);
+  if (!plain) return messages::failure{optimizers::to_string(plain.error())};
+  for (const auto& [name, factor] : sites->at(site)) {
+    if (optimizers::find_column(plain->names(), name))
+      table.columns.push_back({name, starling::dataset::column::use::number, factor});
+    log_line("'" + name + "' is in the common unit in all results; " + site + " multiplies it by " +
+             printed(factor));
+  }
+  return table;
+}
+
+}  // namespace
 
 std::filesystem::path results_file_of(const std::filesystem::path& model) {
   std::error_code error;
@@ -33,15 +71,20 @@ messages::result<std::string, std::string> predict_from_results(
   } catch (const std::invalid_argument& error) {
     return messages::failure{results.string() + ": " + error.what()};
   }
-  const auto rows = optimizers::column_table::open(table);
+  const auto own = with_site_factors(results.parent_path(), table, wanted.site);
+  if (!own) return messages::failure{own.error()};
+  const auto rows = optimizers::column_table::open(*own);
   if (!rows) return messages::failure{optimizers::to_string(rows.error())};
+  const bool only_for_units =
+      std::filesystem::exists(results.parent_path() / optimizers::site_factors_file_name);
+  const auto site = only_for_units && !programs::depends_on_site(fitted) ? "" : wanted.site;
   try {
     if (wanted.evaluates) {
-      const auto found = evaluate_results(fitted, *rows, wanted.site);
+      const auto found = evaluate_results(fitted, *rows, site);
       print_warnings(found.warnings);
       return wanted.as_json ? to_json(found) : results_text(found);
     }
-    const auto predicted = programs::predict_rows(fitted, *rows, wanted.site, wanted.id);
+    const auto predicted = programs::predict_rows(fitted, *rows, site, wanted.id);
     print_warnings(predicted.warnings);
     return wanted.as_json ? to_json(predicted.table) : to_csv(predicted.table);
   } catch (const std::invalid_argument& error) {

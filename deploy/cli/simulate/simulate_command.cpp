@@ -9,6 +9,7 @@
 
 #include "actors/simulator/scenario_driver.hpp"
 #include "actors/simulator/seed_process_driver.hpp"
+#include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/process/end_signals.hpp"
 #include "deploy/config/quantity.hpp"
@@ -30,6 +31,7 @@ struct fault_simulator_flags {
   std::string timeout = "60s";
   bool swarm_file = false;
   bool json = false;
+  bool federations = false;
 };
 
 std::chrono::milliseconds duration_flag(const char* flag, const std::string& text) {
@@ -63,6 +65,9 @@ int run_fault_simulator(const fault_simulator_flags& flags) {
   }
   work_has_begun();
   heed_end_signals();
+  if (flags.federations)
+    return module_commands().simulate_federations(range.first, range.count, range.stop, flags.json,
+                                                  flags.seed.has_value());
   const bool shows_progress = isatty(STDERR_FILENO) == 1;
   actors::simulation_summary summary;
   std::string trace;
@@ -105,9 +110,14 @@ void add_simulate(CLI::App& program, int& status) {
       command.add_option("--timeout", flags->timeout, "Time after which a seed counts as a hang");
   timeout->type_name("DURATION")->capture_default_str();
   auto* json = command.add_flag("--json", flags->json, "Print the summary as one JSON object");
+  auto* federations =
+      command
+          .add_flag("--federations", flags->federations, "Draw hubs and sites instead of swarms")
+          ->excludes(timeout);
   command.add_flag("--swarm-file", flags->swarm_file, "Print the swarm file of --seed, and stop")
       ->needs(seed)
       ->excludes(json)
+      ->excludes(federations)
       ->excludes(timeout);
   command.footer("The exit status is 1 if any seed violates an invariant, crashes or hangs.");
   command.callback([flags, &status] {

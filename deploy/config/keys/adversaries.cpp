@@ -12,7 +12,8 @@ constexpr auto member = [](auto& o) -> auto& {
 
 key attack_choice() {
   return choice_key<attack::options>(
-      "adversaries.attack", "The attack that the Byzantine nodes run.",
+      {"adversaries.attack", set_by::anybody, hold::on_resume, scope::training},
+      "The attack that the Byzantine nodes run.",
       [](swarm_options& o) { return &o.adversaries.how; },
       kind<attack::sign_flip>{"sign_flip", "the node's honest update, negated and scaled"},
       kind<attack::gaussian>{
@@ -56,14 +57,16 @@ key attack_choice() {
 }
 
 void add_behaviour(std::vector<key>& all) {
-  all.push_back(make_key("adversaries.nodes",
+  all.push_back(make_key({"adversaries.nodes", set_by::anybody, hold::on_resume, scope::training},
                          list(whole<messages::node_id>(0, nodes_max), 0, 1'000),
                          "The numbers of the Byzantine nodes. With them, `count` may be left out.",
                          [](auto& o) { return &o.adversaries.nodes; }));
-  all.push_back(make_key("adversaries.from_round", whole<messages::round_number>(1, count_max),
-                         "The first round in which they attack. Before it, they behave honestly.",
-                         [](auto& o) { return &o.adversaries.from_round; }));
-  all.push_back(make_key("adversaries.claims",
+  all.push_back(
+      make_key({"adversaries.from_round", set_by::anybody, hold::on_resume, scope::training},
+               whole<messages::round_number>(1, count_max),
+               "The first round in which they attack. Before it, they behave honestly.",
+               [](auto& o) { return &o.adversaries.from_round; }));
+  all.push_back(make_key({"adversaries.claims", set_by::anybody, hold::on_resume, scope::training},
                          list(one_of<false_claim>({{"examples", false_claim::examples},
                                                    {"loss", false_claim::loss},
                                                    {"metrics", false_claim::metrics},
@@ -77,23 +80,27 @@ void add_behaviour(std::vector<key>& all) {
 
 void add_strength(std::vector<key>& all) {
   all.push_back(
-      held_key("adversaries.scale", real<double>({0, 1e9}),
+      held_key({"adversaries.scale", set_by::anybody, hold::on_resume, scope::training},
+               real<double>({0, 1e9}),
                "The strength of the attack. For `model_replacement`, 0 means nodes / adversaries; "
                "for `a_little_is_enough`, 0 derives it from the normal quantile.",
                member, [](auto& a) -> decltype(&a.scale) { return &a.scale; }));
   all.push_back(
-      held_key("adversaries.pure", flag(),
+      held_key({"adversaries.pure", set_by::request, hold::on_resume, scope::training}, flag(),
                "Add the noise to the round's starting model instead of the honest update.", member,
                [](auto& a) -> decltype(&a.pure) { return &a.pure; }));
-  all.push_back(held_key("adversaries.population", flag(),
-                         "Use the population variance of the honest updates (divided by n) instead "
-                         "of the sample variance (n - 1).",
-                         member, [](auto& a) -> decltype(&a.population) { return &a.population; }));
-  all.push_back(held_key("adversaries.evaluations", whole<std::size_t>(1, 10'000),
-                         "The number of times the rule is evaluated in the search for the scale.",
-                         member,
-                         [](auto& a) -> decltype(&a.evaluations) { return &a.evaluations; }));
-  all.push_back(held_key("adversaries.step", real<double>({0, 1e9, true}),
+  all.push_back(held_key(
+      {"adversaries.population", set_by::request, hold::on_resume, scope::training}, flag(),
+      "Use the population variance of the honest updates (divided by n) instead "
+      "of the sample variance (n - 1).",
+      member, [](auto& a) -> decltype(&a.population) { return &a.population; }));
+  all.push_back(
+      held_key({"adversaries.evaluations", set_by::request, hold::on_resume, scope::training},
+               whole<std::size_t>(1, 10'000),
+               "The number of times the rule is evaluated in the search for the scale.", member,
+               [](auto& a) -> decltype(&a.evaluations) { return &a.evaluations; }));
+  all.push_back(held_key({"adversaries.step", set_by::request, hold::on_resume, scope::training},
+                         real<double>({0, 1e9, true}),
                          "The initial step size of the search for the scale.", member,
                          [](auto& a) -> decltype(&a.step) { return &a.step; }));
 }
@@ -103,34 +110,39 @@ void add_strength(std::vector<key>& all) {
 std::vector<key> adversary_keys() {
   std::vector<key> all;
   all.push_back(
-      make_key("adversaries.count", whole<std::size_t>(0, nodes_max),
+      make_key({"adversaries.count", set_by::anybody, hold::on_resume, scope::training},
+               whole<std::size_t>(0, nodes_max),
                "The number of Byzantine nodes. Without `nodes`, they have the highest numbers.",
                [](auto& o) { return &o.adversaries.count; }));
   all.push_back(attack_choice());
-  all.push_back(make_key("adversaries.in_every_draw", flag(),
-                         "With `rounds.sample`, each round's sample has the same fraction of "
-                         "adversaries as the whole swarm.",
-                         [](auto& o) { return &o.adversaries.in_every_draw; }));
-  all.push_back(make_key("adversaries.in_bucket",
-                         one_of<bucket_attack>({{"own_update", bucket_attack::own_update},
-                                                {"whole_sum", bucket_attack::whole_sum},
-                                                {"random_words", bucket_attack::random_words}}),
-                         "With secure aggregation, whether the attack forges the adversary's own "
-                         "update or its bucket's whole sum, or is replaced by random words.",
-                         [](auto& o) { return &o.adversaries.in_bucket; }));
+  all.push_back(make_key(
+      {"adversaries.in_every_draw", set_by::request, hold::on_resume, scope::training}, flag(),
+      "With `rounds.sample`, each round's sample has the same fraction of "
+      "adversaries as the whole swarm.",
+      [](auto& o) { return &o.adversaries.in_every_draw; }));
+  all.push_back(
+      make_key({"adversaries.in_bucket", set_by::request, hold::on_resume, scope::training},
+               one_of<bucket_attack>({{"own_update", bucket_attack::own_update},
+                                      {"whole_sum", bucket_attack::whole_sum},
+                                      {"random_words", bucket_attack::random_words}}),
+               "With secure aggregation, whether the attack forges the adversary's own "
+               "update or its bucket's whole sum, or is replaced by random words.",
+               [](auto& o) { return &o.adversaries.in_bucket; }));
   add_behaviour(all);
   add_strength(all);
-  all.push_back(held_key("adversaries.target", whole<std::uint32_t>(0, nodes_max),
+  all.push_back(held_key({"adversaries.target", set_by::request, hold::on_resume, scope::training},
+                         whole<std::uint32_t>(0, nodes_max),
                          "The honest node to copy. If its update is missing, the lowest-numbered "
                          "honest update is copied.",
                          member, [](auto& a) -> decltype(&a.target) { return &a.target; }));
   all.push_back(
-      held_key("adversaries.warmup", whole<std::size_t>(0, 1'000'000),
+      held_key({"adversaries.warmup", set_by::request, hold::on_resume, scope::training},
+               whole<std::size_t>(0, 1'000'000),
                "After this many rounds, the attack copies the node that is most extreme along the "
                "direction of largest honest variance. 0 always copies `target`.",
                member, [](auto& a) -> decltype(&a.warmup) { return &a.warmup; }));
   all.push_back(held_key(
-      "adversaries.direction",
+      {"adversaries.direction", set_by::request, hold::on_resume, scope::training},
       one_of<enum attack::direction>({{"deviation", attack::direction::deviation},
                                       {"sign", attack::direction::sign},
                                       {"unit", attack::direction::unit}}),
@@ -138,13 +150,16 @@ std::vector<key> adversary_keys() {
       "(`deviation`), to the sign of the mean update (`sign`), or to the mean update (`unit`).",
       member, [](auto& a) -> decltype(&a.direction) { return &a.direction; }));
   all.push_back(
-      held_key("adversaries.trigger", whole<std::size_t>(1, 1'000),
+      held_key({"adversaries.trigger", set_by::request, hold::on_resume, scope::training},
+               whole<std::size_t>(1, 1'000),
                "The side length, in pixels, of the square trigger in the corner of the image.",
                member, [](auto& a) -> decltype(&a.trigger) { return &a.trigger; }));
-  all.push_back(held_key("adversaries.label", whole<std::uint32_t>(0, 1'000'000),
+  all.push_back(held_key({"adversaries.label", set_by::request, hold::on_resume, scope::training},
+                         whole<std::uint32_t>(0, 1'000'000),
                          "The target class for images with the trigger.", member,
                          [](auto& a) -> decltype(&a.label) { return &a.label; }));
-  all.push_back(held_key("adversaries.share", fraction<double>(),
+  all.push_back(held_key({"adversaries.share", set_by::request, hold::on_resume, scope::training},
+                         fraction<double>(),
                          "The fraction of an adversary's examples that carry the trigger.", member,
                          [](auto& a) -> decltype(&a.share) { return &a.share; }));
   return all;

@@ -38,18 +38,20 @@ value<std::optional<messages::node_id>> node_or_own() {
 
 void add_coordination(std::vector<key>& all) {
   all.push_back(
-      make_key("coordination.mode",
+      make_key({"coordination.mode", set_by::anybody, hold::all_hosts, scope::training},
                one_of<coordination_mode>(
                    {{"gossip", coordination_mode::gossip}, {"vote", coordination_mode::vote}}),
                "With `gossip`, each node continues from its own aggregate and no model is final. "
                "With `vote`, all nodes agree on one model before the next round.",
                [](auto& o) { return &o.coordination.mode; }));
-  all.push_back(make_key("coordination.byzantine",
-                         or_word(whole<std::size_t>(0, 1000), "most", "most, or a whole number"),
-                         "Voting: the number f of Byzantine voters to tolerate, where n ≥ 3 f + 1. "
-                         "`most` picks the largest such f.",
-                         [](auto& o) { return &o.coordination.byzantine; }));
-  all.push_back(make_key("coordination.wait", duration(std::chrono::milliseconds(1)),
+  all.push_back(
+      make_key({"coordination.byzantine", set_by::anybody, hold::all_hosts, scope::training},
+               or_word(whole<std::size_t>(0, 1000), "most", "most, or a whole number"),
+               "Voting: the number f of Byzantine voters to tolerate, where n ≥ 3 f + 1. "
+               "`most` picks the largest such f.",
+               [](auto& o) { return &o.coordination.byzantine; }));
+  all.push_back(make_key({"coordination.wait", set_by::anybody, hold::on_resume, scope::training},
+                         duration(std::chrono::milliseconds(1)),
                          "Voting: the timeout of each step in the first attempt. The n-th attempt "
                          "waits n times as long.",
                          [](auto& o) { return &o.coordination.wait; }));
@@ -80,22 +82,27 @@ void add_rule_parameters(std::vector<key>& all) {
     return o.aggregation.rule;
   };
   all.push_back(held_key(
-      "aggregation.iterations", whole<std::size_t>(0, 1'000'000),
+      {"aggregation.iterations", set_by::anybody, hold::all_hosts, scope::training},
+      whole<std::size_t>(0, 1'000'000),
       "Geometric median: the number of Weiszfeld iterations (0 runs to convergence). Centered "
       "clipping: the number of iterations. DnC: the number of coordinate samples.",
       member, [](auto& r) -> decltype(&r.iterations) { return &r.iterations; }));
   all.push_back(
-      held_key("aggregation.smoothing", real<double>({0, float_max, true}),
+      held_key({"aggregation.smoothing", set_by::anybody, hold::all_hosts, scope::training},
+               real<double>({0, float_max, true}),
                "The lower bound on distances when the number of Weiszfeld iterations is fixed.",
                member, [](auto& r) -> decltype(&r.smoothing) { return &r.smoothing; }));
-  all.push_back(held_key("aggregation.radius", real<double>({0, float_max, true}),
+  all.push_back(held_key({"aggregation.radius", set_by::anybody, hold::all_hosts, scope::training},
+                         real<double>({0, float_max, true}),
                          "The clipping radius (tau), which bounds the influence of one update.",
                          member, [](auto& r) -> decltype(&r.radius) { return &r.radius; }));
-  all.push_back(held_key("aggregation.coordinates", whole<std::size_t>(1, count_max),
-                         "The number of coordinates to sample (b).", member,
-                         [](auto& r) -> decltype(&r.coordinates) { return &r.coordinates; }));
   all.push_back(
-      held_key("aggregation.filter", real<double>({0, 1000, true}),
+      held_key({"aggregation.coordinates", set_by::anybody, hold::all_hosts, scope::training},
+               whole<std::size_t>(1, count_max), "The number of coordinates to sample (b).", member,
+               [](auto& r) -> decltype(&r.coordinates) { return &r.coordinates; }));
+  all.push_back(
+      held_key({"aggregation.filter", set_by::anybody, hold::all_hosts, scope::training},
+               real<double>({0, 1000, true}),
                "The filtering fraction (c): each iteration excludes filter · byzantine updates.",
                member, [](auto& r) -> decltype(&r.filter) { return &r.filter; }));
 }
@@ -103,8 +110,8 @@ void add_rule_parameters(std::vector<key>& all) {
 template <class... Rules>
 key rule_choice(const std::variant<Rules...>& /*any*/) {
   return choice_key<rule::options>(
-      "aggregation.rule", "The aggregation rule.",
-      [](swarm_options& o) { return &o.aggregation.rule; },
+      {"aggregation.rule", set_by::anybody, hold::all_hosts, scope::training},
+      "The aggregation rule.", [](swarm_options& o) { return &o.aggregation.rule; },
       kind<Rules>{aggregation::description_of(Rules()).name,
                   aggregation::description_of(Rules()).sentence}...);
 }
@@ -114,44 +121,52 @@ void add_belief(std::vector<key>& all) {
     return o.aggregation.rule;
   };
   all.push_back(rule_choice(rule::options()));
-  all.push_back(make_key("aggregation.byzantine", whole<std::size_t>(0, 1'000'000),
-                         "The number of Byzantine nodes in the swarm to tolerate, including those "
-                         "that send nothing. Without `rule` "
-                         "and `before`, it selects a defence. With `mean`, `centered_clipping`, "
-                         "`foolsgold` and `fltrust`, it applies only to the steps in `before`.",
-                         [](auto& o) { return byzantine_of(o.aggregation); }));
-  all.push_back(held_key("aggregation.chosen", whole<std::size_t>(0, 1'000'000),
+  all.push_back(
+      make_key({"aggregation.byzantine", set_by::anybody, hold::all_hosts, scope::training},
+               whole<std::size_t>(0, 1'000'000),
+               "The number of Byzantine nodes in the swarm to tolerate, including those "
+               "that send nothing. Without `rule` "
+               "and `before`, it selects a defence. With `mean`, `centered_clipping`, "
+               "`foolsgold` and `fltrust`, it applies only to the steps in `before`.",
+               [](auto& o) { return byzantine_of(o.aggregation); }));
+  all.push_back(held_key({"aggregation.chosen", set_by::anybody, hold::all_hosts, scope::training},
+                         whole<std::size_t>(0, 1'000'000),
                          "The number of updates to average. 0 means n - byzantine - 2.", member,
                          [](auto& r) -> decltype(&r.chosen) { return &r.chosen; }));
   all.push_back(make_key(
-      "aggregation.byzantine_ratio", real<double>({0, 0.5}),
+      {"aggregation.byzantine_ratio", set_by::anybody, hold::all_hosts, scope::training},
+      real<double>({0, 0.5}),
       "If not 0, replaces `byzantine` with this fraction of the expected updates, rounded down.",
       [](auto& o) { return &o.aggregation.byzantine_ratio; }));
-  all.push_back(
-      make_key("aggregation.before", steps_before(),
-               "Pre-aggregation steps, applied in the order given: nearest neighbour mixing "
-               "(`nnm`), `bucketing`, norm `clipping` and adaptive robust clipping (`arc`).",
-               [](auto& o) { return &o.aggregation.before; }));
-  all.push_back(make_key("aggregation.bucket", whole<std::size_t>(1, 1'000'000),
+  all.push_back(make_key(
+      {"aggregation.before", set_by::anybody, hold::all_hosts, scope::training}, steps_before(),
+      "Pre-aggregation steps, applied in the order given: nearest neighbour mixing "
+      "(`nnm`), `bucketing`, norm `clipping` and adaptive robust clipping (`arc`).",
+      [](auto& o) { return &o.aggregation.before; }));
+  all.push_back(make_key({"aggregation.bucket", set_by::anybody, hold::all_hosts, scope::training},
+                         whole<std::size_t>(1, 1'000'000),
                          "Bucketing: the number of updates per bucket.",
                          [](auto& o) { return &o.aggregation.bucket; }));
-  all.push_back(make_key("aggregation.norm_max", real<double>({0, float_max, true}),
-                         "Clipping: the maximum norm of an update.",
-                         [](auto& o) { return &o.aggregation.norm_max; }));
+  all.push_back(
+      make_key({"aggregation.norm_max", set_by::anybody, hold::all_hosts, scope::training},
+               real<double>({0, float_max, true}), "Clipping: the maximum norm of an update.",
+               [](auto& o) { return &o.aggregation.norm_max; }));
   add_rule_parameters(all);
-  all.push_back(make_key("aggregation.trusted", node_or_own(),
+  all.push_back(make_key({"aggregation.trusted", set_by::anybody, hold::all_hosts, scope::training},
+                         node_or_own(),
                          "The node whose update `monna` and `fltrust` use as the reference. `own` "
                          "means the aggregating node.",
                          [](auto& o) { return &o.aggregation.trusted; }));
   all.push_back(
-      make_key("aggregation.threads", whole<std::size_t>(1, 1'024),
+      make_key({"aggregation.threads", set_by::request, hold::free, scope::training},
+               whole<std::size_t>(1, 1'024),
                "The number of threads per aggregation. The result is bit-identical for any number.",
                [](auto& o) { return &o.aggregation.threads; }));
-  all.push_back(make_key("aggregation.changes", rule_changes(),
-                         "A schedule of rules for later rounds, in order.",
+  all.push_back(make_key({"aggregation.changes", set_by::request, hold::all_hosts, scope::training},
+                         rule_changes(), "A schedule of rules for later rounds, in order.",
                          [](auto& o) { return &o.aggregation.changes; }));
-  all.push_back(held_key("aggregation.name", text(64, false),
-                         "The name under which the rule was registered.", member,
+  all.push_back(held_key({"aggregation.name", set_by::request, hold::all_hosts, scope::training},
+                         text(64, false), "The name under which the rule was registered.", member,
                          [](auto& r) -> decltype(&r.name) { return &r.name; }));
   all.back().required = true;
 }
@@ -173,7 +188,7 @@ std::vector<key> belief_keys() {
 std::vector<key> suspicion_keys() {
   std::vector<key> all;
   all.push_back(
-      make_key("aggregation.detect",
+      make_key({"aggregation.detect", set_by::anybody, hold::all_hosts, scope::training},
                one_of<detector>({{"none", detector::none},
                                  {"distance", detector::distance},
                                  {"spectral", detector::spectral}}),
@@ -182,47 +197,58 @@ std::vector<key> suspicion_keys() {
                "flags outliers along the direction of largest variance and needs four.",
                [](auto& o) { return &o.aggregation.detect; }));
   all.push_back(make_key(
-      "aggregation.verify.best", flag(),
+      {"aggregation.verify.best", set_by::request, hold::all_hosts, scope::training}, flag(),
       "Swarm optimizers: re-evaluate the reported points, best first, until one is confirmed.",
       [](auto& o) { return &o.aggregation.verify.best; }));
   all.push_back(make_key(
-      "aggregation.verify.share", fraction<double>(),
+      {"aggregation.verify.share", set_by::request, hold::all_hosts, scope::training},
+      fraction<double>(),
       "Swarm optimizers: the fraction of the other reported points that is also re-evaluated.",
       [](auto& o) { return &o.aggregation.verify.share; }));
-  all.push_back(make_key("aggregation.weights.samples", flag(),
-                         "Weight each update by its number of training examples.",
-                         [](auto& o) { return &o.aggregation.weights.samples; }));
-  all.push_back(make_key("aggregation.weights.staleness", flag(),
-                         "Asynchronous rounds: give stale updates less weight.",
-                         [](auto& o) { return &o.aggregation.weights.staleness; }));
-  all.push_back(make_key("aggregation.weights.reputation", flag(),
-                         "Weight each update by its sender's reputation. Applies to the rules that "
-                         "use weights: `mean`, `geometric_median` and `centered_clipping`.",
-                         [](auto& o) { return &o.aggregation.weights.reputation; }));
-  all.push_back(make_key("aggregation.weights.topology", flag(),
-                         "Weight each update by how well its sender is connected, as seen from the "
-                         "aggregating node. Applies to the same rules as `reputation`.",
-                         [](auto& o) { return &o.aggregation.weights.topology; }));
-  all.push_back(make_key("aggregation.reputation.enabled", flag(),
-                         "Track the reputation of peers. It is always tracked with a detector, or "
-                         "with weights by reputation or topology.",
-                         [](auto& o) { return &o.aggregation.reputation.enabled; }));
-  all.push_back(make_key("aggregation.reputation.quarantine_below", real<double>({0, 0.5}),
+  all.push_back(
+      make_key({"aggregation.weights.samples", set_by::anybody, hold::all_hosts, scope::training},
+               flag(), "Weight each update by its number of training examples.",
+               [](auto& o) { return &o.aggregation.weights.samples; }));
+  all.push_back(
+      make_key({"aggregation.weights.staleness", set_by::anybody, hold::all_hosts, scope::training},
+               flag(), "Asynchronous rounds: give stale updates less weight.",
+               [](auto& o) { return &o.aggregation.weights.staleness; }));
+  all.push_back(make_key(
+      {"aggregation.weights.reputation", set_by::anybody, hold::all_hosts, scope::training}, flag(),
+      "Weight each update by its sender's reputation. Applies to the rules that "
+      "use weights: `mean`, `geometric_median` and `centered_clipping`.",
+      [](auto& o) { return &o.aggregation.weights.reputation; }));
+  all.push_back(make_key(
+      {"aggregation.weights.topology", set_by::anybody, hold::all_hosts, scope::training}, flag(),
+      "Weight each update by how well its sender is connected, as seen from the "
+      "aggregating node. Applies to the same rules as `reputation`.",
+      [](auto& o) { return &o.aggregation.weights.topology; }));
+  all.push_back(make_key(
+      {"aggregation.reputation.enabled", set_by::anybody, hold::all_hosts, scope::training}, flag(),
+      "Track the reputation of peers. It is always tracked with a detector, or "
+      "with weights by reputation or topology.",
+      [](auto& o) { return &o.aggregation.reputation.enabled; }));
+  all.push_back(make_key({"aggregation.reputation.quarantine_below", set_by::anybody,
+                          hold::all_hosts, scope::training},
+                         real<double>({0, 0.5}),
                          "A node whose reputation falls below this value is quarantined, and its "
                          "updates are ignored. 0 disables quarantine.",
                          [](auto& o) { return &o.aggregation.reputation.quarantine_below; }));
-  all.push_back(make_key("aggregation.reputation.parole", whole<std::size_t>(1, 1'000'000'000),
-                         "The number of rounds of good behaviour that ends a quarantine.",
-                         [](auto& o) { return &o.aggregation.reputation.parole; }));
   all.push_back(
-      make_key("aggregation.reputation.forgetting", fraction<double>(),
-               "The forgetting factor applied to past behaviour in each round. 1 forgets nothing.",
-               [](auto& o) { return &o.aggregation.reputation.forgetting; }));
-  all.push_back(
-      make_key("aggregation.reputation.path", path(true),
-               "The file from which `starling run` loads reputations at the start, if it exists, "
-               "and to which it saves them at the end. If empty, they are not saved.",
-               [](auto& o) { return &o.aggregation.reputation.path; }));
+      make_key({"aggregation.reputation.parole", set_by::anybody, hold::all_hosts, scope::training},
+               whole<std::size_t>(1, 1'000'000'000),
+               "The number of rounds of good behaviour that ends a quarantine.",
+               [](auto& o) { return &o.aggregation.reputation.parole; }));
+  all.push_back(make_key(
+      {"aggregation.reputation.forgetting", set_by::anybody, hold::all_hosts, scope::training},
+      fraction<double>(),
+      "The forgetting factor applied to past behaviour in each round. 1 forgets nothing.",
+      [](auto& o) { return &o.aggregation.reputation.forgetting; }));
+  all.push_back(make_key(
+      {"aggregation.reputation.path", set_by::file, hold::free, scope::training}, path(true),
+      "The file from which `starling run` loads reputations at the start, if it exists, "
+      "and to which it saves them at the end. If empty, they are not saved.",
+      [](auto& o) { return &o.aggregation.reputation.path; }));
   return all;
 }
 

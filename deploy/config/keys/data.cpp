@@ -11,24 +11,28 @@ namespace {
 void add_data_files(std::vector<key>& all) {
   constexpr auto member = &swarm_options::data;
   all.push_back(held_key(
-      "data.path", path(),
+      {"data.path", set_by::file, hold::on_resume, scope::programs_too}, path(),
       "The data file (csv, npz, text), the directory with the four IDX files (idx), or the "
       "directory with one subdirectory per class (pictures). For one table per node, give the "
       "directory of the tables, or a name with `{node}`, which is replaced by 0, 1, ….",
       member, [](auto& d) -> decltype(&d.path) { return &d.path; }));
   all.back().required = true;
-  all.push_back(held_key("data.inputs", path(), "An .npy array of shape n × features.", member,
+  all.push_back(held_key({"data.inputs", set_by::file, hold::on_resume, scope::training}, path(),
+                         "An .npy array of shape n × features.", member,
                          [](auto& d) -> decltype(&d.inputs) { return &d.inputs; }));
   all.back().required = true;
-  all.push_back(held_key("data.labels", path(), "An .npy array of n labels.", member,
+  all.push_back(held_key({"data.labels", set_by::file, hold::on_resume, scope::training}, path(),
+                         "An .npy array of n labels.", member,
                          [](auto& d) -> decltype(&d.labels) { return &d.labels; }));
   all.back().required = true;
   all.push_back(
-      held_key("data.arrays", list(text(256, false), 0, 4),
+      held_key({"data.arrays", set_by::request, hold::on_resume, scope::training},
+               list(text(256, false), 0, 4),
                "The names of the input and label arrays, optionally followed by those of the test "
                "set. An empty list looks for common names such as `x_train` and `y_train`.",
                member, [](auto& d) -> decltype(&d.arrays) { return &d.arrays; }));
-  all.push_back(held_key("data.label", text(256, true),
+  all.push_back(held_key({"data.label", set_by::anybody, hold::on_resume, scope::training},
+                         text(256, true),
                          "The name of the label column. If empty, the last column is used; for "
                          "`sentences`, the column with the fewest distinct values.",
                          member, [](auto& d) -> decltype(&d.label) { return &d.label; }));
@@ -53,17 +57,19 @@ void add_table(std::vector<key>& all) {
   constexpr auto member = &swarm_options::data;
   using first_row = dataset::csv::first_row;
   all.push_back(
-      held_key("data.columns", list(column(), 0, 1'000),
+      held_key({"data.columns", set_by::anybody, hold::on_resume, scope::programs_too},
+               list(column(), 0, 1'000),
                "Selects and types columns, by name or by number from 1. `[age, sex]` uses only "
                "these columns; `[-name]` excludes one; `[class: text]` sets a type; `[height: "
                "0.01]` multiplies by a unit factor; `\"*\"` stands for all other columns.",
                member, [](auto& d) -> decltype(&d.columns) { return &d.columns; }));
   all.push_back(
-      held_key("data.given", list(given_scale(), 0, 1'000),
+      held_key({"data.given", set_by::anybody, hold::on_resume, scope::training},
+               list(given_scale(), 0, 1'000),
                "With `data.scale: given`: the mean and standard deviation of each column, such as "
                "`[age: [40, 12]]`. Columns that are not listed are not scaled.",
                member, [](auto& d) -> decltype(&d.given) { return &d.given; }));
-  all.push_back(held_key("data.separator",
+  all.push_back(held_key({"data.separator", set_by::request, hold::on_resume, scope::programs_too},
                          sign({{"auto", '\0'},
                                {"comma", ','},
                                {"semicolon", ';'},
@@ -72,29 +78,32 @@ void add_table(std::vector<key>& all) {
                                {"blanks", ' '}}),
                          "The column delimiter, by name or as the character itself.", member,
                          [](auto& d) -> decltype(&d.separator) { return &d.separator; }));
-  all.push_back(held_key("data.decimal", sign({{"auto", '\0'}, {"point", '.'}, {"comma", ','}}),
+  all.push_back(held_key({"data.decimal", set_by::request, hold::on_resume, scope::programs_too},
+                         sign({{"auto", '\0'}, {"point", '.'}, {"comma", ','}}),
                          "The decimal separator. The other character is the thousands separator.",
                          member, [](auto& d) -> decltype(&d.decimal) { return &d.decimal; }));
   all.push_back(held_key(
-      "data.header",
+      {"data.header", set_by::request, hold::on_resume, scope::programs_too},
       one_of<first_row>(
           {{"auto", first_row::found_out}, {"true", first_row::names}, {"false", first_row::data}}),
       "Whether the first row contains the column names.", member,
       [](auto& d) -> decltype(&d.header) { return &d.header; }));
-  all.push_back(held_key("data.encoding", text(40, true),
+  all.push_back(held_key({"data.encoding", set_by::request, hold::on_resume, scope::programs_too},
+                         text(40, true),
                          "The character encoding, by its iconv name (`utf-8`, `windows-1252`). If "
                          "empty, it is detected.",
                          member, [](auto& d) -> decltype(&d.encoding) { return &d.encoding; }));
-  all.push_back(
-      held_key("data.sheet", text(256, true),
-               "The sheet of an .xlsx file, by name or number. If empty, the first sheet is used.",
-               member, [](auto& d) -> decltype(&d.sheet) { return &d.sheet; }));
+  all.push_back(held_key(
+      {"data.sheet", set_by::request, hold::on_resume, scope::programs_too}, text(256, true),
+      "The sheet of an .xlsx file, by name or number. If empty, the first sheet is used.", member,
+      [](auto& d) -> decltype(&d.sheet) { return &d.sheet; }));
 }
 
 void add_data(std::vector<key>& all) {
   constexpr auto member = &swarm_options::data;
   all.push_back(choice_key<dataset::options>(
-      "data.kind", "The format of the data set.", [](swarm_options& o) { return &o.data; },
+      {"data.kind", set_by::anybody, hold::on_resume, scope::programs_too},
+      "The format of the data set.", [](swarm_options& o) { return &o.data; },
       kind<dataset::digits>{"digits",
                             "synthetic 28 × 28 images of the ten digits, generated from the seed"},
       kind<dataset::idx>{"idx", "four IDX files as in MNIST, plain or gzipped"},
@@ -105,37 +114,43 @@ void add_data(std::vector<key>& all) {
       kind<dataset::text>{"text", "a text file, for next-token prediction"},
       kind<dataset::sentences>{
           "sentences", "a table with a text and its class in each row, for text classification"}));
-  all.push_back(held_key("data.length", whole<std::size_t>(2, 4096),
-                         "The context length, in tokens.", member,
+  all.push_back(held_key({"data.length", set_by::anybody, hold::on_resume, scope::training},
+                         whole<std::size_t>(2, 4096), "The context length, in tokens.", member,
                          [](auto& d) -> decltype(&d.length) { return &d.length; }));
-  all.push_back(held_key("data.vocabulary", whole<std::size_t>(256, 65'536),
+  all.push_back(held_key({"data.vocabulary", set_by::anybody, hold::on_resume, scope::training},
+                         whole<std::size_t>(256, 65'536),
                          "The vocabulary size for byte-pair encoding: the 256 byte values plus the "
                          "most frequent pairs.",
                          member, [](auto& d) -> decltype(&d.vocabulary) { return &d.vocabulary; }));
-  all.push_back(held_key("data.tokenizer", path(true),
+  all.push_back(held_key({"data.tokenizer", set_by::file, hold::on_resume, scope::training},
+                         path(true),
                          "A Hugging Face folder or a run directory whose tokenizer encodes the "
                          "text. Default: that of `model.folder` or `--start-from`, if it has one.",
                          member, [](auto& d) -> decltype(&d.tokenizer) { return &d.tokenizer; }));
-  all.push_back(held_key("data.samples", whole<std::size_t>(10, optimizers::digit_samples_max),
+  all.push_back(held_key({"data.samples", set_by::request, hold::on_resume, scope::training},
+                         whole<std::size_t>(10, optimizers::digit_samples_max),
                          "The total number of images, including the test set.", member,
                          [](auto& d) -> decltype(&d.samples) { return &d.samples; }));
-  all.push_back(held_key("data.side", whole<std::size_t>(1, 1024),
+  all.push_back(held_key({"data.side", set_by::anybody, hold::on_resume, scope::training},
+                         whole<std::size_t>(1, 1024),
                          "The width and height, in pixels, to which images are resized by area "
                          "averaging. At most 28 for `digits`.",
                          member, [](auto& d) -> decltype(&d.side) { return &d.side; }));
-  all.push_back(held_key("data.colour", flag(),
+  all.push_back(held_key({"data.colour", set_by::anybody, hold::on_resume, scope::training}, flag(),
                          "Use the red, green and blue channels as inputs instead of greyscale.",
                          member, [](auto& d) -> decltype(&d.colour) { return &d.colour; }));
   add_data_files(all);
-  all.push_back(held_key("data.test_fraction", real<double>({0, 1, true, true}),
+  all.push_back(held_key({"data.test_fraction", set_by::anybody, hold::on_resume, scope::training},
+                         real<double>({0, 1, true, true}),
                          "The fraction of the examples that is held out as the test set.", member,
                          [](auto& d) -> decltype(&d.test_fraction) { return &d.test_fraction; }));
-  all.push_back(held_key("data.regression", flag(),
+  all.push_back(held_key({"data.regression", set_by::anybody, hold::on_resume, scope::training},
+                         flag(),
                          "Treat the targets as real numbers (regression) instead of classes.",
                          member, [](auto& d) -> decltype(&d.regression) { return &d.regression; }));
   using dataset::scaling;
   all.push_back(
-      held_key("data.scale",
+      held_key({"data.scale", set_by::anybody, hold::on_resume, scope::training},
                one_of<scaling>({{"none", scaling::none},
                                 {"standard", scaling::standard},
                                 {"range", scaling::range},
@@ -153,8 +168,8 @@ void add_data(std::vector<key>& all) {
 void add_partition(std::vector<key>& all) {
   constexpr auto member = &swarm_options::partition;
   all.push_back(choice_key<partition::options>(
-      "data.partition.kind", "The partitioning scheme.",
-      [](swarm_options& o) { return &o.partition; },
+      {"data.partition.kind", set_by::request, hold::on_resume, scope::training},
+      "The partitioning scheme.", [](swarm_options& o) { return &o.partition; },
       kind<partition::iid>{"iid", "IID: the examples are shuffled and split evenly"},
       kind<partition::dirichlet>{
           "dirichlet", "non-IID label skew: each class is split in Dirichlet(`alpha`) proportions"},
@@ -166,18 +181,24 @@ void add_partition(std::vector<key>& all) {
       kind<partition::resampled>{
           "resampled",
           "each node samples `examples` with replacement, so nodes may outnumber examples"}));
-  all.push_back(held_key("data.partition.alpha", real<double>({0, 1e6, true}),
-                         "The Dirichlet concentration. Smaller values give a more skewed split.",
-                         member, [](auto& p) -> decltype(&p.alpha) { return &p.alpha; }));
-  all.push_back(held_key("data.partition.labels", whole<std::size_t>(1, 1'000'000),
-                         "The number of classes per node.", member,
-                         [](auto& p) -> decltype(&p.labels) { return &p.labels; }));
-  all.push_back(held_key("data.partition.examples", whole<std::size_t>(1, count_max),
-                         "The number of examples that each node samples.", member,
-                         [](auto& p) -> decltype(&p.examples) { return &p.examples; }));
-  all.push_back(held_key("data.partition.classes", whole<std::size_t>(0, 1'000'000),
-                         "The number of classes that each node samples from. 0 means all.", member,
-                         [](auto& p) -> decltype(&p.classes) { return &p.classes; }));
+  all.push_back(
+      held_key({"data.partition.alpha", set_by::request, hold::on_resume, scope::training},
+               real<double>({0, 1e6, true}),
+               "The Dirichlet concentration. Smaller values give a more skewed split.", member,
+               [](auto& p) -> decltype(&p.alpha) { return &p.alpha; }));
+  all.push_back(
+      held_key({"data.partition.labels", set_by::request, hold::on_resume, scope::training},
+               whole<std::size_t>(1, 1'000'000), "The number of classes per node.", member,
+               [](auto& p) -> decltype(&p.labels) { return &p.labels; }));
+  all.push_back(
+      held_key({"data.partition.examples", set_by::request, hold::on_resume, scope::training},
+               whole<std::size_t>(1, count_max), "The number of examples that each node samples.",
+               member, [](auto& p) -> decltype(&p.examples) { return &p.examples; }));
+  all.push_back(
+      held_key({"data.partition.classes", set_by::request, hold::on_resume, scope::training},
+               whole<std::size_t>(0, 1'000'000),
+               "The number of classes that each node samples from. 0 means all.", member,
+               [](auto& p) -> decltype(&p.classes) { return &p.classes; }));
 }
 
 }  // namespace

@@ -32,7 +32,8 @@ value<std::size_t> units() {
 void add_model(std::vector<key>& all) {
   constexpr auto member = &swarm_options::model;
   all.push_back(choice_key<model::options>(
-      "model.kind", "The model architecture.", [](swarm_options& o) { return &o.model; },
+      {"model.kind", set_by::anybody, hold::all_hosts, scope::training}, "The model architecture.",
+      [](swarm_options& o) { return &o.model; },
       kind<model::linear>{"linear", "linear regression: one output, squared loss"},
       kind<model::softmax>{"softmax", "multinomial logistic regression"},
       kind<model::mlp>{"mlp", "multilayer perceptron with softmax cross-entropy loss"},
@@ -51,44 +52,48 @@ void add_model(std::vector<key>& all) {
       kind<model::pretrained>{
           "pretrained",
           "a language model with the layers, weights and tokenizer of `model.folder`"}));
-  all.push_back(held_key("model.folder", path(true),
+  all.push_back(held_key({"model.folder", set_by::file, hold::on_resume, scope::training},
+                         path(true),
                          "A Hugging Face folder of GPT-2, or the run directory of a model that was "
                          "fine-tuned from one. `--start-from` takes precedence.",
                          member, [](auto& m) -> decltype(&m.folder) { return &m.folder; }));
-  all.push_back(held_key("model.lora", whole<std::size_t>(0, 4'096),
+  all.push_back(held_key({"model.lora", set_by::request, hold::all_hosts, scope::training},
+                         whole<std::size_t>(0, 4'096),
                          "If not 0, the rank of LoRA adapters added to the feed-forward layers. "
                          "Set `strategy.trainable: [lora_]` to train and send only these.",
                          member, [](auto& m) -> decltype(&m.lora) { return &m.lora; }));
   all.push_back(
-      held_key("model.path", path(),
+      held_key({"model.path", set_by::file, hold::on_resume, scope::training}, path(),
                "The TorchScript file. Requires a build with LibTorch (`-DSTARLING_TORCH=ON`).",
                member, [](auto& m) -> decltype(&m.path) { return &m.path; }));
   all.back().required = true;
-  all.push_back(held_key("model.recompute", flag(),
+  all.push_back(held_key({"model.recompute", set_by::anybody, hold::all_hosts, scope::training},
+                         flag(),
                          "Gradient checkpointing: recompute activations in the backward pass "
                          "instead of storing them. Uses less memory and a third more computation.",
                          member, [](auto& m) -> decltype(&m.recompute) { return &m.recompute; }));
-  all.push_back(held_key("model.stack", list(text(64, false), 0, 1'000),
+  all.push_back(held_key({"model.stack", set_by::anybody, hold::all_hosts, scope::training},
+                         list(text(64, false), 0, 1'000),
                          std::string("The layers, in order: ") + optimizers::layer_words +
                              ". If UNITS is `auto`, it is the number of classes.",
                          member, [](auto& m) -> decltype(&m.stack) { return &m.stack; }));
-  all.push_back(held_key("model.embedder", path(true),
-                         "The ONNX model used by the `embed_text onnx` layer.", member,
+  all.push_back(held_key({"model.embedder", set_by::file, hold::on_resume, scope::training},
+                         path(true), "The ONNX model used by the `embed_text onnx` layer.", member,
                          [](auto& m) -> decltype(&m.embedder) { return &m.embedder; }));
   using model::precision;
   all.push_back(held_key(
-      "model.precision",
+      {"model.precision", set_by::anybody, hold::all_hosts, scope::training},
       one_of<precision>(
           {{"fp32", precision::fp32}, {"fp16", precision::fp16}, {"bf16", precision::bf16}}),
       "Mixed precision: the number format of activations and their gradients during training. "
       "With `bf16`, products with weights also use it if the processor has AVX-512 BF16.",
       member, [](auto& m) -> decltype(&m.precision) { return &m.precision; }));
-  all.push_back(
-      held_key("model.layers", list(units(), 2, 64),
-               "Layer sizes: inputs, hidden layers, outputs. `auto` takes the size from the data. "
-               "With a table, the first and last size always come from the data.",
-               member, [](auto& m) -> decltype(&m.layers) { return &m.layers; }));
-  all.push_back(held_key("model.hidden",
+  all.push_back(held_key(
+      {"model.layers", set_by::anybody, hold::all_hosts, scope::training}, list(units(), 2, 64),
+      "Layer sizes: inputs, hidden layers, outputs. `auto` takes the size from the data. "
+      "With a table, the first and last size always come from the data.",
+      member, [](auto& m) -> decltype(&m.layers) { return &m.layers; }));
+  all.push_back(held_key({"model.hidden", set_by::anybody, hold::all_hosts, scope::training},
                          one_of<model::activation>({{"relu", model::activation::relu},
                                                     {"tanh", model::activation::tanh}}),
                          "The activation function of the hidden layers.", member,
@@ -98,7 +103,8 @@ void add_model(std::vector<key>& all) {
 void add_steps(std::vector<key>& all) {
   constexpr auto member = &swarm_options::strategy;
   all.push_back(choice_key<strategy::options>(
-      "strategy.kind", "The local optimizer.", [](swarm_options& o) { return &o.strategy; },
+      {"strategy.kind", set_by::anybody, hold::on_resume, scope::training}, "The local optimizer.",
+      [](swarm_options& o) { return &o.strategy; },
       kind<strategy::sgd>{"sgd", "local stochastic gradient descent"},
       kind<strategy::adam>{"adam", "local Adam"},
       kind<strategy::adamw>{"adamw", "local Adam with decoupled weight decay"},
@@ -128,28 +134,34 @@ void add_steps(std::vector<key>& all) {
       kind<strategy::ppo>{"ppo", "proximal policy optimization"},
       kind<strategy::decision_transformer>{
           "decision_transformer", "a transformer that learns actions from logged episodes"}));
-  all.push_back(held_key("strategy.learning_rate", real<float>({0, float_max, true}),
-                         "The learning rate (step size).", member,
-                         [](auto& s) -> decltype(&s.learning_rate) { return &s.learning_rate; }));
-  all.push_back(held_key("strategy.mu", real<float>({0, float_max}),
+  all.push_back(
+      held_key({"strategy.learning_rate", set_by::anybody, hold::on_resume, scope::training},
+               real<float>({0, float_max, true}), "The learning rate (step size).", member,
+               [](auto& s) -> decltype(&s.learning_rate) { return &s.learning_rate; }));
+  all.push_back(held_key({"strategy.mu", set_by::anybody, hold::on_resume, scope::training},
+                         real<float>({0, float_max}),
                          "The weight of the proximal term: mu / 2 · ‖w - x‖² is added to the loss, "
                          "where x is the last aggregated model.",
                          member, [](auto& s) -> decltype(&s.mu) { return &s.mu; }));
-  all.push_back(held_key("strategy.momentum", real<float>({0, 1, false, true}),
-                         "The momentum factor.", member,
+  all.push_back(held_key({"strategy.momentum", set_by::anybody, hold::on_resume, scope::training},
+                         real<float>({0, 1, false, true}), "The momentum factor.", member,
                          [](auto& s) -> decltype(&s.momentum) { return &s.momentum; }));
-  all.push_back(held_key("strategy.beta1", real<float>({0, 1, false, true}),
+  all.push_back(held_key({"strategy.beta1", set_by::anybody, hold::on_resume, scope::training},
+                         real<float>({0, 1, false, true}),
                          "The decay rate of the first moment estimate.", member,
                          [](auto& s) -> decltype(&s.beta1) { return &s.beta1; }));
-  all.push_back(held_key("strategy.beta2", real<float>({0, 1, false, true}),
+  all.push_back(held_key({"strategy.beta2", set_by::anybody, hold::on_resume, scope::training},
+                         real<float>({0, 1, false, true}),
                          "The decay rate of the second moment estimate.", member,
                          [](auto& s) -> decltype(&s.beta2) { return &s.beta2; }));
-  all.push_back(held_key("strategy.epsilon", real<float>({0, 1, true}),
+  all.push_back(held_key({"strategy.epsilon", set_by::anybody, hold::on_resume, scope::training},
+                         real<float>({0, 1, true}),
                          "A term added to the denominator for numerical stability.", member,
                          [](auto& s) -> decltype(&s.epsilon) { return &s.epsilon; }));
-  all.push_back(held_key("strategy.weight_decay", real<float>({0, float_max}),
-                         "The weight decay coefficient.", member,
-                         [](auto& s) -> decltype(&s.weight_decay) { return &s.weight_decay; }));
+  all.push_back(
+      held_key({"strategy.weight_decay", set_by::anybody, hold::on_resume, scope::training},
+               real<float>({0, float_max}), "The weight decay coefficient.", member,
+               [](auto& s) -> decltype(&s.weight_decay) { return &s.weight_decay; }));
 }
 
 /// Words, of which those that name a file beside the swarm file stand for that.
@@ -173,49 +185,57 @@ value<std::vector<std::string>> command() {
 
 void add_work(std::vector<key>& all) {
   constexpr auto member = &swarm_options::strategy;
-  all.push_back(held_key("strategy.command", command(),
+  all.push_back(held_key({"strategy.command", set_by::file, hold::on_resume, scope::training},
+                         command(),
                          "The training program and its arguments, such as `[python3, train.py]`. "
                          "It provides its own model and data, and is started once per node. File "
                          "names are looked up in the directory of the swarm file.",
                          member, [](auto& s) -> decltype(&s.command) { return &s.command; }));
   all.back().required = true;
   all.push_back(held_key(
-      "strategy.answer_within", duration(std::chrono::microseconds(0)),
+      {"strategy.answer_within", set_by::request, hold::on_resume, scope::training},
+      duration(std::chrono::microseconds(0)),
       "A program that does not respond within this time is restarted. 0 disables the timeout.",
       member, [](auto& s) -> decltype(&s.answer_within) { return &s.answer_within; }));
-  all.push_back(held_key("strategy.batch", whole<std::size_t>(1, count_max),
-                         "The batch size: examples per step.", member,
-                         [](auto& s) -> decltype(&s.work.batch) { return &s.work.batch; }));
+  all.push_back(held_key({"strategy.batch", set_by::anybody, hold::on_resume, scope::training},
+                         whole<std::size_t>(1, count_max), "The batch size: examples per step.",
+                         member, [](auto& s) -> decltype(&s.work.batch) { return &s.work.batch; }));
   all.push_back(held_key(
-      "strategy.local_steps", whole<std::size_t>(1, count_max),
+      {"strategy.local_steps", set_by::anybody, hold::on_resume, scope::training},
+      whole<std::size_t>(1, count_max),
       "The number of local steps per round; in reinforcement learning, environment steps.", member,
       [](auto& s) -> decltype(&s.work.local_steps) { return &s.work.local_steps; }));
   all.push_back(held_key(
-      "strategy.local_epochs", whole<std::size_t>(0, count_max),
+      {"strategy.local_epochs", set_by::anybody, hold::on_resume, scope::training},
+      whole<std::size_t>(0, count_max),
       "The number of passes over the node's data per round. If not 0, it replaces `local_steps`.",
       member, [](auto& s) -> decltype(&s.work.local_epochs) { return &s.work.local_epochs; }));
   all.push_back(held_key(
-      "strategy.micro_batches", whole<std::size_t>(1, 1'024),
+      {"strategy.micro_batches", set_by::anybody, hold::on_resume, scope::training},
+      whole<std::size_t>(1, 1'024),
       "Gradient accumulation: each batch is split into this many micro-batches, which saves "
       "memory. They run in parallel if threads are free.",
       member, [](auto& s) -> decltype(&s.work.micro_batches) { return &s.work.micro_batches; }));
   all.push_back(
-      held_key("strategy.clip", real<float>({0, float_max}),
+      held_key({"strategy.clip", set_by::anybody, hold::on_resume, scope::training},
+               real<float>({0, float_max}),
                "Gradient clipping: the maximum L2 norm of a gradient. 0 disables clipping.", member,
                [](auto& s) -> decltype(&s.work.clip) { return &s.work.clip; }));
   all.push_back(
-      held_key("strategy.trainable", list(text(256, false), 0, 1'000),
+      held_key({"strategy.trainable", set_by::anybody, hold::all_hosts, scope::training},
+               list(text(256, false), 0, 1'000),
                "Substrings of parameter names in `model.safetensors`, such as `[lora_]`. Only "
                "matching parameters are trained and sent. An empty list selects all.",
                member, [](auto& s) -> decltype(&s.work.trainable) { return &s.work.trainable; }));
   all.push_back(held_key(
-      "strategy.class_weights", class_weighting(),
+      {"strategy.class_weights", set_by::anybody, hold::on_resume, scope::training},
+      class_weighting(),
       "Class weights for the training loss: a list such as `[fraud: 20]` (other classes have "
       "weight 1), or `balanced`, which gives all classes the same total weight.",
       member, [](auto& s) -> decltype(&s.work.class_weights) { return &s.work.class_weights; }));
   using strategy::device;
   all.push_back(held_key(
-      "strategy.device",
+      {"strategy.device", set_by::request, hold::free, scope::training},
       one_of<device>({{"cpu", device::cpu}, {"opencl", device::opencl}, {"cuda", device::cuda}}),
       "The device that computes large matrix products. It may differ between hosts.", member,
       [](auto& s) -> decltype(&s.work.device) { return &s.work.device; }));
@@ -226,34 +246,38 @@ void add_schedule(std::vector<key>& all) {
   using schedule = strategy::rate_schedule;
   using shape = enum schedule::shape;
   all.push_back(held_key(
-      "strategy.schedule",
+      {"strategy.schedule", set_by::anybody, hold::on_resume, scope::training},
       one_of<shape>(
           {{"constant", shape::constant}, {"step", shape::step}, {"cosine", shape::cosine}}),
       "The learning rate schedule over the rounds: constant, step decay or cosine annealing.",
       member, [](auto& s) -> decltype(&s.work.schedule.shape) { return &s.work.schedule.shape; }));
   all.push_back(held_key(
-      "strategy.step_size", whole<std::uint64_t>(1, count_max),
+      {"strategy.step_size", set_by::anybody, hold::on_resume, scope::training},
+      whole<std::uint64_t>(1, count_max),
       "Step schedule: the number of rounds between two decays by `gamma`.", member,
       [](auto& s) -> decltype(&s.work.schedule.step_size) { return &s.work.schedule.step_size; }));
-  all.push_back(
-      held_key("strategy.gamma", real<float>({0, 1, true}),
-               "Step schedule: the factor by which the learning rate decays.", member,
-               [](auto& s) -> decltype(&s.work.schedule.gamma) { return &s.work.schedule.gamma; }));
   all.push_back(held_key(
-      "strategy.t_max", whole<std::uint64_t>(0, count_max),
+      {"strategy.gamma", set_by::anybody, hold::on_resume, scope::training},
+      real<float>({0, 1, true}), "Step schedule: the factor by which the learning rate decays.",
+      member, [](auto& s) -> decltype(&s.work.schedule.gamma) { return &s.work.schedule.gamma; }));
+  all.push_back(held_key(
+      {"strategy.t_max", set_by::anybody, hold::on_resume, scope::training},
+      whole<std::uint64_t>(0, count_max),
       "Cosine schedule: the round in which the learning rate reaches `eta_min`. 0 means "
       "`rounds.max`.",
       member, [](auto& s) -> decltype(&s.work.schedule.t_max) { return &s.work.schedule.t_max; }));
   all.push_back(held_key(
-      "strategy.eta_min", real<float>({0, float_max}),
-      "Cosine schedule: the minimum learning rate.", member,
+      {"strategy.eta_min", set_by::anybody, hold::on_resume, scope::training},
+      real<float>({0, float_max}), "Cosine schedule: the minimum learning rate.", member,
       [](auto& s) -> decltype(&s.work.schedule.eta_min) { return &s.work.schedule.eta_min; }));
-  all.push_back(held_key("strategy.warmup_rounds", whole<std::uint64_t>(0, count_max),
-                         "The number of warm-up rounds, during which the learning rate rises to "
-                         "its full value. The schedule starts after them.",
-                         member, [](auto& s) -> decltype(&s.work.schedule.warmup_rounds) {
-                           return &s.work.schedule.warmup_rounds;
-                         }));
+  all.push_back(
+      held_key({"strategy.warmup_rounds", set_by::anybody, hold::on_resume, scope::training},
+               whole<std::uint64_t>(0, count_max),
+               "The number of warm-up rounds, during which the learning rate rises to "
+               "its full value. The schedule starts after them.",
+               member, [](auto& s) -> decltype(&s.work.schedule.warmup_rounds) {
+                 return &s.work.schedule.warmup_rounds;
+               }));
 }
 
 }  // namespace

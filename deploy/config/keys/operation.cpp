@@ -57,48 +57,56 @@ value<std::vector<population_options::relocation>> moves() {
 }
 
 void add_population(std::vector<key>& all) {
-  all.push_back(make_key("population.spawn", events("The first round in which it runs."),
+  all.push_back(make_key({"population.spawn", set_by::request, hold::on_resume, scope::training},
+                         events("The first round in which it runs."),
                          "Particles that start during the run. Their nodes are idle until then.",
                          [](auto& o) { return &o.population.spawn; }));
-  all.push_back(make_key("population.retire", events("The first round in which it no longer runs."),
+  all.push_back(make_key({"population.retire", set_by::request, hold::on_resume, scope::training},
+                         events("The first round in which it no longer runs."),
                          "Particles that stop during the run.",
                          [](auto& o) { return &o.population.retire; }));
-  all.push_back(make_key("population.move", moves(),
-                         "Particles that migrate to another node, with all their state.",
+  all.push_back(make_key({"population.move", set_by::request, hold::on_resume, scope::training},
+                         moves(), "Particles that migrate to another node, with all their state.",
                          [](auto& o) { return &o.population.move; }));
-  all.push_back(make_key("checkpoint.every", whole<std::uint64_t>(0, count_max),
+  all.push_back(make_key({"checkpoint.every", set_by::anybody, hold::free, scope::programs_too},
+                         whole<std::uint64_t>(0, count_max),
                          "The number of rounds between checkpoints. 0 disables checkpoints.",
                          [](auto& o) { return &o.checkpoint.every; }));
-  all.push_back(make_key("checkpoint.path", path(true),
+  all.push_back(make_key({"checkpoint.path", set_by::file, hold::free, scope::programs_too},
+                         path(true),
                          "The file that holds the latest checkpoint, for `starling run --resume`.",
                          [](auto& o) { return &o.checkpoint.path; }));
-  all.push_back(make_key("checkpoint.key", path(true),
+  all.push_back(make_key({"checkpoint.key", set_by::file, hold::free, scope::programs_too},
+                         path(true),
                          "The key file that encrypts the checkpoint, created by `starling keygen "
                          "--checkpoint`. If empty, no key is used.",
                          [](auto& o) { return &o.checkpoint.key; }));
-  all.push_back(make_key("checkpoint.passphrase", path(true),
+  all.push_back(make_key({"checkpoint.passphrase", set_by::file, hold::free, scope::programs_too},
+                         path(true),
                          "An alternative to `key`: a file whose first line is the passphrase that "
                          "encrypts the checkpoint. Only its owner may have access to it.",
                          [](auto& o) { return &o.checkpoint.passphrase; }));
 }
 
 void add_compliance(std::vector<key>& all) {
-  all.push_back(make_key("compliance.encrypt", flag(),
+  all.push_back(make_key({"compliance.encrypt", set_by::file, hold::free, scope::training}, flag(),
                          "Encrypt the report directory, checkpoints, `--json`, `--evidence` and "
                          "`--outgoing`. It needs `key` or `passphrase`.",
                          [](auto& o) { return &o.compliance.encrypt; }));
-  all.push_back(make_key("compliance.key", path(true),
+  all.push_back(make_key({"compliance.key", set_by::file, hold::free, scope::training}, path(true),
                          "The key file for `encrypt`, created by `starling keygen --checkpoint`. "
                          "Each host has its own.",
                          [](auto& o) { return &o.compliance.key; }));
-  all.push_back(make_key("compliance.passphrase", path(true),
+  all.push_back(make_key({"compliance.passphrase", set_by::file, hold::free, scope::training},
+                         path(true),
                          "An alternative to `key`: a file whose first line is the passphrase. Only "
                          "its owner may have access to it.",
                          [](auto& o) { return &o.compliance.passphrase; }));
-  all.push_back(make_key("compliance.log_access", flag(),
+  all.push_back(make_key({"compliance.log_access", set_by::file, hold::free, scope::training},
+                         flag(),
                          "Record each use of the data in the audit log. It needs `--report`.",
                          [](auto& o) { return &o.compliance.log_access; }));
-  all.push_back(make_key("compliance.retention_days",
+  all.push_back(make_key({"compliance.retention_days", set_by::file, hold::free, scope::training},
                          whole<std::size_t>(0, actors::retention_days_max),
                          "The days after the end of a run from which `starling expire` deletes "
                          "the files in its `--report` directory. With 0, they never expire.",
@@ -106,23 +114,29 @@ void add_compliance(std::vector<key>& all) {
 }
 
 void add_faults(std::vector<key>& all) {
-  all.push_back(make_key("faults.absent", fraction<double>(),
+  all.push_back(make_key({"faults.absent", set_by::request, hold::on_resume, scope::training},
+                         fraction<double>(),
                          "The fraction of the nodes that drops out, sampled in each round.",
                          [](auto& o) { return &o.faults.absent; }));
-  all.push_back(make_key("faults.work", duration(std::chrono::microseconds(0)),
+  all.push_back(make_key({"faults.work", set_by::request, hold::on_resume, scope::training},
+                         duration(std::chrono::microseconds(0)),
                          "The simulated duration of a round's local training. On virtual time, "
                          "asynchronous peers and adversaries that race a quorum need a positive "
                          "duration; for them, `0s` means 10ms or the link latency.",
                          [](auto& o) { return &o.faults.work; }));
-  all.push_back(make_key("faults.slow", whole<std::size_t>(0, nodes_max),
+  all.push_back(make_key({"faults.slow", set_by::request, hold::on_resume, scope::training},
+                         whole<std::size_t>(0, nodes_max),
                          "The number of slow nodes (stragglers), counted from node 0.",
                          [](auto& o) { return &o.faults.slow; }));
-  all.push_back(make_key("faults.slow_factor", real<double>({1, 1e6}),
+  all.push_back(make_key({"faults.slow_factor", set_by::request, hold::on_resume, scope::training},
+                         real<double>({1, 1e6}),
                          "How many times longer a slow node takes to train.",
                          [](auto& o) { return &o.faults.slow_factor; }));
-  all.push_back(make_key("faults.absences", absences(), "Scheduled absences of individual nodes.",
+  all.push_back(make_key({"faults.absences", set_by::request, hold::on_resume, scope::training},
+                         absences(), "Scheduled absences of individual nodes.",
                          [](auto& o) { return &o.faults.absences; }));
-  all.push_back(make_key("faults.crashes", crashes(), "Scheduled crashes of individual nodes.",
+  all.push_back(make_key({"faults.crashes", set_by::request, hold::on_resume, scope::training},
+                         crashes(), "Scheduled crashes of individual nodes.",
                          [](auto& o) { return &o.faults.crashes; }));
 }
 
@@ -134,33 +148,40 @@ std::vector<key> operation_keys() {
   add_compliance(all);
   add_faults(all);
   all.push_back(
-      make_key("evaluation.every", whole<std::uint64_t>(0, count_max),
+      make_key({"evaluation.every", set_by::anybody, hold::free, scope::training},
+               whole<std::uint64_t>(0, count_max),
                "The number of rounds between evaluations. 0 evaluates only after the last round.",
                [](auto& o) { return &o.evaluation.every; }));
-  all.push_back(make_key("evaluation.samples", whole<std::size_t>(0, count_max),
+  all.push_back(make_key({"evaluation.samples", set_by::anybody, hold::free, scope::training},
+                         whole<std::size_t>(0, count_max),
                          "Evaluate on the first this many examples of the test set. 0 uses all.",
                          [](auto& o) { return &o.evaluation.samples; }));
-  all.push_back(make_key("evaluation.alone", flag(),
+  all.push_back(make_key({"evaluation.alone", set_by::anybody, hold::free, scope::training}, flag(),
                          "After the run, each node trains for as many rounds on its own data "
                          "alone. The report shows both models' figures at each node.",
                          [](auto& o) { return &o.evaluation.alone; }));
-  all.push_back(make_key("evaluation.threshold", real<float>({0, 1, false, true}),
+  all.push_back(make_key({"evaluation.threshold", set_by::anybody, hold::free, scope::training},
+                         real<float>({0, 1, false, true}),
                          "The decision threshold: the positive class is predicted if its "
                          "probability is at least this. It applies to the run's accuracy and to "
                          "the saved model. 0 predicts the most probable class.",
                          [](auto& o) { return &o.evaluation.threshold; }));
-  all.push_back(make_key("evaluation.positive", text(256, true),
+  all.push_back(make_key({"evaluation.positive", set_by::anybody, hold::free, scope::training},
+                         text(256, true),
                          "The positive class for the threshold and the precision-recall curve. If "
                          "empty, the threshold applies to the class `1`, `true` or `yes`.",
                          [](auto& o) { return &o.evaluation.positive; }));
   all.push_back(
-      make_key("supervision.restarts_max", whole<std::size_t>(0, count_max),
+      make_key({"supervision.restarts_max", set_by::request, hold::free, scope::training},
+               whole<std::size_t>(0, count_max),
                "The maximum number of restarts of one node within `window`. One more ends the run.",
                [](auto& o) { return &o.supervision.restarts_max; }));
-  all.push_back(make_key("supervision.window", duration(std::chrono::microseconds(1)),
+  all.push_back(make_key({"supervision.window", set_by::request, hold::free, scope::training},
+                         duration(std::chrono::microseconds(1)),
                          "The period over which restarts are counted.",
                          [](auto& o) { return &o.supervision.window; }));
-  all.push_back(make_key("heartbeat.interval", duration(std::chrono::microseconds(0)),
+  all.push_back(make_key({"heartbeat.interval", set_by::request, hold::on_resume, scope::training},
+                         duration(std::chrono::microseconds(0)),
                          "The interval between heartbeats, which keep a slow node from being "
                          "treated as failed. `0s` disables them.",
                          [](auto& o) { return &o.heartbeat.interval; }));

@@ -10,12 +10,13 @@ namespace starling::deploy {
 namespace {
 
 void add_swarm(std::vector<key>& all) {
-  all.push_back(make_key("swarm.name", text(64, false),
-                         "The name of the swarm in reports and metrics.",
+  all.push_back(make_key({"swarm.name", set_by::request, hold::all_hosts, scope::programs_too},
+                         text(64, false), "The name of the swarm in reports and metrics.",
                          [](auto& o) { return &o.name; }));
-  all.push_back(make_key("swarm.nodes", whole<std::size_t>(1, nodes_max), "The number of nodes.",
+  all.push_back(make_key({"swarm.nodes", set_by::anybody, hold::all_hosts, scope::programs_too},
+                         whole<std::size_t>(1, nodes_max), "The number of nodes.",
                          [](auto& o) { return &o.nodes; }));
-  all.push_back(make_key("swarm.seed",
+  all.push_back(make_key({"swarm.seed", set_by::anybody, hold::all_hosts, scope::programs_too},
                          whole<std::uint64_t>(0, std::numeric_limits<std::uint64_t>::max()),
                          "The random seed. All randomness in a run derives from it.",
                          [](auto& o) { return &o.seed; }));
@@ -24,7 +25,8 @@ void add_swarm(std::vector<key>& all) {
 void add_topology(std::vector<key>& all) {
   constexpr auto member = &swarm_options::topology;
   all.push_back(choice_key<topology::options>(
-      "topology.kind", "The communication graph.", [](swarm_options& o) { return &o.topology; },
+      {"topology.kind", set_by::anybody, hold::all_hosts, scope::programs_too},
+      "The communication graph.", [](swarm_options& o) { return &o.topology; },
       kind<topology::gossip>{"gossip",
                              "in each round, every node sends to `fanout` randomly sampled nodes"},
       kind<topology::ring>{"ring", "every node sends to its two neighbours on a ring"},
@@ -42,44 +44,51 @@ void add_topology(std::vector<key>& all) {
       kind<topology::edges>{"edges", "a graph read from an edge list"},
       kind<topology::pairs>{"pairs", "the nodes are paired at random in each round"}));
   all.push_back(
-      held_key("topology.fanout", whole<std::size_t>(1, 1'000'000),
+      held_key({"topology.fanout", set_by::anybody, hold::all_hosts, scope::training},
+               whole<std::size_t>(1, 1'000'000),
                "The number of nodes that each node sends to per round. It must be less than "
                "`swarm.nodes`; with one or two nodes, the default means all other nodes.",
                member, [](auto& t) -> decltype(&t.fanout) { return &t.fanout; }));
-  all.push_back(held_key("topology.pull", flag(),
-                         "Push-pull gossip: each receiver replies with its own update.", member,
-                         [](auto& t) -> decltype(&t.pull) { return &t.pull; }));
-  all.push_back(held_key("topology.adaptive", flag(),
+  all.push_back(held_key({"topology.pull", set_by::anybody, hold::all_hosts, scope::training},
+                         flag(), "Push-pull gossip: each receiver replies with its own update.",
+                         member, [](auto& t) -> decltype(&t.pull) { return &t.pull; }));
+  all.push_back(held_key({"topology.adaptive", set_by::anybody, hold::all_hosts, scope::training},
+                         flag(),
                          "In asynchronous rounds, a node samples new targets only after a round "
                          "that did not improve its score.",
                          member, [](auto& t) -> decltype(&t.adaptive) { return &t.adaptive; }));
-  all.push_back(held_key("topology.layers", whole<std::size_t>(1, 16),
-                         "The depth of the tree of aggregators.", member,
+  all.push_back(held_key({"topology.layers", set_by::anybody, hold::all_hosts, scope::training},
+                         whole<std::size_t>(1, 16), "The depth of the tree of aggregators.", member,
                          [](auto& t) -> decltype(&t.layers) { return &t.layers; }));
-  all.push_back(held_key("topology.branching", whole<std::size_t>(0, 1'000'000),
+  all.push_back(held_key({"topology.branching", set_by::anybody, hold::all_hosts, scope::training},
+                         whole<std::size_t>(0, 1'000'000),
                          "The maximum number of children per aggregator. 0 picks the smallest "
                          "number that reaches all nodes.",
                          member, [](auto& t) -> decltype(&t.branching) { return &t.branching; }));
-  all.push_back(held_key("topology.rows", whole<std::size_t>(0, nodes_max),
+  all.push_back(held_key({"topology.rows", set_by::anybody, hold::all_hosts, scope::training},
+                         whole<std::size_t>(0, nodes_max),
                          "The number of rows; rows × columns must equal the number of nodes. 0 "
                          "picks the grid closest to a square.",
                          member, [](auto& t) -> decltype(&t.rows) { return &t.rows; }));
-  all.push_back(held_key("topology.columns", whole<std::size_t>(0, nodes_max),
+  all.push_back(held_key({"topology.columns", set_by::anybody, hold::all_hosts, scope::training},
+                         whole<std::size_t>(0, nodes_max),
                          "The number of columns. 0 picks the grid closest to a square.", member,
                          [](auto& t) -> decltype(&t.columns) { return &t.columns; }));
-  all.push_back(held_key("topology.degree", whole<std::size_t>(1, 1'000'000),
+  all.push_back(held_key({"topology.degree", set_by::anybody, hold::all_hosts, scope::training},
+                         whole<std::size_t>(1, 1'000'000),
                          "The number of neighbours per node; nodes × degree must be even.", member,
                          [](auto& t) -> decltype(&t.degree) { return &t.degree; }));
-  all.push_back(held_key("topology.file", path(),
+  all.push_back(held_key({"topology.file", set_by::file, hold::on_resume, scope::training}, path(),
                          "The edge list, with two nodes per line; see topology.md.", member,
                          [](auto& t) -> decltype(&t.file) { return &t.file; }));
   all.back().required = true;
 }
 
 void add_round_closing(std::vector<key>& all) {
-  all.push_back(make_key("rounds.max", whole<std::uint64_t>(1, count_max),
-                         "The maximum number of rounds.", [](auto& o) { return &o.rounds.max; }));
-  all.push_back(make_key("rounds.mode",
+  all.push_back(make_key({"rounds.max", set_by::anybody, hold::free, scope::training},
+                         whole<std::uint64_t>(1, count_max), "The maximum number of rounds.",
+                         [](auto& o) { return &o.rounds.max; }));
+  all.push_back(make_key({"rounds.mode", set_by::anybody, hold::all_hosts, scope::training},
                          one_of<round_mode>({{"synchronous", round_mode::synchronous},
                                              {"semi_synchronous", round_mode::semi_synchronous},
                                              {"asynchronous", round_mode::asynchronous}}),
@@ -88,64 +97,78 @@ void add_round_closing(std::vector<key>& all) {
                          "`asynchronous` never waits and gives stale updates less weight.",
                          [](auto& o) { return &o.rounds.mode; }));
   all.push_back(make_key(
-      "rounds.quorum", real<double>({0, 1, true}),
+      {"rounds.quorum", set_by::anybody, hold::on_resume, scope::training},
+      real<double>({0, 1, true}),
       "The fraction of the expected updates, including the node's own, that closes a round. "
       "Unless this key is set, a round waits for all until its last deadline, and then goes on "
       "without up to `aggregation.byzantine` silent nodes.",
       [](auto& o) { return &o.rounds.quorum; }));
   all.push_back(make_key(
-      "rounds.deadline", duration(std::chrono::microseconds(0)),
+      {"rounds.deadline", set_by::anybody, hold::on_resume, scope::programs_too},
+      duration(std::chrono::microseconds(0)),
       "How long a round waits for its quorum; `0s` waits indefinitely. Unless this key is set, the "
       "deadline does not expire while a node trains, or while a host transfers a model.",
       [](auto& o) { return &o.rounds.deadline; }));
   all.push_back(make_key(
-      "rounds.deadlines_missed_max", whole<std::uint64_t>(1, count_max),
+      {"rounds.deadlines_missed_max", set_by::anybody, hold::on_resume, scope::training},
+      whole<std::uint64_t>(1, count_max),
       "The number of consecutive missed deadlines after which the run fails for lack of a quorum.",
       [](auto& o) { return &o.rounds.deadlines_missed_max; }));
   all.push_back(
-      make_key("rounds.sample", real<double>({0, 1, true}),
+      make_key({"rounds.sample", set_by::anybody, hold::all_hosts, scope::training},
+               real<double>({0, 1, true}),
                "Client sampling: the fraction of the nodes that takes part in each round.",
                [](auto& o) { return &o.rounds.sample; }));
   all.push_back(
-      make_key("rounds.until_loss_below", real<double>({0, std::numeric_limits<double>::max()}),
+      make_key({"rounds.until_loss_below", set_by::anybody, hold::free, scope::training},
+               real<double>({0, std::numeric_limits<double>::max()}),
                "The run stops when the loss falls below this value. 0 disables the check.",
                [](auto& o) { return &o.rounds.until_loss_below; }));
-  all.push_back(
-      make_key("rounds.until_accuracy", fraction<double>(),
-               "The run stops when the accuracy reaches this value. 0 disables the check.",
-               [](auto& o) { return &o.rounds.until_accuracy; }));
+  all.push_back(make_key(
+      {"rounds.until_accuracy", set_by::anybody, hold::free, scope::training}, fraction<double>(),
+      "The run stops when the accuracy reaches this value. 0 disables the check.",
+      [](auto& o) { return &o.rounds.until_accuracy; }));
   for (auto& more : if_present(module_keys().until_return)) all.push_back(std::move(more));
   all.push_back(
-      make_key("rounds.patience", whole<std::uint64_t>(0, count_max),
+      make_key({"rounds.patience", set_by::anybody, hold::free, scope::training},
+               whole<std::uint64_t>(0, count_max),
                "Early stopping: the run stops after this many evaluations without a lower loss, "
                "and returns the best model instead of the last. 0 disables it.",
                [](auto& o) { return &o.rounds.patience; }));
   all.push_back(
-      make_key("rounds.min_delta", real<double>({0, std::numeric_limits<double>::max()}),
+      make_key({"rounds.min_delta", set_by::anybody, hold::free, scope::training},
+               real<double>({0, std::numeric_limits<double>::max()}),
                "Early stopping: the loss must fall by more than this to count as an improvement.",
                [](auto& o) { return &o.rounds.min_delta; }));
 }
 
 void add_round_modes(std::vector<key>& all) {
   all.push_back(
-      make_key("rounds.staleness_max", whole<std::uint64_t>(0, count_max),
+      make_key({"rounds.staleness_max", set_by::anybody, hold::on_resume, scope::training},
+               whole<std::uint64_t>(0, count_max),
                "Asynchronous rounds: updates that are more than this many rounds old are rejected.",
                [](auto& o) { return &o.rounds.staleness_max; }));
-  all.push_back(make_key("rounds.staleness_exponent", real<double>({0, 100}),
-                         "Asynchronous rounds: an update has the weight (1 + staleness)^-exponent.",
-                         [](auto& o) { return &o.rounds.staleness_exponent; }));
-  all.push_back(make_key("rounds.buffer", whole<std::size_t>(1, 1'000'000),
+  all.push_back(
+      make_key({"rounds.staleness_exponent", set_by::anybody, hold::on_resume, scope::training},
+               real<double>({0, 100}),
+               "Asynchronous rounds: an update has the weight (1 + staleness)^-exponent.",
+               [](auto& o) { return &o.rounds.staleness_exponent; }));
+  all.push_back(make_key({"rounds.buffer", set_by::anybody, hold::on_resume, scope::training},
+                         whole<std::size_t>(1, 1'000'000),
                          "Asynchronous star: the number of updates per aggregation.",
                          [](auto& o) { return &o.rounds.buffer; }));
-  all.push_back(make_key("rounds.mixing", real<double>({0, 1, true}),
+  all.push_back(make_key({"rounds.mixing", set_by::anybody, hold::on_resume, scope::training},
+                         real<double>({0, 1, true}),
                          "Asynchronous star: the weight of the aggregate in the next model.",
                          [](auto& o) { return &o.rounds.mixing; }));
-  all.push_back(make_key("rounds.deadline_deviations", real<double>({0, 1000}),
-                         "Semi-synchronous rounds: the deadline is the median of recent arrival "
-                         "times plus this many median absolute deviations.",
-                         [](auto& o) { return &o.rounds.deadline_deviations; }));
+  all.push_back(
+      make_key({"rounds.deadline_deviations", set_by::anybody, hold::on_resume, scope::training},
+               real<double>({0, 1000}),
+               "Semi-synchronous rounds: the deadline is the median of recent arrival "
+               "times plus this many median absolute deviations.",
+               [](auto& o) { return &o.rounds.deadline_deviations; }));
   all.push_back(make_key(
-      "rounds.fedbuff", flag(),
+      {"rounds.fedbuff", set_by::anybody, hold::on_resume, scope::training}, flag(),
       "Asynchronous star: use FedBuff, in which no node waits. Each update counts as a round, "
       "updates from `buffer` nodes make one server step, and staleness is counted in server steps.",
       [](auto& o) { return &o.rounds.fedbuff; }));
@@ -167,7 +190,8 @@ value<std::vector<link::partition>> partitions() {
 }
 
 void add_links(std::vector<key>& all) {
-  all.push_back(described("links.kind", "word", "in_process", "The transport between nodes."));
+  all.push_back(described({"links.kind", set_by::request, hold::on_resume, scope::programs_too},
+                          "word", "in_process", "The transport between nodes."));
   const value<std::size_t> only = one_of<std::size_t>({{"in_process", 0}});
   all.back().alternatives = {{"in_process", "messages are passed in memory, without copying"}};
   all.back().read = [only](const node& from, const std::filesystem::path& folder, swarm_options&) {
@@ -175,26 +199,35 @@ void add_links(std::vector<key>& all) {
     return only.read(from, folder, index);
   };
   all.back().write = [](const swarm_options&) { return std::optional<std::string>("in_process"); };
-  all.push_back(make_key("links.emulate.loss", fraction<double>(),
-                         "The probability that a message is lost.",
-                         [](auto& o) { return &o.emulate.loss; }));
-  all.push_back(make_key("links.emulate.duplicate", fraction<double>(),
-                         "The probability that a message is delivered twice.",
-                         [](auto& o) { return &o.emulate.duplicate; }));
-  all.push_back(make_key("links.emulate.reorder", fraction<double>(),
-                         "The probability that a message is delayed and arrives out of order.",
-                         [](auto& o) { return &o.emulate.reorder; }));
-  all.push_back(make_key("links.emulate.latency", duration(std::chrono::microseconds(0)),
-                         "The one-way delay of a message.",
-                         [](auto& o) { return &o.emulate.latency; }));
-  all.push_back(make_key("links.emulate.jitter", duration(std::chrono::microseconds(0)),
-                         "The maximum variation of the latency, in either direction.",
-                         [](auto& o) { return &o.emulate.jitter; }));
-  all.push_back(make_key("links.emulate.bandwidth", rate(),
-                         "The bandwidth of each link. `0bit/s` means unlimited.",
-                         [](auto& o) { return &o.emulate.bandwidth_bits_per_second; }));
-  all.push_back(make_key("links.emulate.partitions", partitions(), "Scheduled network partitions.",
-                         [](auto& o) { return &o.emulate.partitions; }));
+  all.push_back(
+      make_key({"links.emulate.loss", set_by::request, hold::on_resume, scope::programs_too},
+               fraction<double>(), "The probability that a message is lost.",
+               [](auto& o) { return &o.emulate.loss; }));
+  all.push_back(
+      make_key({"links.emulate.duplicate", set_by::request, hold::on_resume, scope::programs_too},
+               fraction<double>(), "The probability that a message is delivered twice.",
+               [](auto& o) { return &o.emulate.duplicate; }));
+  all.push_back(make_key(
+      {"links.emulate.reorder", set_by::request, hold::on_resume, scope::programs_too},
+      fraction<double>(), "The probability that a message is delayed and arrives out of order.",
+      [](auto& o) { return &o.emulate.reorder; }));
+  all.push_back(
+      make_key({"links.emulate.latency", set_by::request, hold::on_resume, scope::programs_too},
+               duration(std::chrono::microseconds(0)), "The one-way delay of a message.",
+               [](auto& o) { return &o.emulate.latency; }));
+  all.push_back(
+      make_key({"links.emulate.jitter", set_by::request, hold::on_resume, scope::programs_too},
+               duration(std::chrono::microseconds(0)),
+               "The maximum variation of the latency, in either direction.",
+               [](auto& o) { return &o.emulate.jitter; }));
+  all.push_back(
+      make_key({"links.emulate.bandwidth", set_by::request, hold::on_resume, scope::programs_too},
+               rate(), "The bandwidth of each link. `0bit/s` means unlimited.",
+               [](auto& o) { return &o.emulate.bandwidth_bits_per_second; }));
+  all.push_back(
+      make_key({"links.emulate.partitions", set_by::request, hold::on_resume, scope::programs_too},
+               partitions(), "Scheduled network partitions.",
+               [](auto& o) { return &o.emulate.partitions; }));
 }
 
 }  // namespace

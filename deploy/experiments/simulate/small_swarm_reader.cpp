@@ -17,7 +17,7 @@ std::optional<swarm_options> read_small_swarm(const actors::feature_settings& se
   for (const auto& [key, value] : settings) overrides.push_back({key, value, "--set " + key});
   auto read = read_swarm_text(actors::small_swarm_file, "small swarm", ".", overrides);
   if (read) return std::move(read->options);
-  if (read.error().message.starts_with("belongs to")) return std::nullopt;
+  if (read.error().what == config_error::kind::key_of_other_kind) return std::nullopt;
   throw std::logic_error(to_string(read.error()));
 }
 

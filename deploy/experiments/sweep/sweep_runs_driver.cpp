@@ -2,36 +2,23 @@
 
 #include <algorithm>
 #include <memory>
-#include <string_view>
 #include <system_error>
 #include <utility>
 
-#include <poll.h>
-
-#include "actors/system/child_driver.hpp"
 #include "deploy/config/value.hpp"
+#include "deploy/library/process/run_process_driver.hpp"
 #include "deploy/report/run_directory.hpp"
 
 namespace starling::deploy {
 
 namespace {
 
-constexpr int look_every_ms = 100;
+constexpr std::chrono::milliseconds look_every(100);
 
 struct job {
   sweep_run* run;
-  std::unique_ptr<actors::child> process;
-  std::string said{};
+  run_process process;
 };
-
-/// The last line that says something, without the program's name.
-std::string last_words(std::string_view said) {
-  while (said.ends_with('\n')) said.remove_suffix(1);
-  said.remove_prefix(said.rfind('\n') + 1);  // npos + 1 is 0
-  constexpr std::string_view own_name = "starling: ";
-  if (said.starts_with(own_name)) said.remove_prefix(own_name.size());
-  return std::string(said);
-}
 
 class workshop {
  public:
@@ -67,43 +54,33 @@ class workshop {
     for (const auto& one : overrides_of(sweep_.over, run.values)) {
       words.insert(words.end(), {"--set", one.key + '=' + one.value});
     }
-    words.insert(words.end(), {"--quiet", "--report", folder.string()});
-    auto made = actors::child::start(words);
-    if (!made) {
-      run.why = made.error();
+    words.insert(words.end(), {"--quiet", "--events=3", "--report", folder.string()});
+    try {
+      running_.push_back({&run, run_process(words, actors::child::lifetime::independent)});
+    } catch (const std::runtime_error& error) {
+      run.why = error.what();
       settings_.on_run(run);
-      return;
     }
-    (*made)->end_input();
-    running_.push_back({&run, *std::move(made)});
   }
 
   /// Until one of them says something or ends, or it is time to look.
   void listen() {
-    std::vector<pollfd> streams;
-    for (const auto& one : running_) {
-      for (const int stream : {one.process->out(), one.process->err()}) {
-        if (stream >= 0) streams.push_back({stream, POLLIN, 0});
-      }
-    }
-    ::poll(streams.data(), streams.size(), look_every_ms);
+    std::vector<run_process*> all;
+    all.reserve(running_.size());
+    for (auto& one : running_) all.push_back(&one.process);
+    run_process::wait_for_any(all, look_every);
   }
 
   bool is_over(job& one) {
-    constexpr std::size_t kept = 4'096;
-    one.process->read_out();
-    one.said += one.process->read_err();
-    if (one.said.size() > kept) one.said.erase(0, one.said.size() - kept);
-    const auto status = one.process->ended();
-    if (!status) return false;
-    one.said += one.process->read_err();
+    one.process.read();
+    if (!one.process.status()) return false;
     auto found = read_run_directory(settings_.folder / one.run->folder);
     if (found) {
       const bool learned = found->result.model.precision() == messages::precision::float32;
       if (learned) found->result.model = {};
       one.run->found = *std::move(found);
     }
-    if (*status != 0) one.run->why = last_words(one.said);
+    if (const auto ending = one.process.ending(); !ending.succeeded) one.run->why = ending.text;
     settings_.on_run(*one.run);
     return true;
   }

@@ -171,7 +171,32 @@ made_text authority_certificate(const std::string& key, const certificate_terms&
          {{NID_basic_constraints, "critical,CA:TRUE,pathlen:0"},
           {NID_key_usage, "critical,keyCertSign,cRLSign"},
           {NID_subject_key_identifier, "hash"}});
+  std::string permitted = "critical";
+  for (const auto& address : terms.permitted) {
+    if (address.find(',') != std::string::npos)
+      return messages::failure{"'" + address + "' is not a host"};
+    const owned<ASN1_OCTET_STRING> number(a2i_IPADDRESS(address.c_str()), ASN1_OCTET_STRING_free);
+    const auto* mask = number == nullptr        ? ""
+                       : number->length > 4     ? "/ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff"
+                       : number->data[0] == 127 ? "/255.0.0.0"
+                                                : "/255.255.255.255";
+    permitted.append(number == nullptr ? ",permitted;DNS:" : ",permitted;IP:")
+        .append(address)
+        .append(mask);
+  }
+  if (!terms.permitted.empty())
+    extend(made.get(), made.get(), {{NID_name_constraints, permitted.c_str()}});
+  ERR_clear_error();
   return sign(made.get(), own.get());
+}
+
+bool names_host(const std::string& certificate, const std::string& host) {
+  const auto read = read_card(certificate);
+  const bool named =
+      read && (X509_check_ip_asc(read.get(), host.c_str(), 0) == 1 ||
+               X509_check_host(read.get(), host.c_str(), host.size(), 0, nullptr) == 1);
+  ERR_clear_error();
+  return named;
 }
 
 made_text host_certificate(const std::string& key, const certificate_terms& terms,

@@ -16,6 +16,8 @@ struct certificate_terms {
   std::vector<std::string> addresses{};  ///< IP addresses and DNS names that lead to the owner.
   std::chrono::sys_seconds from;
   std::chrono::sys_seconds until;
+  std::vector<std::string>
+      permitted{};  ///< An authority vouches for these addresses alone; empty: for any.
 };
 
 /// Whoever has the key can let hosts in.
@@ -44,5 +46,8 @@ messages::result<std::string, std::string> requested_certificate(const std::stri
 
 /// When a certificate expires. Errors: a sentence where the text holds none.
 messages::result<std::chrono::sys_seconds, std::string> expiry(const std::string& certificate);
+
+/// Whether a certificate is for this DNS name or IP address.
+bool names_host(const std::string& certificate, const std::string& host);
 
 }  // namespace starling::deploy

@@ -1,5 +1,6 @@
 #include "deploy/fleet/schedulers/manifests.hpp"
 
+#include <set>
 #include <sstream>
 #include "deploy/containers/Containerfile.hpp"
 #include "deploy/fleet/guard.hpp"
@@ -96,7 +97,8 @@ After=network-online.target
 StartLimitIntervalSec=0
 
 [Service]
-ExecStart=:~program~ ~command~ ~folder~ --log json
+ExecStart=:~program~ ~command~ ~folder~ --log json~listen~
+# It reads variables such as https_proxy and PGPASSWORD from the file `environment` in its folder.
 User=~user~
 Restart=always
 RestartSec=5
@@ -131,11 +133,12 @@ spec:
             - sh
             - -ec
             - |
-              rm -f site.yaml
+              rm -f site.yaml environment
               for file in $(ls /files); do
                 [ -e "$file" ] || install -m 600 "/files/$file" .
-                chmod 600 "$file"
               done
+              # The kubelet gives the group access to all files whenever it mounts the volume.
+              find . -mindepth 1 -name lost+found -prune -o -user $(id -u) -exec chmod go= {} +
               exec starling ~command~ . --log json ~flag~
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           livenessProbe: {httpGet: {path: /healthz, ~probe~}}
@@ -302,18 +305,27 @@ std::string standing_unit(const standing_service& service, const std::string& pr
   };
   // It reads its owner's files, and Python's compilers need executable memory.
   std::string hardening;
+  std::set<std::string> left_out{"DynamicUser", "ProtectHome", "MemoryDenyWriteExecute"};
+  const auto port =
+      service.listen.empty() ? service.port : service.listen.substr(service.listen.rfind(':') + 1);
+  if (const auto number = std::strtoul(port.c_str(), nullptr, 10); number > 0 && number < 1024) {
+    // In a user namespace, the capability would not reach the machine's ports.
+    left_out.insert({"CapabilityBoundingSet", "PrivateUsers"});
+    hardening =
+        "CapabilityBoundingSet=CAP_NET_BIND_SERVICE\nAmbientCapabilities=CAP_NET_BIND_SERVICE\n";
+  }
   std::istringstream lines{std::string(embedded::hardening_conf)};
   for (std::string line; std::getline(lines, line);) {
-    if (!line.starts_with("DynamicUser") && !line.starts_with("ProtectHome") &&
-        !line.starts_with("MemoryDeny"))
-      hardening += line + '\n';
+    if (!left_out.contains(line.substr(0, line.find('=')))) hardening += line + '\n';
   }
-  return filled_in(standing_unit_form, {{"name", service.name},
-                                        {"program", word(program)},
-                                        {"command", service.command},
-                                        {"folder", word(folder)},
-                                        {"user", std::to_string(user)},
-                                        {"hardening", hardening}});
+  return filled_in(standing_unit_form,
+                   {{"name", service.name},
+                    {"program", word(program)},
+                    {"command", service.command},
+                    {"folder", word(folder)},
+                    {"listen", service.listen.empty() ? "" : " --listen " + word(service.listen)},
+                    {"user", std::to_string(user)},
+                    {"hardening", hardening}});
 }
 
 std::string standing_manifests(const standing_service& service,

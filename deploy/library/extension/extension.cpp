@@ -38,7 +38,9 @@ void add_section(std::vector<key>& all, const extension& kind) {
     throw std::invalid_argument("module '" + kind.section +
                                 "': the name is taken, or has characters besides a-z, 0-9 and _");
   }
-  key made = described(kind.section + ".enabled", "word", "false", kind.sentence);
+  key made =
+      described({kind.section + ".enabled", set_by::request, hold::all_hosts, scope::training},
+                "word", "false", kind.sentence);
   made.alternatives = {{"false", "the module is off"}};
   made.read = [](const node&, const std::filesystem::path&, swarm_options&) { return outcome(); };
   made.write = [](const swarm_options&) { return "false"; };
@@ -117,7 +119,14 @@ void add_key(std::vector<key>& all, const std::shared_ptr<const extension>& kind
     known->sentence += ' ' + kind->name + ": " + sentence;
     return take_over(*known, kind, own);
   }
-  key made = described(path, type, accepted, sentence);
+  // It is held as the key that chooses its kind is, unless it is each machine's own.
+  const auto chooser = std::ranges::find_if(
+      all, [&](const key& one) { return one.chooses() && one.section == kind->section; });
+  key made = described({path, set_by::request,
+                        chooser == all.end() ? hold::on_resume : chooser->holds, scope::training},
+                       type, accepted, sentence);
+  if (made.is_place() || made.name == "command") made.who = set_by::file;
+  if (!made.is_everywhere_alike()) made.holds = std::min(made.holds, hold::on_resume);
   made.is_list = is_list;
   made.binds_hosts = kind->own_section;
   take_over(made, kind, own);

@@ -62,10 +62,10 @@ void whole_run::add_rejected_hosts(run_result& result) {
 
   const std::scoped_lock lock(rejected_->mutex);
   for (const auto& [host, keys] : rejected_->keys) {
-    result.warnings.push_back(std::string("host ")
-                                  .append(host)
-                                  .append(" was rejected: its settings differ in ")
-                                  .append(keys));
+    result.warn(run_cause::host_rejected, std::string("host ")
+                                              .append(host)
+                                              .append(" was rejected: its settings differ in ")
+                                              .append(keys));
   }
   const auto is_other = [&](const site_record& site) {
     return site.host != wishes_.host->name && (site.rounds > 0 || site.state == "finished");

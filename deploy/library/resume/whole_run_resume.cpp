@@ -48,15 +48,18 @@ data_names whole_run::resume(actors::plug_ins& own) {
   }
   const bool changed = read ? read->notes.contains(actors::changed_sites_note) &&
                                   read->round.value >= options_.rounds.max
-                            : read.error().find("it belongs to another swarm") != std::string::npos;
+                            : checkpoints_.is_of_any_swarm(*wishes_.resume);
   if (changed && wishes_.restart_if_changed) {
     const auto why = read ? read->note(actors::changed_sites_note) : read.error();
-    tell(run_news::kind::warning, "a new run begins: " + why.substr(0, why.find("; resume")));
+    tell(run_news::kind::warning, "a new run begins: " + why.substr(0, why.find("; resume")),
+         {run_cause::began_again});
     wishes_.resume.reset();
     recording_.resumed_from.clear();
     return {};
   }
-  if (!read) throw invalid_swarm("--resume", read.error());
+  if (!read)
+    throw invalid_swarm("--resume", read.error(),
+                        {changed ? run_cause::other_checkpoint : run_cause::unspecified});
   own.resumed = std::make_shared<const actors::checkpoint>(*std::move(read));
   return recorded;
 }
@@ -83,7 +86,7 @@ void whole_run::check_and_record_names(const data_names& recorded) {
                     optimizers::modules().fingerprint_of(*train->tokenizer)};
     why = difference_in_names(recorded, now);
   }
-  if (!why.empty()) throw invalid_swarm("--resume", why);
+  if (!why.empty()) throw invalid_swarm("--resume", why, {run_cause::data_changed});
   checkpoints_.record(std::move(now));
 }
 

@@ -157,7 +157,7 @@ read_outcome read_parts(std::string_view bytes, unsigned version, const swarm_na
   if (!head.is_object() || (first && json_member(head, "format") != first_format)) {
     return refused("it is not a checkpoint");
   }
-  if (json_member(head, "swarm") != (first ? swarm.first : swarm.now)) {
+  if (!swarm.all_may_differ && json_member(head, "swarm") != (first ? swarm.first : swarm.now)) {
     if (auto why = changed_settings(head, swarm); !why.empty()) return failure{std::move(why)};
   }
   if (first && json_member(head, "hash") != hash_of(body)) return damaged();

@@ -16,6 +16,7 @@ struct swarm_names {
   std::string first;               ///< As version 1 did.
   actors::setting_map settings{};  ///< Behind `now`.
   bool sites_may_differ = false;   ///< Also accept a swarm that had other hosts or nodes.
+  bool all_may_differ = false;
 };
 
 /// What the model's inputs and classes are called, in order. Both empty: nothing is recorded.

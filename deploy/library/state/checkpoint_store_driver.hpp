@@ -35,6 +35,9 @@ class checkpoint_store {
   /// From now on `read` also accepts a swarm that had other hosts or nodes.
   void accept_other_sites() { swarm_.sites_may_differ = true; }
 
+  /// Whether the file is an intact checkpoint, whatever its swarm.
+  [[nodiscard]] bool is_of_any_swarm(const std::filesystem::path& file) const;
+
   /// The names that `write` records from now on.
   void record(data_names names) { names_ = std::move(names); }
 

@@ -1,7 +1,6 @@
 #include "deploy/library/state/swarm_identity.hpp"
 
 #include <algorithm>
-#include <array>
 #include <span>
 #include <string_view>
 #include <variant>
@@ -25,22 +24,6 @@ std::string indented(std::string_view path) {
   return std::string(2 * static_cast<std::size_t>(std::ranges::count(path, '.')), ' ');
 }
 
-/// How long, where and how fast, not what.
-bool leaves_trajectory(const key& one) {
-  constexpr std::array<std::string_view, 6> sections = {"radio",      "checkpoint", "compliance",
-                                                        "evaluation", "hosts",      "supervision"};
-  constexpr std::array<std::string_view, 9> names = {
-      "strategy.device",         "rounds.max",
-      "rounds.until_loss_below", "rounds.until_accuracy",
-      "rounds.patience",         "rounds.min_delta",
-      "aggregation.threads",     "aggregation.reputation.path",
-      "rounds.until_return"};
-  // A part's checkpoint holds the hash of its program.
-  if (one.section == "program" && one.is_place()) return true;
-  return std::ranges::find(sections, one.section) != sections.end() ||
-         std::ranges::find(names, one.path) != names.end();
-}
-
 /// "/home/ant/data/leaves.csv", in quotes or not: "leaves.csv".
 std::string last_part(std::string path) {
   while (path.ends_with('"') || path.ends_with('\'') || path.ends_with('/')) path.pop_back();
@@ -53,7 +36,7 @@ std::string swarm_identity(const swarm_options& options) {
   std::string text;
   for (const key& one : keys()) {
     auto value = one.write(options);
-    if (!value || leaves_trajectory(one) || holds_default(one, options)) continue;
+    if (!value || one.holds == hold::free || holds_default(one, options)) continue;
     if (one.type == "path") value = last_part(*value);
     text += one.path + ": " + *value + '\n';
   }
@@ -109,7 +92,7 @@ actors::setting_map trajectory_settings(const swarm_options& options) {
   actors::setting_map settings;
   for (const key& one : keys()) {
     const auto value = one.write(options);
-    if (!value || leaves_trajectory(one) || holds_default(one, options)) continue;
+    if (!value || one.holds == hold::free || holds_default(one, options)) continue;
     settings[one.path] = one.type == "path" ? last_part(*value) : *value;
   }
   for (const auto& host : options.hosts.list) {
@@ -129,16 +112,10 @@ actors::setting_map trajectory_settings(const swarm_options& options) {
 }
 
 actors::setting_map binding_settings(const swarm_options& options) {
-  constexpr auto binding = std::to_array<std::string_view>(
-      {"swarm.", "topology.", "coordination.mode", "coordination.byzantine", "objective.", "model.",
-       "aggregation.", "server.", "exchange.fragments", "secure_aggregation.", "privacy.",
-       "rounds.mode", "rounds.sample", "strategy.personal", "strategy.trainable"});
   auto settings = trajectory_settings(options);
-  std::erase_if(settings, [&](const auto& entry) {
-    const auto begins = [&](std::string_view start) { return entry.first.starts_with(start); };
+  std::erase_if(settings, [](const auto& entry) {
     const key* one = find_key(entry.first);
-    return one == nullptr || !(one->binds_hosts || std::ranges::any_of(binding, begins)) ||
-           !one->is_everywhere_alike();
+    return one == nullptr || one->holds != hold::all_hosts;
   });
   if (!options.privacy.shared_noise)
     settings.erase("privacy.rows");  // each site may declare its own

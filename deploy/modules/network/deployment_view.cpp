@@ -47,6 +47,8 @@ void deployment_view::complete(round_report& round) {
     }
   }
   round.live_nodes += round.live_elsewhere;
+  if (const auto slowest = counters_->slowest.load(); slowest < counters_->each.size())
+    round.slowest_host = counters_->each[slowest].name;
   const auto sent = counters_->bytes_sent.load();
   round.bytes_encoded = std::exchange(round.bytes, sent - bytes_before_);
   bytes_before_ = sent;

@@ -60,52 +60,59 @@ value<std::vector<host_options>> hosts() {
 
 void add_host_timeouts(std::vector<key>& all) {
   const auto any = std::chrono::microseconds(1);
-  all.push_back(make_key("hosts.start_within", duration(any),
+  all.push_back(make_key({"hosts.start_within", set_by::file, hold::free, scope::programs_too},
+                         duration(any),
                          "How long a host waits for all other hosts before the first round. After "
                          "that, a quorum is enough.",
                          [](auto& o) { return &o.hosts.start_within; }));
-  all.push_back(make_key("hosts.finish_within", duration(any),
+  all.push_back(make_key({"hosts.finish_within", set_by::file, hold::free, scope::programs_too},
+                         duration(any),
                          "How long a host that has finished keeps responding to the others.",
                          [](auto& o) { return &o.hosts.finish_within; }));
-  all.push_back(
-      make_key("hosts.return_within", duration(any),
-               "How long a host waits for lost hosts to return when the remaining hosts have at "
-               "most half of the nodes, or too few for the aggregation rule. The run then ends "
-               "with the result so far.",
-               [](auto& o) { return &o.hosts.return_within; }));
-  all.push_back(make_key("hosts.heartbeat", duration(std::chrono::milliseconds(10)),
+  all.push_back(make_key(
+      {"hosts.return_within", set_by::file, hold::free, scope::programs_too}, duration(any),
+      "How long a host waits for lost hosts to return when the remaining hosts have at "
+      "most half of the nodes, or too few for the aggregation rule. The run then ends "
+      "with the result so far.",
+      [](auto& o) { return &o.hosts.return_within; }));
+  all.push_back(make_key({"hosts.heartbeat", set_by::file, hold::free, scope::programs_too},
+                         duration(std::chrono::milliseconds(10)),
                          "The interval between heartbeats on a connection.",
                          [](auto& o) { return &o.hosts.heartbeat; }));
-  all.push_back(make_key("hosts.silence_max", duration(std::chrono::milliseconds(20)),
+  all.push_back(make_key({"hosts.silence_max", set_by::file, hold::free, scope::programs_too},
+                         duration(std::chrono::milliseconds(20)),
                          "A connection is closed after it has been silent for this long.",
                          [](auto& o) { return &o.hosts.silence_max; }));
 }
 
 void add_host_transport(std::vector<key>& all) {
   all.push_back(make_key(
-      "hosts.queue_max", whole<std::size_t>(1 << 20, std::size_t{1} << 40U),
+      {"hosts.queue_max", set_by::file, hold::free, scope::programs_too},
+      whole<std::size_t>(1 << 20, std::size_t{1} << 40U),
       "The size of the send queue for each host, in bytes. It is raised if the model needs more.",
       [](auto& o) { return &o.hosts.queue_max; }));
   all.push_back(make_key(
-      "hosts.buffer_max", whole<std::size_t>(0, std::size_t{1} << 40U),
+      {"hosts.buffer_max", set_by::file, hold::free, scope::training},
+      whole<std::size_t>(0, std::size_t{1} << 40U),
       "The memory that a host uses for data in transit, cached tensors and reusable buffers, in "
       "bytes. 0 chooses it from the model's size.",
       [](auto& o) { return &o.hosts.buffer_max; }));
   all.push_back(
-      make_key("hosts.compression", text(63, false),
+      make_key({"hosts.compression", set_by::file, hold::free, scope::training}, text(63, false),
                "Compression of tensors between hosts: `none`, `auto`, or a chain such as "
                "`delta+int8` or `delta+top_k:0.05+fp16`. `auto` quantises when the link is slow.",
                [](auto& o) { return &o.hosts.compression; }));
-  all.push_back(make_key("hosts.bandwidth", rate(),
+  all.push_back(make_key({"hosts.bandwidth", set_by::file, hold::free, scope::training}, rate(),
                          "The bandwidth between two machines, used by `compression: auto`.",
                          [](auto& o) { return &o.hosts.bandwidth_bits_per_second; }));
-  all.push_back(make_key("hosts.beacon", text(255, true),
+  all.push_back(make_key({"hosts.beacon", set_by::file, hold::free, scope::programs_too},
+                         text(255, true),
                          "The address for host discovery: ADDRESS:PORT of a multicast group or "
                          "broadcast address, or HOST:PORT of a `starling rendezvous` server, which "
                          "also works across networks. If empty, discovery is off.",
                          [](auto& o) { return &o.hosts.beacon; }));
   using transports::route_policy;
-  all.push_back(make_key("hosts.policy",
+  all.push_back(make_key({"hosts.policy", set_by::file, hold::free, scope::programs_too},
                          one_of<route_policy>({{"order", route_policy::order},
                                                {"latency", route_policy::latency},
                                                {"reliability", route_policy::reliability},
@@ -113,7 +120,8 @@ void add_host_transport(std::vector<key>& all) {
                          "How to choose a route when a host has several addresses: the first that "
                          "works, the lowest latency, the most reliable, or the lowest power cost.",
                          [](auto& o) { return &o.hosts.policy; }));
-  all.push_back(make_key("hosts.ask_gateway", flag(),
+  all.push_back(make_key({"hosts.ask_gateway", set_by::file, hold::free, scope::programs_too},
+                         flag(),
                          "Whether a host with a `nat://` address requests a port mapping from its "
                          "NAT router, by NAT-PMP or UPnP.",
                          [](auto& o) { return &o.hosts.ask_gateway; }));
@@ -123,36 +131,40 @@ void add_host_transport(std::vector<key>& all) {
 
 std::vector<key> host_keys() {
   std::vector<key> all;
-  all.push_back(make_key("hosts.list", hosts(),
+  all.push_back(make_key({"hosts.list", set_by::file, hold::free, scope::programs_too}, hosts(),
                          "The hosts. Nodes are numbered in this order. If the list is empty, one "
                          "process runs all nodes.",
                          [](auto& o) { return &o.hosts.list; }));
-  all.push_back(make_key("hosts.minimum", whole<std::size_t>(0, 1000),
+  all.push_back(make_key({"hosts.minimum", set_by::file, hold::free, scope::programs_too},
+                         whole<std::size_t>(0, 1000),
                          "The fewest sites (hosts with nodes that train) that may train. With "
                          "fewer, the run waits for `return_within`, and then fails.",
                          [](auto& o) { return &o.hosts.minimum; }));
   all.push_back(
-      make_key("hosts.backup_roots", list(text(64, false), 0, 8),
+      make_key({"hosts.backup_roots", set_by::file, hold::free, scope::programs_too},
+               list(text(64, false), 0, 8),
                "The hosts that may take over the root of a star or hierarchy if its host fails. "
                "They are trusted like the root. Every round then needs a majority of the hosts.",
                [](auto& o) { return &o.hosts.backup_roots; }));
   add_host_timeouts(all);
   add_host_transport(all);
   all.push_back(
-      make_key("hosts.keep_majority", flag(),
+      make_key({"hosts.keep_majority", set_by::file, hold::free, scope::training}, flag(),
                "Whether a host pauses while it sees at most half of the hosts. This prevents a "
                "split brain, in which both sides of a network partition continue.",
                [](auto& o) { return &o.hosts.keep_majority; }));
-  all.push_back(make_key("hosts.bans", path(true),
+  all.push_back(make_key({"hosts.bans", set_by::file, hold::free, scope::programs_too}, path(true),
                          "The list of banned peers, as written by `starling ban`. It is reloaded "
                          "when it changes. If empty, it is `swarm.bans` next to `swarm.yaml`.",
                          [](auto& o) { return &o.hosts.bans; }));
-  all.push_back(make_key("hosts.ban_after", whole<std::uint64_t>(0, count_max),
+  all.push_back(make_key({"hosts.ban_after", set_by::file, hold::free, scope::programs_too},
+                         whole<std::uint64_t>(0, count_max),
                          "The number of proofs of Byzantine behaviour or protocol violations after "
                          "which a host is banned. 0 disables automatic bans.",
                          [](auto& o) { return &o.hosts.ban_after; }));
   all.push_back(
-      make_key("hosts.peers_max", whole<std::size_t>(0, nodes_max),
+      make_key({"hosts.peers_max", set_by::file, hold::free, scope::training},
+               whole<std::size_t>(0, nodes_max),
                "The maximum number of other hosts that are connected at a time. 0 means all.",
                [](auto& o) { return &o.hosts.peers_max; }));
   return all;

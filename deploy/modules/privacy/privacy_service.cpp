@@ -52,7 +52,8 @@ class privacy_service final : public run_service {
   void start(actors::run_settings& /*settings*/) override {
     const auto forecast = forecast_privacy(state_.ready.run, state_.ready.run.starts_trained);
     state_.wishes.tell(run_news::kind::remark, forecast.plan);
-    for (const auto& text : forecast.warnings) state_.wishes.tell(run_news::kind::warning, text);
+    for (const auto& text : forecast.warnings)
+      state_.wishes.tell(run_news::kind::warning, text, {run_cause::privacy_warning});
   }
 
  private:

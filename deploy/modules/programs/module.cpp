@@ -11,8 +11,8 @@ void register_programs(registry& into) {
   into.present_program = present_program;
   into.install_program = [](run_state& state, const actors::plug_ins& own) {
     programs::process_context context;
-    context.on_remark = [&wishes = state.wishes](const std::string& text) {
-      wishes.tell(run_news::kind::remark, text);
+    context.on_remark = [&wishes = state.wishes](const std::string& text, const attribution& why) {
+      wishes.tell(run_news::kind::remark, text, why);
     };
     if (state.host) {
       context.self = actors::modules().identity_of(*state.host);

@@ -10,25 +10,31 @@ std::vector<key> secure_aggregation_keys() {
     return or_word(whole<std::size_t>(smallest, most), "auto",
                    "auto, or " + std::to_string(smallest) + " … " + std::to_string(most));
   };
-  return {make_key("secure_aggregation.enabled", flag(),
-                   "Put the nodes in fixed buckets and mask their updates. The aggregation rule "
-                   "then gets one mean per bucket, in which all nodes weigh the same.",
-                   [](auto& o) { return &o.secure_aggregation.enabled; }),
-          make_key("secure_aggregation.bucket_size", members(2),
-                   "The most members s of a bucket. `auto` is 4.",
-                   [](auto& o) { return &o.secure_aggregation.bucket_size; }),
-          make_key("secure_aggregation.threshold", members(2),
-                   "The members t that a bucket needs until its sum is unmasked. `auto` is the "
-                   "smallest t with 2t > s + c and t − c ≥ 2.",
-                   [](auto& o) { return &o.secure_aggregation.threshold; }),
-          make_key("secure_aggregation.colluders", members(0),
-                   "The members c of a bucket that may collude with the aggregator. `auto` is 1.",
-                   [](auto& o) { return &o.secure_aggregation.colluders; }),
-          make_key("secure_aggregation.range",
-                   or_word(real<double>({1e-9, 1e9}), "auto", "auto, or a positive number"),
-                   "The change of each parameter in a round is clipped to plus or minus this "
-                   "value. A smaller range is rounded more finely. `auto` is 64.",
-                   [](auto& o) { return &o.secure_aggregation.range; })};
+  return {
+      make_key(
+          {"secure_aggregation.enabled", set_by::anybody, hold::all_hosts, scope::programs_too},
+          flag(),
+          "Put the nodes in fixed buckets and mask their updates. The aggregation rule "
+          "then gets one mean per bucket, in which all nodes weigh the same.",
+          [](auto& o) { return &o.secure_aggregation.enabled; }),
+      make_key(
+          {"secure_aggregation.bucket_size", set_by::anybody, hold::all_hosts, scope::training},
+          members(2), "The most members s of a bucket. `auto` is 4.",
+          [](auto& o) { return &o.secure_aggregation.bucket_size; }),
+      make_key({"secure_aggregation.threshold", set_by::anybody, hold::all_hosts, scope::training},
+               members(2),
+               "The members t that a bucket needs until its sum is unmasked. `auto` is the "
+               "smallest t with 2t > s + c and t − c ≥ 2.",
+               [](auto& o) { return &o.secure_aggregation.threshold; }),
+      make_key({"secure_aggregation.colluders", set_by::anybody, hold::all_hosts, scope::training},
+               members(0),
+               "The members c of a bucket that may collude with the aggregator. `auto` is 1.",
+               [](auto& o) { return &o.secure_aggregation.colluders; }),
+      make_key({"secure_aggregation.range", set_by::anybody, hold::all_hosts, scope::training},
+               or_word(real<double>({1e-9, 1e9}), "auto", "auto, or a positive number"),
+               "The change of each parameter in a round is clipped to plus or minus this "
+               "value. A smaller range is rounded more finely. `auto` is 64.",
+               [](auto& o) { return &o.secure_aggregation.range; })};
 }
 
 void register_secure(key_registry& into) {

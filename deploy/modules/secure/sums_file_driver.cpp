@@ -38,7 +38,8 @@ class sums_file final : public run_service {
       path_ = path;
       return;
     }
-    state.ready.run.warnings.emplace_back(
+    state.ready.run.warn(
+        run_cause::write_failed,
         "after a restart, this host could repeat a secure round with other members: make the "
         "folder "
         "of its key or of checkpoint.path writable");

@@ -41,7 +41,7 @@ value<evolution_variant> words_of(const strategy::differential_evolution&) {
 /// The one key whose words differ from kind to kind.
 key variant_key() {
   key made = described(
-      "strategy.variant", "word",
+      {"strategy.variant", set_by::request, hold::on_resume, scope::training}, "word",
       "pso: " + words_of(strategy::pso{}).accepted +
           "; ant_colony: " + words_of(strategy::ant_colony{}).accepted +
           "; differential_evolution: " + words_of(strategy::differential_evolution{}).accepted,
@@ -74,7 +74,8 @@ key variant_key() {
 
 void add_objective(std::vector<key>& all) {
   all.push_back(choice_key<objective::options>(
-      "objective.kind", "The objective to minimise.", [](swarm_options& o) { return &o.objective; },
+      {"objective.kind", set_by::request, hold::all_hosts, scope::training},
+      "The objective to minimise.", [](swarm_options& o) { return &o.objective; },
       kind<objective::none>{"none", "no objective: a model is trained"},
       kind<objective::function>{"function", "a standard benchmark function"},
       kind<objective::tsp>{"tsp",
@@ -82,33 +83,39 @@ void add_objective(std::vector<key>& all) {
       kind<objective::training_loss>{
           "training_loss",
           "the model's loss on the training data, as a function of its parameters"}));
-  all.push_back(held_key("objective.name", text(64, false), "The name of the benchmark function.",
-                         objective_of, [](auto& f) -> decltype(&f.name) { return &f.name; }));
-  all.push_back(held_key("objective.dimension", whole<std::size_t>(1, 1'000'000),
-                         "The dimension of the search space.", objective_of,
+  all.push_back(held_key({"objective.name", set_by::request, hold::all_hosts, scope::training},
+                         text(64, false), "The name of the benchmark function.", objective_of,
+                         [](auto& f) -> decltype(&f.name) { return &f.name; }));
+  all.push_back(held_key({"objective.dimension", set_by::request, hold::all_hosts, scope::training},
+                         whole<std::size_t>(1, 1'000'000), "The dimension of the search space.",
+                         objective_of,
                          [](auto& f) -> decltype(&f.dimension) { return &f.dimension; }));
-  all.push_back(held_key("objective.low", real<double>({-real_max, real_max}),
+  all.push_back(held_key({"objective.low", set_by::request, hold::all_hosts, scope::training},
+                         real<double>({-real_max, real_max}),
                          "The lower bound of each coordinate. If it equals `high`, the function's "
                          "standard bounds apply.",
                          objective_of, [](auto& f) -> decltype(&f.low) { return &f.low; }));
-  all.push_back(held_key("objective.high", real<double>({-real_max, real_max}),
-                         "The upper bound of each coordinate.", objective_of,
-                         [](auto& f) -> decltype(&f.high) { return &f.high; }));
-  all.push_back(held_key("objective.path", path(), "The TSPLIB (.tsp) file.", objective_of,
+  all.push_back(held_key({"objective.high", set_by::request, hold::all_hosts, scope::training},
+                         real<double>({-real_max, real_max}), "The upper bound of each coordinate.",
+                         objective_of, [](auto& f) -> decltype(&f.high) { return &f.high; }));
+  all.push_back(held_key({"objective.path", set_by::file, hold::on_resume, scope::training}, path(),
+                         "The TSPLIB (.tsp) file.", objective_of,
                          [](auto& f) -> decltype(&f.path) { return &f.path; }));
   all.back().required = true;
-  all.push_back(held_key("objective.optimum", whole<std::uint64_t>(0, 1'000'000'000'000),
+  all.push_back(held_key({"objective.optimum", set_by::request, hold::all_hosts, scope::training},
+                         whole<std::uint64_t>(0, 1'000'000'000'000),
                          "The length of the optimal tour. 0 means unknown.", objective_of,
                          [](auto& f) -> decltype(&f.optimum) { return &f.optimum; }));
-  all.push_back(held_key("objective.width", real<double>({0, 1e6, true}),
-                         "Each parameter is bounded by ± this value.", objective_of,
-                         [](auto& f) -> decltype(&f.width) { return &f.width; }));
-  all.push_back(held_key("objective.examples", whole<std::size_t>(0, count_max),
+  all.push_back(held_key({"objective.width", set_by::request, hold::all_hosts, scope::training},
+                         real<double>({0, 1e6, true}), "Each parameter is bounded by ± this value.",
+                         objective_of, [](auto& f) -> decltype(&f.width) { return &f.width; }));
+  all.push_back(held_key({"objective.examples", set_by::request, hold::all_hosts, scope::training},
+                         whole<std::size_t>(0, count_max),
                          "Compute the loss on the first this many examples. 0 uses all.",
                          objective_of,
                          [](auto& f) -> decltype(&f.examples) { return &f.examples; }));
   all.push_back(
-      held_key("objective.bounds",
+      held_key({"objective.bounds", set_by::request, hold::all_hosts, scope::training},
                one_of<enum objective::bounds>({{"clamp", objective::bounds::clamp},
                                                {"reflect", objective::bounds::reflect},
                                                {"resample", objective::bounds::resample}}),
@@ -118,127 +125,149 @@ void add_objective(std::vector<key>& all) {
 }
 
 void add_particle_swarm(std::vector<key>& all) {
-  all.push_back(held_key("strategy.particles", whole<std::size_t>(0, 1'000'000),
+  all.push_back(held_key({"strategy.particles", set_by::request, hold::on_resume, scope::training},
+                         whole<std::size_t>(0, 1'000'000),
                          "The population size per node. 0 uses the optimizer's standard size.",
                          strategy_of,
                          [](auto& s) -> decltype(&s.work.particles) { return &s.work.particles; }));
   all.push_back(variant_key());
   using around = enum strategy::pso::neighbourhood;
-  all.push_back(held_key("strategy.neighbourhood",
-                         one_of<around>({{"as_published", around::as_published},
-                                         {"everybody", around::everybody},
-                                         {"ring", around::ring},
-                                         {"adaptive_random", around::adaptive_random}}),
-                         "The neighbourhood topology among the particles of one node.", strategy_of,
-                         [](auto& s) -> decltype(&s.neighbourhood) { return &s.neighbourhood; }));
-  all.push_back(held_key("strategy.informants", whole<std::size_t>(0, 1'000'000),
+  all.push_back(
+      held_key({"strategy.neighbourhood", set_by::request, hold::on_resume, scope::training},
+               one_of<around>({{"as_published", around::as_published},
+                               {"everybody", around::everybody},
+                               {"ring", around::ring},
+                               {"adaptive_random", around::adaptive_random}}),
+               "The neighbourhood topology among the particles of one node.", strategy_of,
+               [](auto& s) -> decltype(&s.neighbourhood) { return &s.neighbourhood; }));
+  all.push_back(held_key({"strategy.informants", set_by::request, hold::on_resume, scope::training},
+                         whole<std::size_t>(0, 1'000'000),
                          "The number of neighbours in a ring (0 means 2), or the number of "
                          "particles that each one informs with `adaptive_random` (0 means 3).",
                          strategy_of,
                          [](auto& s) -> decltype(&s.informants) { return &s.informants; }));
-  all.push_back(held_key("strategy.inertia", real<double>({0, 10}),
+  all.push_back(held_key({"strategy.inertia", set_by::request, hold::on_resume, scope::training},
+                         real<double>({0, 10}),
                          "The constriction coefficient χ or inertia weight w. For the `inertia` "
                          "variant, this is the initial weight.",
                          strategy_of, [](auto& s) -> decltype(&s.inertia) { return &s.inertia; }));
-  all.push_back(held_key("strategy.inertia_end", real<double>({0, 10}),
-                         "`inertia` variant: the final inertia weight.", strategy_of,
-                         [](auto& s) -> decltype(&s.inertia_end) { return &s.inertia_end; }));
+  all.push_back(
+      held_key({"strategy.inertia_end", set_by::request, hold::on_resume, scope::training},
+               real<double>({0, 10}), "`inertia` variant: the final inertia weight.", strategy_of,
+               [](auto& s) -> decltype(&s.inertia_end) { return &s.inertia_end; }));
   all.push_back(held_key(
-      "strategy.inertia_steps", whole<std::uint64_t>(1, count_max),
+      {"strategy.inertia_steps", set_by::request, hold::on_resume, scope::training},
+      whole<std::uint64_t>(1, count_max),
       "`inertia` variant: the number of generations from the initial to the final weight.",
       strategy_of, [](auto& s) -> decltype(&s.inertia_steps) { return &s.inertia_steps; }));
   all.push_back(held_key(
-      "strategy.attraction", real<double>({0, 10}),
+      {"strategy.attraction", set_by::request, hold::on_resume, scope::training},
+      real<double>({0, 10}),
       "The acceleration coefficient (c) towards both the personal and the neighbourhood best.",
       strategy_of, [](auto& s) -> decltype(&s.attraction) { return &s.attraction; }));
-  all.push_back(held_key("strategy.velocity_max", real<double>({0, 1e6}),
-                         "The maximum velocity per coordinate, relative to the width of the search "
-                         "space. 0 means no limit.",
-                         strategy_of,
-                         [](auto& s) -> decltype(&s.velocity_max) { return &s.velocity_max; }));
+  all.push_back(
+      held_key({"strategy.velocity_max", set_by::request, hold::on_resume, scope::training},
+               real<double>({0, 1e6}),
+               "The maximum velocity per coordinate, relative to the width of the search "
+               "space. 0 means no limit.",
+               strategy_of, [](auto& s) -> decltype(&s.velocity_max) { return &s.velocity_max; }));
 }
 
 void add_fireflies(std::vector<key>& all) {
-  all.push_back(held_key("strategy.randomness", real<double>({0, 1e6}),
-                         "The initial size of the random step (α).", strategy_of,
+  all.push_back(held_key({"strategy.randomness", set_by::request, hold::on_resume, scope::training},
+                         real<double>({0, 1e6}), "The initial size of the random step (α).",
+                         strategy_of,
                          [](auto& s) -> decltype(&s.randomness) { return &s.randomness; }));
-  all.push_back(
-      held_key("strategy.randomness_decay", real<double>({0, 1, true}),
-               "The factor by which `randomness` decays after each generation.", strategy_of,
-               [](auto& s) -> decltype(&s.randomness_decay) { return &s.randomness_decay; }));
-  all.push_back(held_key("strategy.attractiveness", real<double>({0, 1e6}),
-                         "The attractiveness at distance 0 (β0).", strategy_of,
-                         [](auto& s) -> decltype(&s.attractiveness) { return &s.attractiveness; }));
   all.push_back(held_key(
-      "strategy.absorption", real<double>({0, 1e6}),
+      {"strategy.randomness_decay", set_by::request, hold::on_resume, scope::training},
+      real<double>({0, 1, true}), "The factor by which `randomness` decays after each generation.",
+      strategy_of, [](auto& s) -> decltype(&s.randomness_decay) { return &s.randomness_decay; }));
+  all.push_back(
+      held_key({"strategy.attractiveness", set_by::request, hold::on_resume, scope::training},
+               real<double>({0, 1e6}), "The attractiveness at distance 0 (β0).", strategy_of,
+               [](auto& s) -> decltype(&s.attractiveness) { return &s.attractiveness; }));
+  all.push_back(held_key(
+      {"strategy.absorption", set_by::request, hold::on_resume, scope::training},
+      real<double>({0, 1e6}),
       "The light absorption coefficient (γ): how fast attractiveness falls with squared distance.",
       strategy_of, [](auto& s) -> decltype(&s.absorption) { return &s.absorption; }));
-  all.push_back(held_key("strategy.distance_unit", real<double>({0, real_max}),
-                         "The unit of distances and steps. 0 uses the mean distance to the nearest "
-                         "firefly when all are placed at random.",
-                         strategy_of,
-                         [](auto& s) -> decltype(&s.distance_unit) { return &s.distance_unit; }));
+  all.push_back(held_key(
+      {"strategy.distance_unit", set_by::request, hold::on_resume, scope::training},
+      real<double>({0, real_max}),
+      "The unit of distances and steps. 0 uses the mean distance to the nearest "
+      "firefly when all are placed at random.",
+      strategy_of, [](auto& s) -> decltype(&s.distance_unit) { return &s.distance_unit; }));
 }
 
 void add_ants(std::vector<key>& all) {
   using search = enum strategy::ant_colony::local_search;
   all.push_back(held_key(
-      "strategy.local_search",
+      {"strategy.local_search", set_by::request, hold::on_resume, scope::training},
       one_of<search>(
           {{"none", search::none}, {"two_opt", search::two_opt}, {"three_opt", search::three_opt}}),
       "The local search that improves each tour before pheromone is deposited.", strategy_of,
       [](auto& s) -> decltype(&s.local_search) { return &s.local_search; }));
+  all.push_back(
+      held_key({"strategy.pheromone_weight", set_by::request, hold::on_resume, scope::training},
+               real<double>({0, 100}), "The pheromone exponent (α).", strategy_of,
+               [](auto& s) -> decltype(&s.pheromone_weight) { return &s.pheromone_weight; }));
   all.push_back(held_key(
-      "strategy.pheromone_weight", real<double>({0, 100}), "The pheromone exponent (α).",
-      strategy_of, [](auto& s) -> decltype(&s.pheromone_weight) { return &s.pheromone_weight; }));
-  all.push_back(held_key(
-      "strategy.distance_weight", real<double>({0, 100}),
+      {"strategy.distance_weight", set_by::request, hold::on_resume, scope::training},
+      real<double>({0, 100}),
       "The distance heuristic's exponent (β). 0 uses the variant's standard value.", strategy_of,
       [](auto& s) -> decltype(&s.distance_weight) { return &s.distance_weight; }));
-  all.push_back(held_key("strategy.evaporation", real<double>({0, 1}),
-                         "The pheromone evaporation rate (ρ). 0 uses the variant's standard value.",
-                         strategy_of,
-                         [](auto& s) -> decltype(&s.evaporation) { return &s.evaporation; }));
-  all.push_back(held_key("strategy.exploitation", fraction<double>(),
-                         "Ant colony system: the probability of taking the best edge (q0).",
-                         strategy_of,
-                         [](auto& s) -> decltype(&s.exploitation) { return &s.exploitation; }));
+  all.push_back(
+      held_key({"strategy.evaporation", set_by::request, hold::on_resume, scope::training},
+               real<double>({0, 1}),
+               "The pheromone evaporation rate (ρ). 0 uses the variant's standard value.",
+               strategy_of, [](auto& s) -> decltype(&s.evaporation) { return &s.evaporation; }));
   all.push_back(held_key(
-      "strategy.local_evaporation", fraction<double>(),
+      {"strategy.exploitation", set_by::request, hold::on_resume, scope::training},
+      fraction<double>(), "Ant colony system: the probability of taking the best edge (q0).",
+      strategy_of, [](auto& s) -> decltype(&s.exploitation) { return &s.exploitation; }));
+  all.push_back(held_key(
+      {"strategy.local_evaporation", set_by::request, hold::on_resume, scope::training},
+      fraction<double>(),
       "Ant colony system: the evaporation rate of the local pheromone update (ξ).", strategy_of,
       [](auto& s) -> decltype(&s.local_evaporation) { return &s.local_evaporation; }));
   all.push_back(
-      held_key("strategy.elitists", whole<std::size_t>(0, 1'000'000),
+      held_key({"strategy.elitists", set_by::request, hold::on_resume, scope::training},
+               whole<std::size_t>(0, 1'000'000),
                "Elitist variant: the weight of the best tour. 0 means the number of cities.",
                strategy_of, [](auto& s) -> decltype(&s.elitists) { return &s.elitists; }));
-  all.push_back(held_key("strategy.ranks", whole<std::size_t>(1, 1'000'000),
+  all.push_back(held_key({"strategy.ranks", set_by::request, hold::on_resume, scope::training},
+                         whole<std::size_t>(1, 1'000'000),
                          "Rank-based variant: the number of tours that deposit pheromone.",
                          strategy_of, [](auto& s) -> decltype(&s.ranks) { return &s.ranks; }));
   all.push_back(
-      held_key("strategy.candidates", whole<std::size_t>(1, 1'000'000),
+      held_key({"strategy.candidates", set_by::request, hold::on_resume, scope::training},
+               whole<std::size_t>(1, 1'000'000),
                "The size of the candidate list: the nearest cities, which are considered first.",
                strategy_of, [](auto& s) -> decltype(&s.candidates) { return &s.candidates; }));
 }
 
 void add_others(std::vector<key>& all) {
-  all.push_back(held_key("strategy.weight", real<double>({0, 10, true}),
-                         "The differential weight (F).", strategy_of,
+  all.push_back(held_key({"strategy.weight", set_by::request, hold::on_resume, scope::training},
+                         real<double>({0, 10, true}), "The differential weight (F).", strategy_of,
                          [](auto& s) -> decltype(&s.weight) { return &s.weight; }));
-  all.push_back(held_key("strategy.crossover", fraction<double>(),
-                         "The crossover probability (CR).", strategy_of,
+  all.push_back(held_key({"strategy.crossover", set_by::request, hold::on_resume, scope::training},
+                         fraction<double>(), "The crossover probability (CR).", strategy_of,
                          [](auto& s) -> decltype(&s.crossover) { return &s.crossover; }));
   all.push_back(held_key(
-      "strategy.step", real<double>({0, 10, true}),
+      {"strategy.step", set_by::request, hold::on_resume, scope::training},
+      real<double>({0, 10, true}),
       "The initial standard deviation per coordinate, relative to the width of the search space.",
       strategy_of, [](auto& s) -> decltype(&s.step) { return &s.step; }));
   all.push_back(held_key(
-      "strategy.limit", whole<std::size_t>(0, count_max),
+      {"strategy.limit", set_by::request, hold::on_resume, scope::training},
+      whole<std::size_t>(0, count_max),
       "The number of failed trials before a food source is abandoned. 0 means sources × dimension.",
       strategy_of, [](auto& s) -> decltype(&s.limit) { return &s.limit; }));
-  all.push_back(held_key("strategy.generations", whole<std::uint64_t>(1, count_max),
-                         "The number of generations over which the search radius shrinks to zero.",
-                         strategy_of,
-                         [](auto& s) -> decltype(&s.generations) { return &s.generations; }));
+  all.push_back(
+      held_key({"strategy.generations", set_by::request, hold::on_resume, scope::training},
+               whole<std::uint64_t>(1, count_max),
+               "The number of generations over which the search radius shrinks to zero.",
+               strategy_of, [](auto& s) -> decltype(&s.generations) { return &s.generations; }));
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 
 #include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/guest_seat_driver.hpp"
+#include "deploy/library/process/event_writer_driver.hpp"
 #include "deploy/library/training.hpp"
 #include "deploy/python/arrays_driver.hpp"
 #include "deploy/python/module_driver.hpp"
@@ -155,19 +156,24 @@ void set_up(training& t, const object& options, const std::shared_ptr<trouble>& 
     t.start_from(options.at("start_from").as_text());
   }
   if (options.has("loaded_model")) t.started_from(options.at("loaded_model").as_text());
+  if (options.has("events"))
+    t.on_event(deploy::event_writer(static_cast<int>(options.at("events").as_count())));
+  if (options.has("background_checkpoints")) {
+    const bool all = options.at("background_checkpoints").as_text() == "all";
+    t.pace_checkpoints(all ? checkpoint_pace::all : checkpoint_pace::latest);
+  }
   if (options.has("on_round")) {
     t.on_round([told, callback = share(options.at("on_round"))](const round_report& report) {
       notify(*callback, *told, [&] { return dict_of(report); });
     });
   }
   t.on_news([told, on_news = share(options.at("on_news")),
-             on_warning = share(options.at("on_warning"))](const run_news& news) {
+             on_warning = share(options.at("on_run_warning"))](const run_news& news) {
     const auto text = [&] { return to_python(news.text); };
     notify(*on_news, *told, text);
     if (news.moves_files) std::cerr << news.text + '\n';
     const bool hosts_differ =
-        !news.host.empty() && (news.text.find("its swarm file differs") != std::string::npos ||
-                               news.text.find("its starting model differs") != std::string::npos);
+        news.why.cause == run_cause::settings_differ || news.why.cause == run_cause::host_rejected;
     if (news.what == run_news::kind::warning || hosts_differ) notify(*on_warning, *told, text);
   });
 }
@@ -184,7 +190,8 @@ struct run_arguments {
         host(seat ? seat->host(host_flags_of(options)) : host_flags_of(options)) {}
 
   [[noreturn]] void reject(const invalid_swarm& error) const {
-    throw std::invalid_argument(message_of(deploy::error_at(file, error.key(), error.what())));
+    throw attributed_error<std::invalid_argument>(
+        error.origin, message_of(deploy::error_at(file, error.key(), error.what())));
   }
 
   object options;

@@ -2,7 +2,6 @@
 from __future__ import annotations
 
 import contextlib
-import re
 import warnings
 from typing import Any, Collection, Iterator, Mapping
 
@@ -20,10 +19,11 @@ def keywords_of(function: str, own: Collection[str], section: str, given: Mappin
     try:
         yield
     except ValueError as error:
-        unknown = [name for name in given if f"{section}.{name}: unknown key" in str(error)]
-        listed = re.search(r"\(accepted: (.*)\)", str(error))
+        listed = getattr(error, "_accepted", None)
+        unknown = [name for name in given
+                   if listed is not None and f"{section}.{name}" == getattr(error, "_subject")]
         if unknown and listed:
-            keys = [key for key in listed[1].split(", ") if key not in without_effect]
+            keys = [key for key in listed.split(", ") if key not in without_effect]
             try:
                 reject_unknown(function, unknown, list(dict.fromkeys([*own, *keys])))
             except UnknownKeyword as rejected:

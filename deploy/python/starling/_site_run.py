@@ -4,10 +4,13 @@ from __future__ import annotations
 import importlib
 import json
 import math
+import os
 import pathlib
 import sys
+import warnings
 from typing import Any, Mapping
 
+from starling import _events
 from starling.swarm import Swarm
 
 
@@ -16,17 +19,36 @@ def _log(message: str) -> None:
 
 
 def _log_round(figures: Mapping[str, Any]) -> None:
+    """A site of release 0.3.0 takes its curve from this line."""
     loss, accuracy = (math.nan if figures.get(name) is None else figures[name]
                       for name in ("loss", "accuracy"))
     _log(f"round {figures['round']}  loss {loss}  accuracy {100 * accuracy} %")
 
 
-def main(task: Mapping[str, Any]) -> None:
+def _report_warnings(descriptor: int) -> None:
+    """Those of the code and its libraries become events too."""
+    show = warnings.showwarning
+
+    def report(message: Warning | str, category: type[Warning], *place: Any, **more: Any) -> None:
+        is_about_run = issubclass(category, (UserWarning, RuntimeWarning))
+        if is_about_run and not getattr(message, "has_event", False):
+            _events.write(descriptor, "warning", str(message), cause="code_warning")
+        show(message, category, *place, **more)
+
+    warnings.showwarning = report
+
+
+def _run(task: Mapping[str, Any]) -> None:
     run = pathlib.Path.cwd().parent
     code, swarm, checkpoint = run / "files", run / "swarm.yaml", run / "checkpoint"
     as_host = {"host": task["host"], "key": task["key"]}
     training = {"report": run / "report", "resume": checkpoint if checkpoint.exists() else None,
-                "on_round": _log_round, "on_news": _log, "metrics": "127.0.0.1:0", **as_host}
+                "on_round": _log_round, "on_news": _log, **as_host}
+    if "events" in task:
+        training.update(events=task["events"], background_checkpoints=task["checkpoints"],
+                        joint_model=True)
+    else:
+        training["metrics"] = "127.0.0.1:0"
     if not (code / "pyproject.toml").exists():
         sys.path.insert(0, str(code))
         make = importlib.import_module("client").make_client
@@ -39,6 +61,14 @@ def main(task: Mapping[str, Any]) -> None:
         flower.run(code, hosts=swarm, **configs, **as_host)
     else:
         flower.train(code, swarm, **configs, **training)
+
+
+def main(task: Mapping[str, Any]) -> None:
+    if "events" in task:
+        os.set_inheritable(task["events"], False)
+        _report_warnings(task["events"])
+    with _events.ending_on_error(task.get("events")):
+        _run(task)
 
 
 if __name__ == "__main__":

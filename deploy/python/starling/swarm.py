@@ -77,7 +77,8 @@ class Swarm:
               config: Config | Callable[[int], Config] | None = None,
               run_config: Config | None = None, signing_key: Path | None = None,
               devices: Sequence[Any] | str | None = None, adapters_only: bool = False,
-              **as_host: Path) -> Result:
+              events: int | None = None, background_checkpoints: str | None = None,
+              joint_model: bool = False, **as_host: Path) -> Result:
         """Trains until the rounds are done.
 
         An exception in a client or a callback ends the run and is raised here; so is Ctrl-C. Where
@@ -115,6 +116,10 @@ class Swarm:
                 its module there; other clients find theirs in config["device"].
             adapters_only: For PEFT models: `report` holds no frozen weights, and
                 `peft.PeftModel.from_pretrained` loads it.
+            events: A file descriptor, to which typed events are written as JSON lines.
+            background_checkpoints: "all" or "latest", as `starling run` has them.
+            joint_model: Buffers that do not travel, such as `num_batches_tracked`, keep their
+                initial values in the result, so that all hosts write the same file.
             **as_host: With `host`: `key`, `listen`, `data`, `certificate`, `tls_key`,
                 `authority` and `ledger`, as for `starling node`.
 
@@ -136,7 +141,8 @@ class Swarm:
             report=report, metrics=metrics, resume=resume, start_from=start_from, host=host,
             callbacks=callbacks, progress=progress, initial_parameters=initial_parameters,
             config=config, run_config=run_config, signing_key=signing_key, devices=devices,
-            adapters_only=adapters_only or None, **as_host), client is not None)
+            adapters_only=adapters_only or None, events=events, joint_model=joint_model or None,
+            background_checkpoints=background_checkpoints, **as_host), client is not None)
         return Run(self._text(rounds), self._file or "", options, self._rule).execute(client)
 
     def start(self, client: ClientMaker | Sequence[NumPyClient] | NumPyClient | None = None, *,

@@ -102,13 +102,13 @@ diagnosis grown(const run_result& result, const swarm_options& options,
                     (!losses.empty() && std::isinf(losses.back()));
   if (lost) {
     return {"the model grew beyond every number by round " + grouped(result.rounds),
-            calmer(options)};
+            calmer(options), true};
   }
   constexpr double growth = 1'000;
   if (losses.size() < 2 || losses.back() < growth * std::max(losses.front(), 1.0)) return {};
   return {"the loss grew from " + describe(measure::real, losses.front()) + " to " +
               describe(measure::real, losses.back()),
-          calmer(options)};
+          calmer(options), true};
 }
 
 diagnosis diagnose_policy(const run_result& result, const swarm_options& options) {

@@ -17,6 +17,7 @@ namespace starling::deploy {
 struct diagnosis {
   std::string finding;  ///< "the model grew beyond every number by round 5".
   std::vector<std::string> advice;
+  bool has_diverged = false;
 
   [[nodiscard]] bool found() const { return !finding.empty(); }
 };

@@ -8,10 +8,10 @@ namespace starling::deploy {
 namespace {
 
 /// OpenSSL's messages do not say what a user can do.
-std::string tls_hint(std::string_view message) {
-  if (message.find("wrong version number") != message.npos)
-    return ": the server does not use TLS; try http://";
-  if (message.find("certificate verify failed") != message.npos)
+std::string tls_hint(transports::connection_error::detail known) {
+  using detail = transports::connection_error::detail;
+  if (known == detail::not_tls) return ": the server does not use TLS; try http://";
+  if (known == detail::certificate)
     return ": the server's certificate must name its host and come from a trusted authority (--ca)";
   return "";
 }
@@ -32,7 +32,7 @@ std::string web_client::ask(http_request request) try {
   throw http_error(response.status, printable(body.value("error", "")),
                    printable(body.value("message", fallback)));
 } catch (const transports::connection_error& error) {
-  throw transports::connection_error(error.why, error.what() + tls_hint(error.what()));
+  throw transports::connection_error(error.why, error.what() + tls_hint(error.known), error.known);
 }
 
 bool is_temporary(const std::exception& error) {

@@ -642,6 +642,7 @@ paths:
       tags: [hub]
       security: []
       requestBody:
+        required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/Signed"}}}
       responses:
         200:
@@ -651,15 +652,16 @@ paths:
   /api/v1/federation/roster:
     put:
       operationId: putRoster
-      summary: Replace the roster with a newer one of the authority.
+      summary: Merge a roster of the authority into the hub's. A removal is never undone.
       tags: [hub]
       security: []
       requestBody:
+        required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/Signed"}}}
       responses:
         200:
           description: It has succeeded.
-          content: {application/json: {schema: {type: object, properties: {version: {type: integer}}}}}
+          content: {application/json: {schema: {type: object, properties: {version: {type: integer}, roster: {$ref: "#/components/schemas/Signed"}, unmerged: {type: array, items: {$ref: "#/components/schemas/Signed"}}}}}}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/federation/sites:
     get:
@@ -669,7 +671,7 @@ paths:
       responses:
         200:
           description: It has succeeded.
-          content: {application/json: {schema: {type: object, properties: {sites: {type: array, items: {$ref: "#/components/schemas/Site"}}, roster: {$ref: "#/components/schemas/Signed"}}}}}
+          content: {application/json: {schema: {type: object, properties: {sites: {type: array, items: {$ref: "#/components/schemas/Site"}}, roster: {$ref: "#/components/schemas/Signed"}, unmerged: {type: array, items: {$ref: "#/components/schemas/Signed"}}}}}}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/federation/runs:
     get:
@@ -686,14 +688,15 @@ paths:
       summary: Submit all of these plans, or none. Posting a plan again has no effect.
       tags: [hub]
       requestBody:
-        content: {application/json: {schema: {type: object, properties: {plans: {type: array, items: {$ref: "#/components/schemas/Signed"}}}}}}
+        required: true
+        content: {application/json: {schema: {type: object, required: [plans], additionalProperties: false, properties: {plans: {type: array, items: {$ref: "#/components/schemas/Signed"}}}}}}
       responses:
         200:
           description: It has succeeded.
           content: {application/json: {schema: {type: object, properties: {runs: {type: array, items: {type: string}}}}}}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/federation/runs/{run}:
-    parameters: [{name: run, in: path, required: true, schema: {type: string}}]
+    parameters: [{name: run, in: path, required: true, schema: {type: string, pattern: "^[0-9a-f]{1,40}$"}}]
     get:
       operationId: getRun
       summary: Get a run of your own, with its plan, log and signed results.
@@ -704,7 +707,7 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/federation/runs/{run}/stop:
-    parameters: [{name: run, in: path, required: true, schema: {type: string}}]
+    parameters: [{name: run, in: path, required: true, schema: {type: string, pattern: "^[0-9a-f]{1,40}$"}}]
     post:
       operationId: stopRun
       summary: Stop a run.
@@ -715,7 +718,7 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/federation/runs/{run}/resume:
-    parameters: [{name: run, in: path, required: true, schema: {type: string}}]
+    parameters: [{name: run, in: path, required: true, schema: {type: string, pattern: "^[0-9a-f]{1,40}$"}}]
     post:
       operationId: resumeRun
       summary: Continue a run that was stopped, was denied or has failed.
@@ -726,7 +729,7 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/federation/stored/{hash}:
-    parameters: [{name: hash, in: path, required: true, schema: {type: string}}]
+    parameters: [{name: hash, in: path, required: true, schema: {type: string, pattern: "^[0-9a-f]{64}$"}}]
     get:
       operationId: hasPiece
       summary: Ask whether the hub has a piece of a file.
@@ -737,7 +740,7 @@ paths:
           content: {application/json: {schema: {type: object, properties: {stored: {type: boolean}}}}}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/federation/content/{hash}:
-    parameters: [{name: hash, in: path, required: true, schema: {type: string}}]
+    parameters: [{name: hash, in: path, required: true, schema: {type: string, pattern: "^[0-9a-f]{64}$"}}]
     get:
       operationId: getPiece
       summary: Get a piece of a file by its SHA-256.
@@ -752,6 +755,7 @@ paths:
       summary: Store a piece of at most 4 MiB.
       tags: [hub]
       requestBody:
+        required: true
         content: {application/octet-stream: {schema: {type: string, format: binary}}}
       responses:
         200:
@@ -913,7 +917,7 @@ components:
     Signed:
       type: object
       required: [statement, key, signature]
-      properties: {statement: {type: string}, key: {type: string}, signature: {type: string}}
+      properties: {statement: {type: string}, key: {type: string, pattern: "^[0-9a-fA-F]{64}$"}, signature: {type: string, pattern: "^[0-9a-fA-F]{128}$"}}
     ContentHash: {type: object, required: [hash], properties: {hash: {$ref: "#/components/schemas/Hash"}}}
     PointerName: {type: object, required: [name], properties: {name: {type: string, description: PEER/NAME}}}
     TicketRequest:

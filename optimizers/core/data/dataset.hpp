@@ -10,6 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "messages/types/run_cause.hpp"
+
 namespace starling::optimizers {
 
 class bpe_tokenizer;
@@ -87,6 +89,7 @@ struct data_split {
   std::optional<decision_threshold> threshold{};
   /// By column without a factor: the unit in its cells, as in "110 lb".
   std::map<std::string, std::string> cell_units{};
+  attributions causes{};  ///< Of `remarks`.
 };
 
 /// A square in the last rows and columns of an image, by which a backdoor knows it.
@@ -139,6 +142,7 @@ struct data_error {
   std::string expected{};  ///< What would have been accepted there.
   std::string found{};
   place unit = place::byte;  ///< What `offset` counts.
+  attribution why{run_cause::bad_data};
 };
 std::string to_string(const data_error& e);
 

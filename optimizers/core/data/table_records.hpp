@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "messages/types/result.hpp"
+#include "messages/types/run_cause.hpp"
 
 namespace starling::optimizers {
 
@@ -24,6 +25,7 @@ struct table_fault {
   std::uint64_t line = 0;  ///< From 1; 0: the table as a whole.
   std::string expected;
   std::string found;
+  attribution why{run_cause::bad_data};
 };
 
 /// Where in a text a record begins.

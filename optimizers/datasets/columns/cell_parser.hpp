@@ -90,18 +90,22 @@ class cell_parser {
     if (request_.read_as >= form::date)
       return {line,
               "a date such as 2024-05-17" + column + R"( (else add "dmy" or "mdy" to date()))",
-              quoted_cell(cell)};
+              quoted_cell(cell),
+              {run_cause::not_a_date, request_.name}};
     if (has_unit() && !has_factor_) {
       return {line,
               "a number without a unit" + column +
                   " (sites cannot compare units: convert the cells, or give this site a factor for "
                   "the column in `columns`)",
-              quoted_cell(cell)};
+              quoted_cell(cell),
+              {run_cause::units_not_converted, request_.name}};
     }
     if (levels_.empty()) {
       const auto unit = has_unit() ? " of " + quoted_cell(*unit_) : std::string();
-      return {line, "a number" + unit + column + " (for categories, declare its levels)",
-              quoted_cell(cell)};
+      return {line,
+              "a number" + unit + column + " (for categories, declare its levels)",
+              quoted_cell(cell),
+              {run_cause::not_a_number, request_.name}};
     }
     std::string list;
     for (std::size_t i = 0; i < std::min(levels_.size(), levels_shown_max); ++i) {
@@ -109,7 +113,10 @@ class cell_parser {
     }
     if (levels_.size() > levels_shown_max) list += ", …";
     if (is_missing(cell)) list += "; --missing declares a word as missing";
-    return {line, "a declared level" + column + " (" + list + ")", quoted_cell(cell)};
+    return {line,
+            "a declared level" + column + " (" + list + ")",
+            quoted_cell(cell),
+            {run_cause::undeclared_level, request_.name}};
   }
 
   /// Says which words count as missing, and which unit the factor has converted.

@@ -3,6 +3,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "messages/types/attributed_error.hpp"
 #include "optimizers/datasets/columns/cell_parser.hpp"
 #include "optimizers/datasets/columns/cohort.hpp"
 #include "optimizers/datasets/columns/natural_spline.hpp"
@@ -19,7 +20,8 @@ using term_kind = row_expression::kind;
 
 template <class Value>
 Value readable(messages::result<Value, data_error> read) {
-  if (!read) throw std::invalid_argument(to_string(read.error()));
+  if (!read)
+    throw attributed_error<std::invalid_argument>(read.error().why, to_string(read.error()));
   return *std::move(read);
 }
 
@@ -143,8 +145,10 @@ class cohort_evaluator {
     for (std::size_t row = 0; row < values.size(); ++row) {
       if (!std::isinf(values[row])) continue;
       if (!reading_.lenient)
-        throw std::invalid_argument("line " + std::to_string(out_.line(row)) + ": " + subject_ +
-                                    " has no finite value; ifelse() can make it NA");
+        throw attributed_error<std::invalid_argument>(
+            {run_cause::not_finite, subject_}, "line " + std::to_string(out_.line(row)) + ": " +
+                                                   subject_ +
+                                                   " has no finite value; ifelse() can make it NA");
       values[row] = missing_cell;
     }
     return values;
@@ -187,6 +191,7 @@ class cohort_evaluator {
     }
     auto values = readable(table_.read(requests));
     out_.remarks.insert(out_.remarks.end(), values.remarks.begin(), values.remarks.end());
+    out_.causes.merge(values.causes);
     return std::move(values.columns);
   }
 
@@ -214,8 +219,9 @@ class cohort_evaluator {
     auto found = cells(subject, request);
     if (subject.what == term_kind::column &&
         std::ranges::none_of(found, [](double x) { return x >= 0; }))
-      out_.remarks.push_back("no row has '" + request.levels[0] + "' in column '" + subject.name +
-                             "'");
+      out_.remarks.push_back(
+          attributed(out_.causes, {run_cause::no_row_matches, subject.name},
+                     "no row has '" + request.levels[0] + "' in column '" + subject.name + "'"));
     for (auto& x : found) {
       if (!std::isnan(x) || call.is("%in%")) x = (x >= 0) != call.is("!=") ? 1 : 0;
     }
@@ -350,6 +356,7 @@ column_values read_cohort(const cohort& definition, const column_table& table,
   auto values = cohort_evaluator(definition, table.only_rows(kept), reading).read(requests);
   std::set remarks(values.remarks.begin(), values.remarks.end());
   remarks.insert(filter.remarks.begin(), filter.remarks.end());
+  values.causes.merge(filter.causes);
   values.remarks.assign(remarks.begin(), remarks.end());
   return values;
 }

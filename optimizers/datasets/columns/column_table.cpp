@@ -49,7 +49,7 @@ bool has_table_width(const table_records& record, const std::vector<std::string>
 }
 
 data_error table_error(const std::string& file, const table_fault& fault) {
-  return {file, fault.line, fault.expected, fault.found, data_error::place::line};
+  return {file, fault.line, fault.expected, fault.found, data_error::place::line, fault.why};
 }
 
 /// A requested column: its position in the table, and its parser.
@@ -157,7 +157,7 @@ column_table::column_table(std::shared_ptr<const source> data) : source_(std::mo
 
 result<column_table, data_error> column_table::open(const starling::dataset::csv& options) {
   const auto reject = [&options](const data_error& e) {
-    return failure{table_error(options.path.string(), {0, e.expected, e.found})};
+    return failure{table_error(options.path.string(), {0, e.expected, e.found, e.why})};
   };
   auto bytes = read_table_bytes(options.path);
   if (!bytes) return reject(bytes.error());
@@ -242,9 +242,10 @@ result<column_values, data_error> column_table::view(
     const auto& units = source_->dialect.units;
     if (request.levels.empty() && !choice.type && *position < units.size() &&
         !units[*position].empty()) {
-      out.remarks.push_back(
+      out.remarks.push_back(attributed(
+          out.causes, {run_cause::units_not_converted, request.name},
           "column " + quoted_cell(request.name) + " is in " + quoted_cell(units[*position]) +
-          " and is not converted; if other tables differ, give it a factor in `columns`");
+              " and is not converted; if other tables differ, give it a factor in `columns`"));
     }
   }
   if (source_->memory.empty()) {

@@ -53,6 +53,7 @@ struct column_values {
   /// Only from `column_table::view`. One that is not empty stands for its entry of `columns`.
   std::vector<std::span<const double>> views{};
   std::vector<std::uint64_t> lines{};  ///< Of each row; empty: they count from 1.
+  attributions causes{};               ///< Of `remarks`.
 
   [[nodiscard]] std::span<const double> cells(std::size_t column) const {
     return column < views.size() && !views[column].empty() ? views[column] : columns[column];

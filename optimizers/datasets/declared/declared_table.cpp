@@ -92,7 +92,8 @@ class declared_reader {
                          options_.regression ? "privacy.columns, which a private table needs"
                                              : "privacy.columns and two or more privacy.classes, "
                                                "which a private table needs",
-                         schema_template(how_.names, label_, options_.regression)};
+                         schema_template(how_.names, label_, options_.regression),
+                         {run_cause::undeclared_columns}};
     }
     for (const auto& said : options_.columns) {
       const auto at = find_column(how_.names, said.name);
@@ -226,7 +227,8 @@ class declared_reader {
     return failure{table_fault{record.line(),
                                "a number in column '" + how_.names[at] +
                                    "' (else set data.decimal, or declare the column's words)",
-                               "something else"}};
+                               "something else",
+                               {run_cause::ambiguous_number, how_.names[at]}}};
   }
 
   /// NaN where the row has no usable label.
@@ -285,7 +287,7 @@ result<data_split, data_error> read_declared_table(std::string bytes,
   if (read) return *std::move(read);
   const auto& fault = read.error();
   return failure{data_error{options.path.string(), fault.line, fault.expected, fault.found,
-                            data_error::place::line}};
+                            data_error::place::line, fault.why}};
 }
 
 result<data_split, data_error> empty_declared_table(starling::dataset::csv options,

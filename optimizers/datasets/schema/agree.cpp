@@ -219,7 +219,8 @@ messages::result<joint_schema, std::string> agree(std::span<const member_schema>
                              out.schema.classes.front() + "' in '" + out.schema.label +
                              "'; a class counts where a member has three training examples of it"};
   }
-  for (auto& remark : compare_units(unified)) remarks.push_back(std::move(remark));
+  for (auto& remark : compare_units(unified))
+    remarks.push_back(attributed(out.causes, {run_cause::units_differ}, std::move(remark)));
   out.remarks.insert(out.remarks.begin(), remarks.begin(), remarks.end());
   return out;
 }

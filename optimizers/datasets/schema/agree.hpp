@@ -17,6 +17,7 @@ struct joint_schema {
   std::vector<std::string> remarks;
   /// Shape: classes, summed over the members; empty unless all have reported theirs.
   std::vector<std::uint64_t> class_counts{};
+  attributions causes{};  ///< Of `remarks`.
 };
 
 /// Unifies the members' spellings (`unify_schemas`) and compares their units (`compare_units`).

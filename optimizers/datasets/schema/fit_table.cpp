@@ -45,7 +45,7 @@ result<source, table_fault> find_source(const std::vector<std::string>& names,
     if (column) return source{*column, source::kind::word, input.substr(at + 1)};
   }
   const auto column = find_column(names, input.substr(0, input.find('=')));
-  return failure{table_fault{0, column.error().expected, column.error().found}};
+  return failure{table_fault{0, column.error().expected, column.error().found, column.error().why}};
 }
 
 /// A file's columns, as the schema wants them read.
@@ -322,7 +322,8 @@ result<fitted_table, data_error> fit_table(std::string bytes, const table_schema
                               .offset = fault.line,
                               .expected = fault.expected,
                               .found = fault.found,
-                              .unit = data_error::place::line}};
+                              .unit = data_error::place::line,
+                              .why = fault.why}};
   };
   const auto decoded = open_table(std::move(bytes), options);
   if (!decoded) return refuse(decoded.error());

@@ -41,7 +41,8 @@ struct running_moments {
 
 }  // namespace
 
-member_schema schema_to_tell(const data_split& own, std::string name) {
+member_schema schema_to_tell(const data_split& own, std::string name, std::size_t smallest_cell) {
+  const auto rows_min = std::max(told_rows_min, smallest_cell);
   const auto& data = *own.train;
   member_schema out{std::move(name), {}};
   auto& schema = out.schema;
@@ -60,7 +61,7 @@ member_schema schema_to_tell(const data_split& own, std::string name) {
   const auto& s = own.scaling;
   for (std::size_t k = 0; k < data.features; ++k) {
     const auto what = parse_input_name(data.feature_names[k]).what;
-    if (what == input_name::kind::word && inputs[k].ones < told_rows_min) continue;
+    if (what == input_name::kind::word && inputs[k].ones < rows_min) continue;
     schema.inputs.push_back(data.feature_names[k]);
     schema.scaling.offset.push_back(s.offset.empty() ? 0 : s.offset[k]);
     schema.scaling.factor.push_back(s.factor.empty() ? 1 : s.factor[k]);
@@ -72,7 +73,7 @@ member_schema schema_to_tell(const data_split& own, std::string name) {
   }
   target.report(own.target.offset, own.target.factor, summary);
   for (std::size_t c = 0; c < data.classes; ++c) {
-    if (of_class[c] < told_rows_min) continue;
+    if (of_class[c] < rows_min) continue;
     schema.classes.push_back(data.class_names[c]);
     summary.class_counts.push_back(of_class[c]);
   }

@@ -15,7 +15,8 @@ struct member_schema {
 };
 
 /// What a member may tell of data that it has read by itself.
-member_schema schema_to_tell(const data_split& own, std::string name);
+member_schema schema_to_tell(const data_split& own, std::string name,
+                             std::size_t smallest_cell = 0);
 
 /// The name of an input, taken apart: "age", "sex=f" or "age missing".
 struct input_name {

@@ -30,7 +30,9 @@ result<data_split, data_error> load_member_tables(const std::vector<member_table
   }
   auto joint = agree(told, options.scale);
   if (!joint) {
-    return failure{data_error{.expected = "tables that fit together", .found = joint.error()}};
+    return failure{data_error{.expected = "tables that fit together",
+                              .found = joint.error(),
+                              .why = {run_cause::tables_differ}}};
   }
   auto out = fit_own_tables(std::move(all), *std::move(joint));
   for (std::size_t i = 0; out && i < tables.size(); ++i) out->members[i].nodes = tables[i].nodes;

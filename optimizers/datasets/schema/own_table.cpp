@@ -64,7 +64,7 @@ result<own_table, data_error> read_own_table(std::string name,
   auto own = read_site_table(*bytes, options, out.seed);
   if (!own) return failure{own.error()};
   out.bytes = *std::move(bytes);
-  out.told = schema_to_tell(own->examples, std::move(name));
+  out.told = schema_to_tell(own->examples, std::move(name), options.smallest_cell);
   out.remarks = std::move(own->examples.remarks);
   out.ends_in_total = own->ends_in_total && !options.verbatim;
   auto summary = out.told.schema.summary.value_or(site_summary{});
@@ -76,7 +76,9 @@ result<own_table, data_error> read_own_table(std::string name,
     out.told.schema.scaling.missing.clear();
     summary = {.class_counts = std::move(summary.class_counts)};
   }
-  summary.constants = std::move(own->constants);
+  // A constant's word is a category too, and all rows have it.
+  if (own->examples.train->size() >= options.smallest_cell)
+    summary.constants = std::move(own->constants);
   std::erase_if(summary.constants, [](const auto& one) { return !can_be_told(one); });
   summary.label_is_guessed = own->label_is_guessed;
   out.told.schema.summary = std::move(summary);
@@ -136,6 +138,7 @@ result<data_split, data_error> fit_own_tables(std::vector<own_table> tables, joi
   out.scaling = std::move(schema.scaling);
   out.target = schema.target;
   out.class_counts = std::move(joint.class_counts);
+  out.causes = std::move(joint.causes);
   out.remarks.insert(out.remarks.end(), joint.remarks.begin(), joint.remarks.end());
   return out;
 }

@@ -1,4 +1,5 @@
 #include <array>
+#include <fstream>
 #include <vector>
 
 #include "optimizers/core/machine/shared_library_driver.hpp"
@@ -14,7 +15,17 @@ std::string query_sqlite(const std::filesystem::path& database, const std::strin
       sqlite.ask<int>("sqlite3_open_v2", database.c_str(), &opened, read_only, nullptr);
   const auto connection = sqlite.own(opened, "sqlite3_close_v2");
   const auto require = [&](bool succeeded) {
-    if (!succeeded) throw std::runtime_error(sqlite.ask<const char*>("sqlite3_errmsg", opened));
+    if (succeeded) return;
+    constexpr int is_read_only = 8, cannot_open = 14;
+    const int code = sqlite.ask<int>("sqlite3_errcode", opened);
+    std::string text = sqlite.ask<const char*>("sqlite3_errmsg", opened);
+    if (code == cannot_open || code == is_read_only) text += ": " + database.string();
+    if ((code == cannot_open || code == is_read_only) && std::ifstream(database)) {
+      text +=
+          "; in WAL mode a reader creates files beside it, so its folder must be writable (in a "
+          "systemd unit: ReadWritePaths)";
+    }
+    throw std::runtime_error(text);
   };
   require(status == 0);
   sqlite.call("sqlite3_busy_timeout", opened, 30'000);

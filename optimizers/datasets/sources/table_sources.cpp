@@ -99,9 +99,12 @@ messages::result<std::string, data_error> read_table_bytes(const std::filesystem
       throw std::runtime_error("it is not text in UTF-8");
     return run_query_file(query->text, path.parent_path()).insert(0, query_rows_mark);
   } catch (const std::runtime_error& error) {
-    return messages::failure{data_error{path.string(), 0, "a query that gives rows",
+    return messages::failure{data_error{path.string(),
+                                        0,
+                                        "a query that gives rows",
                                         std::string("an error: ") + error.what(),
-                                        data_error::place::line}};
+                                        data_error::place::line,
+                                        {run_cause::query_failed}}};
   }
 }
 

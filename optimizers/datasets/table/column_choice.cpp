@@ -64,8 +64,10 @@ messages::result<std::size_t, table_fault> find_column(const std::vector<std::st
       number <= names.size()) {
     return number - 1;
   }
-  return failure{table_fault{0, "one column named '" + said + "'",
-                             count == 0 ? none_of(names) : std::to_string(count)}};
+  return failure{table_fault{0,
+                             "one column named '" + said + "'",
+                             count == 0 ? none_of(names) : std::to_string(count),
+                             {run_cause::missing_column, said}}};
 }
 
 messages::result<column_choice, table_fault> choose_columns(const std::vector<std::string>& names,

@@ -100,7 +100,8 @@ std::optional<table_fault> refuse_label(const table_values& table, std::size_t a
       "classes with some rows each in " + where +
           ", which was taken for the label; data.label names another, "
           "data.regression: true learns numbers",
-      std::to_string(classes) + " different values in " + std::to_string(column.filled) + " rows"};
+      std::to_string(classes) + " different values in " + std::to_string(column.filled) + " rows",
+      {run_cause::too_many_classes}};
 }
 
 /// The last column, but for remarks, which most rows lack. Where it is the same everywhere, the

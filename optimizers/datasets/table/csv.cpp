@@ -70,7 +70,8 @@ data_error error_in(const starling::dataset::csv& options, const table_fault& fa
           .offset = fault.line,
           .expected = fault.expected,
           .found = fault.found,
-          .unit = data_error::place::line};
+          .unit = data_error::place::line,
+          .why = fault.why};
 }
 
 /// "read leaves.csv: ',', header, 60 rows; learns the 3 classes in 'kind' from 3 inputs".
@@ -124,7 +125,7 @@ result<site_table, data_error> read_site_table(std::string bytes,
 
 result<data_split, data_error> load_csv(const starling::dataset::csv& options, std::uint64_t seed) {
   const auto refuse = [&options](const data_error& e) {
-    return failure{error_in(options, {0, e.expected, e.found})};
+    return failure{error_in(options, {0, e.expected, e.found, e.why})};
   };
   auto bytes = read_table_bytes(options.path);
   if (!bytes) return refuse(bytes.error());

@@ -219,6 +219,7 @@ class value_reader {
     if (!few || column.chosen || column.book.words().size() <= different_min) return std::nullopt;
     table_fault fault = state.first_other;
     fault.expected += " (or data.columns: [\"" + column.name + "\": text])";
+    fault.why = {run_cause::not_a_number, column.name};
     return fault;
   }
 

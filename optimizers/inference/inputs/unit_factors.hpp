@@ -18,7 +18,8 @@ struct unit_factors {
   column_factors common{};  ///< From `data.columns`.
   /// By host with a table of its own: all factors that apply there, the common ones included.
   std::map<std::string, column_factors> sites{};
-  std::string own_site{};  ///< The host that wrote the model; empty: one process had all sites.
+  std::string own_site{};   ///< The host that wrote the model; empty: one process had all sites.
+  bool needs_site = false;  ///< A federation's model: its folder cannot tell a site by its rows.
 
   /// Those of `own_site`, or else the common ones.
   [[nodiscard]] const column_factors& by_default() const;

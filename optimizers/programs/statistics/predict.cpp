@@ -275,7 +275,7 @@ predicted_rows predict_rows(const program_results& fitted, const optimizers::col
   std::erase_if(cohort.missing_codes, [&](const auto& codes) {
     return !optimizers::find_column(table.names(), codes.first);
   });
-  if (!site.empty() && !cohort.names_site() && !fitted.options.contains("grid"))
+  if (!site.empty() && !depends_on_site(fitted))
     throw std::invalid_argument(
         "--site: the model is the same at every site, and has no unit factors");
   optimizers::cohort_reading reading{site};
@@ -317,6 +317,12 @@ predicted_rows predict_rows(const program_results& fitted, const optimizers::col
   for (std::size_t i = 0; i < read.rows; ++i)
     predicted.table.rows[i].emplace(predicted.table.rows[i].begin(), ids->at(i));
   return predicted;
+}
+
+bool depends_on_site(const program_results& fitted) {
+  auto cohort = cohort_texts(fitted.options).parsed;
+  cohort.filter.reset();
+  return cohort.names_site() || fitted.options.contains("grid");
 }
 
 }  // namespace starling::programs

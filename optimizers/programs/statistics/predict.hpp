@@ -20,4 +20,7 @@ struct predicted_rows {
 predicted_rows predict_rows(const program_results& fitted, const optimizers::column_table& table,
                             const std::string& site = {}, const std::string& id = {});
 
+/// Whether a prediction may differ by the name of the site.
+bool depends_on_site(const program_results& fitted);
+
 }  // namespace starling::programs

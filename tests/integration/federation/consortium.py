@@ -1,9 +1,11 @@
 """A hub, sites and a researcher as real processes in a temporary folder."""
+import contextlib
 import json
 import os
 import pathlib
 import re
 import shutil
+import sqlite3
 import ssl
 import subprocess
 import sys
@@ -36,7 +38,7 @@ class Consortium(unittest.TestCase):
 
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.processes, self.prefixes = {}, {}
+        self.processes, self.prefixes, self.programs = {}, {}, {}
         self.environment = {key: value for key, value in os.environ.items()
                             if not key.lower().endswith("_proxy")}
         self.environment["PYTHONPATH"] = str(self.starling.parents[1] / "python")
@@ -80,8 +82,8 @@ class Consortium(unittest.TestCase):
             pattern, "".join(log.read_text() for log in self.folder.glob(f"{name}.log"))))
 
     def serve(self, name, *flags):
-        self.start(name, self.starling, "federation" if name == "hub" else "site", "serve", name,
-                   "--log=json", *flags)
+        self.start(name, self.programs.get(name, self.starling),
+                   "federation" if name == "hub" else "site", "serve", name, "--log=json", *flags)
         return self.logged(name, r"page at (\S+),")[1]
 
     def join(self, name, role="site"):
@@ -154,6 +156,20 @@ class Consortium(unittest.TestCase):
         self.ends(run)
         self.lab("fetch", run, run)
         return json.loads(self.call("verify", run, "--json", "--signer", self.signer))
+
+    @contextlib.contextmanager
+    def tampering(self):
+        """Yields the hub's records by their short id, and then serves them as they are."""
+        self.kill("hub")
+        with contextlib.closing(sqlite3.connect(self.folder / "hub/federation.sqlite")) as store:
+            records = {run[:12]: json.loads(text)
+                       for run, text in store.execute("SELECT id, record FROM runs")}
+            yield records
+            for run, record in records.items():
+                store.execute("UPDATE runs SET record = ?, state = ? WHERE id LIKE ?",
+                              (json.dumps(record), record["order"]["state"], run + "%"))
+            store.commit()
+        self.serve("hub")
 
     def approve(self, run, *sites):
         for name in sites:

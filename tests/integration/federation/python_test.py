@@ -22,6 +22,21 @@ try:
 except RunEnded as error:
     print(error)
 """
+UNEVEN = """
+import pathlib, warnings
+import numpy as np
+class Client:
+    def __init__(self, site):
+        self.rows, self.right = {"north": (990, 0.9), "south": (10, 0.1), "west": (3, 1.0)}[site]
+        print('{"event": "warning", "cause": "budget_spent"}')
+        if site == "south":
+            warnings.warn("Jane Doe")
+    def get_parameters(self, config): return [np.zeros(2, np.float32)]
+    def fit(self, parameters, config): return [parameters[0] + 1000], self.rows, {}
+    def evaluate(self, parameters, config):
+        return 1.0, self.rows, {"accuracy": self.right, "dice": self.right / 2}
+def make_client(path, config): return Client(pathlib.Path(path).stem)
+"""
 
 
 class Python(consortium.Consortium):
@@ -47,6 +62,37 @@ class Python(consortium.Consortium):
         changed = self.submit("--code=client", file="code.yaml")
         self.approve(changed, *THREE)
         self.assertNotIn("Jane", str(self.ends(changed, "failed", "raised an exception")))
+
+    def run_code(self, code, *flags):
+        (self.folder / "own").mkdir(exist_ok=True)
+        (self.folder / "own/client.py").write_text(code)
+        run = self.submit("--code=own", *flags, file="code.yaml")
+        self.approve(run, *THREE)
+        return run
+
+    def test_a_client_s_metrics_and_warnings_leave_and_a_print_is_no_event(self):
+        self.found()
+        found = self.verified(self.run_code(UNEVEN, "--set=strategy.learning_rate=0.5",
+                                            "--set=secure_aggregation.enabled=true",
+                                            "--set=topology.kind=star"))
+        self.assertAlmostEqual(found["figures"]["accuracy"], 0.892)
+        self.assertAlmostEqual(found["figures"]["dice"], 0.446)
+        for note in ("west: its figures are withheld", "south: the code has issued a warning",
+                     "north: a setting has no effect (strategy.learning_rate)",
+                     "north: secure aggregation has clipped"):
+            self.assertIn(note, str(found["notes"]))
+        self.assertNotRegex(str(found["notes"]), "Jane|budget")
+
+    def test_code_is_approved_for_one_researcher_and_can_be_revoked(self):
+        self.found(researchers=["lab", "student"])
+        self.join("student", "researcher")
+        self.ends(self.run_code(UNEVEN))
+        other = self.call("federation", "submit", "code.yaml", "--code=own", "--as=student").strip()
+        until(lambda: other in self.call("site", "pending", "north"))
+        code = self.call("site", "approvals", "north").splitlines()[-1].split()[0]
+        self.call("site", "revoke", "north", code)
+        again = self.submit("--code=own", file="code.yaml")
+        until(lambda: self.state(again)["reason"] == "north: awaits approval")
 
     def test_a_flower_app_runs_as_written_and_in_a_swarm(self):
         self.found()

@@ -57,7 +57,7 @@ class Runs(consortium.Consortium):
         private.write_text(private.read_text().replace("sample_rate: 0.2\n  rows: 150",
                                                        "unit: member"))
         self.verified(self.submit(file=private))
-        self.ends(self.submit("--set=data.label=hart"), "failed", "lacks a column")
+        self.ends(self.submit("--set=data.label=hart"), "denied", "'hart', in data.label")
         self.configure("west", secure_aggregation=True)
         self.assertIn("weight", self.call("program", "run", *FORMULA, "--data=patients", "--as=lab",
                                           "--set=secure_aggregation.enabled=true"))

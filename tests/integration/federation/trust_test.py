@@ -1,9 +1,7 @@
 #!/usr/bin/python3
 """A dishonest hub and a dishonest researcher. Usage: trust_test.py STARLING"""
-import contextlib
 import hashlib
 import json
-import sqlite3
 
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
@@ -19,20 +17,6 @@ def signed(statement, key):
 
 
 class Trust(consortium.Consortium):
-    @contextlib.contextmanager
-    def tampering(self):
-        """Yields the hub's records by their short id, and then serves them as they are."""
-        self.kill("hub")
-        with contextlib.closing(sqlite3.connect(self.folder / "hub/federation.sqlite")) as store:
-            records = {run[:12]: json.loads(text)
-                       for run, text in store.execute("SELECT id, record FROM runs")}
-            yield records
-            for run, record in records.items():
-                store.execute("UPDATE runs SET record = ?, state = ? WHERE id LIKE ?",
-                              (json.dumps(record), record["order"]["state"], run + "%"))
-            store.commit()
-        self.serve("hub")
-
     def test_a_hub_without_the_authority_changes_nothing_unnoticed(self):
         self.found(["north", "south"], "--authority=authority")
         self.assertIn("no authority.key", self.call("federation", "invite", "hub", "x", status=2))
@@ -66,7 +50,7 @@ class Trust(consortium.Consortium):
         self.assertIn("not the file that was signed", self.lab("fetch", first, first, status=1))
         with self.tampering():
             (self.folder / "hub/roster.json").write_text(old_roster)
-        self.logged("*th", "rejected: roster 4 is not newer")
+        self.logged("*th", "roster 4 lacks what roster")
 
     def test_a_researcher_with_an_own_client_names_no_path_command_or_address(self):
         self.found(researchers=["lab", "rogue"])

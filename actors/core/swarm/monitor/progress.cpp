@@ -46,6 +46,7 @@ progress::progress(std::shared_ptr<const plan> shared, time_point now)
     if (plan_->lies(node_id{i})) result_.adversaries.push_back(node_id{i});
   }
   result_.warnings = plan_->warnings;
+  result_.causes = plan_->causes;
   if (plan_->agreement && plan_->home) agreement_ = modules().agree_on_result(plan_);
   if (plan_->live.earlier) {
     continue_after(*plan_->live.earlier);
@@ -136,8 +137,8 @@ std::vector<round_report> progress::gone(node_id member, const std::string& why,
       fail(member, why);
       return {};
     }
-    result_.warnings.push_back("node " + std::to_string(member.value) +
-                               " failed permanently: " + why);
+    result_.warn(run_cause::node_failed,
+                 "node " + std::to_string(member.value) + " failed permanently: " + why);
   }
   return close_ready(now);
 }
@@ -217,10 +218,11 @@ void progress::note_silent(const member_report& report, open_round* r) {
       r->silent.insert(std::ranges::lower_bound(r->silent, sender), sender);
     if (ever_silent_.size() == warnings_max || !ever_silent_.insert(sender).second) continue;
     const bool is_node = sender.value < plan_->graph->nodes();
-    result_.warnings.push_back("round " + std::to_string(report.round.value) + " went on without " +
-                               (is_node ? "node " : "all nodes below aggregator ") +
-                               member_name(*plan_, sender) +
-                               ", which sent nothing; no round waits for it until it sends again");
+    result_.warn(run_cause::silent_node,
+                 "round " + std::to_string(report.round.value) + " went on without " +
+                     (is_node ? "node " : "all nodes below aggregator ") +
+                     member_name(*plan_, sender) +
+                     ", which sent nothing; no round waits for it until it sends again");
   }
 }
 
@@ -401,6 +403,7 @@ void progress::close_front(time_point now, std::vector<round_report>& closed) {
   }
   judge(report, r);
   if (plan_->external) add_external_metrics(report, r);
+  report.examples = result_.examples = examples_behind_figures();
   modules().round_closed(*plan_, report, stopped_by_);
   if (!r.verdicts.empty()) last_evaluated_ = report.round;
   if (report.round <= reported_before_) {
@@ -412,6 +415,12 @@ void progress::close_front(time_point now, std::vector<round_report>& closed) {
   judged_round judged{std::move(report), std::move(r), latest_figures()};
   if (pools_evaluations()) return share_evaluation(std::move(judged), now);
   conclude(std::move(judged), closed);
+}
+
+std::uint64_t progress::examples_behind_figures() const {
+  if (plan_->external && !plan_->evaluate) return examples_evaluated_;
+  const std::uint64_t most = plan_->options.evaluation.samples;
+  return most == 0 ? plan_->held_out_examples : std::min(most, plan_->held_out_examples);
 }
 
 /// Too many rounds in a row that no member could combine, and the run is lost.

@@ -166,6 +166,7 @@ class progress {
   /// Keeps the best model, where that is asked for, and ends the run where none better comes.
   void check_patience(const round_report& report);
   void take_best(run_result& into) const;
+  [[nodiscard]] std::uint64_t examples_behind_figures() const;
   void check_failures(const open_round& r);
   void note(audit_record record);
   void note_rule(std::uint64_t round);

@@ -199,10 +199,10 @@ void progress::warn_of_shapes(const member_report& report) {
     if (!is_wrong(one) || wrongly_shaped_.size() == warnings_max ||
         !wrongly_shaped_.insert(one.peer).second)
       continue;
-    result_.warnings.push_back(
-        "node " + std::to_string(one.peer.value) + " is rejected: its update has " +
-        std::to_string(std::llround(one.measured)) + " parameters, and the model has " +
-        std::to_string(std::llround(one.limit)));
+    result_.warn(run_cause::silent_node,
+                 "node " + std::to_string(one.peer.value) + " is rejected: its update has " +
+                     std::to_string(std::llround(one.measured)) +
+                     " parameters, and the model has " + std::to_string(std::llround(one.limit)));
   }
 }
 
@@ -247,7 +247,8 @@ void progress::describe_model(run_result& into) const {
   }
   if (into.rounds > 0 && plan_->options.rounds.patience > 0 && plan_->starts_trained &&
       into.best_round == 0 && into.model == plan_->model_in(plan_->initial)) {
-    into.warnings.emplace_back("no round improved on the starting model, so that is the result");
+    into.warn(run_cause::learned_nothing,
+              "no round improved on the starting model, so that is the result");
   }
   if (plan_->external && plan_->external->shared_part()) {
     into.model_scope = "the shared layers; the figures are of each node's personal model";
@@ -283,13 +284,14 @@ run_result progress::result(time_point now) const {
   if (!plan_->program) r.rule = rule_text(*plan_, {r.rounds});
   modules().summarise(*plan_, r);
   if (plan_->presence && plan_->presence->withdrew_sent_ranges) {
-    r.warnings.emplace_back(
+    r.warn(
+        run_cause::weak_defence,
         "a node dropped out while the result was being returned, so the others may infer part of "
         "its update\nhint: set exchange.shards: off, or use secure aggregation");
   }
   if (c.defence_weakened && defence_warnings(*plan_).empty()) {
-    r.warnings.emplace_back(
-        "some rounds had too few updates to withstand aggregation.byzantine_ratio of the swarm");
+    r.warn(run_cause::weak_defence,
+           "some rounds had too few updates to withstand aggregation.byzantine_ratio of the swarm");
   }
   describe_model(r);
   if (r.model.empty()) return r;

@@ -29,7 +29,7 @@ void fill_in_missing(std::vector<tensor> models, std::size_t liars, const tensor
   const auto warning = std::string("too few nodes closed some rounds") +
                        (fills_in ? ", so their result partly rests on the model before them"
                                  : " to keep false models out of their result");
-  if (std::ranges::count(into.warnings, warning) == 0) into.warnings.push_back(warning);
+  if (std::ranges::count(into.warnings, warning) == 0) into.warn(run_cause::weak_defence, warning);
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "actors/network/host/postings/posting_board.hpp"
 #include "actors/network/host/wire/admission.hpp"
 #include "actors/network/host/wire/proposed_round.hpp"
+#include "messages/assertion.hpp"
 
 namespace starling::actors {
 
@@ -184,6 +185,7 @@ void courier::welcome(connection_id from, const messages::greeting& said,
 }
 
 void courier::begin() {
+  STARLING_ASSERT(remote_ != 0 && !admitted_, "a courier begins on no connection, or twice on one");
   count(peer_.totals().connections);
   if (gone_ != 0) votes_unproven_until_ = peer_.totals().rounds_closed + 3;
   stream_.open(gate_.line());
@@ -240,9 +242,10 @@ bool courier::negotiate(const messages::dispatch& what) {
 }
 
 void courier::admit() {
+  STARLING_ASSERT(remote_ != 0, "a courier admits a host without a connection");
   admitted_ = true;
   if (const auto sections = gate_.line().differing_sections(); !sections.empty())
-    peer_.report("its swarm file differs in " + sections);
+    peer_.report("its swarm file differs in " + sections, run_cause::settings_differ);
   if (auto* own = peer_.counted()) own->connected = gate_.rejected_there() ? 0 : 1;
   peer_.io->to_muster(host_line{peer_.host, true, false, gate_.record_guest()});
   if (peer_.settings.notices) stream_.tell(*peer_.settings.notices);

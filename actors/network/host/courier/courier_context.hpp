@@ -48,8 +48,8 @@ struct courier_context {
   [[nodiscard]] host_counters::one_host* counted() const {
     return host < totals().each.size() ? &totals().each[host] : nullptr;
   }
-  void report(std::string_view news) const {
-    if (settings.on_news) settings.on_news(listed().name, news);
+  void report(std::string_view news, run_cause cause = run_cause::unspecified) const {
+    if (settings.on_news) settings.on_news(listed().name, news, cause);
   }
 };
 

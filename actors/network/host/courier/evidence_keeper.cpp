@@ -105,8 +105,9 @@ void evidence_keeper::note_alive(messages::wall_time at) {
 void evidence_keeper::report_conflict(const std::optional<list_witness::conflict>& found) {
   if (!found) return;
   peer_.report("has signed two different shard lists for node " +
-               std::to_string(found->from.value) + " in round " +
-               std::to_string(found->round.value));
+                   std::to_string(found->from.value) + " in round " +
+                   std::to_string(found->round.value),
+               run_cause::host_accused);
   for (const auto* proof : {&found->first, &found->second}) {
     const auto list = examine_list(*proof);
     if (!list || !peer_.settings.on_evidence) continue;

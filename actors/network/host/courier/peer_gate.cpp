@@ -82,7 +82,8 @@ bool peer_gate::refresh_ban() {
   auto reason = peer_.settings.bans->reason(*id);
   const auto prefix = peer_.listed().name + ": ";
   if (reason.starts_with(prefix)) reason.erase(0, prefix.size());
-  peer_.report(reason.empty() ? "is banned" : "is banned: " + reason);
+  peer_.report(reason.empty() ? "is banned" : "is banned: " + reason,
+               reason.empty() ? run_cause::unspecified : run_cause::host_accused);
   rejected_here_ = rejection{rejection::kind::banned};  // the reason stays on this host
 
   return true;
@@ -127,7 +128,8 @@ bool peer_gate::accept_settings(const messages::posting* theirs) {
   const bool is_news = std::exchange(mismatch_, keys) != keys;
   if (keys.empty()) return true;
   count(peer_.totals().failures[connection_failure::settings]);
-  if (is_news) peer_.report("is rejected, its settings differ in " + keys);
+  if (is_news)
+    peer_.report("is rejected, its settings differ in " + keys, run_cause::host_rejected);
   if (is_news && peer_.settings.on_mismatch) peer_.settings.on_mismatch(peer_.listed().name, keys);
   // An earlier release knows only the first three kinds.
   rejected_here_ = theirs != nullptr ? rejection{rejection::kind::other_settings}

@@ -16,6 +16,7 @@
 #include "actors/network/host/bans/ban_list_driver.hpp"
 #include "actors/network/host/evidence/signed_update.hpp"
 #include "actors/network/host/wire/sealed_line.hpp"
+#include "messages/types/run_cause.hpp"
 
 namespace starling {
 class topics;
@@ -27,7 +28,13 @@ class audit_log;
 
 /// Called with the name of another host and what is new about it: what it is held for now, which
 /// way to it was found, or where its swarm file differs.
-using news_callback = std::function<void(std::string_view host, std::string_view news)>;
+struct news_callback : std::function<void(std::string_view, std::string_view, run_cause)> {
+  using function::function;
+  void operator()(std::string_view host, std::string_view news,
+                  run_cause cause = run_cause::unspecified) const {
+    function::operator()(host, news, cause);
+  }
+};
 
 /// Whose update was refused by whom.
 struct update_refused {
@@ -56,6 +63,7 @@ struct host_settings {
   /// Asked about each host that has shown the right key; whom it vetoes is a stranger. Called on
   /// any thread; empty: nobody is vetoed.
   messages::attestation attest{};
+  std::size_t smallest_cell = 0;    ///< It names no category or class of fewer rows.
   news_callback on_news{};          ///< On any thread; empty: nobody is told.
   evidence_callback on_evidence{};  ///< On any thread; empty: nothing is kept for it.
 

@@ -27,28 +27,30 @@ value<std::string> program_hash_value() {
 
 std::vector<key> program_keys() {
   return {
-      make_key("program.file", path(true),
+      make_key({"program.file", set_by::file, hold::free, scope::programs_too}, path(true),
                "The compiled program, as `starling program build` writes it. `program: FILE` is "
                "short for this key.",
                [](auto& o) { return &o.program.file; }),
-      make_key("program.hash", program_hash_value(),
+      make_key({"program.hash", set_by::request, hold::on_resume, scope::programs_too},
+               program_hash_value(),
                "The hash that `starling program show` prints. A file with another hash is "
                "rejected. A site without `file` receives it from the centre.",
                [](auto& o) { return &o.program.hash; }),
-      make_key("program.policy", path(true),
+      make_key({"program.policy", set_by::file, hold::free, scope::programs_too}, path(true),
                "The policy file of the sites in this process, or `standard`. A host uses the "
                "policy that it has "
                "approved, and rejects another.",
                [](auto& o) { return &o.program.policy; }),
-      make_key("program.approvals", path(true),
+      make_key({"program.approvals", set_by::file, hold::free, scope::programs_too}, path(true),
                "A host's folder of approvals. Default: `north.approvals` for the key file "
                "`north.key`.",
                [](auto& o) { return &o.program.approvals; }),
-      make_key("program.log", path(true),
+      make_key({"program.log", set_by::file, hold::free, scope::programs_too}, path(true),
                "The file to which the sites in this process append all that they send. Default: "
                "on a host, `sent.jsonl` in its folder of approvals; otherwise none.",
                [](auto& o) { return &o.program.log; }),
-      make_key("program.noise", real<double>({0, 1e12}),
+      make_key({"program.noise", set_by::anybody, hold::on_resume, scope::programs_too},
+               real<double>({0, 1e12}),
                "The standard deviation of the Gaussian noise that each site adds to each number "
                "of a `sum`. By itself it is no guarantee of differential privacy.",
                [](auto& o) { return &o.program.noise; })};

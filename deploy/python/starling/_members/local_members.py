@@ -85,7 +85,7 @@ class LocalMembers:
         for node, other in self._hooks.items():
             if node != self._first:
                 self._align(other, node)
-        if hooks and self._plan.info["private"]:
+        if hooks and self._plan.joint_model:
             self._public_local = {name: one.copy() for name, one in hooks.read(hooks.local).items()}
         layout = Layout(self._start.shared, warn)
         if layout.size == 0:
@@ -197,8 +197,7 @@ class LocalMembers:
 
     def _final_memory(self, vector: Array) -> Memory:
         members = [self._members[node] for node in sorted(self._members)]
-        memory = Memory(members[0].memory.kept if members and not self._plan.info["private"]
-                        else {})
+        memory = Memory(members[0].memory.kept if members and not self._plan.joint_model else {})
         for member in members:
             memory.changed |= member.memory.changed
         memory.floats = set(self._shared.floats_since)

@@ -13,11 +13,13 @@ from starling.callbacks import Callback
 HOST_KEYWORDS = ("key", "listen", "data", "certificate", "tls_key", "authority", "ledger")
 RUN_KEYWORDS = ("on_round", "on_news", "virtual_time", "threads", "report", "metrics", "resume",
                 "start_from", "callbacks", "progress", "initial_parameters", "config", "run_config",
-                "signing_key", "devices", "adapters_only")
+                "signing_key", "devices", "adapters_only", "events", "background_checkpoints",
+                "joint_model")
 _PATHS = ("report", "resume", "start_from", "key", "data", "certificate", "tls_key", "authority",
           "ledger", "signing_key")
-_TEXTS = ("metrics", "host", "listen", "ticket")
-_NEED_CLIENT = ("initial_parameters", "config", "run_config", "devices", "adapters_only")
+_TEXTS = ("metrics", "host", "listen", "ticket", "background_checkpoints")
+_NEED_CLIENT = ("initial_parameters", "config", "run_config", "devices", "adapters_only",
+                "joint_model")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -33,6 +35,7 @@ class Options:
     run_config: Mapping[str, Any]
     devices: list[str]
     adapters_only: bool
+    joint_model: bool
 
 
 def read_options(keywords: Mapping[str, Any], has_client: bool) -> Options:
@@ -44,12 +47,11 @@ def read_options(keywords: Mapping[str, Any], has_client: bool) -> Options:
                               for name in (*_PATHS, *_TEXTS) if name in given}
     native.update(virtual_time=bool(given.get("virtual_time")),
                   threads=int(given.get("threads", 0)))
-    if "on_news" in given:
-        native["on_news"] = given["on_news"]
+    native.update({name: given[name] for name in ("on_news", "events") if name in given})
     return Options(native, given.get("on_round"), _callbacks(given.get("callbacks", ())),
                    given.get("progress"), given.get("initial_parameters"), given.get("config"),
                    given.get("run_config", {}), read_devices(given.get("devices")),
-                   bool(given.get("adapters_only")))
+                   bool(given.get("adapters_only")), bool(given.get("joint_model")))
 
 
 def read_bounds(low: Any, high: Any) -> tuple[list[float], list[float]]:
@@ -72,6 +74,10 @@ def _check_types(given: Mapping[str, Any]) -> None:
         (("host", "ticket"), lambda value: isinstance(value, str), "a text"),
         (("on_round", "on_news"), callable, "a function"),
         (("threads",), lambda value: isinstance(value, numbers.Integral), "a whole number"),
+        (("events",), lambda value: isinstance(value, int) and value > 2,
+         "a file descriptor from 3 on"),
+        (("background_checkpoints",), lambda value: value in ("all", "latest"),
+         '"all" or "latest"'),
         (("config",), lambda value: isinstance(value, Mapping) or callable(value),
          "a dict, or a function of the round that returns one"),
         (("run_config",), lambda value: isinstance(value, Mapping), "a dict")]

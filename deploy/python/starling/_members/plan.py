@@ -19,6 +19,7 @@ class Plan:
     devices: list[str]
     adapters_only: bool
     share_all: bool = False  # every floating-point entry of a module travels
+    joint_model: bool = False  # what does not travel keeps its initial value in the result
 
     def config_for(self, node: int, number: int, fitting: bool) -> dict[str, Any]:
         own = self.config(number) if callable(self.config) else self.config

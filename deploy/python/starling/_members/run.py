@@ -8,7 +8,7 @@ import sys
 import warnings
 from typing import Any, Callable, Mapping
 
-from starling import _native, calls, progress
+from starling import _events, _native, calls, progress
 from starling._gymnasium import adapters_for
 from starling._members.factory import Factory
 from starling._members.local_members import LocalMembers
@@ -35,12 +35,20 @@ class Warner:
             frame = frame.f_back
         self._place = frame.f_code.co_filename, frame.f_lineno
         self._seen: dict[str, set[str]] = {}
+        self.events: int | None = None
 
     def __call__(self, message: str) -> None:
+        _events.write(self.events, "warning", message, cause="code_warning")
+        self.show(message)
+
+    def show(self, message: str) -> None:
+        """For a warning of the runtime, which has written its event."""
         seen = self._seen.setdefault(message[:self._KIND_LENGTH], set())
         if message not in seen and len(seen) < self._OF_A_KIND_MAX:
             seen.add(message)
-            warnings.warn_explicit(message, UserWarning, *self._place)
+            warning = UserWarning(message)
+            vars(warning)["has_event"] = self.events is not None
+            warnings.warn_explicit(warning, UserWarning, *self._place)
 
 
 @dataclasses.dataclass
@@ -54,10 +62,12 @@ class Run:
     warn: Warner = dataclasses.field(default_factory=Warner)
 
     def execute(self, client: Any, make_environment: Callable[[], Any] | None = None) -> Result:
-        return self.complete(*self.begin(client), make_environment)
+        with _events.ending_on_error(self.options.native.get("events")):
+            return self.complete(*self.begin(client), make_environment)
 
     def begin(self, client: Any) -> tuple[dict[str, Any], LocalMembers | None]:
         """Checks the swarm and makes the clients, which belongs on the user's thread."""
+        self.warn.events = self.options.native.get("events")
         info = _native.describe(self.text, self.file,
                                 {**self.options.native, "on_warning": self.warn})
         if client is not None and {"program.file", "program.hash"} & set(info["keys_set"]):
@@ -66,7 +76,7 @@ class Run:
 
     def complete(self, info: Mapping[str, Any], members: LocalMembers | None,
                  make_environment: Callable[[], Any] | None = None) -> Result:
-        native = {**self.options.native, "on_warning": self.warn}
+        native = {**self.options.native, "on_warning": self.warn, "on_run_warning": self.warn.show}
         if self.rule:
             native["rule"] = Rule(self.rule, info["byzantine"])
         if members:
@@ -100,7 +110,8 @@ class Run:
         options = self.options
         threads = 1 if options.native["virtual_time"] else options.native["threads"]
         plan = Plan(info, threads, self._shares_model(info), options.config, self.warn,
-                    options.devices, options.adapters_only)
+                    options.devices, options.adapters_only,
+                    joint_model=options.joint_model or info["private"])
         if info["personal"] and "start_from" in options.native:
             self.warn("start_from gives all nodes the same personal layers, which in a run's model "
                       "are untrained; resume continues with each node's own")
@@ -143,7 +154,7 @@ class Run:
         try:
             return self._run(native, members)
         except ValueError as error:
-            has_other_size = "resume" in native and "to another swarm" in str(error)
+            has_other_size = _events.cause_of(error) == "other_checkpoint"
             members = members.sharing_all() if members and has_other_size else None
             if members is None:
                 raise

@@ -76,19 +76,48 @@ std::string member::ca_file() const {
 }
 
 roster member::stored_roster() const {
-  const auto document = read_json(folder / "roster.json");
-  return document.empty() ? roster() : roster::read(document, authority);
+  roster merged;
+  if (const auto newest = read_json(folder / "roster.json"); !newest.empty())
+    merged = roster::read(newest, authority);
+  for (const auto& document : read_json(folder / "rosters.json").value("rosters", json::array()))
+    merged.absorb(roster::read(document, authority));
+  return merged;
 }
 
 roster member::accept_roster(const json& document) const {
-  auto offered = roster::read(document, authority);
+  const auto offered = roster::read(document, authority);
   const auto lock = lock_file(folder / "roster.lock", true);
-  const auto known = stored_roster();
-  require(offered.version > known.version || document == known.document,
-          "roster " + std::to_string(offered.version) + " is not newer than the known roster " +
-              std::to_string(known.version));
-  if (offered.version > known.version) write_file(folder / "roster.json", as_text(document));
-  return offered;
+  auto known = stored_roster();
+  const auto signer =
+      fs::exists(folder / "authority.key") ? key_in(folder / "authority.key") : nullptr;
+  if (!known.absorb(offered, signer.get())) return known;
+  if (!known.unmerged.empty())
+    write_file(folder / "rosters.json", as_text({{"rosters", known.documents()}}));
+  write_file(folder / "roster.json", as_text(known.document));
+  return known;
+}
+
+std::vector<json> member::spending() const {
+  return read_json(folder / "spending.json").value("claims", std::vector<json>());
+}
+
+roster hub_client::merge_rosters(const json& answer) {
+  if (!answer.contains("roster")) return self_.stored_roster();
+  roster theirs;
+  auto documents = answer.value("unmerged", std::vector<json>());
+  documents.push_back(answer.at("roster"));
+  roster merged;
+  for (const auto& document : documents) {
+    theirs.absorb(roster::read(document, self_.authority));
+    merged = self_.accept_roster(document);
+  }
+  if (theirs.covers(merged) && theirs.version >= merged.version) return merged;
+  require(answer.contains("unmerged"), "the hub's roster " + std::to_string(theirs.version) +
+                                           " lacks what roster " + std::to_string(merged.version) +
+                                           " has; was the hub restored?");
+  for (const auto& document : merged.documents())
+    merged = self_.accept_roster(ask("PUT", "roster", document).at("roster"));
+  return merged;
 }
 
 std::string member::token(std::chrono::seconds valid_for) const {

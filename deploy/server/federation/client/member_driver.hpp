@@ -4,21 +4,25 @@
 #include <functional>
 #include <memory>
 
+#include "actors/federation/links/link_identity_driver.hpp"
 #include "actors/system/descriptor_driver.hpp"
 #include "deploy/server/api/web_client_driver.hpp"
 #include "deploy/server/api/web_json.hpp"
-#include "deploy/server/federation/plan/run_plan.hpp"
+#include "deploy/server/federation/plan/federation_names.hpp"
 
 namespace starling::deploy::federation {
 
 namespace fs = std::filesystem;
 
 inline constexpr const char* api_prefix = "/api/v1/federation/";
-inline constexpr const char* session_path = "/api/v1/federation/session";
-inline constexpr const char* link_path = "/api/v1/federation/link";
 
 /// Takes the run or nothing, its round or 0, and a line. Any thread may call it.
 using log_function = std::function<void(const std::string&, std::uint64_t, const std::string&)>;
+
+template <class Level>
+const char* log_prefix(Level severity) {
+  return severity == Level::error ? "starling: " : severity == Level::warning ? "warning: " : "";
+}
 
 // These throw std::runtime_error.
 std::string read_file(const fs::path& path);
@@ -51,8 +55,13 @@ struct member {
   /// Empty: the system's authorities are trusted.
   [[nodiscard]] std::string ca_file() const;
   [[nodiscard]] roster stored_roster() const;
-  /// Stores a newer roster, and rejects an older one.
+  /// Merges it with the stored one, and returns the result. The authority also signs that.
   roster accept_roster(const json& document) const;
+  [[nodiscard]] link_identity for_links() const {
+    return {name, key, url, ca_file(), authority, hub};
+  }
+  /// The signed statements of spent privacy that the folder has.
+  [[nodiscard]] std::vector<json> spending() const;
   /// A bearer token for the hub's REST API.
   [[nodiscard]] std::string token(std::chrono::seconds valid_for) const;
 };
@@ -64,6 +73,9 @@ class hub_client {
       : self_(std::move(self)), client_(self_.url, "", self_.ca_file()) {}
 
   json ask(const char* method, const std::string& path, const json& body = nullptr);
+  /// Takes an answer with the hub's roster. Returns it merged with the member's own, which the hub
+  /// gets if it lacks something of it.
+  roster merge_rosters(const json& answer);
   /// Sends the pieces that the hub lacks.
   void upload(const fs::path& folder, const file_list& files);
   /// Checks each piece against its hash.

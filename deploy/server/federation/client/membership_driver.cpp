@@ -34,6 +34,27 @@ std::shared_ptr<const messages::identity> authority_key(const member& by) {
   return key_in(by.folder / "authority.key");
 }
 
+std::string host_in(const std::string& address) {
+  auto host = value_of(actors::parse_address(address)).host;
+  require(!host.empty() && host != "0.0.0.0" && host != "::",
+          "--address is the HOST:PORT that the sites dial");
+  return host;
+}
+
+/// It can vouch only for the hub's own names, so a browser that trusts it trusts nothing else.
+std::string make_issuer(const fs::path& folder, const std::string& host,
+                        std::chrono::sys_seconds now) {
+  const auto key = fresh_tls_key();
+  auto issuer = value_of(authority_certificate(key, {"Starling federation",
+                                                     {},
+                                                     now - std::chrono::days(1),
+                                                     now + std::chrono::years(50),
+                                                     {host, "localhost", "127.0.0.1"}}));
+  write_file(folder / "issuer.key", key);
+  write_file(folder / "issuer.pem", issuer);
+  return issuer;
+}
+
 void write_member(const member& self, const std::string& ca) {
   if (!ca.empty()) write_file(self.folder / "ca.pem", ca);
   write_file(self.folder / "member.json", json(self).dump(2) + '\n');
@@ -43,9 +64,7 @@ void write_member(const member& self, const std::string& ca) {
 
 void init_hub(const fs::path& folder, const std::string& address, const fs::path& authority,
               const std::string& ca) {
-  const auto host = value_of(actors::parse_address(address)).host;
-  require(!host.empty() && host != "0.0.0.0" && host != "::",
-          "--address is the HOST:PORT that the sites dial");
+  const auto host = host_in(address);
   const auto keys = authority.empty() ? folder : authority;
   for (const auto& one : {folder, keys})
     require(!one.empty() && (!fs::exists(one) || fs::is_empty(one)),
@@ -59,12 +78,7 @@ void init_hub(const fs::path& folder, const std::string& address, const fs::path
   const auto key = key_in(keys / "authority.key", true);
   hub.authority = id_of(*key);
   const auto now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
-  const auto issuer_key = fresh_tls_key();
-  const auto issuer = value_of(authority_certificate(
-      issuer_key,
-      {"Starling federation", {}, now - std::chrono::days(1), now + std::chrono::years(50)}));
-  write_file(folder / "issuer.key", issuer_key);
-  write_file(folder / "issuer.pem", issuer);
+  const auto issuer = make_issuer(folder, host, now);
   write_file(folder / "tls.key", fresh_tls_key());
   write_file(folder / "token", fresh_id() + fresh_id() + '\n');
   renew_certificate(hub, now);
@@ -83,10 +97,11 @@ void init_hub(const fs::path& folder, const std::string& address, const fs::path
 std::chrono::sys_seconds renew_certificate(const member& hub, std::chrono::sys_seconds now) {
   using std::chrono::days;
   const auto file = hub.folder / "tls.pem";
-  if (const auto until = expiry(fs::exists(file) ? read_file(file) : "");
-      until && *until > now + days(30))
+  const auto host = host_in(hub.url.substr(hub.url.rfind('/') + 1));
+  const auto present = fs::exists(file) ? read_file(file) : "";
+  if (const auto until = expiry(present);
+      until && *until > now + days(30) && names_host(present, host))
     return *until;
-  const auto host = value_of(actors::parse_address(hub.url.substr(hub.url.rfind('/') + 1))).host;
   const certificate_terms terms{
       "Starling hub", {host, "localhost", "127.0.0.1"}, now - days(1), now + days(90)};
   write_file(file, value_of(host_certificate(read_file(hub.folder / "tls.key"), terms,
@@ -114,13 +129,16 @@ std::string invite(const member& by, const std::string& name, const std::string&
 
 void change_roster(const member& by, const std::function<void(roster&)>& change) {
   const auto key = authority_key(by);
-  const auto lock = lock_file(by.folder / "roster.lock", true);
+  auto lock = lock_file(by.folder / "roster.lock", true);
   auto next = by.stored_roster();
   const json before = next.members;
   change(next);
   if (before != json(next.members)) next.sign(*key);
   write_file(by.folder / "roster.json", as_text(next.document));
-  if (by.role != "hub") hub_client(by).ask("PUT", "roster", next.document);
+  lock.close();
+  if (by.role == "hub") return;
+  hub_client hub(by);
+  hub.merge_rosters(hub.ask("PUT", "roster", next.document));  // this folder may have been restored
 }
 
 member join(const fs::path& ticket, const fs::path& folder) {
@@ -169,6 +187,44 @@ json answer_join(const member& hub, const json& request) {
   auto trial = hub.stored_roster();
   admit(trial);
   return json::object();
+}
+
+std::string move_hub(const fs::path& folder, const std::string& address, const std::string& ca) {
+  auto hub = member::open(folder, {"hub"});
+  const auto lock = lock_file(hub.folder / "serve.lock", false);
+  const auto host = host_in(address);
+  if (!ca.empty() && ca != "system") transports::https_client_context(ca);
+  const auto before = hub.ca_file().empty() ? "" : read_file(hub.ca_file());
+  const bool trusts_issuer = before == read_file(hub.folder / "issuer.pem");
+  const auto now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
+  const auto issuer = make_issuer(hub.folder, host, now);
+  const auto trusted = ca == "system"  ? ""
+                       : !ca.empty()   ? read_file(ca)
+                       : trusts_issuer ? issuer
+                                       : before;
+  hub.url = "https://" + address;
+  fs::remove(hub.folder / "tls.pem");
+  fs::remove(hub.folder / "listen");
+  if (trusted.empty()) fs::remove(hub.folder / "ca.pem");
+  write_member(hub, trusted);
+  renew_certificate(hub, now);
+  return as_text(signed_json("move 1", {{"url", hub.url}, {"ca", trusted}}, *hub.key));
+}
+
+member follow_hub(const fs::path& notice, const fs::path& folder) {
+  auto self = member::open(folder, {"site", "researcher", "authority"});
+  const auto parsed = parse_document_file(notice, "a notice");
+  if (!parsed && parsed.error().line == 0) throw std::invalid_argument(to_string(parsed.error()));
+  json terms;
+  const auto why =
+      rejection_by([&] { terms = verified_json("move 1", parsed ? json_of(*parsed) : json()); });
+  require(
+      why.empty() && terms.at("signer") == self.hub,
+      notice.string() + " is not a notice from `starling federation move` of this member's hub");
+  self.url = terms.at("url");
+  if (terms.value("ca", "").empty()) fs::remove(self.folder / "ca.pem");
+  write_member(self, terms.value("ca", ""));
+  return self;
 }
 
 }  // namespace starling::deploy::federation

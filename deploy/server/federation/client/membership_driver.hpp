@@ -23,4 +23,9 @@ member join(const fs::path& ticket, const fs::path& folder);
 /// The hub's side of `join`.
 json answer_join(const member& hub, const json& request);
 
+/// Gives a hub that is not served another address, and a new CA for it. `ca`: as for `init_hub`;
+/// empty: as it was. Returns the signed notice for the members.
+std::string move_hub(const fs::path& folder, const std::string& address, const std::string& ca);
+member follow_hub(const fs::path& notice, const fs::path& folder);
+
 }  // namespace starling::deploy::federation

@@ -3,12 +3,17 @@
 #include <algorithm>
 
 #include "actors/core/compatibility/swarm_facts.hpp"
+#include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/swarm/prepare.hpp"
 #include "deploy/experiments/sweep/variations.hpp"
+#include "deploy/report/members/record_json.hpp"
 #include "deploy/server/api/stamps_driver.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
 #include "deploy/server/federation/plan/views.hpp"
 #include "messages/text/hexadecimal.hpp"
+#include "messages/types/content_hash.hpp"
+#include "optimizers/core/model_files/safetensors.hpp"
+#include "optimizers/inference/inputs/site_factors.hpp"
 
 namespace starling::deploy::federation {
 
@@ -86,7 +91,43 @@ file_list fetched_files(const fs::path& folder) {
   return files;
 }
 
+/// Empty unless a site has unit factors.
+std::string site_factors_text(const checked_results& results) {
+  std::map<std::string, std::map<std::string, double>> factors;
+  for (const auto& [site, result] : results.by_site) factors[site] = result.factors;
+  return std::ranges::all_of(factors, [](const auto& one) { return one.second.empty(); })
+             ? ""
+             : as_text(factors);
+}
+
+void check_cosigned_model(const run_plan& plan, const checked_results& results,
+                          const fs::path& folder) {
+  if (results.cosigned_model.empty() || plan.has_code() ||
+      !results.files.contains("model.safetensors"))
+    return;
+  const auto model = optimizers::from_safetensors(read_file(folder / "model.safetensors"));
+  messages::content_hash hash;
+  if (model) hash.add(model->parameters.bytes());
+  require(model && hash.hex() == results.cosigned_model,
+          "the model is not the one in the hosts' result record");
+}
+
 }  // namespace
+
+names cosigners_of(const run_plan& plan, const json& record) {
+  run_result read;
+  names sites;
+  if (!record.is_object() || read_record({{"result_record", record}}, read) || !read.agreed)
+    return sites;
+  for (const auto& site : plan.sites) {
+    const auto one =
+        std::ranges::find(read.agreed->signatures, site, &signed_result::signature::host);
+    if (one != read.agreed->signatures.end() &&
+        actors::signer_of_record(read.agreed->record, one->value) == plan.peers.at(site))
+      sites.push_back(site);
+  }
+  return sites;
+}
 
 json researcher::sign(const submission& what) {
   run_plan base;
@@ -103,7 +144,7 @@ json researcher::sign(const submission& what) {
   std::vector<varied_key> varied;
   for (const auto& one : what.over) varied.push_back(configured(parse_over(one)));
   const auto known = hub_.ask("GET", "sites");
-  const auto members = self_.accept_roster(known.at("roster"));
+  const auto members = hub_.merge_rosters(known);
   auto plans = json::array();
   for (const auto& values : configured(combinations(varied))) {
     auto plan = base;
@@ -146,7 +187,7 @@ checked_results researcher::fetch(const std::string& id, const fs::path& folder)
     require(
         plan.id.starts_with(id) && known.at("id") == plan.id && plan.signer == id_of(*self_.key),
         "it is the result of another plan");
-    auto results = check_results(plan, known.at("results"));
+    auto results = check_results(plan, known.at("results"), cosigners_of);
     if (folder.empty()) return results;
     require(!results.files.contains(fetched_index),
             "a site has sent a file with the name of the index");
@@ -154,7 +195,14 @@ checked_results researcher::fetch(const std::string& id, const fs::path& folder)
     hub_.download(results.files, folder);
     if (!results.files.contains("report.html"))
       write_file(folder / "report.html", result_html(plan, results));
+    check_cosigned_model(plan, results, folder);
     auto files = results.files;
+    if (const auto text = site_factors_text(results);
+        !text.empty() && !files.contains(optimizers::site_factors_file_name)) {
+      write_file(folder / optimizers::site_factors_file_name, text);
+      files[optimizers::site_factors_file_name] =
+          hashes_of(folder / optimizers::site_factors_file_name);
+    }
     files["report.html"] = hashes_of(folder / "report.html");
     write_file(folder / fetched_index,
                as_text(signed_json(
@@ -171,14 +219,18 @@ json verify_fetched(const fs::path& folder, const std::string& signer) {
   const auto index = verified_json("fetched run 1", read_json(folder / fetched_index));
   const auto plan = run_plan::read(index.at("plan"));
   require(index.at("signer") == plan.signer, "the researcher has not signed the list of files");
-  const auto results = check_results(plan, index.at("results"));
+  const auto results = check_results(plan, index.at("results"), cosigners_of);
   auto expected = results.files;
   expected.emplace("report.html", index.at("files").at("report.html").get<names>());
+  // A researcher of release 0.3.0 does not write that file.
+  if (index.at("files").contains(optimizers::site_factors_file_name))
+    expected.emplace(optimizers::site_factors_file_name, names{sha256(site_factors_text(results))});
   const auto present = fetched_files(folder);
   for (const auto& [path, hashes] : expected)
     require(present.contains(path) && present.at(path) == hashes, path + " was changed or removed");
   for (const auto& file : present)
     require(expected.contains(file.first), file.first + " was added");
+  check_cosigned_model(plan, results, folder);
   names sites;
   bool trusted = signer == plan.signer;
   for (const auto& [site, result] : results.by_site) {

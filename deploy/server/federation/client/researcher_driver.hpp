@@ -1,7 +1,7 @@
 #pragma once
 
 #include "deploy/server/federation/client/member_driver.hpp"
-#include "deploy/server/federation/plan/run_results.hpp"
+#include "deploy/server/federation/plan/federation_names.hpp"
 
 namespace starling::deploy::federation {
 
@@ -45,5 +45,8 @@ inline constexpr const char* fetched_index = "federation.json";
 
 /// Checks a folder from `fetch` offline. `signer`: the researcher or a site; empty: anyone.
 json verify_fetched(const fs::path& folder, const std::string& signer);
+
+/// See `cosigner_check`.
+names cosigners_of(const run_plan& plan, const json& record);
 
 }  // namespace starling::deploy::federation

@@ -4,12 +4,29 @@
 #include "deploy/server/federation/client/membership_driver.hpp"
 #include "deploy/server/federation/hub/hub_driver.hpp"
 #include "messages/text/hexadecimal.hpp"
-#include "messages/text/listed.hpp"
+#include "messages/text/printable.hpp"
 
 namespace starling::deploy::federation {
 
+namespace {
+
+void require_done(const hub_effects::answer& answer) {
+  using outcome = hub_effects::answer::outcome;
+  if (answer.what == outcome::wrong_state) throw http_error(409, "wrong_state", answer.text);
+  if (answer.what == outcome::queue_full) throw http_error(409, "queue_full", answer.text);
+  if (answer.what == outcome::not_stored) throw http_error(503, "failed", answer.text);
+  require(answer.what == outcome::done, answer.text);
+}
+
+}  // namespace
+
+json hub::roster_fields() {
+  const auto members = service_.members();
+  return {{"roster", members->document}, {"unmerged", members->unmerged}};
+}
+
 hub::caller hub::authenticate(const http_request& request, bool sites_too) {
-  refresh_roster();
+  const auto members = service_.members();
   if (request.session->credential == transports::http_credential::token) return {};
   const auto field = request.field("authorization");
   json token;
@@ -26,8 +43,8 @@ hub::caller hub::authenticate(const http_request& request, bool sites_too) {
     throw http_error(
         401, "no_token",
         "the token has expired or is for another hub, or this machine's clock is wrong");
-  caller who{roster_.name_of(token.at("signer"), "researcher"), token.at("signer")};
-  if (who.name.empty() && sites_too) who.name = roster_.name_of(who.peer, "site");
+  caller who{members->name_of(token.at("signer"), "researcher"), token.at("signer")};
+  if (who.name.empty() && sites_too) who.name = members->name_of(who.peer, "site");
   if (who.name.empty())
     throw http_error(
         403, "not_a_member",
@@ -37,69 +54,33 @@ hub::caller hub::authenticate(const http_request& request, bool sites_too) {
 
 json hub::submit(const json& body) {
   expect_keys(body, {"plans"});
-  if (queue_.runs.size() + body.at("plans").size() > active_runs_max)
-    throw http_error(409, "queue_full", "at most 1,000 runs can wait or run");
-  std::list<run_record> added;
-  std::vector<const run_record*> unsaved;
+  require(body.contains("plans") && body.at("plans").is_array(),
+          "plans must be a list of signed plans");
   names ids;
-  for (const auto& document : body.at("plans")) {
-    auto plan = run_plan::read(document);
-    require(plan.federation == self_.authority, "the plan is for another federation");
-    plan.require_members(roster_, plan.sites);
-    ids.push_back(plan.id);
-    if (std::ranges::count(ids, plan.id) > 1 || !store_.find(plan.id).empty()) continue;
-    auto& run = added.emplace_back();
-    run.order.id = plan.id;
-    run.order.plan = document;
-    run.news.push_back("submitted by " + plan.researcher + " to " + messages::listed(plan.sites));
-    run.plan = std::move(plan);
-    run.changed = true;
-    unsaved.push_back(&run);
-  }
-  store_.save(unsaved);  // a submission that is not acknowledged must not run
-  queue_.runs.splice(queue_.runs.end(), added);
-  commit();
+  for (const auto& document : body.at("plans")) ids.push_back(run_plan::read(document).id);
+  require_done(service_.submit(body.at("plans").get<std::vector<json>>()));
   return {{"runs", ids}};
 }
 
 json hub::act_on_run(const caller& who, const std::string& id, const std::string& action) {
-  auto* run = queue_.find(id);
-  auto stored = run != nullptr ? std::list<run_record>() : store_.find(id);
-  if (run == nullptr) {
-    if (id.empty() || stored.size() != 1)
-      throw http_error(404, "not_found", "no single run has an id that begins with " + id);
-    run = queue_.find(stored.front().order.id);
-  }
-  const bool is_queued = run != nullptr;
-  if (!is_queued) run = &stored.front();
+  const auto run = service_.find(id);
+  if (!run) throw http_error(404, "not_found", "no single run has an id that begins with " + id);
   if (!who.name.empty() && who.peer != run->plan.signer)
     throw http_error(403, "not_yours", "this run belongs to " + run->plan.researcher);
   if (!action.empty()) {
-    const bool stops = action == "stop";
-    if (stops != run->order.is_active() || run->order.state == "finished")
-      throw http_error(409, "wrong_state",
-                       "cannot " + action + " a run whose state is " + run->order.state);
-    require(stops || queue_.runs.size() < active_runs_max, "at most 1,000 runs can wait or run");
-    run->enter(stops ? "stopped" : "waiting",
-               (stops ? "by " : "resumed by ") + (who.name.empty() ? "the operator" : who.name));
-    if (!is_queued) queue_.runs.splice(queue_.runs.end(), stored);
-    queue_.apply(roster_);
-    commit();
-    if (!problem_.empty()) throw http_error(503, "failed", problem_);
+    using verb = hub_events::run_commanded::action;
+    require_done(service_.command({action == "stop" ? verb::stop : verb::resume, who.name, *run}));
     return act_on_run(who, id, "");
   }
   auto answer = run->summary();
   answer.update({{"plan", run->order.plan}, {"log", run->log}, {"results", json::object()}});
-  for (const auto& site : run->in_state({"finished"}))
+  for (const auto& site : run->in_state({site_state::finished}))
     answer["results"][site] = run->statuses.at(site).result;
   return answer;
 }
 
 http_response hub::content(const http_request& request, const std::string& hash) {
-  {
-    const std::scoped_lock lock(mutex_);
-    authenticate(request, true);
-  }
+  authenticate(request, true);
   require(messages::is_lowercase_hex(hash, 64), "content is named by its SHA-256");
   const auto file = self_.folder / "content" / hash;
   if (request.method == "PUT") {
@@ -130,46 +111,51 @@ std::vector<http_route> hub::routes() {
       try {
         return handler(asked, rest);
       } catch (const std::exception& error) {
-        const std::scoped_lock lock(mutex_);
-        note_rejection(asked.method + ' ' + asked.path + " from " + asked.session->address, error);
+        ++rejected_;
+        const auto line = asked.method + ' ' + asked.path + " from " + asked.session->address +
+                          " is rejected: " + error.what();
+        log_("", 0, "warning: " + messages::printable(line).substr(0, 1000));
         if (dynamic_cast<const std::invalid_argument*>(&error) == nullptr) throw;
         throw http_error(400, "invalid", error.what());
       }
     };
     all.push_back({method, api_prefix + path, logged, anybody, body_bytes_max});
   };
-  const auto locked = [this](const std::function<json(request, text)>& handler) {
-    return [this, handler](request asked, text rest) {
-      const std::scoped_lock lock(mutex_);
-      return json_answer(handler(asked, rest));
-    };
+  const auto in_json = [](const std::function<json(request, text)>& handler) {
+    return [handler](request asked, text rest) { return json_answer(handler(asked, rest)); };
   };
-  add("POST", "join", 1 << 20,
-      locked([this](request asked, text) { return answer_join(self_, parse_object(asked.body)); }));
-  add("PUT", "roster", 1 << 20, locked([this](request asked, text) {
-        return json{{"version", self_.accept_roster(parse_object(asked.body)).version}};
+  add("POST", "join", 1 << 20, in_json([this](request asked, text) {
+        return answer_join(self_, parse_object(asked.body));
+      }));
+  add("PUT", "roster", 1 << 20, in_json([this](request asked, text) {
+        const auto version = self_.accept_roster(parse_object(asked.body)).version;
+        auto answer = roster_fields();
+        answer["version"] = version;
+        return answer;
       }));
   add("GET", "time", 0, [](request, text) {
     return json_answer({{"milliseconds", milliseconds_since_1970()}});
   });
-  add("GET", "sites", 0, locked([this](request asked, text) {
+  add("GET", "sites", 0, in_json([this](request asked, text) {
         authenticate(asked, true);
-        return json{{"sites", sites()}, {"roster", roster_.document}};
+        auto answer = roster_fields();
+        answer["sites"] = service_.view(0).sites;
+        return answer;
       }));
-  add("GET", "runs", 0, locked([this](request asked, text) {
+  add("GET", "runs", 0, in_json([this](request asked, text) {
         authenticate(asked, false);
-        auto list = runs(active_runs_max);
+        auto list = service_.view(active_runs_max).runs;
         for (auto& run : list) run.erase("curve");  // a site has released it to one researcher
         return json{{"runs", list}};
       }));
-  add("POST", "runs", piece_bytes, locked([this](request asked, text) {
+  add("POST", "runs", piece_bytes, in_json([this](request asked, text) {
         authenticate(asked, false);
         return submit(parse_object(asked.body));
       }));
-  add("GET", "runs/*", 0, locked([this](request asked, text id) {
+  add("GET", "runs/*", 0, in_json([this](request asked, text id) {
         return act_on_run(authenticate(asked, false), id, "");
       }));
-  add("POST", "runs/*", 1024, locked([this](request asked, text rest) {
+  add("POST", "runs/*", 1024, in_json([this](request asked, text rest) {
         const auto slash = rest.rfind('/');
         require(rest.ends_with("/stop") || rest.ends_with("/resume"),
                 "accepted: ID/stop, ID/resume");

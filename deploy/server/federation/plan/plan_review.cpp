@@ -3,13 +3,16 @@
 #include <algorithm>
 #include <cmath>
 
+#include "deploy/config/key.hpp"
 #include "deploy/config/value.hpp"
 #include "deploy/programs/results/program_review.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
 #include "messages/text/printable.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
+#include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
 #include "optimizers/programs/analysis/derived_part.hpp"
+#include "optimizers/programs/bundled/catalogue.hpp"
 #include "optimizers/programs/graph/nodes.hpp"
 #include "optimizers/programs/graph/passport.hpp"
 
@@ -30,6 +33,13 @@ void review_protections(const run_plan& plan, const swarm_options& options, cons
                         const site_dataset& data) {
   const auto sites = std::to_string(rules.minimum_sites);
   require(plan.minimum >= rules.minimum_sites, "the policy needs a minimum of " + sites + " sites");
+  // The gate counts the sites that have contributed; this saves a run that cannot pass it.
+  const auto drawn = std::ceil(options.rounds.sample * static_cast<double>(options.nodes));
+  require(!plan.trains_in_swarm() || drawn * static_cast<double>(options.rounds.max) >=
+                                         static_cast<double>(rules.minimum_sites),
+          "with this rounds.sample and rounds.max, fewer sites would contribute than the policy's "
+          "minimum of " +
+              sites);
   const bool needs_privacy = data.epsilon > 0 || rules.epsilon_max > 0;
   if (needs_privacy || rules.secure_aggregation) {
     for (const auto& setting : plan.settings.items())
@@ -91,11 +101,10 @@ std::string statistics_disclosure(const std::string& bytes, const site_view& sit
               "a submitted program can have no outputs at a site");
     });
   }
-  return review_program(bytes, {}, site.name).text +
-         "The sums go to the first site, and the results to the hub and the researcher.\n";
+  return review_program(bytes, {}, site.name).text + "The sums go to the first site.\n";
 }
 
-std::string evaluation_disclosure(const std::string& bytes, const site_dataset& data) {
+void review_evaluation(const std::string& bytes, const site_dataset& data) {
   auto model = optimizers::from_safetensors(bytes);
   if (!model) throw std::invalid_argument(model.error());
   auto& notes = model->metadata;
@@ -109,8 +118,6 @@ std::string evaluation_disclosure(const std::string& bytes, const site_dataset& 
     require(!inputs.empty(), "the model must name its inputs");
     for (const auto& input : inputs) require_column(data, input.substr(0, input.find('=')));
   }
-  return "To the hub and the researcher: the number of rows, and the accuracy or error of the "
-         "researcher's model on them.\n";
 }
 
 std::string training_disclosure(const run_plan& plan, const swarm_options& options) {
@@ -125,16 +132,76 @@ std::string training_disclosure(const run_plan& plan, const swarm_options& optio
     text +=
         "To other sites: the number of rows, and the columns' names, categories, means and "
         "deviations.\n";
-  return text + "To the hub and the researcher: this site's final model" +
-         (privacy.enabled() ? ".\n"
-                            : " with its columns' names, categories and scaling, and the loss and "
-                              "accuracy on held-out rows.\n");
+  return text;
+}
+
+/// By column that the plan reads at this site: the key or the term that names it.
+std::map<std::string, std::string> columns_used(const run_plan& plan, const swarm_options& options,
+                                                const std::string& bytes, const std::string& site) {
+  std::map<std::string, std::string> used;
+  if (plan.kind == "statistics") {
+    const auto file = programs::read_program(bytes);
+    auto places = programs::places_of(file);
+    std::erase_if(places,
+                  [&](const auto& place) { return place != programs::all_sites && place != site; });
+    const auto origin = programs::origin_of(file);
+    for (const auto& part : programs::derive_parts(file, places)) {
+      for (const auto& column : part.leaves.columns) {
+        auto& term = used[column] = "the program";
+        for (const auto& [option, values] : origin.options) {
+          const auto value = std::ranges::find_if(
+              values, [&](const auto& one) { return one.find(column) != std::string::npos; });
+          if (value != values.end())
+            term = (origin.name + " --").append(option).append(" '").append(*value, 0, 300) + '\'';
+        }
+      }
+    }
+  } else if (const auto* table = std::get_if<dataset::csv>(&options.data);
+             table != nullptr && plan.kind == "training") {
+    for (const auto& column : options.privacy.columns) used[column.name] = "privacy.columns";
+    for (const auto& column : table->columns) {
+      if (column.what == dataset::column::use::only && column.name != "*")
+        used[column.name] = "data.columns";
+    }
+    if (!table->label.empty()) used[table->label] = "data.label";
+  }
+  return used;
+}
+
+release_terms release_terms_of(const run_plan& plan, const site_rules& rules,
+                               const site_dataset& data, double epsilon) {
+  release_terms terms{plan.kind, epsilon > 0, rules.smallest_cell, rules.minimum_sites, {}, {}};
+  for (const auto& one : keys()) {
+    if (!one.is_place()) terms.subjects.push_back(one.path);
+  }
+  for (const auto& factor : data.factors) {
+    const auto column = factor.begin().key();
+    if (!plan.has_code() && (data.columns.empty() || lists(data.columns, column)))
+      terms.factors[column] = factor.begin().value();
+  }
+  return terms;
+}
+
+void review_members(const run_plan& plan, const site_view& site, plan_review& review) {
+  auto members = plan.peers;
+  members[plan.researcher] = plan.signer;
+  for (const auto& [name, peer] : members) {
+    const auto pin = site.pins.find(name);
+    if (pin != site.pins.end() && pin->second == peer) continue;
+    require(site.members.members.contains(name) && site.members.members.at(name).peer == peer,
+            name + " is not in the roster with this key");
+    review.needs.push_back(("member-" + name).append("-").append(peer));
+    review.disclosure.append(name)
+        .append(pin == site.pins.end() ? " is a NEW MEMBER: " : " has a NEW KEY: ")
+        .append(peer) += '\n';
+  }
 }
 
 }  // namespace
 
 plan_review review_plan(const run_plan& plan, const site_view& site,
-                        const std::function<std::string()>& fetch_files) {
+                        const std::function<std::string()>& fetch_files,
+                        const std::function<std::optional<names>()>& table_columns) {
   const auto& rules = site.file.policy;
   require(plan.federation == site.authority, "the plan is for another federation");
   plan.require_members(site.members, {site.name});
@@ -170,29 +237,29 @@ plan_review review_plan(const run_plan& plan, const site_view& site,
       require(limit == 0 || review.epsilon <= limit, "--epsilon may be at most " + printed(limit) +
                                                          " at the delta " + printed(rules.delta));
   }
-  if (plan.kind == "evaluation") text += evaluation_disclosure(bytes, data);
+  if (plan.kind == "evaluation") review_evaluation(bytes, data);
   if (plan.trains_in_swarm()) text += training_disclosure(plan, options);
+  review.terms = release_terms_of(plan, rules, data, review.epsilon);
+  text += release_statement(review.terms);
+  const auto used = columns_used(plan, options, bytes, site.name);
+  const auto present = used.empty() ? std::nullopt : table_columns();
+  for (const auto& [column, term] : used) {
+    require(
+        !present || optimizers::find_column(*present, column),
+        ("the table lacks a column that the plan names: '" + column).append("', in ").append(term));
+    review.terms.subjects.push_back(column);
+  }
   if (!rules.automatic) review.needs.push_back("run-" + plan.id);
   if (plan.has_code()) {
     const auto hash = actors::sha256(actors::as_text(plan.files));
-    review.needs.push_back("code-" + hash);
+    review.needs.push_back(code_approval_of(plan));
     text +=
         "It runs Python code that is NOT SANDBOXED: it can read and send whatever this user "
         "can.\nRead it in runs/" +
-        plan.id + "/files. Approving also approves its hash, " + hash + ".\n";
+        plan.id + "/files. Approving also approves its hash, " + hash +
+        ", for this researcher and data set.\n";
   }
-  auto members = plan.peers;
-  members[plan.researcher] = plan.signer;
-  for (const auto& [name, peer] : members) {
-    const auto pin = site.pins.find(name);
-    if (pin != site.pins.end() && pin->second == peer) continue;
-    require(site.members.members.contains(name) && site.members.members.at(name).peer == peer,
-            name + " is not in the roster with this key");
-    review.needs.push_back(("member-" + name).append("-").append(peer));
-    text.append(name)
-        .append(pin == site.pins.end() ? " is a NEW MEMBER: " : " has a NEW KEY: ")
-        .append(peer) += '\n';
-  }
+  review_members(plan, site, review);
   for (const auto* values : {&plan.settings, &plan.config}) {
     for (const auto& one : values->items())
       text += "  " +
@@ -204,22 +271,9 @@ plan_review review_plan(const run_plan& plan, const site_view& site,
   return review;
 }
 
-void review_start(const run_plan& plan, const run_order& order, const site_view& site,
-                  const names& earlier) {
-  plan.require_selection(order.sites);
-  plan.require_members(site.members, order.sites);
-  require(earlier.empty() || earlier == order.sites, "the run has begun with other sites");
-  for (const auto& other : order.sites) {
-    require(order.approvals.contains(other), other + " has not approved the run");
-    std::ignore = plan.signed_by_site("approval 1", other, order.approvals.at(other));
-  }
-}
-
-void review_budget(double epsilon, const std::vector<double>& others, double budget) {
-  for (const double other : others) epsilon = std::hypot(epsilon, other);
-  require(budget == 0 || epsilon <= budget,
-          "with the earlier and parallel runs, it would exceed the data set's privacy budget of " +
-              printed(budget));
+std::string code_approval_of(const run_plan& plan) {
+  return "code-" + actors::sha256(actors::as_text(plan.files)) + '.' + plan.researcher + '.' +
+         plan.dataset;
 }
 
 double program_noise(const std::string& bytes, const std::string& site) {

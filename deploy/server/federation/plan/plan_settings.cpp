@@ -7,48 +7,10 @@
 
 namespace starling::deploy::federation {
 
-bool is_submittable(std::string_view path) {
-  static const std::map<std::string, std::string> by_section{
-      {"swarm", "nodes seed"},
-      {"topology", "kind fanout pull adaptive layers branching rows columns degree"},
-      {"rounds",
-       "max mode quorum deadline deadlines_missed_max sample until_loss_below until_accuracy "
-       "patience min_delta staleness_max staleness_exponent buffer mixing deadline_deviations "
-       "fedbuff"},
-      {"coordination", "mode byzantine wait"},
-      {"model", "kind recompute stack precision layers hidden"},
-      {"strategy",
-       "kind learning_rate mu momentum beta1 beta2 epsilon weight_decay batch local_steps "
-       "local_epochs micro_batches clip trainable class_weights schedule step_size gamma t_max "
-       "eta_min warmup_rounds alpha local_steps_max"},
-      {"data",
-       "kind length vocabulary side colour label test_fraction regression scale columns given"},
-      {"aggregation",
-       "rule byzantine chosen byzantine_ratio before bucket norm_max iterations smoothing radius "
-       "coordinates filter trusted detect"},
-      {"aggregation.weights", "samples staleness reputation topology"},
-      {"aggregation.reputation", "enabled quarantine_below parole forgetting"},
-      {"aggregation.by_loss", "drop examples step penalty leave_one_out"},
-      {"server", "kind learning_rate momentum beta1 beta2 epsilon every_level"},
-      {"exchange", "fragments overlap shards compression compression_down"},
-      {"secure_aggregation", "enabled bucket_size threshold colluders range"},
-      {"privacy",
-       "epsilon delta unit clip clip_quantile sample_rate rows noise_multiplier shared_noise "
-       "classes columns"},
-      {"adversaries", "count attack nodes from_round claims scale"},
-      {"checkpoint", "every"},
-      {"evaluation", "every samples threshold positive alone"},
-      {"program", "noise"}};
-  const key* known = find_key(path);
-  return known != nullptr && by_section.contains(known->section) &&
-         (' ' + by_section.at(known->section) + ' ').find(' ' + known->name + ' ') !=
-             std::string::npos;
-}
-
 namespace {
 
 void require_submittable(const std::string& path, const std::string& place) {
-  if (is_submittable(path)) return;
+  if (const key* known = find_key(path); known != nullptr && known->is_set_by(set_by::plan)) return;
   const auto shown = place + messages::printable(path.substr(0, 100));
   const auto near = nearest_key(path);
   require(find_key(path) != nullptr,
@@ -141,6 +103,8 @@ json swarm_settings(const run_plan& plan, const names& sites) {
                      {"peer", plan.peers.at(site)},
                      {"nodes", nodes_each},
                      {"address", "tcp://127.0.0.1:" + std::to_string(hosts.size() + 1)}});
+  // The hub ends the run if a site fails, so the others can wait for one that loads its data.
+  if (plan.minimum >= sites.size()) all["hosts.start_within"] = "1h";
   if (plan.trains_in_swarm()) {
     all["hosts.minimum"] = plan.minimum;
     all.emplace("checkpoint.every", 1);

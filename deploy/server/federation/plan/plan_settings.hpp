@@ -2,12 +2,9 @@
 
 #include "deploy/config/document.hpp"
 #include "deploy/config/swarm_file.hpp"
-#include "deploy/server/federation/plan/run_plan.hpp"
+#include "deploy/server/federation/plan/federation_names.hpp"
 
 namespace starling::deploy::federation {
-
-/// Whether a plan may set this key. A key that is not listed may not be set.
-bool is_submittable(std::string_view path);
 
 /// Scalars stay text, as they do for the reader of swarm files.
 json json_of(const node& value);

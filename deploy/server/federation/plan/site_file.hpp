@@ -3,7 +3,7 @@
 #include <filesystem>
 
 #include "deploy/config/document.hpp"
-#include "deploy/server/federation/plan/run_plan.hpp"
+#include "deploy/server/federation/plan/federation_names.hpp"
 
 namespace starling::deploy::federation {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "deploy/server/federation/plan/run_results.hpp"
+#include "deploy/server/federation/plan/federation_names.hpp"
 
 namespace starling::deploy::federation {
 

@@ -8,7 +8,7 @@
 #include "deploy/programs/program_swarm.hpp"
 #include "deploy/server/federation/plan/plan_review.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
-#include "deploy/server/federation/site/run_process_driver.hpp"
+#include "deploy/server/federation/site/run_task_driver.hpp"
 
 namespace starling::deploy::federation {
 
@@ -68,9 +68,14 @@ void write_swarm_file(const run_task& task) {
 names host_words(const run_task& task) {
   const auto& data = task.data;
   if (task.plan.kind == "evaluation") {
-    names words{
-        actors::this_program(), "evaluate", "../files/model.safetensors", data.path, "--json", "-o",
-        "../evaluation.json"};
+    names words{actors::this_program(),
+                "evaluate",
+                "../files/model.safetensors",
+                data.path,
+                "--json",
+                "-o",
+                "../evaluation.json",
+                "--events=3"};
     for (const auto& one : data.format.items()) {
       // `--set` takes a single value as it stands, without the quotes of JSON.
       const auto& value = one.value();
@@ -82,10 +87,17 @@ names host_words(const run_task& task) {
   }
   write_swarm_file(task);
   const std::string key = task.self.folder / "member.key";
+  // Unless the plan asks for each checkpoint, the disk does not set the pace.
+  const std::string pace = task.plan.settings.contains("checkpoint.every") ? "all" : "latest";
   if (task.plan.has_code()) {
-    const json arguments{
-        {"kind", task.plan.kind},     {"host", task.self.name},     {"key", key},
-        {"data", data.path.string()}, {"config", task.plan.config}, {"threads", task.rules.cores}};
+    const json arguments{{"kind", task.plan.kind},
+                         {"host", task.self.name},
+                         {"key", key},
+                         {"data", data.path.string()},
+                         {"config", task.plan.config},
+                         {"threads", task.rules.cores},
+                         {"events", 3},
+                         {"checkpoints", pace}};
     return {task.rules.python, "-u", "-m", "starling._site_run", as_text(arguments)};
   }
   names words{actors::this_program(),
@@ -100,7 +112,10 @@ names host_words(const run_task& task) {
               "--report=../report",
               "--log=json",
               "--progress=0",
-              "--metrics=127.0.0.1:0"};
+              "--events=3"};
+  if (task.plan.trains_in_swarm())
+    words.insert(words.end(), {"--background-checkpoints=" + pace,
+                               "--smallest-cell=" + std::to_string(task.rules.smallest_cell)});
   if (fs::exists(task.folder() / "checkpoint")) words.emplace_back("--resume=../checkpoint");
   if (task.rules.cores > 0) words.push_back("--threads=" + std::to_string(task.rules.cores));
   return words;
@@ -116,7 +131,7 @@ names prepare_host(const run_task& task) {
   fs::remove(task.folder() / "pid");
   fs::remove_all(task.folder() / "out");
   fs::create_directories(task.folder() / "out");
-  std::string script = "exec 2>&1; cd \"$0\"; export FLWR_TELEMETRY_ENABLED=0; ";
+  std::string script = "cd \"$0\"; export FLWR_TELEMETRY_ENABLED=0; ";
   for (const auto& one : keys()) {  // such a variable would change the approved plan
     if (const auto name = environment_name(one.path); std::getenv(name.c_str()) != nullptr)
       script += "unset " + name + "; ";

@@ -2,10 +2,10 @@
 
 #include "actors/system/bounded_child_driver.hpp"
 #include "deploy/server/api/stamps_driver.hpp"
-#include "deploy/server/federation/plan/plan_settings.hpp"
 #include "deploy/server/federation/site/steward_driver.hpp"
 #include "optimizers/datasets/columns/column_table.hpp"
 #include "transports/channel/now_driver.hpp"
+#include "transports/http/tls_driver.hpp"
 
 namespace starling::deploy::federation {
 
@@ -26,24 +26,37 @@ class check_list {
   std::vector<site_finding> findings;
 };
 
+site_finding connection_finding(const member& self, const std::exception& error) {
+  using cause = transports::connection_error::detail;
+  const auto* failed = dynamic_cast<const transports::connection_error*>(&error);
+  const auto why = failed != nullptr ? failed->known : cause::none;
+  bool has_ca = true;
+  try {
+    transports::https_client_context(self.ca_file());
+  } catch (const std::runtime_error&) {
+    has_ca = false;
+  }
+  if (why == cause::certificate || !has_ca) {
+    return {"certificate", error.what(),
+            "check this machine's date; if a proxy ends TLS, add its CA to " +
+                (self.folder / "ca.pem").string()};
+  }
+  return {"connection", error.what(),
+          why == cause::proxy_forbids ? "have the proxy allow this host and port; by default, "
+                                        "Squid allows only port 443, to which the hub can move"
+                                      : "start the hub, and allow outgoing connections to " +
+                                            self.url + ", or set https_proxy"};
+}
+
 void check_hub(const member& self, check_list& list) {
   std::int64_t offset = 0;
-  const bool reached = list.add(
-      "connection",
-      "start the hub, and allow outgoing connections to " + self.url + ", or set https_proxy", [&] {
-        const auto time =
-            hub_client(self).ask("GET", "time").at("milliseconds").get<std::int64_t>();
-        offset = milliseconds_since_1970() / 1000 - time / 1000;
-        return self.url + " answers";
-      });
-  if (auto& last = list.findings.back();
-      !reached && (last.text.find("certificate") != std::string::npos ||
-                   last.text.find("ca.pem") != std::string::npos)) {
-    last.subject = "certificate";
-    last.remedy = "check this machine's date; if a proxy ends TLS, add its CA to " +
-                  (self.folder / "ca.pem").string();
+  try {
+    const auto time = hub_client(self).ask("GET", "time").at("milliseconds").get<std::int64_t>();
+    offset = milliseconds_since_1970() / 1000 - time / 1000;
+    list.findings.push_back({"connection", self.url + " answers"});
+  } catch (const std::exception& error) {
+    return list.findings.push_back(connection_finding(self, error));
   }
-  if (!reached) return;
   list.findings.push_back({"certificate", "the hub's is valid"});
   list.findings.push_back(
       {"clock", std::to_string(offset) + " s from the hub's",
@@ -59,10 +72,7 @@ void check_hub(const member& self, check_list& list) {
 std::string check_data(const site_dataset& data) {
   require(::access(data.path.c_str(), R_OK) == 0, data.path.string() + " cannot be read");
   if (data.kind != "csv" || fs::is_directory(data.path)) return data.path.string();
-  auto settings = data.format;
-  settings.update({{"data.kind", "csv"}, {"data.path", data.path.string()}});
-  const auto table =
-      optimizers::column_table::open(std::get<dataset::csv>(options_in(settings).data));
+  const auto table = open_table(data);
   if (!table) throw std::invalid_argument(optimizers::to_string(table.error()));
   std::vector<optimizers::column_request> requests{{"1", {}, true}};
   for (const auto& name : data.columns) requests.push_back({name, {}, true});
@@ -98,8 +108,13 @@ std::vector<site_finding> check_site(const member& self) {
   for (const auto& entry : file.datasets)
     list.add("data " + entry.first, "correct the file, or its path, kind and format in site.yaml",
              [&] { return check_data(entry.second); });
-  list.add("ledgers", "restore the ledger from a backup", [&] {
-    offer_of(self, file);
+  list.add("ledgers", "restore the newest ledger, or run `starling site reconcile`", [&] {
+    const spending_book signed_before(self.spending());
+    for (const auto& entry : file.datasets) {
+      const auto held = read_ledger(self, entry.first, file.policy.delta);
+      require(missing_steps(held, signed_before.claimed(self.name, entry.first)).empty(),
+              "that of " + entry.first + " is behind what this site has signed");
+    }
     return "readable";
   });
   if (std::ranges::count(file.policy.allow, "code") > 0)

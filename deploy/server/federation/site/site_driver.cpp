@@ -1,12 +1,13 @@
 #include "deploy/server/federation/site/site_driver.hpp"
 
 #include <algorithm>
-#include <set>
+#include <fstream>
 
 #include "actors/jobs/worker/runtime/remote_worker_driver.hpp"
 #include "deploy/server/federation/site/steward_driver.hpp"
 #include "messages/codec/decode.hpp"
 #include "messages/text/printable.hpp"
+#include "messages/types/attributed_error.hpp"
 #include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy::federation {
@@ -14,39 +15,35 @@ namespace starling::deploy::federation {
 site::site(member self, log_function log)
     : self_(std::move(self)),
       log_(std::move(log)),
-      known_{self_.name, self_.authority, read_site_file(self_), self_.stored_roster(),
-             read_json(self_.folder / "pins.json")},
-      offer_(offer_of(self_, known_.file)),
+      watch_(self_, log_),
+      view_(site_offer()),
+      known_(watch_.view(self_.stored_roster())),
       acceptor_([this](const json& request, const auto& channel) {
-        std::unique_lock lock(mutex_);
-        const auto links =
-            admitted_.at({request.value("run", ""), request.value("signer", "")}).lock();
-        lock.unlock();
-        require(links && request.at("to") == self_.name, "no such run");
-        return links->accept(channel);
+        const auto run = hosted(request.value("run", ""));
+        require(run && request.at("to") == self_.name &&
+                    std::ranges::any_of(run->task.sites,
+                                        [&](const auto& one) {
+                                          return request.at("signer") ==
+                                                 run->task.plan.peers.at(one);
+                                        }),
+                "no such run");
+        return run->links->accept(channel);
       }),
-      direct_address_(known_.file.direct),
-      sessions_(self_, [this](actors::peer_event event) {
-        post([this, event = std::move(event)] { receive(event); });
-      }) {
-  if (!direct_address_.empty())
-    direct_.emplace(direct_address_, actors::peer_listen_options(), acceptor_.callback(),
-                    link_path);
-  pin_members();
-  reload();
-  publish();
+      sessions_(self_.for_links()) {
+  view_.update({{"name", self_.name}, {"connected", false}, {"runs", json::array()}});
+  if (const auto& address = known_->file.direct; !address.empty())
+    direct_.emplace(address, actors::peer_listen_options(), acceptor_.callback(), link_path);
+  service_.emplace(read_site_folder(self_, known_->file), sessions_,
+                   static_cast<site_environment&>(*this));
 }
 
 site::~site() {
-  worker_ends_ = true;
+  worker_ends_ = is_ending_ = true;
   sessions_.stop();  // first, so that the hub takes the end of the hosts for an interruption
-  for (auto& entry : runs_) entry.second.supervisor.request_stop();
-}
-
-void site::post(std::function<void()> work) {
-  const std::scoped_lock lock(mutex_);
-  work_.push_back(std::move(work));
-  posted_.notify_one();
+  std::unique_lock lock(mutex_);
+  for (const auto& entry : hosted_) entry.second->stop = true;
+  lock.unlock();
+  service_.reset();
 }
 
 json site::view() {
@@ -54,164 +51,63 @@ json site::view() {
   return view_;
 }
 
+void site::show(json view) {
+  const std::scoped_lock lock(mutex_);
+  if (view.at("connected") == true) connection_problem_.clear();
+  view_ = std::move(view);
+}
+
 void site::connect() {
-  redial_at_.reset();
-  sessions_.connect(self_, [this](const actors::connect_report& report) {
-    post([this, report] {
-      if (report.what == actors::connect_report::kind::gave_up)
-        redial_at_ = transports::now() + std::chrono::seconds(10);
-      if (!report.text.empty() && std::exchange(connection_problem_, report.text) != report.text)
-        log_("", 0, "warning: " + report.text);
-    });
+  redial_at_ = messages::time_point::max();
+  sessions_.connect(self_.for_links(), [this](const actors::connect_report& report) {
+    if (report.what == actors::connect_report::kind::gave_up)
+      redial_at_ = transports::now() + std::chrono::seconds(10);
+    const std::scoped_lock lock(mutex_);
+    if (!report.text.empty() && std::exchange(connection_problem_, report.text) != report.text)
+      log_("", 0, "warning: " + report.text);
   });
 }
 
 void site::serve(const std::function<bool()>& stop) {
-  connect();
-  std::string problem;
-  for (messages::time_point tick; !stop();) {
+  for (; !stop(); std::this_thread::sleep_for(std::chrono::milliseconds(100))) {
+    if (transports::now() > redial_at_.load()) connect();
+    acceptor_.expire();
+    if (worker_is_due_.exchange(false)) run_worker();
     std::unique_lock lock(mutex_);
-    posted_.wait_until(lock, tick, [this] { return !work_.empty(); });
-    auto all = std::exchange(work_, {});
+    const auto all = hosted_;  // links are closed without the lock, which their thread may need
+    std::erase_if(hosted_, [](const auto& one) {
+      return transports::now() > one.second->links_needed_until.load();
+    });
     lock.unlock();
-    if (transports::now() >= tick) {
-      tick = transports::now() + std::chrono::milliseconds(500);
-      all.emplace_back([this] {
-        acceptor_.expire();
-        if (redial_at_ && transports::now() > *redial_at_) connect();
-        reload();
-        for (auto& [id, run] : runs_) {
-          const bool withdrawn =
-              run.status.state != "denied" && fs::exists(self_.folder / "denied" / id);
-          if (run.retry || withdrawn || run.status.state == "pending") reconcile(run);
-        }
-      });
-    }
-    all.emplace_back([this] { publish(); });
-    for (const auto& work : all) {
-      try {
-        work();
-      } catch (const std::exception& error) {
-        if (std::exchange(problem, error.what()) != error.what())
-          log_("", 0, "starling: " + messages::printable(problem));
-      }
-    }
   }
-}
-
-void site::receive(const actors::peer_event& event) try {
-  view_changed_ = true;
-  if (const auto* joined = std::get_if<actors::peer_joined>(&event)) {
-    session_ = joined->session;
-    if (std::chrono::abs(joined->clock_offset).count() >= 30)
-      log_("", 0,
-           "warning: this clock and the hub's differ by " +
-               std::to_string(joined->clock_offset.count()) + " s");
-  } else if (std::holds_alternative<actors::peer_left>(event)) {
-    session_.reset();
-    for (auto& entry : runs_) {
-      if (entry.second.plan.kind == "flower")
-        halt(entry.second);  // its ServerApp would go on alone
-    }
-  } else if (const auto* message = std::get_if<actors::message_received>(&event)) {
-    hear(message_in(*message));
-  }
-} catch (const std::exception& error) {
-  ++rejected_;
-  log_("", 0, "warning: a message of the hub is rejected: " + messages::printable(error.what()));
-}
-
-void site::hear(const json& message) {
-  if (message.contains("roster")) take_roster(message.at("roster"));
-  if (message.contains("order")) take_order(message.at("order"));
-  if (message.contains("link")) {
-    const auto run = runs_.find(message.at("run"));
-    if (run != runs_.end() && run->second.links) run->second.links->answer(message.at("link"));
-  }
-  if (!message.contains("active")) return;
-  log_("", 0, "connected to " + self_.url + " as " + self_.name);
-  connection_problem_.clear();
-  const auto active = message.at("active").get<std::set<std::string>>();
-  for (auto next = runs_.begin(); next != runs_.end();) {
-    const auto id = (next++)->first;
-    if (!active.contains(id)) forget(id);
-  }
-  send_offer();
-  worker_invitation_ = from_base64(message.value("worker", ""));
-  run_worker();
-}
-
-void site::take_roster(const json& document) try {
-  if (document == known_.members.document) return;
-  known_.members = self_.accept_roster(document);
-  pin_members();
-  reconsider_all();
-} catch (const std::invalid_argument&) {
-  outbox_.push_back({{"roster", known_.members.document}});  // the hub may be an old backup
-  throw;
-}
-
-void site::pin_members() {
-  auto pins = known_.pins;
-  for (const auto& [name, entry] : known_.members.members) {
-    if (known_.file.policy.automatic_members || name == self_.name) pins.emplace(name, entry.peer);
-    if (fs::exists(self_.folder / "approved" / ("member-" + name + '-' + entry.peer)))
-      pins[name] = entry.peer;
-  }
-  if (pins != known_.pins) write_file(self_.folder / "pins.json", as_text(pins));
-  known_.pins = pins;
-}
-
-void site::reload() {
-  try {
-    if (const auto text = read_file(self_.folder / "site.yaml");
-        std::exchange(file_text_, text) == text)
-      return;
-    require(!file_text_.empty(), "site.yaml is empty");  // as while an editor writes it
-    known_.file = read_site_file(self_);
-    file_problem_.clear();
-    if (known_.file.direct != direct_address_)
-      log_("", 0, "warning: a change of `direct` applies after a restart");
-    if (known_.file.policy.allow.empty())
-      log_("", 0, "warning: policy.allow in site.yaml is empty, so every run is denied");
-  } catch (const std::exception& error) {
-    file_text_ = "\n";
-    if (std::exchange(file_problem_, error.what()) == error.what()) return;
-    log_("", 0, "starling: " + file_problem_ + "; no run starts until that is corrected");
-  }
-  pin_members();
-  reconsider_all();
-  send_offer();
-  run_worker();
-}
-
-void site::send_offer() {
-  offer_ = offer_of(self_, known_.file);
-  outbox_.push_back({{"offer", offer_}});
 }
 
 void site::run_worker() {
-  const bool wanted =
-      !worker_invitation_.empty() && std::ranges::count(known_.file.policy.allow, "jobs") > 0;
+  std::unique_lock lock(mutex_);
+  const auto text = worker_invitation_;
+  const auto policy = known_->file.policy;
+  lock.unlock();
+  const bool wanted = !text.empty() && std::ranges::count(policy.allow, "jobs") > 0;
   if (wanted != worker_ends_) return;
   worker_ends_ = true;
   worker_ = {};
   if (!wanted) return;
-  const auto invitation =
-      messages::decode<messages::peer_invitation>(std::as_bytes(std::span(worker_invitation_)));
-  require(static_cast<bool>(invitation), "the invitation for jobs is invalid");
   const auto log = [this](const std::string& line) { log_("", 0, line); };
-  const actors::remote_worker_options options{
-      .process = {.name = self_.name, .memory_mb = known_.file.policy.memory_mb, .log = log},
-      .urls = {self_.url},
-      .authority = self_.ca_file(),
-      .identity = self_.key,
-      .signer = messages::octets_from_hex<messages::peer_id>(self_.hub),
-      .invitation = *invitation};
   worker_ends_ = false;
-  worker_ = std::jthread([this, options, log] {
+  worker_ = std::jthread([this, text, memory_mb = policy.memory_mb, log] {
     try {
-      actors::run_remote_worker(options, worker_ends_);
+      const auto bytes = from_base64(text);
+      const auto invitation =
+          messages::decode<messages::peer_invitation>(std::as_bytes(std::span(bytes)));
+      require(static_cast<bool>(invitation), "the invitation for jobs is invalid");
+      actors::run_remote_worker(
+          {.process = {.name = self_.name, .memory_mb = memory_mb, .log = log},
+           .urls = {self_.url},
+           .authority = self_.ca_file(),
+           .identity = self_.key,
+           .signer = messages::octets_from_hex<messages::peer_id>(self_.hub),
+           .invitation = *invitation},
+          worker_ends_);
     } catch (const std::exception& error) {
       log(std::string("starling: jobs: ") + error.what());
     }
@@ -219,29 +115,145 @@ void site::run_worker() {
   });
 }
 
-void site::publish() {
-  if (!view_changed_ && outbox_.empty()) return;
-  auto rows = json::array();
-  auto pending = json::array();
-  for (const auto& entry : runs_) {
-    rows.push_back(row_of(entry.second));
-    if (rows.back().contains("needs")) pending.push_back(rows.back());
-  }
-  // Whoever hears from the hub that a run is pending can approve it at once.
-  if (pending != pending_) write_file(self_.folder / "pending.json", as_text({{"runs", pending}}));
-  pending_ = pending;
-  view_changed_ = false;
-  for (const auto& message : std::exchange(outbox_, {})) {
-    if (session_) sessions_.send(*session_, message);
-  }
-  for (const auto& row : ended_) rows.push_back(row);
+std::optional<folder_state> site::changed_folder(const roster& members, bool at_once) {
+  auto state = watch_.changed(members, at_once);
+  auto known = watch_.view(members);
   const std::scoped_lock lock(mutex_);
-  view_ = offer_;
-  view_.update({{"name", self_.name},
-                {"connected", session_ && connection_problem_.empty()},
-                {"problem", file_problem_},
-                {"rejected", rejected_},
-                {"runs", rows}});
+  if (std::exchange(known_, known) != known) worker_is_due_ = true;
+  return state;
+}
+
+std::shared_ptr<site::hosted_run> site::hosted(const std::string& run) {
+  const std::scoped_lock lock(mutex_);
+  return hosted_.contains(run) ? hosted_.at(run) : nullptr;
+}
+
+void site::prepare(const site_effects::start_host& order) {
+  auto run = std::make_shared<hosted_run>();
+  run->links = std::make_shared<run_links>(self_.for_links(), order.plan, order.order);
+  run->task = {self_,      known_->file.policy, known_->file.datasets.at(order.plan.dataset),
+               order.plan, order.order.sites,   run->links->addresses()};
+  const std::scoped_lock lock(mutex_);
+  run->stop = is_ending_.load();
+  hosted_[order.plan.id].swap(run);
+}
+
+std::optional<site_event> site::carry_out(const site_effect& effect, const roster& members) {
+  const auto* file = std::get_if<site_effects::store_file>(&effect);
+  const auto* host = std::get_if<site_effects::start_host>(&effect);
+  try {
+    if (file != nullptr) {
+      write_file(self_.folder / file->path, file->content);
+      return site_events::file_stored{file->path, {}};
+    }
+    if (host != nullptr) prepare(*host);
+    if (const auto* send = std::get_if<site_effects::send>(&effect)) {
+      sessions_.send({send->session}, on_the_wire(send->message));
+    } else if (const auto* line = std::get_if<site_effects::log>(&effect)) {
+      log_(line->run, line->round, log_prefix(line->severity) + line->text);
+    } else if (const auto* released = std::get_if<site_effects::log_release>(&effect)) {
+      if (!(std::ofstream(self_.folder / "released.jsonl", std::ios::app)
+            << as_text(released->entry) << std::endl))
+        throw std::runtime_error("released.jsonl cannot be written");
+    } else if (const auto* stop = std::get_if<site_effects::stop_host>(&effect)) {
+      if (const auto run = hosted(stop->task.run)) run->stop = true;
+    } else if (const auto* link = std::get_if<site_effects::answer_link>(&effect)) {
+      if (const auto run = hosted(link->link.run)) run->links->answer(link->link.link);
+    } else if (const auto* taken = std::get_if<site_effects::take_invitation>(&effect)) {
+      const std::scoped_lock lock(mutex_);
+      worker_invitation_ = taken->invitation;
+      worker_is_due_ = true;
+    } else if (std::holds_alternative<site_effects::review>(effect)) {
+      auto known = watch_.view(members);
+      const std::scoped_lock lock(mutex_);
+      known_ = std::move(known);
+    }
+  } catch (const std::exception& error) {
+    if (file != nullptr) return site_events::file_stored{file->path, error.what()};
+    if (host != nullptr)
+      return site_events::task_failed{host->task, error.what(), false, run_cause::bad_setting};
+    log_("", 0, "starling: " + messages::printable(error.what()));
+  }
+  return std::nullopt;
+}
+
+std::optional<names> site::columns_of(const site_dataset& data) {
+  std::error_code missing;
+  const auto changed = fs::last_write_time(data.path, missing);
+  if (missing || data.kind != "csv" || !fs::is_regular_file(data.path)) return std::nullopt;
+  // A query's answer may change without its file, so nothing is kept for longer than a minute.
+  const auto version =
+      as_text({changed.time_since_epoch().count(), fs::file_size(data.path, missing), data.format,
+               wall_now() / 60'000});
+  std::unique_lock lock(mutex_);
+  if (columns_[data.path].first == version) return columns_[data.path].second;
+  lock.unlock();
+  const auto table = open_table(data);
+  lock.lock();
+  return (columns_[data.path] = {version, table ? std::optional(table->names()) : std::nullopt})
+      .second;
+}
+
+site_events::reviewed site::review(const site_effects::review& asked) {
+  std::unique_lock lock(mutex_);
+  const auto known = known_;
+  lock.unlock();
+  const auto& plan = asked.plan;
+  const auto folder = self_.folder / "runs" / plan.id;
+  const auto fetch_files = [&] {
+    if (!plan.files.empty()) hub_client(self_).download(plan.files, folder / "files");
+    return plan.files.empty() || plan.has_code()
+               ? ""
+               : read_file(folder / "files" / plan.files.begin()->first);
+  };
+  site_events::reviewed done{asked.task, {}, read_json(folder / "run.json")};
+  done.has_report = plan.trains_in_swarm() && !done.earlier.sites.empty() &&
+                    !fs::exists(folder / "result.json") && has_finished_report(folder);
+  done.review = review_plan(plan, *known, fetch_files, [&] {
+    return done.earlier.starts > 0 ? std::nullopt
+                                   : columns_of(known->file.datasets.at(plan.dataset));
+  });
+  return done;
+}
+
+site_event site::perform(const site_effect& task,
+                         const std::function<void(site_event)>& on_progress) {
+  task_id id;
+  auto cause = run_cause::write_failed;
+  try {
+    if (const auto* asked = std::get_if<site_effects::review>(&task)) {
+      id = asked->task;
+      return is_ending_ ? site_event(site_events::task_failed{id, {}, true}) : review(*asked);
+    }
+    if (const auto* order = std::get_if<site_effects::start_host>(&task)) {
+      id = order->task;
+      cause = run_cause::bad_setting;
+      const auto run = hosted(id.run);
+      const std::shared_ptr<void> at_end(nullptr, [&](void*) {
+        run->links_needed_until = transports::now() + std::chrono::seconds(run->stop ? 0 : 10);
+      });
+      return run_host(run->task, *order, run->stop, on_progress);
+    }
+    if (const auto* finished = std::get_if<site_effects::read_report>(&task)) {
+      id = finished->task;
+      return read_finished_host(self_.folder / "runs" / id.run, finished->plan.kind, id);
+    }
+    if (const auto* released = std::get_if<site_effects::store_result>(&task)) {
+      id = released->task;
+      return site_events::result_stored{id, store_result(self_, *released)};
+    }
+    id = std::get<site_effects::upload_result>(task).task;
+    if (is_ending_) return site_events::task_failed{id, {}, true};
+    const auto folder = self_.folder / "runs" / id.run;
+    auto document = read_json(folder / "result.json");
+    hub_client(self_).upload(folder / "release",
+                             verified_json("site result 1", document).at("files").get<file_list>());
+    return site_events::result_uploaded{id, read_json(folder / "run.json").at("plan"),
+                                        std::move(document)};
+  } catch (const std::exception& error) {
+    const auto known = attribution_of(error, cause).cause;
+    return site_events::task_failed{id, error.what(), is_temporary(error), known};
+  }
 }
 
 }  // namespace starling::deploy::federation

@@ -1,96 +1,73 @@
 #pragma once
 
 #include <atomic>
-#include <condition_variable>
-#include <deque>
 #include <mutex>
 #include <thread>
 
+#include "actors/federation/links/run_links_driver.hpp"
+#include "actors/federation/site/site_actor.hpp"
 #include "actors/network/peer/host/peer_listener_driver.hpp"
-#include "deploy/server/federation/links/run_links_driver.hpp"
-#include "deploy/server/federation/links/sessions_driver.hpp"
-#include "deploy/server/federation/plan/plan_review.hpp"
+#include "deploy/server/federation/site/run_task_driver.hpp"
+#include "deploy/server/federation/site/site_folder_driver.hpp"
 
 namespace starling::deploy::federation {
 
-/// Keeps a site's runs in step with the hub's orders, its policy and its steward's decisions.
-class site {
+/// A site: its actor, and the folder, processes and connections that its effects need.
+class site final : site_environment {
  public:
   site(member self, log_function log);
-  ~site();
+  ~site() override;
 
-  /// Does all the work on the calling thread, until `stop` returns true.
+  /// Keeps the connection to the hub and the worker for jobs, until `stop` returns true.
   void serve(const std::function<bool()>& stop);
 
   /// Its offer and its latest runs. Any thread may call this.
   json view();
 
  private:
-  struct local_run {
-    run_order order;
-    run_plan plan;
-    std::optional<plan_review> review;
-    run_status status;
-    bool retry = false;  ///< The hub was away when its files were needed.
+  struct hosted_run {
+    run_task task;
     std::shared_ptr<run_links> links;
-    std::uint64_t process = 0;  ///< Tells the reports of an earlier supervisor from this one's.
-    std::jthread supervisor;
+    std::atomic<bool> stop = false;
+    /// The others may still need what the host has sent last.
+    std::atomic<messages::time_point> links_needed_until = messages::time_point::max();
   };
 
-  /// Has `serve` do it. Any thread may call this.
-  void post(std::function<void()> work);
-  void connect();
-  void receive(const actors::peer_event& event);
-  void hear(const json& message);
-  void take_roster(const json& document);
-  void pin_members();
-  void reload();
-  void send_offer();
-  void run_worker();
-  void publish();
+  std::optional<folder_state> changed_folder(const roster& members, bool at_once) override;
+  std::optional<site_event> carry_out(const site_effect& effect, const roster& members) override;
+  void show(json view) override;
+  site_event perform(const site_effect& task,
+                     const std::function<void(site_event)>& on_progress) override;
 
-  void take_order(const run_order& order);
-  void forget(const std::string& id);
-  void reconsider_all();
-  void reconcile(local_run& run);
-  void follow_order(local_run& run);
-  void start(local_run& run);
-  void supervise_in_thread(local_run& run);
-  void halt(local_run& run);
-  void report(local_run& run, const std::string& state, const std::string& reason = {});
-  static json row_of(const local_run& run);
+  void prepare(const site_effects::start_host& order);
+  std::shared_ptr<hosted_run> hosted(const std::string& run);
+  site_events::reviewed review(const site_effects::review& asked);
+  std::optional<names> columns_of(const site_dataset& data);
+  void connect();
+  void run_worker();
 
   const member self_;
   const log_function log_;
-  site_view known_;
-  site_offer offer_;
-  std::string file_text_;
-  std::string file_problem_;  ///< While site.yaml is invalid, no run starts.
-  std::string connection_problem_;
-  std::optional<actors::session_id> session_;
-  std::optional<messages::time_point> redial_at_;
-  std::string worker_invitation_;
-  std::vector<json> outbox_;
-  std::deque<json> ended_;
-  json pending_;
-  bool view_changed_ = true;
-  std::uint64_t processes_ = 0;
-  std::uint64_t rejected_ = 0;
+  folder_watch watch_;  ///< For the actor's thread.
 
-  std::mutex mutex_;  ///< For the next four.
-  std::condition_variable posted_;
-  std::deque<std::function<void()>> work_;
+  std::mutex mutex_;  ///< For the next six.
   json view_;
-  /// By run and peer id, for direct links.
-  std::map<std::pair<std::string, std::string>, std::weak_ptr<run_links>> admitted_;
+  std::shared_ptr<const site_view> known_;
+  std::map<std::string, std::shared_ptr<hosted_run>> hosted_;
+  std::string worker_invitation_;
+  std::string connection_problem_;
+  /// By file: when it was changed, and its columns then.
+  std::map<fs::path, std::pair<std::string, std::optional<names>>> columns_;
 
-  std::map<std::string, local_run> runs_;
+  std::atomic<bool> is_ending_ = false;
+  std::atomic<messages::time_point> redial_at_ = messages::time_point::min();
+  std::atomic<bool> worker_is_due_ = false;
   std::atomic<bool> worker_ends_ = true;
   std::jthread worker_;
   link_acceptor acceptor_;
-  std::string direct_address_;
   std::optional<actors::peer_listener> direct_;
   peer_sessions sessions_;
+  std::optional<site_service> service_;
 };
 
 }  // namespace starling::deploy::federation

@@ -1,0 +1,98 @@
+#include "actors/federation/format/run_plan.hpp"
+
+#include <algorithm>
+
+#include "messages/text/hexadecimal.hpp"
+#include "messages/text/printable.hpp"
+
+namespace starling::actors::federation {
+
+void require_files(const file_list& files) {
+  std::size_t pieces = 0;
+  for (const auto& [path, hashes] : files) {
+    const auto enclosed = '/' + path + '/';
+    require(path.size() <= 200 && messages::printable(path) == path &&
+                enclosed.find("//") == std::string::npos &&
+                enclosed.find("/.") == std::string::npos,
+            "'" + messages::printable(path.substr(0, 200)) +
+                "' cannot be sent (accepted: a relative path of up to 200 bytes, no part of which "
+                "begins with a dot)");
+    for (const auto& hash : hashes)
+      require(messages::is_lowercase_hex(hash, 64), path + " has an invalid hash");
+    pieces += std::max<std::size_t>(1, hashes.size());
+  }
+  require(pieces <= 1024, "too many files, or too large (accepted: 1,024 pieces of up to 4 MiB)");
+}
+
+run_plan run_plan::read(const json& document) {
+  require(as_text(document).size() <= plan_bytes_max, "a plan has at most 128 KiB");
+  const auto statement = verified_json("plan 1", document);
+  auto plan = statement.get<run_plan>();
+  const json known = plan;
+  for (const auto& field : statement.items()) {
+    require(known.contains(field.key()) || field.key() == "type" || field.key() == "signer",
+            "the plan has a field that this release does not know: " +
+                messages::printable(field.key().substr(0, 64)));
+  }
+  plan.signer = statement.at("signer");
+  plan.id = sha256(plan.signer + document.at("statement").get<std::string>()).substr(0, 40);
+  require_name(plan.researcher);
+  require_name(plan.dataset);
+  require(plan.label.size() <= 256 && messages::printable(plan.label) == plan.label,
+          "a run's name has at most 256 bytes of printable text");
+  require(!plan.sites.empty() && plan.sites.size() <= 256, "a run has 1 to 256 sites");
+  for (const auto& site : plan.sites) {
+    require_name(site);
+    require(plan.peers.contains(site) && std::ranges::count(plan.sites, site) == 1,
+            "the plan must name " + site + " once, with its key");
+  }
+  require(plan.peers.size() == plan.sites.size(), "the plan has keys of other sites");
+  require(plan.minimum >= 1 && plan.minimum <= plan.sites.size(),
+          "the minimum of sites must be 1 to " + std::to_string(plan.sites.size()));
+  require(plan.settings.is_object() && plan.config.is_object(), "settings and config must be maps");
+  for (const auto& value : plan.config)
+    require(plan.has_code() && (value.is_number() || value.is_boolean()),
+            "only Python code has a config, of numbers and booleans; put any text into the code");
+  require_files(plan.files);
+  const auto has_only = [&](const char* file) {
+    return plan.files.size() == 1 && plan.files.contains(file);
+  };
+  require((plan.kind == "training" && plan.files.empty()) ||
+              (plan.kind == "statistics" && has_only("program.onnx")) ||
+              (plan.kind == "evaluation" && has_only("model.safetensors")) ||
+              (plan.has_code() && plan.files.contains("pyproject.toml")) ||
+              (plan.kind == "client" && plan.files.contains("client.py")),
+          "the plan's files do not fit its kind (code needs client.py, or a Flower app's "
+          "pyproject.toml)");
+  return plan;
+}
+
+void run_plan::require_members(const roster& current, const names& taking_part) const {
+  require(current.version >= roster_version,
+          "the plan needs a newer roster than the hub has given");
+  require(current.has(researcher, signer, "researcher"),
+          "the plan's signer is not the researcher " + researcher + " of the roster");
+  for (const auto& site : taking_part)
+    require(peers.contains(site) && current.has(site, peers.at(site), "site"),
+            messages::printable(site) + " is not a site of this plan and the roster");
+}
+
+void run_plan::require_selection(const names& taking_part) const {
+  auto expected = sites;
+  std::erase_if(expected,
+                [&](const auto& site) { return std::ranges::count(taking_part, site) == 0; });
+  require(expected == taking_part && expected.size() >= minimum,
+          "the sites that take part are not those of the plan, or too few");
+}
+
+json run_plan::signed_by_site(const char* type, const std::string& site,
+                              const json& document) const {
+  auto statement = verified_json(type, document);
+  const auto what = std::string(type, std::string_view(type).find(' '));
+  require(peers.contains(site) && statement.at("signer") == peers.at(site),
+          messages::printable(site) + " has not signed its " + what);
+  require(statement.at("plan") == id, "the " + what + " of " + site + " is for another plan");
+  return statement;
+}
+
+}  // namespace starling::actors::federation

@@ -1,0 +1,53 @@
+#pragma once
+
+#include <functional>
+
+#include "actors/federation/format/run_messages.hpp"
+
+namespace starling::actors::federation {
+
+/// A warning of a site.
+struct site_warning {
+  std::string cause;    ///< The name of a `run_cause`.
+  std::string subject;  ///< A key, or a column that the plan names.
+
+  NLOHMANN_DEFINE_TYPE_INTRUSIVE(site_warning, cause, subject)
+};
+
+/// What a site signs when its part of a run has succeeded.
+struct site_result {
+  std::string plan;
+  names sites;
+  file_list files;
+  std::map<std::string, double> figures;
+  curve_points curve;
+  names notes;  ///< Fixed sentences, never text from the site's data.
+  json record;  ///< The result record that the hosts have cosigned; null without one.
+  std::vector<site_warning> warnings;     ///< The causes of `notes`.
+  std::map<std::string, double> factors;  ///< The site's unit factors, by column.
+  names left;                             ///< The sites that took part in earlier rounds only.
+
+  NLOHMANN_DEFINE_TYPE_INTRUSIVE_WITH_DEFAULT(site_result, plan, sites, files, figures, curve,
+                                              notes, record, warnings, factors, left)
+};
+
+/// Whether the results of these sites make a result of the run.
+bool are_enough(const run_plan& plan, const names& sites, const names& finished);
+
+/// A run's result, as anyone can check it without the hub.
+struct checked_results {
+  std::map<std::string, site_result> by_site;
+  file_list files;
+  names warnings;
+  std::map<std::string, double> figures;  ///< Over all sites.
+  /// Set where only the hosts' result record has enough signatures: the hash that it names.
+  std::string cosigned_model;
+};
+
+/// The plan's sites whose signatures of a result record are valid.
+using cosigner_check = std::function<names(const run_plan&, const json& record)>;
+
+checked_results check_results(const run_plan& plan, const std::map<std::string, json>& documents,
+                              const cosigner_check& cosigners_of = {});
+
+}  // namespace starling::actors::federation

@@ -1,0 +1,226 @@
+#include "actors/federation/site/gate.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "optimizers/core/model_files/safetensors.hpp"
+
+namespace starling::actors::federation {
+
+namespace {
+
+bool trains(const release_terms& terms) {
+  return terms.kind == "training" || terms.kind == "client";
+}
+
+bool is_measured(const release_terms& terms) {
+  return !terms.is_private && (trains(terms) || terms.kind == "evaluation");
+}
+
+struct release_rule {
+  release what;
+  bool (*applies)(const release_terms&);
+  const char* words;  ///< CELL stands for the smallest cell.
+};
+
+using terms_ref = const release_terms&;
+constexpr std::array<release_rule, 13> release_rules{{
+    {release::model, trains, "this site's final model, if at least SITES sites have contributed"},
+    {release::description, [](terms_ref t) { return t.kind == "training" && !t.is_private; },
+     "its columns' names and scaling, and their categories of at least CELL rows"},
+    {release::tables, [](terms_ref t) { return t.kind == "statistics"; },
+     "from the first site, the results"},
+    {release::files, [](terms_ref t) { return t.kind == "flower"; },
+     "from the first site, the files that the ServerApp writes"},
+    {release::figures, is_measured,
+     "the number of rows that it evaluates, and the loss and accuracy on them, if they are at "
+     "least CELL"},
+    {release::curve, [](terms_ref t) { return is_measured(t) && trains(t); },
+     "that loss and accuracy after each round"},
+    {release::metrics, [](terms_ref t) { return is_measured(t) && t.kind == "client"; },
+     "the code's own metrics on those rows"},
+    {release::factors, [](terms_ref t) { return !t.factors.empty(); }, "this site's unit factors"},
+    {release::spending, [](terms_ref t) { return t.is_private; },
+     "the privacy that the data set has spent, which other sites keep too"},
+    // The time of a private step depends on the number of rows in it.
+    {release::timing, [](terms_ref t) { return !t.is_private; }, "how long a round takes"},
+    {release::progress, [](terms_ref) { return true; }, "the round, and which site is slowest"},
+    {release::causes, [](terms_ref) { return true; },
+     "the causes of warnings and errors, without any cell"},
+    {release::record, trains, "the hosts' signed record of the run"},
+}};
+
+/// The warnings that say nothing of the rows, or only what the noisy updates do.
+bool keeps_privacy(run_cause cause) {
+  using enum run_cause;
+  constexpr std::array safe{write_failed,     no_agreement,  node_failed,     ignored_setting,
+                            unusual_setting,  weak_defence,  data_changed,    sites_changed,
+                            began_again,      sums_clipped,  sums_inexact,    privacy_warning,
+                            budget_ended_run, silent_node,   fewer_sites,     host_lost,
+                            host_rejected,    host_accused,  settings_differ, older_release,
+                            root_changed,     result_warning};
+  return std::ranges::count(safe, cause) > 0;
+}
+
+std::string named_subject(const attribution& why, const release_terms& terms) {
+  return std::ranges::count(terms.subjects, why.subject) > 0 ? why.subject : "";
+}
+
+std::string in_public_words(const attribution& why, const release_terms& terms) {
+  const auto subject = named_subject(why, terms);
+  return std::string(public_sentence(why.cause)) + (subject.empty() ? "" : " (" + subject + ')');
+}
+
+void release_warnings(const std::vector<attribution>& all, const release_terms& terms,
+                      site_result& into) {
+  for (const auto& why : all) {
+    const auto note =
+        why.cause == run_cause::unspecified ? "its log has warnings" : in_public_words(why, terms);
+    if ((terms.is_private && !keeps_privacy(why.cause)) || std::ranges::count(into.notes, note) > 0)
+      continue;
+    into.notes.push_back(note);
+    into.warnings.push_back({std::string(to_string(why.cause)), named_subject(why, terms)});
+  }
+}
+
+curve_points released_curve(const run_observer& seen, const release_terms& terms) {
+  curve_points points;
+  for (const auto& one : seen.curve) {
+    if (may_leave(release::curve, terms) && one.examples >= terms.smallest_cell)
+      points.push_back({static_cast<double>(one.round), one.loss,
+                        std::isfinite(one.accuracy) ? one.accuracy : -1});
+  }
+  return points;
+}
+
+/// A site of an older release is not counted in the record.
+std::size_t contributors_in(const json& record) {
+  const auto sites = record.at("sites");
+  return static_cast<std::size_t>(std::count_if(sites.begin(), sites.end(), [](const json& site) {
+    return site.at("rounds") > 0 || site.at("state") == "older release";
+  }));
+}
+
+/// Those of training are left out: nobody knows of how many rows they are.
+void release_metrics(const std::map<std::string, double>& metrics, site_result& into) {
+  constexpr std::size_t figures_max = 64;
+  for (const auto& [name, value] : metrics) {
+    const bool is_plain = !name.empty() && name.size() <= 64 &&
+                          std::ranges::all_of(name, [](char c) { return c >= ' ' && c <= '~'; });
+    const bool is_taken =
+        name == "epsilon" || name.starts_with("train_") || name.starts_with("unweighted_");
+    if (is_plain && !is_taken && std::isfinite(value) && into.figures.size() < figures_max)
+      into.figures.emplace(name, value);
+  }
+}
+
+}  // namespace
+
+bool may_leave(release what, const release_terms& terms) {
+  const auto* rule = std::ranges::find(release_rules, what, &release_rule::what);
+  return rule != release_rules.end() && rule->applies(terms);
+}
+
+std::string release_statement(const release_terms& terms) {
+  std::string text = "To the hub and the researcher:\n";
+  for (const auto& rule : release_rules) {
+    if (rule.applies(terms)) text.append("- ").append(rule.words) += '\n';
+  }
+  for (const auto& [mark, count] :
+       {std::pair{std::string_view("CELL"), terms.smallest_cell}, {"SITES", terms.minimum_sites}}) {
+    for (auto at = text.find(mark); at != std::string::npos; at = text.find(mark))
+      text.replace(at, mark.size(), std::to_string(count));
+  }
+  return text;
+}
+
+void release_progress(const run_observer& seen, const release_terms& terms, bool is_first,
+                      run_status& into) {
+  site_result warned;
+  release_warnings(seen.warnings, terms, warned);
+  into.notes = std::move(warned.notes);
+  into.round = seen.round;
+  into.slowest = seen.slowest.substr(0, 32);
+  into.curve = is_first ? released_curve(seen, terms) : curve_points();
+  if (may_leave(release::timing, terms)) into.phases = seen.phases;
+}
+
+void release_failure(const attribution& why, int status, const release_terms& terms,
+                     run_status& into) {
+  into.cause = to_string(why.cause);
+  into.reason = why.cause == run_cause::unspecified
+                    ? "its process has ended with status " + std::to_string(status)
+                    : in_public_words(why, terms);
+  if (why.cause != run_cause::interrupted && why.cause != run_cause::too_few_contributors)
+    into.reason += "; the site's log has the details";
+}
+
+messages::result<site_result, run_cause> release_result(const run_observer& seen,
+                                                        const host_report& report,
+                                                        const release_terms& terms) {
+  site_result result;
+  auto warnings = seen.warnings;
+  if (may_leave(release::record, terms) && report.record.is_object()) {
+    if (contributors_in(report.record) < terms.minimum_sites)
+      return messages::failure{run_cause::too_few_contributors};
+    result.record = report.record;
+    if (may_leave(release::spending, terms))
+      result.figures["epsilon"] = report.record.value("epsilon", 0.0);
+  }
+  if (may_leave(release::factors, terms)) result.factors = terms.factors;
+  if (report.ended_by_budget) warnings.push_back({run_cause::budget_ended_run});
+  if (report.has_warnings && !seen.ending)
+    warnings.emplace_back();  // an older wheel writes no events
+  auto figures = report.figures;
+  if (auto rounds = figures.extract("rounds")) result.figures.insert(std::move(rounds));
+  if (seen.ending && terms.kind == "client")
+    figures["examples"] = static_cast<double>(seen.ending->examples);
+  const auto metrics = seen.ending && may_leave(release::metrics, terms) ? seen.ending->metrics
+                                                                         : decltype(figures)();
+  const bool has_figures = figures.size() > figures.count("examples") || !metrics.empty();
+  if (may_leave(release::figures, terms) && has_figures) {
+    if (figures.contains("examples") &&
+        figures["examples"] < static_cast<double>(terms.smallest_cell)) {
+      warnings.push_back({run_cause::figures_withheld});
+    } else {
+      if (report.left_rows_out) warnings.push_back({run_cause::rows_left_out});
+      result.figures.merge(figures);
+      release_metrics(metrics, result);
+    }
+  }
+  result.curve = released_curve(seen, terms);
+  release_warnings(warnings, terms, result);
+  if (report.was_restored) {
+    result.notes.emplace_back(
+        "its folder was restored, and its data steward has added the lost steps to its privacy "
+        "ledger");
+    result.warnings.push_back({"site_restored", ""});
+  }
+  return result;
+}
+
+std::string release_model(const std::string& bytes) {
+  constexpr auto may_be_released =
+      std::to_array<std::string_view>({"format",          "name",
+                                       "model_hash",      "output",
+                                       "activation",      "stack",
+                                       "shape",           "features",
+                                       "outputs",         "token_pairs",
+                                       "inputs",          "classes",
+                                       "target",          "cell_units",
+                                       "unit_factors",    "input_offset",
+                                       "input_factor",    "input_missing",
+                                       "target_offset",   "target_factor",
+                                       "positive_class",  "decision_threshold",
+                                       "privacy",         "privacy_epsilon",
+                                       "privacy_delta",   "privacy_unit",
+                                       "privacy_history", "privacy_omits_start"});
+  auto model = optimizers::from_safetensors(bytes);
+  if (!model) throw std::runtime_error(model.error());
+  std::erase_if(model->metadata, [&](const auto& entry) {
+    return std::ranges::count(may_be_released, entry.first) == 0;
+  });
+  return optimizers::to_safetensors(model->parameters.values(), model->layout, model->metadata);
+}
+
+}  // namespace starling::actors::federation

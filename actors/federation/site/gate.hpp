@@ -1,0 +1,55 @@
+#pragma once
+
+#include "actors/federation/format/run_results.hpp"
+#include "actors/federation/site/run_observer.hpp"
+#include "messages/types/result.hpp"
+
+namespace starling::actors::federation {
+
+// All that a site sends to the hub about a run's data is made here, from a list of what may leave.
+// Nothing is copied whole, so a new field stays at the site until it is added to that list.
+
+/// What the plan and the site's policy decide about a run.
+struct release_terms {
+  std::string kind;  ///< Of the plan.
+  bool is_private = false;
+  std::size_t smallest_cell = 0;
+  std::size_t minimum_sites = 1;
+  names subjects;  ///< The keys and columns that a warning or an error may name.
+  std::map<std::string, double> factors;
+};
+
+enum class release : unsigned char {
+  model,
+  description,
+  tables,
+  files,
+  figures,
+  curve,
+  metrics,
+  factors,
+  spending,
+  timing,
+  progress,
+  causes,
+  record
+};
+
+[[nodiscard]] bool may_leave(release what, const release_terms& terms);
+/// The same list in words, for the data steward.
+[[nodiscard]] std::string release_statement(const release_terms& terms);
+
+/// The round, curve, timing and warnings of a status. `is_first`: only that site sends a curve.
+void release_progress(const run_observer& seen, const release_terms& terms, bool is_first,
+                      run_status& into);
+/// The reason and the cause of a status. `status`: of the host's process, if it has ended.
+void release_failure(const attribution& why, int status, const release_terms& terms,
+                     run_status& into);
+/// All of a result but its plan, its sites and its files.
+messages::result<site_result, run_cause> release_result(const run_observer& seen,
+                                                        const host_report& report,
+                                                        const release_terms& terms);
+/// A native model's file, with only the metadata that may leave. So equal models have equal files.
+std::string release_model(const std::string& bytes);
+
+}  // namespace starling::actors::federation

@@ -1,0 +1,174 @@
+#include "actors/federation/site/site_actor.hpp"
+
+#include <caf/actor_system.hpp>
+#include <caf/allowed_unsafe_message_type.hpp>
+#include <caf/send.hpp>
+#include <caf/typed_event_based_actor.hpp>
+#include <deque>
+#include <future>
+
+#include "actors/federation/links/link_identity_driver.hpp"
+
+namespace starling::actors::federation {
+
+struct site_mail {
+  std::variant<peer_event, site_event> what;
+};
+struct site_task {
+  site_effect what;
+};
+
+}  // namespace starling::actors::federation
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::federation::site_mail)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::actors::federation::site_task)
+
+namespace starling::actors::federation {
+
+namespace {
+
+using site_handle = caf::typed_actor<caf::reacts_to<site_mail>>;
+using site_worker_handle = caf::typed_actor<caf::reacts_to<site_task>>;
+
+/// Shared by the site's actor and its workers. The last of them to end fulfils the promise.
+struct site_context {
+  site_environment* environment = nullptr;
+  std::promise<void> ended;
+
+  ~site_context() { ended.set_value(); }
+};
+
+/// Has a thread of its own, and ends with its last handle.
+class site_worker : public site_worker_handle::base {
+ public:
+  site_worker(caf::actor_config& config, std::shared_ptr<site_context> context, site_handle site)
+      : site_worker_handle::base(config), context_(std::move(context)), site_(std::move(site)) {}
+
+  behavior_type make_behavior() override {
+    return {[this](const site_task& task) {
+      const auto tell = [this](site_event event) {
+        caf::anon_send(site_, site_mail{std::move(event)});
+      };
+      tell(context_->environment->perform(task.what, tell));
+    }};
+  }
+  void on_exit() override {
+    context_.reset();
+    site_ = nullptr;
+  }
+
+ private:
+  std::shared_ptr<site_context> context_;
+  site_handle site_;
+};
+
+class site_actor : public site_handle::base {
+ public:
+  site_actor(caf::actor_config& config, const site_folder& stored,
+             std::shared_ptr<site_context> context)
+      : site_handle::base(config), core_(stored), context_(std::move(context)) {}
+
+  behavior_type make_behavior() override {
+    take(site_event{site_events::time_passed{}});
+    return {[this](site_mail& mail) {
+      std::visit([this](auto& one) { take(std::move(one)); }, mail.what);
+    }};
+  }
+  void on_exit() override {
+    context_.reset();
+    reviewer_ = downloader_ = nullptr;
+  }
+
+ private:
+  void take(const peer_event& event) {
+    if (const auto* joined = std::get_if<peer_joined>(&event)) {
+      take(site_event{site_events::connected{joined->session.value, joined->clock_offset.count()}});
+    } else if (std::holds_alternative<peer_left>(event)) {
+      take(site_event{site_events::disconnected{}});
+    } else if (const auto* received = std::get_if<message_received>(&event)) {
+      std::optional<hub_message> message;
+      const auto why = rejection_by([&] { message = hub_message_in(message_in(*received)); });
+      if (!why.empty()) take(site_event{site_events::message_malformed{why}});
+      if (message) take(site_event{site_events::message_heard{*std::move(message)}});
+    }
+  }
+
+  void take(site_event event) {
+    auto& environment = *context_->environment;
+    const bool is_tick = std::holds_alternative<site_events::time_passed>(event);
+    if (is_tick)
+      delayed_send(site_handle(this), std::chrono::milliseconds(250),
+                   site_mail{site_event{site_events::time_passed{}}});
+    std::deque<site_event> events;
+    if (auto state = environment.changed_folder(
+            core_.members(), std::holds_alternative<site_events::host_ended>(event)))
+      events.emplace_back(site_events::folder_read{*std::move(state)});
+    is_shown_ = is_shown_ && is_tick && events.empty();
+    for (events.push_back(std::move(event)); !events.empty();) {
+      auto effects = core_.step(std::move(events.front()), wall_now());
+      events.pop_front();
+      std::ptrdiff_t answers = 0;
+      for (auto& effect : effects) {
+        if (auto answer = environment.carry_out(effect, core_.members())) {
+          events.insert(events.begin() + answers++, *std::move(answer));
+        } else {
+          delegate_task(std::move(effect));
+        }
+      }
+    }
+    if ((is_tick || mailbox().empty()) && !std::exchange(is_shown_, true))
+      environment.show(core_.view());
+  }
+
+  /// Reviews keep their order, and those without files do not wait for a download.
+  void delegate_task(site_effect effect) {
+    const auto fresh = [this] {
+      return system().spawn<site_worker, caf::detached>(context_, site_handle(this));
+    };
+    const auto* review = std::get_if<site_effects::review>(&effect);
+    const auto* upload = std::get_if<site_effects::upload_result>(&effect);
+    site_worker_handle worker;
+    if (review != nullptr || (upload != nullptr && upload->task.number == 0)) {
+      auto& standing = review != nullptr && review->plan.files.empty() ? reviewer_ : downloader_;
+      worker = standing ? standing : standing = fresh();
+    } else if (upload != nullptr || std::holds_alternative<site_effects::start_host>(effect) ||
+               std::holds_alternative<site_effects::read_report>(effect) ||
+               std::holds_alternative<site_effects::store_result>(effect)) {
+      worker = fresh();
+    }
+    if (worker) caf::anon_send(worker, site_task{std::move(effect)});
+  }
+
+  site_core core_;
+  std::shared_ptr<site_context> context_;
+  site_worker_handle reviewer_;
+  site_worker_handle downloader_;
+  bool is_shown_ = false;
+};
+
+}  // namespace
+
+struct site_service::state {
+  site_handle actor;
+  std::future<void> ended;
+};
+
+site_service::site_service(site_folder stored, peer_sessions& sessions,
+                           site_environment& environment)
+    : state_(std::make_unique<state>()) {
+  auto context = std::make_shared<site_context>();
+  context->environment = &environment;
+  state_->ended = context->ended.get_future();
+  state_->actor =
+      sessions.system().spawn<site_actor, caf::detached>(std::move(stored), std::move(context));
+  sessions.deliver_to([actor = state_->actor](peer_event event) {
+    caf::anon_send(actor, site_mail{std::move(event)});
+  });
+}
+
+site_service::~site_service() {
+  caf::anon_send_exit(state_->actor, caf::exit_reason::user_shutdown);
+  state_->ended.wait();
+}
+
+}  // namespace starling::actors::federation

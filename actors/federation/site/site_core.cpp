@@ -1,0 +1,227 @@
+#include "actors/federation/site/site_core.hpp"
+
+#include <algorithm>
+
+namespace starling::actors::federation {
+
+// The session with the hub, the folder, and what the two reveal of each other.
+
+using site_level = site_effects::log::level;
+
+std::vector<site_effect> site_core::step(site_event event, wall_time now) {
+  now_ = now;
+  const bool is_quiet = std::holds_alternative<site_events::file_stored>(event) ||
+                        std::holds_alternative<site_events::host_progressed>(event);
+  if (const auto why = rejection_by([&] { std::visit([this](auto& one) { on(one); }, event); });
+      !why.empty())
+    on(site_events::message_malformed{why});
+  std::erase_if(runs_, [](const auto& one) {
+    return !one.second.is_ordered && one.second.doing == work::none;
+  });
+  if (!is_quiet && !out_.empty()) publish();
+  return std::exchange(out_, {});
+}
+
+void site_core::send(site_message message) {
+  if (session_) out_.emplace_back(site_effects::send{*session_, std::move(message)});
+}
+
+void site_core::store(std::string path, std::string content) {
+  unstored_[path] = content;
+  out_.emplace_back(site_effects::store_file{std::move(path), std::move(content)});
+}
+
+void site_core::store_decisions(const std::string& run) {
+  store("decisions/" + run, as_text(self_.decisions.at(run)));
+}
+
+void site_core::log(site_level severity, std::string text) {
+  out_.emplace_back(site_effects::log{severity, std::move(text)});
+}
+
+void site_core::on(site_events::connected joined) {
+  on(site_events::disconnected{});
+  session_ = joined.session;
+  if (std::abs(joined.clock_offset_seconds) >= 30)
+    log(site_level::warning,
+        "this clock and the hub's differ by " + std::to_string(joined.clock_offset_seconds) + " s");
+}
+
+void site_core::on(site_events::disconnected /*left*/) {
+  session_.reset();
+  hub_protocol_ = 0;
+  for (auto& entry : runs_) {
+    entry.second.was_ready = false;
+    if (entry.second.plan.kind == "flower") halt(entry.second);  // its ServerApp would go on alone
+  }
+}
+
+void site_core::on(site_events::message_heard& heard) {
+  std::visit([this](const auto& message) { hear(message); }, heard.message);
+}
+
+void site_core::on(const site_events::message_malformed& malformed) {
+  ++rejected_;
+  log(site_level::warning, "a message of the hub is rejected: " + malformed.why);
+}
+
+void site_core::hear(const roster_message& rosters) {
+  auto& known = self_.members;
+  roster offered;
+  for (const auto& document : rosters.documents)
+    offered.absorb(roster::read(document, self_.authority));
+  const bool hub_is_behind = !offered.covers(known) || (offered.version <= known.version &&
+                                                        offered.document != known.document);
+  if (hub_is_behind) {  // it may have been restored
+    for (const auto& document : known.documents()) send(roster_message{{document}});
+    log(site_level::warning, "the hub's roster " + std::to_string(offered.version) +
+                                 " lacks what roster " + std::to_string(known.version) +
+                                 " has; the two are merged");
+  }
+  bool has_changed = false;
+  for (const auto& document : rosters.documents)
+    has_changed = known.absorb(roster::read(document, self_.authority)) || has_changed;
+  if (!has_changed) return;
+  // A crash between the two leaves more than either roster has.
+  store("rosters.json", as_text({{"rosters", known.documents()}}));
+  store("roster.json", as_text(known.document));
+  reconcile_all(true);
+}
+
+void site_core::hear(const spending_message& spending) {
+  bool is_news = false;
+  for (const auto& document : spending.documents)
+    is_news = spending_.add(spending_claim::read(document)) || is_news;
+  if (!is_news) return;
+  store("spending.json", as_text({{"claims", spending_.documents()}}));
+  update_offer();
+  reconcile_all(false);
+}
+
+void site_core::hear(const welcome_message& welcome) {
+  log(site_level::info, "connected to " + self_.url + " as " + self_.name);
+  hub_protocol_ = std::max(1, welcome.protocol);
+  for (auto& [id, run] : runs_) {
+    if (std::ranges::count(welcome.active, id) == 0) forget(run);
+  }
+  // The hub counts a site once it has its offer, and by then it has what the site knows.
+  if (hub_protocol_ >= 2) {
+    for (auto& message : spending_.messages()) send(std::move(message));
+    names finished(self_.finished.begin(), self_.finished.end());
+    finished.resize(std::min(finished.size(), offered_results_max));
+    send(finished_message{std::move(finished)});
+  }
+  send(offer_);
+  out_.emplace_back(site_effects::take_invitation{welcome.worker});
+}
+
+void site_core::hear(const link_message& link) {
+  const auto run = runs_.find(link.run);
+  if (run != runs_.end() && run->second.doing == work::hosting)
+    out_.emplace_back(site_effects::answer_link{link});
+}
+
+void site_core::hear(const wanted_message& wanted) {
+  for (const auto& id : wanted.runs) {
+    if (self_.finished.contains(id)) out_.emplace_back(site_effects::upload_result{{id, 0}});
+  }
+}
+
+bool site_core::is_behind(const std::string& dataset) const {
+  const auto ledger = folder_.ledgers.find(dataset);
+  return ledger != folder_.ledgers.end() &&
+         !missing_steps(ledger->second, spending_.claimed(self_.name, dataset)).empty();
+}
+
+void site_core::update_offer() {
+  site_offer offer{{}, folder_.parallel_runs, protocol_version};
+  for (const auto& [name, ledger] : folder_.ledgers) {
+    const auto claimed = spending_.claimed(self_.name, name);
+    if (!missing_steps(claimed, ledger).empty()) {
+      auto claim = spending_claim::sign(self_.name, name, ledger, *self_.key);
+      spending_message news{{claim.document}};
+      spending_.add(std::move(claim));
+      store("spending.json", as_text({{"claims", spending_.documents()}}));
+      if (hub_protocol_ >= 2) send(std::move(news));
+    }
+    offer.datasets[name] = {folder_.budgets[name],
+                            is_behind(name) ? std::max(ledger.spent, claimed.spent) : ledger.spent};
+    if (is_behind(name) && offer_.datasets[name] != offer.datasets[name]) {
+      log(site_level::warning, "the privacy ledger of " + name +
+                                   " is behind what this site has signed; no private run starts "
+                                   "until `starling site reconcile`");
+    }
+  }
+  if (std::exchange(offer_, offer) != offer && hub_protocol_ > 0) send(offer);
+}
+
+void site_core::on(site_events::folder_read& read) {
+  const auto before = std::exchange(folder_, std::move(read.state));
+  if (folder_.problem != before.problem && !folder_.problem.empty())
+    log(site_level::error, folder_.problem + "; no run starts until that is corrected");
+  for (auto& [id, decided] : self_.decisions) {
+    if (decided.denied <= decided.lifted || folder_.denied.contains(id) ||
+        unstored_.contains("denied/" + id))
+      continue;
+    decided.lifted = decided.denied;
+    store_decisions(id);
+  }
+  update_offer();
+  const auto is_member = [](const std::string& need) { return need.starts_with("member-"); };
+  reconcile_all(folder_.policy != before.policy || folder_.missing_files != before.missing_files ||
+                std::ranges::count_if(folder_.approved, is_member) !=
+                    std::ranges::count_if(before.approved, is_member));
+}
+
+void site_core::on(site_events::time_passed /*tick*/) {
+  for (const auto& [path, content] : unstored_)
+    out_.emplace_back(site_effects::store_file{path, content});
+  for (auto& entry : runs_) {
+    if (entry.second.retry_at != 0 && entry.second.retry_at <= now_) reconcile(entry.second);
+  }
+}
+
+json site_core::row_of(const local_run& run) const {
+  json row{
+      {"id", run.order.id},       {"name", run.plan.label},    {"researcher", run.plan.researcher},
+      {"kind", run.plan.kind},    {"state", run.status.state}, {"reason", run.status.reason},
+      {"round", run.status.round}};
+  if (run.status.state == site_state::pending && awaits_approval(run))
+    row.update({{"disclosure", run.known->review.disclosure}, {"needs", run.known->review.needs}});
+  return row;
+}
+
+void site_core::publish() {
+  auto pending = json::array();
+  for (const auto& entry : runs_) {
+    if (entry.second.status.state == site_state::pending && awaits_approval(entry.second))
+      pending.push_back(row_of(entry.second));
+  }
+  if (std::exchange(pending_, pending) == pending) return;
+  // First, so that whoever hears from the hub that a run is pending can approve it at once.
+  store("pending.json", as_text({{"runs", pending}}));
+  std::rotate(out_.begin(), out_.end() - 1, out_.end());
+}
+
+json site_core::view() const {
+  auto rows = json::array();
+  for (const auto& entry : runs_) {
+    if (entry.second.is_ordered) rows.push_back(row_of(entry.second));
+  }
+  for (const auto& row : ended_) rows.push_back(row);
+  std::string problem = folder_.problem;
+  for (const auto& entry : folder_.ledgers) {
+    if (problem.empty() && is_behind(entry.first))
+      problem = "the privacy ledger of " + entry.first +
+                " is behind what this site has signed; run `starling site reconcile`";
+  }
+  json all = offer_;
+  all.update({{"name", self_.name},
+              {"connected", hub_protocol_ > 0},
+              {"problem", problem},
+              {"rejected", rejected_},
+              {"runs", rows}});
+  return all;
+}
+
+}  // namespace starling::actors::federation

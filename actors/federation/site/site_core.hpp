@@ -1,0 +1,136 @@
+#pragma once
+
+#include <deque>
+#include <memory>
+
+#include "actors/federation/site/site_events.hpp"
+
+namespace starling::actors::federation {
+
+/// What a site reads when it starts.
+struct site_folder {
+  std::string name;
+  std::shared_ptr<const messages::identity> key;
+  std::string authority;
+  std::string url;
+  std::string direct;
+  roster members;
+  std::vector<json> spending;
+  std::map<std::string, run_decisions> decisions;
+  std::set<std::string> finished;  ///< The runs with a signed result.
+};
+
+/// Rejects a run that the ledger would cut short. `others`: the epsilon spent, and that of each
+/// run under way. It is an estimate; the ledger keeps the limit.
+void review_budget(double epsilon, const std::vector<double>& others, double budget);
+
+/// Keeps a site's runs in step with the hub's orders, its policy and its steward's decisions.
+class site_core {
+ public:
+  explicit site_core(site_folder stored) : self_(std::move(stored)), spending_(self_.spending) {}
+
+  /// Returns what the owner must do, in order. The first event is `folder_read`.
+  [[nodiscard]] std::vector<site_effect> step(site_event event, wall_time now);
+
+  /// Its offer and its latest runs.
+  [[nodiscard]] json view() const;
+  [[nodiscard]] const roster& members() const { return self_.members; }
+
+ private:
+  /// What the site waits for. `stopping` ends with the host's last word.
+  enum class work : unsigned char {
+    none,
+    recording,
+    hosting,
+    stopping,
+    reading,
+    signing,
+    uploading
+  };
+
+  struct local_run {
+    run_order order;
+    run_plan plan;
+    bool is_ordered = true;  ///< False: it is kept only until its work has ended.
+    std::optional<site_events::reviewed> known;
+    std::uint64_t reviewing = 0;  ///< The task; 0: none.
+    work doing = work::none;
+    std::uint64_t task = 0;
+    run_status status;
+    bool is_reported = false;
+    bool was_ready = false;  ///< In this session, before the hub has started this attempt.
+    bool began_again = false;
+    wall_time retry_at = 0;  ///< 0: nothing is to be repeated.
+    double logged_round = 0;
+    std::size_t logged_notes = 0;
+  };
+
+  void on(site_events::connected joined);
+  void on(site_events::disconnected left);
+  void on(site_events::message_heard& heard);
+  void on(const site_events::message_malformed& malformed);
+  void on(site_events::folder_read& read);
+  void on(const site_events::file_stored& stored);
+  void on(const site_events::task_failed& failed);
+  void on(site_events::reviewed& reviewed);
+  void on(const site_events::host_progressed& progress);
+  void on(const site_events::host_ended& ended);
+  void on(const site_events::result_stored& stored);
+  void on(const site_events::result_uploaded& uploaded);
+  void on(site_events::time_passed tick);
+
+  void hear(const roster_message& rosters);
+  void hear(const spending_message& spending);
+  void hear(const welcome_message& welcome);
+  void hear(const run_order& order);
+  void hear(const link_message& link);
+  void hear(const wanted_message& wanted);
+
+  /// Takes the next step of a run, whatever has changed.
+  void reconcile(local_run& run);
+  void reconcile_all(bool review_again);
+  bool is_still_stopped(local_run& run);
+  bool is_denied(local_run& run);
+  /// Why a run that the policy accepts must wait for the steward; empty if it need not.
+  [[nodiscard]] std::string obstacle_to(const local_run& run) const;
+  [[nodiscard]] bool awaits_approval(const local_run& run) const;
+  void follow_order(local_run& run);
+  void start(local_run& run);
+  void launch_host(local_run& run);
+  void halt(local_run& run);
+  void forget(local_run& run);
+  void fail(local_run& run, const attribution& why, int status = 0);
+  void report(local_run& run, site_state state, const std::string& reason = {});
+  task_id assign(local_run& run, work next);
+  /// Null unless that run waits for this task.
+  local_run* waiting_for(const task_id& task);
+  [[nodiscard]] json approval_of(const std::string& run) const;
+  [[nodiscard]] json row_of(const local_run& run) const;
+
+  void send(site_message message);
+  void store(std::string path, std::string content);
+  void store_decisions(const std::string& run);
+  void log(site_effects::log::level severity, std::string text);
+  /// Signs what the ledgers have gained, and tells the hub of a change of the offer.
+  void update_offer();
+  [[nodiscard]] bool is_behind(const std::string& dataset) const;
+  void publish();
+
+  site_folder self_;
+  spending_book spending_;
+  folder_state folder_;
+  site_offer offer_;
+  std::map<std::string, local_run> runs_;
+  std::deque<json> ended_;
+  json pending_;
+  std::map<std::string, std::string> unstored_;  ///< Files to write, by path.
+  std::string store_problem_;
+  std::optional<std::uint64_t> session_;
+  int hub_protocol_ = 0;  ///< 0: the hub has not greeted in this session.
+  std::uint64_t tasks_ = 0;
+  std::uint64_t rejected_ = 0;
+  wall_time now_ = 0;
+  std::vector<site_effect> out_;
+};
+
+}  // namespace starling::actors::federation

@@ -1,0 +1,446 @@
+#include "actors/federation/site/site_core.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <sstream>
+
+#include "messages/assertion.hpp"
+#include "messages/text/printable.hpp"
+
+namespace starling::actors::federation {
+
+// One run at a site, from its order to its result.
+
+namespace {
+
+constexpr wall_time retry_after = 1000;
+
+std::string start_path(const std::string& run) {
+  return "runs/" + run + "/run.json";
+}
+
+}  // namespace
+
+void review_budget(double epsilon, const std::vector<double>& others, double budget) {
+  for (const double other : others) epsilon = std::hypot(epsilon, other);
+  std::ostringstream text;
+  text << "with the earlier and parallel runs, it would exceed the data set's privacy budget of "
+       << budget;
+  require(budget == 0 || epsilon <= budget, text.str());
+}
+
+void site_core::hear(const run_order& order) {
+  const bool is_known = runs_.contains(order.id);
+  if (order.state == run_state::stopped && is_known) {
+    auto& decided = self_.decisions[order.id];
+    decided.stopped_attempt = order.attempt;
+    decided.stop = as_text(order.stop).size() <= 1024 ? order.stop : json();
+    store_decisions(order.id);
+  }
+  if (!order.is_active() ||
+      (!order.sites.empty() && std::ranges::count(order.sites, self_.name) == 0))
+    return is_known ? forget(runs_.at(order.id)) : void();
+  require(is_known || runs_.size() < 2 * active_runs_max, "there are too many runs");
+  auto& run = runs_[order.id];
+  const bool is_other =
+      !run.is_ordered || run.order.plan != order.plan || run.order.sites != order.sites;
+  if (!run.is_ordered || run.order.plan != order.plan) {
+    run.known.reset();
+    run.reviewing = 0;
+    run.plan = {};
+  }
+  if (run.order.attempt != order.attempt) run.was_ready = false;
+  if (is_other || run.order.attempt != order.attempt || order.state != run_state::running) {
+    halt(run);
+    run.status = {};
+  }
+  run.order = order;
+  run.is_ordered = true;
+  run.is_reported = false;
+  reconcile(run);
+}
+
+void site_core::forget(local_run& run) {
+  if (!run.is_ordered) return;
+  halt(run);
+  run.is_ordered = false;
+  run.retry_at = 0;
+  const auto state = run.status.state;
+  if (state == site_state::unknown || state == site_state::pending || state == site_state::ready ||
+      state == site_state::running)
+    report(run, site_state::stopped);
+  std::erase_if(ended_, [&](const json& row) { return row.at("id") == run.order.id; });
+  ended_.push_front(row_of(run));
+  if (ended_.size() > 20) ended_.pop_back();
+}
+
+json site_core::approval_of(const std::string& run) const {
+  return signed_json("approval 1", {{"plan", run}, {"direct", self_.direct}}, *self_.key);
+}
+
+void site_core::report(local_run& run, site_state state, const std::string& reason) {
+  auto& status = run.status;
+  const bool is_news = status.state != state || status.reason != reason;
+  if (!is_news && run.is_reported) return;
+  run.is_reported = true;
+  status.id = run.order.id;
+  status.attempt = run.order.attempt;
+  status.state = state;
+  status.reason = reason;
+  status.approval =
+      state == site_state::ready || state == site_state::finished ? approval_of(status.id) : json();
+  if (state != site_state::failed) status.cause.clear();
+  if (state != site_state::denied) status.stop = status.denial = nullptr;
+  if (state == site_state::ready && run.order.state == run_state::waiting)
+    run.was_ready = hub_protocol_ > 0;
+  if (state != site_state::stopped) {
+    auto logged = status;
+    std::erase_if(logged.curve, [&](const auto& point) { return point[0] <= run.logged_round; });
+    if (!logged.curve.empty()) run.logged_round = logged.curve.back()[0];
+    const bool has_notes =
+        std::exchange(run.logged_notes, status.notes.size()) < status.notes.size();
+    if (is_news || has_notes || !logged.curve.empty())
+      out_.emplace_back(site_effects::log_release{{{"time", now_}, {"status", logged}}});
+    send(status);
+  }
+  if (!is_news) return;
+  const bool is_warning = state == site_state::denied || state == site_state::failed;
+  if (state == site_state::denied) ++rejected_;
+  out_.emplace_back(site_effects::log{
+      is_warning ? site_effects::log::level::warning : site_effects::log::level::info,
+      "run " + short_id(status.id) + ": " + to_string(state) +
+          (reason.empty() ? "" : ": " + reason),
+      status.id, status.round});
+}
+
+void site_core::fail(local_run& run, const attribution& why, int status) {
+  release_failure(why, status, run.known ? run.known->review.terms : release_terms(), run.status);
+  run.is_reported = false;
+  const auto reason = std::exchange(run.status.reason, {});
+  report(run, site_state::failed, reason);
+}
+
+task_id site_core::assign(local_run& run, work next) {
+  STARLING_ASSERT(run.doing == work::none && next != work::none, "a run gets a second task");
+  run.doing = next;
+  return {run.order.id, run.task = ++tasks_};
+}
+
+site_core::local_run* site_core::waiting_for(const task_id& task) {
+  const auto found = runs_.find(task.run);
+  return found != runs_.end() && found->second.doing != work::none &&
+                 found->second.task == task.number
+             ? &found->second
+             : nullptr;
+}
+
+void site_core::halt(local_run& run) {
+  if (run.doing != work::hosting) return;
+  run.doing = work::stopping;
+  out_.emplace_back(site_effects::stop_host{{run.order.id, run.task}});
+}
+
+void site_core::reconcile_all(bool review_again) {
+  for (auto& entry : runs_) {
+    auto& run = entry.second;
+    if (review_again && run.is_ordered) {
+      run.reviewing = 0;
+      if (run.doing == work::none) run.known.reset();
+      if (run.doing != work::none && folder_.problem.empty())
+        out_.emplace_back(site_effects::review{{entry.first, run.reviewing = ++tasks_}, run.plan});
+      if (run.status.state == site_state::denied) run.status.state = site_state::unknown;
+    }
+    reconcile(run);
+  }
+}
+
+bool site_core::is_still_stopped(local_run& run) {
+  const auto decided = self_.decisions.find(run.order.id);
+  if (decided == self_.decisions.end() || decided->second.stopped_attempt == 0) return false;
+  const auto& stop = decided->second.stop;
+  const bool is_counted = !stop.is_null() && run.order.resumes >= 0;
+  if (is_counted ? verified_json("stop 1", stop).at("resumes") < run.order.resumes
+                 : decided->second.stopped_attempt < run.order.attempt)
+    return false;
+  run.status.stop = is_counted ? stop : json();
+  return true;
+}
+
+bool site_core::is_denied(local_run& run) {
+  const auto& id = run.order.id;
+  const auto signed_denial = run.order.denials.find(self_.name);
+  const wall_time signed_at =
+      signed_denial == run.order.denials.end()
+          ? 0
+          : run.plan.signed_by_site("denial 1", self_.name, signed_denial->second)
+                .at("at")
+                .get<wall_time>();
+  const auto known = self_.decisions.contains(id) ? self_.decisions.at(id) : run_decisions();
+  if (signed_at > std::max(known.denied, known.lifted) && !folder_.denied.contains(id))
+    store("denied/" + id,
+          folder_.denied[id] = "this site has signed that, before its folder was restored");
+  if (!folder_.denied.contains(id) && !unstored_.contains("denied/" + id)) return false;
+  auto& decided = self_.decisions[id];
+  if (decided.denied <= decided.lifted || decided.denied < signed_at) {
+    decided.denied = signed_at > decided.lifted ? signed_at : std::max(now_, decided.lifted + 1);
+    store_decisions(id);
+  }
+  if (run.status.denial.is_null())
+    run.status.denial = signed_json("denial 1", {{"plan", id}, {"at", decided.denied}}, *self_.key);
+  return true;
+}
+
+bool site_core::awaits_approval(const local_run& run) const {
+  return run.known && !std::ranges::all_of(run.known->review.needs, [this](const auto& need) {
+           return folder_.approved.contains(need);
+         });
+}
+
+std::string site_core::obstacle_to(const local_run& run) const {
+  const auto& review = run.known->review;
+  if (awaits_approval(run)) return "awaits approval";
+  if (review.epsilon > 0 && is_behind(run.plan.dataset) && !self_.finished.contains(run.order.id) &&
+      !run.known->has_report)
+    return "its privacy ledger is behind what it has signed, and its data steward must decide";
+  return {};
+}
+
+void site_core::reconcile(local_run& run) {
+  if (!run.is_ordered) return;
+  run.retry_at = 0;
+  const auto why = rejection_by([&] {
+    if (run.plan.id.empty()) {
+      auto plan = run_plan::read(run.order.plan);
+      require(plan.id == run.order.id, "the plan is not the one that the run's id stands for");
+      run.plan = std::move(plan);
+    }
+    require(!is_still_stopped(run), "it has been stopped, and not resumed");
+    if (is_denied(run))
+      throw std::invalid_argument("its data steward has denied it: " +
+                                  folder_.denied[run.order.id]);
+    run.plan.require_members(self_.members, {self_.name});
+    if (!folder_.problem.empty() && run.doing == work::none)
+      return report(run, site_state::pending, "its site.yaml has an error");
+    if (!run.known) {
+      const bool was_rejected = run.status.state == site_state::denied &&
+                                run.status.denial.is_null() && run.status.stop.is_null();
+      if (was_rejected) return report(run, site_state::denied, run.status.reason);
+      if (run.reviewing == 0)
+        out_.emplace_back(site_effects::review{{run.order.id, run.reviewing = ++tasks_}, run.plan});
+      return;
+    }
+    const auto obstacle = obstacle_to(run);
+    if (obstacle.empty()) return follow_order(run);
+    if (!awaits_approval(run) && !std::exchange(self_.decisions[run.order.id].was_restored, true))
+      store_decisions(run.order.id);
+    halt(run);
+    report(run, site_state::pending, obstacle);
+  });
+  if (why.empty()) return;
+  halt(run);
+  report(run, site_state::denied, why);
+}
+
+void site_core::follow_order(local_run& run) {
+  const auto& id = run.order.id;
+  const auto state = run.status.state;
+  if (run.doing == work::hosting) run.plan.require_members(self_.members, run.order.sites);
+  if (run.doing == work::hosting || state == site_state::failed || state == site_state::finished)
+    return report(run, state, run.status.reason);
+  if (run.doing != work::none) return;
+  if (self_.finished.contains(id)) {
+    if (state != site_state::running)
+      log(site_effects::log::level::warning,
+          "run " + short_id(id) + " has finished here, and does not run again");
+    return void(out_.emplace_back(site_effects::upload_result{assign(run, work::uploading)}));
+  }
+  if (run.known->has_report)
+    return void(out_.emplace_back(site_effects::read_report{assign(run, work::reading), run.plan}));
+  if (folder_.missing_files.contains(run.plan.dataset)) {
+    const bool has_begun = run.order.state == run_state::running;
+    return report(run, has_begun ? site_state::ready : site_state::pending,
+                  "waits for the file of its data set");
+  }
+  if (run.known->review.epsilon > 0 && run.known->earlier.starts == 0) {
+    std::vector<double> others{folder_.ledgers[run.plan.dataset].spent};
+    for (const auto& entry : runs_) {
+      const auto& other = entry.second;
+      if (other.doing != work::none && other.known && other.plan.dataset == run.plan.dataset)
+        others.push_back(other.known->review.epsilon);
+    }
+    review_budget(run.known->review.epsilon, others, folder_.budgets[run.plan.dataset]);
+  }
+  run.order.state == run_state::running ? start(run) : report(run, site_state::ready);
+}
+
+void site_core::start(local_run& run) {
+  const auto& order = run.order;
+  auto record = run.known->earlier;
+  run.plan.require_selection(order.sites);
+  run.plan.require_members(self_.members, order.sites);
+  for (const auto& site : order.sites) {
+    require(record.sites.empty() || std::ranges::count(record.sites, site) > 0,
+            "the run has begun with other sites");
+    require(order.approvals.contains(site), site + " has not approved the run");
+    std::ignore = run.plan.signed_by_site("approval 1", site, order.approvals.at(site));
+  }
+  // An attempt that was ordered before this session may rest on a restored ledger.
+  const bool is_unreconciled =
+      run.known->review.epsilon > 0 && hub_protocol_ != 1 && !run.was_ready;
+  if (record.attempt == order.attempt || is_unreconciled)
+    return fail(run, {run_cause::interrupted});
+  require(++record.starts <= (run.plan.trains_in_swarm() ? 1000 : 10),
+          "it has been started too often for one approval");
+  const auto busy = std::ranges::count_if(runs_, [](const auto& one) {
+    return one.second.doing == work::recording || one.second.doing == work::hosting ||
+           one.second.doing == work::stopping;
+  });
+  if (static_cast<std::size_t>(busy) >= folder_.parallel_runs) {
+    run.retry_at = now_ + retry_after;
+    return report(run, site_state::ready);
+  }
+  if (record.sites.empty()) record.sites = order.sites;
+  record.plan = order.plan;
+  record.disclosure = run.known->review.disclosure;
+  record.attempt = order.attempt;
+  run.known->earlier = record;
+  run.began_again = false;
+  assign(run, work::recording);
+  out_.emplace_back(site_effects::store_file{start_path(order.id), as_text(record)});
+}
+
+void site_core::launch_host(local_run& run) {
+  out_.emplace_back(
+      site_effects::start_host{assign(run, work::hosting), run.plan, run.order, run.began_again});
+  report(run, site_state::running);
+}
+
+void site_core::on(const site_events::file_stored& stored) {
+  if (stored.problem.empty()) unstored_.erase(stored.path);
+  if (std::exchange(store_problem_, stored.problem) != stored.problem && !stored.problem.empty())
+    log(site_effects::log::level::error, stored.problem);
+  for (auto& [id, run] : runs_) {
+    if (run.doing != work::recording || stored.path != start_path(id)) continue;
+    run.doing = work::none;
+    stored.problem.empty() ? launch_host(run) : fail(run, {run_cause::write_failed});
+  }
+}
+
+void site_core::on(site_events::reviewed& reviewed) {
+  const auto found = runs_.find(reviewed.task.run);
+  if (found == runs_.end() || found->second.reviewing != reviewed.task.number) return;
+  auto& run = found->second;
+  run.reviewing = 0;
+  if (run.known) {  // what it has done since is not in the answer
+    run.known->review = std::move(reviewed.review);
+  } else {
+    run.known = std::move(reviewed);
+  }
+  reconcile(run);
+}
+
+void site_core::on(const site_events::task_failed& failed) {
+  const auto found = runs_.find(failed.task.run);
+  if (failed.task.number == 0 && !failed.is_temporary)
+    log(site_effects::log::level::warning,
+        "run " + short_id(failed.task.run) +
+            ": its result cannot be returned to the hub: " + failed.why);
+  if (found == runs_.end() || failed.task.number == 0) return;
+  auto& run = found->second;
+  const bool was_review = run.reviewing == failed.task.number;
+  if (!was_review && waiting_for(failed.task) == nullptr) return;
+  was_review ? void(run.reviewing = 0) : void(run.doing = work::none);
+  if (!run.is_ordered) return;
+  if (failed.is_temporary) {
+    run.retry_at = now_ + retry_after;
+  } else if (was_review) {
+    halt(run);
+    run.known.reset();
+    run.status.stop = run.status.denial = nullptr;
+    report(run, site_state::denied, messages::printable(failed.why).substr(0, 1000));
+  } else {
+    log(site_effects::log::level::error,
+        "run " + short_id(run.order.id) + ": " + messages::printable(failed.why));
+    fail(run, {failed.cause});
+  }
+}
+
+void site_core::on(const site_events::host_progressed& progress) {
+  auto* run = waiting_for(progress.task);
+  if (run == nullptr || run->doing != work::hosting || !run->known) return;
+  release_progress(progress.seen, run->known->review.terms, run->order.sites.front() == self_.name,
+                   run->status);
+  run->is_reported = false;
+  report(*run, site_state::running);
+}
+
+void site_core::on(const site_events::host_ended& ended) {
+  auto* waiting = waiting_for(ended.task);
+  STARLING_ASSERT(waiting != nullptr, "a host ends that the site has not started");
+  auto& run = *waiting;
+  const bool was_stopped = std::exchange(run.doing, work::none) == work::stopping;
+  if (was_stopped || !run.known || !run.is_ordered) {
+    run.known.reset();  // its folder may have a report now
+    run.reviewing = 0;
+    return reconcile_all(false);
+  }
+  const auto& terms = run.known->review.terms;
+  const auto& sites = run.order.sites.empty() ? run.known->earlier.sites : run.order.sites;
+  release_progress(ended.seen, terms, sites.front() == self_.name, run.status);
+  const auto cause = ended.why.cause;
+  const bool misfits = cause == run_cause::sites_changed || cause == run_cause::other_checkpoint ||
+                       cause == run_cause::data_changed;
+  if (!ended.report && misfits && sites != run.known->earlier.sites && !run.known->has_report &&
+      !std::exchange(run.began_again, true))
+    return launch_host(run);
+  auto written = ended.report;
+  if (written && self_.decisions.contains(run.order.id))
+    written->was_restored = self_.decisions.at(run.order.id).was_restored;
+  auto result = written ? release_result(ended.seen, *written, terms) : messages::failure{cause};
+  if (result) {
+    run.known->has_report = run.plan.trains_in_swarm();
+    result->plan = run.order.id;
+    result->sites = ended.report->sites.empty() ? sites : ended.report->sites;
+    std::ranges::copy_if(
+        run.known->earlier.sites, std::back_inserter(result->left),
+        [&](const auto& site) { return std::ranges::count(result->sites, site) == 0; });
+    out_.emplace_back(
+        site_effects::store_result{assign(run, work::signing), *std::move(result), terms});
+  } else {
+    fail(run, {result.error(), ended.why.subject}, ended.status);
+  }
+  reconcile_all(false);  // others may have waited for room
+}
+
+void site_core::on(const site_events::result_stored& stored) {
+  auto* run = waiting_for(stored.task);
+  STARLING_ASSERT(run != nullptr && run->doing == work::signing,
+                  "a result is stored that the site has not released");
+  self_.finished.insert(stored.task.run);
+  run->doing = work::none;
+  if (run->status.state == site_state::unknown) run->status.state = site_state::running;
+  reconcile(*run);
+}
+
+void site_core::on(const site_events::result_uploaded& uploaded) {
+  const auto result = verified_json("site result 1", uploaded.document).get<site_result>();
+  auto* run = waiting_for(uploaded.task);
+  auto status = run != nullptr ? run->status : run_status();
+  status.result = uploaded.document;
+  status.notes = result.notes;
+  if (result.figures.contains("rounds"))
+    status.round = static_cast<std::uint64_t>(result.figures.at("rounds"));
+  if (result.sites.front() == self_.name) status.curve = result.curve;
+  if (run != nullptr) run->doing = work::none;
+  if (run != nullptr && run->is_ordered) {
+    run->status = std::move(status);
+    return report(*run, site_state::finished);
+  }
+  status.id = uploaded.task.run;
+  status.state = site_state::finished;
+  status.approval = approval_of(status.id);
+  out_.emplace_back(site_effects::log_release{{{"time", now_}, {"status", status}}});
+  send(recovered_message{uploaded.plan, std::move(status)});
+}
+
+}  // namespace starling::actors::federation

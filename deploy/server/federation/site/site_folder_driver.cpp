@@ -1,0 +1,119 @@
+#include "deploy/server/federation/site/site_folder_driver.hpp"
+
+#include "deploy/server/federation/site/steward_driver.hpp"
+#include "optimizers/core/data/whole_file.hpp"
+#include "transports/channel/now_driver.hpp"
+
+namespace starling::deploy::federation {
+
+site_folder read_site_folder(const member& self, const site_file& file) {
+  site_folder stored{self.name,       self.key,    self.authority,
+                     self.url,        file.direct, self.stored_roster(),
+                     self.spending(), {},          {}};
+  for (const auto& id : names_in(self.folder / "decisions"))
+    stored.decisions[id] = read_json(self.folder / "decisions" / id);
+  for (const auto& id : names_in(self.folder / "runs")) {
+    if (fs::exists(self.folder / "runs" / id / "result.json")) stored.finished.insert(id);
+  }
+  return stored;
+}
+
+folder_watch::folder_watch(member self, log_function log)
+    : self_(std::move(self)),
+      log_(std::move(log)),
+      file_(read_site_file(self_)),
+      direct_(file_.direct),
+      pins_(read_json(self_.folder / "pins.json")) {
+  for (const auto& entry : file_.datasets)
+    state_.ledgers[entry.first] = read_ledger(self_, entry.first, file_.policy.delta);
+  scope_code_approvals(self_);
+}
+
+void folder_watch::read_policy() try {
+  if (const auto text = read_file(self_.folder / "site.yaml");
+      std::exchange(state_.policy, text) == text)
+    return;
+  require(!state_.policy.empty(), "site.yaml is empty");  // as while an editor writes it
+  file_ = read_site_file(self_);
+  view_.reset();
+  policy_problem_.clear();
+  state_.parallel_runs = file_.policy.parallel_runs;
+  state_.budgets.clear();
+  state_.ledgers.clear();
+  ledgers_due_ = {};
+  for (const auto& [name, data] : file_.datasets) state_.budgets[name] = data.epsilon;
+  if (file_.direct != direct_) log_("", 0, "warning: a change of `direct` applies after a restart");
+  if (file_.policy.allow.empty())
+    log_("", 0, "warning: policy.allow in site.yaml is empty, so every run is denied");
+} catch (const std::exception& error) {
+  state_.policy = "\n";
+  policy_problem_ = error.what();
+}
+
+void folder_watch::read_decisions() {
+  std::error_code missing;
+  const auto changed = std::max(fs::last_write_time(self_.folder / "approved", missing),
+                                fs::last_write_time(self_.folder / "denied", missing));
+  // The times of files are coarse, so a folder that has just changed is read again.
+  const auto now = fs::file_time_type::clock::now();
+  if (changed < decisions_read_ && decisions_read_ < now) return;
+  decisions_read_ = now - std::chrono::seconds(2);
+  if (auto approved = names_in(self_.folder / "approved"); approved != state_.approved) {
+    state_.approved = std::move(approved);
+    view_.reset();
+  }
+  state_.denied.clear();
+  for (const auto& id : names_in(self_.folder / "denied")) {
+    const auto reason = optimizers::read_whole(self_.folder / "denied" / id);
+    state_.denied[id] = reason ? *reason : "";
+  }
+}
+
+void folder_watch::read_ledgers(bool at_once) try {
+  const auto began = transports::now();
+  if (!at_once && began < ledgers_due_) return;
+  for (const auto& entry : file_.datasets) {
+    auto& known = state_.ledgers[entry.first];
+    known = read_ledger(self_, entry.first, file_.policy.delta, known);
+  }
+  ledger_problem_.clear();
+  // The accountant takes at most a twentieth of the time.
+  ledgers_due_ = began + std::max<messages::duration>(std::chrono::milliseconds(200),
+                                                      20 * (transports::now() - began));
+} catch (const std::exception& error) {
+  ledger_problem_ = error.what();
+}
+
+std::optional<folder_state> folder_watch::changed(const roster& members, bool at_once) {
+  read_policy();
+  read_decisions();
+  read_ledgers(at_once);
+  state_.problem = policy_problem_.empty() ? ledger_problem_ : policy_problem_;
+  state_.missing_files.clear();
+  for (const auto& [name, data] : file_.datasets) {
+    if (std::error_code absent; !fs::exists(data.path, absent)) state_.missing_files.insert(name);
+  }
+  view(members);
+  return reported_ == state_ ? std::nullopt : reported_ = state_;
+}
+
+std::shared_ptr<const site_view> folder_watch::view(const roster& members) {
+  if (view_ && view_->members.document == members.document &&
+      view_->members.unmerged == members.unmerged)
+    return view_;
+  auto pins = pins_;
+  for (const auto& [name, entry] : members.members) {
+    if (file_.policy.automatic_members || name == self_.name) pins.emplace(name, entry.peer);
+    if (state_.approved.contains("member-" + name + '-' + entry.peer)) pins[name] = entry.peer;
+  }
+  try {
+    if (pins != pins_) write_file(self_.folder / "pins.json", as_text(pins));
+  } catch (const std::runtime_error& error) {
+    log_("", 0, std::string("starling: ") + error.what());
+  }
+  pins_ = std::move(pins);
+  return view_ = std::make_shared<const site_view>(
+             site_view{self_.name, self_.authority, file_, members, pins_});
+}
+
+}  // namespace starling::deploy::federation

@@ -1,0 +1,118 @@
+#!/usr/bin/python3
+"""What leaves a site, and members of release 0.3.0. Usage: release_test.py STARLING"""
+import json
+import lzma
+import os
+import pathlib
+import unittest
+
+import consortium
+from consortium import FORMULA, ROOT, THREE
+
+DATA = ROOT / "examples/hospitals/data"
+SHARED = pathlib.Path(os.environ.get("STARLING_TEST_DATA", ROOT / "../shared/data")).parent
+RELEASED = SHARED / "compat/b99196c3/starling.xz"
+
+
+class Release(consortium.Consortium):
+    def give_table(self, name, change, file="own.csv", **policy):
+        lines = (DATA / f"{name}.csv").read_text().splitlines()
+        (self.folder / name / file).write_text("\n".join(change(lines)) + "\n")
+        self.configure(name, {"path": file}, **policy)
+
+    def test_the_cell_rule_covers_curves_and_categories(self):
+        self.found(["north", "south"])
+        for name in "north", "south":
+            kinds = ["kind"] + ["Fabry"] * 6 + ["asthma", "gout"] * 200
+            self.give_table(name, lambda lines: map(",".join, zip(kinds, lines)), smallest_cell=10)
+        run = self.submit("--set=data.test_fraction=0.02")
+        found = self.verified(run)
+        self.assertEqual((self.state(run)["curve"], list(found["figures"])), ([], ["rounds"]))
+        model = (self.folder / run / "model.safetensors").read_bytes()
+        self.assertEqual((b"gout" in model, b"Fabry" in model), (True, False))
+        sent = [json.loads(line)["status"] for line in open(self.folder / "north/released.jsonl")]
+        self.assertEqual(sent[-1]["state"], "finished")
+        self.assertFalse(any(status["curve"] for status in sent))
+
+    def test_a_model_of_too_few_sites_does_not_leave(self):
+        self.found(minimum_sites=3)
+        self.ends(self.submit("--set=rounds.sample=0.3", "--set=rounds.max=1"), "denied",
+                  "fewer sites would contribute")
+        self.ends(self.submit("--set=rounds.sample=0.3", "--set=rounds.max=3",
+                              "--set=swarm.seed=1"), "failed", "fewer sites have contributed")
+
+    def test_a_cause_does_not_depend_on_the_name_of_a_file_and_names_its_site(self):
+        self.found()
+        self.give_table("west", lambda lines: [*lines, "1,2"], "budget_memory.csv")
+        self.assertEqual(self.ends(self.submit(), "failed")["reason"],
+                         "west: its data cannot be read; the site's log has the details")
+        study = ("program", "run", "summary", "--columns=age", "--data=patients", "--as=lab")
+        self.give_table("west", lambda lines: [line.replace(",f,", ",female,") for line in lines])
+        self.call(*study, "--where", 'sex == "f"')
+        self.assertRegex(self.said, r"west: no row has a value .*\(sex\)")
+        self.give_table("west", lambda lines: lines[:3])
+        self.assertIn("failed: west: a cell has too few rows", self.call(*study, status=1))
+        self.give_table("west", lambda lines: [lines[0].replace("age", "years"), *lines[1:]])
+        self.assertRegex(self.call("program", "run", *FORMULA, "--data=patients", "--as=lab",
+                                   status=1), "denied: west: .*'age', in glm --formula")
+
+    def test_a_fetched_result_knows_the_units_of_each_site(self):
+        self.found()
+        run = self.submit()
+        self.verified(run)
+        own, = self.folder.glob(f"south/runs/{run}*/report")
+        figures = [json.loads(self.call("evaluate", model, DATA / "south.csv", "--json", *flags))
+                   for model, flags in ((own, ()), (run, ["--site=south"]))]
+        self.assertEqual(figures[0]["accuracy"], figures[1]["accuracy"])
+        self.call("program", "run", "glm", "--formula=pressure ~ sugar", "--data=patients",
+                  "--as=lab", "--report=glm")
+        self.assertEqual(
+            self.call("predict", "glm", DATA / "south.csv", "--site=south"),
+            self.call("predict", "glm", DATA / "south.csv", "--set=data.columns=[sugar: 0.0555]"))
+        for model in run, "glm":
+            self.call("predict", model, DATA / "south.csv")
+            self.assertIn("--site NAME chooses", self.said)
+
+    def test_the_hub_s_authority_vouches_for_no_other_name(self):
+        self.found([])
+        self.run_program("openssl", "req", "-x509", "-key", "hub/tls.key", "-subj", "/CN=mail",
+                         "-addext", "subjectAltName=DNS:mail.example.com", "-CA", "hub/issuer.pem",
+                         "-CAkey", "hub/issuer.key", "-out", "mail.pem")
+        self.assertIn("permitted subtree violation", self.run_program(
+            "openssl", "verify", "-CAfile", "hub/ca.pem", "mail.pem", status=2))
+
+    def with_released(self, *old):
+        """The members in `old` run release 0.3.0."""
+        released, current = self.folder / "released", self.starling
+        released.write_bytes(lzma.decompress(RELEASED.read_bytes()))
+        released.chmod(0o700)
+        self.programs = dict.fromkeys(old, released)
+        self.found()
+        run = self.submit("--set=rounds.max=300", "--set=strategy.local_steps=300")
+        self.reaches(run, 2)
+        self.lab("stop", run)
+        self.lab("resume", run)
+        self.reaches(run, 2)
+        self.kill("south")
+        self.serve("south")
+        for self.starling in current, released:
+            self.assertEqual(self.verified(run)["result_signers"], list(THREE))
+            self.assertNotIn("another model", self.said)
+            (self.folder / run).rename(self.folder / f"by-{self.starling.name}")
+            self.assertIn("epsilon", self.verified(self.submit(file="private.yaml"))["figures"])
+            self.assertIn("weight", self.call("program", "run", *FORMULA, "--data=patients",
+                                              "--as=lab"))
+        self.assertNotRegex("".join(log.read_text() for log in self.folder.glob("*.log")),
+                            "message of .* is rejected")
+
+    @unittest.skipUnless(RELEASED.exists(), "the released program is not beside the test data")
+    def test_an_old_site_works_with_a_new_hub(self):
+        self.with_released("north", "west")
+
+    @unittest.skipUnless(RELEASED.exists(), "the released program is not beside the test data")
+    def test_a_new_site_works_with_an_old_hub(self):
+        self.with_released("hub", "west")
+
+
+if __name__ == "__main__":
+    consortium.main()
