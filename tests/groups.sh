@@ -73,9 +73,9 @@ group toolchains 5 \
   '^actors/jobs/sandbox/|^deploy/server/|^examples/jobs/|^docs/guides/tasks|/integration/serve/' \
   "emscripten rustc libstd-rust-dev-wasm32 nginx-light python3-venv curl \
     ${packages_clang:+clang-14 lld-14}"
-group federation 3 \
+group federation 6 \
   'federation|^deploy/(monitoring|server/live)/|/_site_run' \
-  'chromium iproute2 nftables nginx-light systemd tinyproxy-bin'
+  'chromium iproute2 nftables nginx-light systemd systemd-container tinyproxy-bin'
 group ssh 2 \
   '^deploy/(fleet|cli/fleet)/|/fleet_test' \
   'openssh-client openssh-server iproute2'

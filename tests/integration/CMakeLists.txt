@@ -4,6 +4,8 @@ set(source ${PROJECT_SOURCE_DIR})
 if(TARGET starling)
   starling_script_test("integration: the command line keeps its contract"
     cli_test.py ${program} ${source})
+  starling_script_test("integration: events, and the held-out rows of a resumed run"
+    events_test.py $<TARGET_FILE:starling>)
   starling_script_test("integration: no command destroys a user's file"
     outputs_test.py ${program} ${source})
   starling_script_test("integration: starling privacy computes epsilon and noise, and shows ledgers"

@@ -1,0 +1,36 @@
+#include <doctest/doctest.h>
+
+#include "actors/federation/simulation/federation_simulation.hpp"
+
+using namespace starling;
+
+using actors::federation::federation_invariant;
+using actors::federation::removed_guard;
+using actors::federation::simulate_federation;
+
+TEST_CASE("federation simulation: no invariant is violated, and a seed gives one trace") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed)
+    CHECK_MESSAGE(simulate_federation(seed).violations.empty(), seed);
+  CHECK(simulate_federation(1).trace == simulate_federation(1).trace);
+}
+
+TEST_CASE("federation simulation: each invariant fails without its guard" *
+          doctest::test_suite("slow")) {
+  using enum federation_invariant;
+  for (const auto& [guard, invariant] : {std::pair{removed_guard::approval, approved_start},
+                                         {removed_guard::gate, gated_release},
+                                         {removed_guard::spending, budget_kept},
+                                         {removed_guard::rosters, decision_kept},
+                                         {removed_guard::stops, decision_kept},
+                                         {removed_guard::denials, decision_kept},
+                                         {removed_guard::hub_store, nothing_lost},
+                                         {removed_guard::finished_runs, nothing_lost},
+                                         {removed_guard::reports, model_delivered},
+                                         {removed_guard::causes, run_ends},
+                                         {removed_guard::retries, run_ends}}) {
+    std::uint64_t seed = 1;
+    while (seed <= 1000 && !simulate_federation(seed, guard).violations.contains(invariant)) ++seed;
+    const auto number = static_cast<int>(guard);
+    CHECK_MESSAGE(seed <= 1000, "guard ", number);
+  }
+}
