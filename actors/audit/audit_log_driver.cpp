@@ -231,7 +231,11 @@ audit_log::bytes audit_log::receive(std::size_t host, const messages::verificati
   due_ = true;
   changed_.notify_all();
   held.unlock();
-  if (!finding.empty()) report("host " + options_.hosts[host] + ": " + finding);
+  if (!finding.empty() && options_.on_finding) {
+    options_.on_finding(options_.hosts[host], finding);
+  } else if (!finding.empty()) {
+    report("host " + options_.hosts[host] + ": " + finding);
+  }
   return reply ? encode_cosign(*reply) : bytes();
 }
 

@@ -28,6 +28,8 @@ struct audit_log_options {
   std::function<log_record(const log_record&)> seal{};   ///< Encrypts a record; empty: nothing.
   /// In place of the files. The log then has no thread, and its owner calls `step`.
   std::shared_ptr<log_storage> simulated{};
+  /// Gets what another host's log is accused of, in place of `on_problem`. On any thread.
+  std::function<void(const std::string& host, const std::string& finding)> on_finding{};
 };
 
 /// The audit log of one process. Safe to use from any thread. Appending never waits for the disk

@@ -46,6 +46,20 @@ int check_connections(const run_arguments& a) {
   return missing.empty() ? exit_success : exit_failed;
 }
 
+void add_tls_flags(CLI::App& command, host_flags& host) {
+  command
+      .add_option("--certificate", host.certificate,
+                  "This host's certificate (PEM) for mutual TLS. Required for `wss://` addresses "
+                  "and for non-loopback `HOST:PORT` addresses")
+      ->type_name("FILE");
+  command.add_option("--tls-key", host.tls_key, "Private key for `--certificate`")
+      ->type_name("FILE");
+  command
+      .add_option("--ca", host.authority,
+                  "Certificate of the CA that signed the certificates of all hosts")
+      ->type_name("FILE");
+}
+
 }  // namespace
 
 void add_node(CLI::App& program, int& status) {
@@ -89,17 +103,7 @@ void add_node(CLI::App& program, int& status) {
                    "refuses a swarm file whose run is not private")
       ->check([](const std::string& path) { return path.empty() ? "the name is empty" : ""; })
       ->type_name("FILE");
-  command
-      ->add_option("--certificate", host.certificate,
-                   "This host's certificate (PEM) for mutual TLS. Required for `wss://` addresses "
-                   "and for non-loopback `HOST:PORT` addresses")
-      ->type_name("FILE");
-  command->add_option("--tls-key", host.tls_key, "Private key for `--certificate`")
-      ->type_name("FILE");
-  command
-      ->add_option("--ca", host.authority,
-                   "Certificate of the CA that signed the certificates of all hosts")
-      ->type_name("FILE");
+  add_tls_flags(*command, host);
   command
       ->add_option("--replicate", a->replicate.list,
                    "Send a copy of the swarm file and a guest slot to each standby machine in this "

@@ -244,9 +244,8 @@ own_settings own_host(const host_flags& flags, actors::plan& run, const news_lis
   }
   settings->bans = ban_list_of(flags, hosts);
   if (settings->bans) {
-    if (auto why = settings->bans->read(); !why.empty()) {
+    if (auto why = settings->bans->read(); !why.empty())
       return file_key("hosts.bans", std::move(why));
-    }
     const auto warn = [on_news](const std::string& problem) {
       if (on_news) on_news({run_news::kind::problem, printable(problem)});
     };

@@ -37,6 +37,11 @@ recorder_options recorder_options_of(const run_wishes& wishes) {
   options.on_problem = [tell = wishes.on_news](const std::string& text) {
     if (tell) tell({run_news::kind::problem, text, {}, false, {run_cause::write_failed}});
   };
+  options.on_finding = [tell = wishes.on_news](const std::string& host,
+                                               const std::string& finding) {
+    const auto text = "host " + host + ": " + finding;
+    if (tell) tell({run_news::kind::problem, text, {}, false, {run_cause::host_accused}});
+  };
   options.on_remark = [tell = wishes.on_news](const std::string& text) {
     if (tell) tell({run_news::kind::remark, text, {}, true});
     if (!tell) std::cerr << text + '\n';

@@ -269,7 +269,8 @@ void whole_run::write_checkpoints(actors::run_settings& settings) {
     tell(run_news::kind::problem, news_.tried(c.round, why), {run_cause::write_failed});
   };
   if (wishes_.checkpoints == checkpoint_pace::blocking) return;
-  writer_ = std::make_shared<checkpoint_writer>(ready_.run, wishes_.checkpoints,
+  writer_ = std::make_shared<checkpoint_writer>(ready_.run,
+                                                wishes_.checkpoints == checkpoint_pace::latest,
                                                 std::move(settings.on_checkpoint));
   settings.on_checkpoint = [this](const actors::checkpoint& c) { writer_->take(c); };
   settings.on_round = [this, next = std::move(settings.on_round)](const round_report& r) {

@@ -30,7 +30,7 @@ void whole_run::emit_rounds(actors::run_settings& settings) {
   const auto counters = ready_.run.counters;
   if (!settings.virtual_time) counters->phases.clock = transports::now;
   settings.on_round = [this, counters, next = std::move(settings.on_round), seconds = 0.0,
-                       has_clipped = false](const round_report& report) mutable {
+                       waited = 0.0, has_clipped = false](const round_report& report) mutable {
     if (next) next(report);
     // At once, because a restart loses the count that the last warning gives.
     if (counters->bucket_values_clipped > 0 && !std::exchange(has_clipped, true))
@@ -39,9 +39,10 @@ void whole_run::emit_rounds(actors::run_settings& settings) {
     const double busy = static_cast<double>(counters->phases.busy) / 1e9;
     const double training = static_cast<double>(counters->phases.training) / 1e9;
     seconds += report.seconds;
+    waited = std::max(waited, seconds - busy);  // `busy` may include some of the next round
     event.phases = {{"training", training},
                     {"aggregation", std::max(0.0, busy - training)},
-                    {"waiting", std::max(0.0, seconds - busy)}};
+                    {"waiting", waited}};
     event.slowest = report.slowest_host;
     emit(std::move(event));
   };

@@ -239,7 +239,8 @@ void aggregator::note_presence(time_point now) {
 }
 
 void aggregator::close(effects& out) {
-  STARLING_ASSERT(collecting_, "an aggregator closes a round that is not open");
+  // An inner aggregator that has lost its quorum still sends up what it has.
+  STARLING_ASSERT(collecting_ || parent_, "the root closes a round that is not open");
   collecting_ = false;
   jury_.note(refused_, round_);
   const auto heard = round_.take();

@@ -69,6 +69,13 @@ void pool_figures(checked_results& into, bool has_code) {
 }
 
 void add_warnings(const run_plan& plan, const names& taking_part, checked_results& found) {
+  const bool began_again = std::ranges::any_of(found.by_site, [](const auto& one) {
+    return std::ranges::any_of(one.second.warnings,
+                               [](const auto& warning) { return warning.cause == "began_again"; });
+  });
+  const auto* left = began_again
+                         ? " has left, and rounds before the new beginning are not in the model"
+                         : " took part only in the earlier rounds";
   for (const auto& site : plan.sites) {
     const bool has_left = std::ranges::any_of(found.by_site, [&](const auto& one) {
       return std::ranges::count(one.second.left, site) > 0;
@@ -76,7 +83,7 @@ void add_warnings(const run_plan& plan, const names& taking_part, checked_result
     if (!found.by_site.contains(site)) {
       found.warnings.push_back(site + (std::ranges::count(taking_part, site) > 0
                                            ? " has not signed the result"
-                                       : has_left ? " took part only in the earlier rounds"
+                                       : has_left ? left
                                                   : " took no part"));
       continue;
     }

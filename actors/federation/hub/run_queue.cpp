@@ -104,9 +104,13 @@ void run_record::take(const std::string& site, run_status status) {
 json run_record::summary() const {
   const auto first =
       statuses.contains(sites().front()) ? statuses.at(sites().front()) : run_status();
+  auto round = first.round;
+  for (const auto& [site, status] : statuses) {
+    if (first.round == 0) round = std::max(round, status.round);
+  }
   return {{"id", order.id},        {"name", plan.label},      {"researcher", plan.researcher},
           {"kind", plan.kind},     {"dataset", plan.dataset}, {"sites", sites()},
-          {"state", order.state},  {"reason", reason},        {"round", first.round},
+          {"state", order.state},  {"reason", reason},        {"round", round},
           {"curve", first.curve},  {"phases", first.phases},  {"slowest", first.slowest},
           {"recovered", recovered}};
 }

@@ -120,10 +120,8 @@ void simulated_process::open_log(const plan& run) {
                         .resumes = run.resumed != nullptr,
                         .simulated = world_->machine(host_).disk};
   for (const auto& host : run.options.hosts.list) how.hosts.push_back(host.name);
-  how.on_problem = [this](const std::string& text) {
-    constexpr std::string_view finding = "host ";
-    if (text.starts_with(finding))
-      recorder_->history().accusations.push_back(text.substr(finding.size()));
+  how.on_finding = [this](const std::string& host, const std::string& finding) {
+    recorder_->history().accusations.push_back(host + ": " + finding);
   };
   settings_.audit = std::make_shared<audit_log>(std::move(how));
   settings_.audit->attach([this](std::size_t host, std::vector<std::uint8_t> message) {

@@ -172,7 +172,10 @@ void add_site_commands(CLI::App& group) {
       group, "pending", "Show the runs that await approval, and what would leave",
       [](const arguments& a) {
         const auto runs = pending_runs(member::open(a.folder, {"site"}));
-        if (runs.empty()) print("No run awaits approval.\n");
+        if (runs.empty())
+          print(
+              "No run awaits approval.\nIf a run waits for this site all the same, `starling site "
+              "check` says why.\n");
         for (const auto& run : runs)
           print("run " + short_id(run.at("id")) + "  " + run.value("name", "") + '\n' +
                 run.value("disclosure", "") + '\n');

@@ -4,15 +4,14 @@
 
 namespace starling::deploy {
 
-checkpoint_writer::checkpoint_writer(const actors::plan& run, checkpoint_pace pace,
+checkpoint_writer::checkpoint_writer(const actors::plan& run, bool may_skip,
                                      std::function<void(const actors::checkpoint&)> write)
     : counters_(run.counters),
       gate_(run.live.gate),
       every_(run.options.checkpoint.every),
       last_round_(run.options.rounds.max),
       // A round that is repeated would spend privacy twice, or be refused its secure sum.
-      skips_(pace == checkpoint_pace::latest && !run.options.privacy.enabled() &&
-             !run.options.secure_aggregation.enabled),
+      skips_(may_skip && !run.options.privacy.enabled() && !run.options.secure_aggregation.enabled),
       write_(std::move(write)) {
   round_closed(run.rounds_before());
 }

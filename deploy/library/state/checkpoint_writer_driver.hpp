@@ -4,19 +4,18 @@
 #include <future>
 
 #include "actors/core/plan/plan.hpp"
-#include "deploy/library/run_wishes.hpp"
 
 namespace starling::deploy {
 
 /// Writes a run's checkpoints on another thread, one at a time. For the thread of the monitor.
 class checkpoint_writer {
  public:
-  checkpoint_writer(const actors::plan& run, checkpoint_pace pace,
+  checkpoint_writer(const actors::plan& run, bool may_skip,
                     std::function<void(const actors::checkpoint&)> write);
 
   /// First waits for the one before.
   void take(const actors::checkpoint& due);
-  /// With `checkpoint_pace::latest`, chooses the round of the next checkpoint when it is time.
+  /// If it may skip, chooses the round of the next checkpoint when it is time.
   void round_closed(std::uint64_t round);
   void finish();
 

@@ -120,6 +120,7 @@ run_recorder::run_recorder(recorder_options options, const report_input& describ
   log.directory = options_.directory.value_or("");
   log.resumes = !options_.resumed_from.empty();
   log.on_problem = options_.on_problem;
+  log.on_finding = options_.on_finding;
   if (options_.key) {
     log.seal = [key = options_.key](const actors::log_record& record) {
       return actors::seal_record(record, *key);

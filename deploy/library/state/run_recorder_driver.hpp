@@ -42,6 +42,7 @@ struct recorder_options {
   run_key key{};  ///< Encrypts the log and the files; null: nothing does.
   std::optional<actors::retention_policy> retention{};
   std::function<void(const std::string&)> on_remark{};
+  std::function<void(const std::string& host, const std::string& finding)> on_finding{};
 };
 
 /// Keeps the audit log of one run, and signs its directory. On a host without a directory it still

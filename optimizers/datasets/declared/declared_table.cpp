@@ -151,7 +151,8 @@ class declared_reader {
       return failure{table_fault{0,
                                  "rows with a declared label in column '" + how_.names[label_] +
                                      "' (data.label names another)",
-                                 "none"}};
+                                 "none",
+                                 {run_cause::undeclared_level, how_.names[label_]}}};
     }
     apply(out_.scaling, rows_);
     apply(out_.target, rows_);

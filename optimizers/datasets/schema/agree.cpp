@@ -210,10 +210,12 @@ class agreement {
 messages::result<joint_schema, std::string> agree(std::span<const member_schema> members,
                                                   scaling how) {
   std::vector<member_schema> unified(members.begin(), members.end());
-  auto remarks = unify_schemas(unified);
+  attributions causes;
+  auto remarks = unify_schemas(unified, &causes);
   const agreement all(unified, how);
   if (auto why = all.differences(); !why.empty()) return messages::failure{std::move(why)};
   auto out = all.result();
+  out.causes.merge(causes);
   if (out.schema.classes.size() == 1) {
     return messages::failure{"all members together have only the class '" +
                              out.schema.classes.front() + "' in '" + out.schema.label +

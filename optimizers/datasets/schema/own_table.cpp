@@ -19,14 +19,30 @@ namespace {
 using messages::failure;
 using messages::result;
 
-/// Those that can be learned from.
-std::vector<std::uint32_t> labelled(const fitted_table& table, bool ends_in_total) {
-  const auto& examples = table.examples;
-  std::size_t end = examples.size();
+/// The number of rows above the one that adds them up.
+std::size_t rows_before_total(const fitted_table& table, bool ends_in_total) {
+  std::size_t end = table.examples.size();
   if (ends_in_total) {
     while (end > 1 && std::ranges::binary_search(table.empty_rows, end - 1)) --end;
     --end;
   }
+  return end;
+}
+
+/// Rows of nothing but separators do not count.
+std::size_t count_unlabelled(const fitted_table& table, bool ends_in_total) {
+  std::size_t count = 0;
+  for (std::size_t i = rows_before_total(table, ends_in_total); i-- > 0;) {
+    if (std::isnan(table.examples.targets[i]) && !std::ranges::binary_search(table.empty_rows, i))
+      ++count;
+  }
+  return count;
+}
+
+/// Those that can be learned from.
+std::vector<std::uint32_t> labelled(const fitted_table& table, bool ends_in_total) {
+  const auto& examples = table.examples;
+  const auto end = rows_before_total(table, ends_in_total);
   std::vector<std::uint32_t> rows;
   for (std::size_t i = 0; i < end; ++i) {
     if (!std::isnan(examples.targets[i])) rows.push_back(static_cast<std::uint32_t>(i));
@@ -38,7 +54,8 @@ data_error without_known_rows(const own_table& table, const fitted_table& fitted
   return {.file = table.options.path.string(),
           .expected = "rows with a label that the sites have agreed on",
           .found = fitted.remarks.empty() ? "none" : "none: " + fitted.remarks.back(),
-          .unit = data_error::place::line};
+          .unit = data_error::place::line,
+          .why = {run_cause::tables_differ}};
 }
 
 void append(const dataset& from, const std::vector<std::uint32_t>& rows, dataset& to) {
@@ -122,6 +139,11 @@ result<data_split, data_error> fit_own_tables(std::vector<own_table> tables, joi
     for (const auto& one : own->remarks) {
       const bool is_new = std::ranges::find(table.remarks, one) == table.remarks.end();
       if (is_new) out.remarks.push_back(table.told.name + ": " + one);
+    }
+    if (const auto count = count_unlabelled(*own, table.ends_in_total); count > 0) {
+      out.remarks.push_back(attributed(
+          joint.causes, {run_cause::rows_left_out, schema.label},
+          table.told.name + ": rows left out for lack of a known label: " + std::to_string(count)));
     }
   }
   for (auto* half : {train.get(), test.get()}) {

@@ -107,6 +107,8 @@ class schema_unifier {
     return std::move(remarks_);
   }
 
+  [[nodiscard]] const attributions& causes() const { return causes_; }
+
  private:
   void unify_column_names() {
     spellings_by_site names(sites_.size());
@@ -211,7 +213,7 @@ class schema_unifier {
       for (auto& name : sites_[s].schema.classes) classes[s].push_back(&name);
     }
     note_changes("classes", adopt_majority_spelling(classes, spelled::word));
-    note_isolated("class", classes);
+    note_isolated("class", sites_.front().schema.label, classes);
   }
 
   void unify_words() {
@@ -226,7 +228,7 @@ class schema_unifier {
       spellings_by_site words(sites_.size());
       for (auto& [s, own] : by_site) words[s] = std::move(own);
       note_changes("words of '" + column + "'", adopt_majority_spelling(words, spelled::word));
-      note_isolated("word of '" + column + "'", words);
+      note_isolated("word of '" + column + "'", column, words);
     }
   }
 
@@ -243,7 +245,8 @@ class schema_unifier {
   }
 
   /// "m" and "f" at one site, "male" and "female" at the others.
-  void note_isolated(const std::string& what, const spellings_by_site& words) {
+  void note_isolated(const std::string& what, const std::string& column,
+                     const spellings_by_site& words) {
     std::map<std::string, std::size_t> sites_with;
     for (const auto& own : words) {
       for (const auto* word : own) ++sites_with[*word];
@@ -256,21 +259,26 @@ class schema_unifier {
       }
       remarks_.push_back(sites_[s].name + " shares no " + what + " with the other sites: it has '" +
                          *own[0] + "', '" + *own[1] + (own.size() > 2 ? "', …" : "'"));
+      causes_[remarks_.back()] = {run_cause::tables_differ, column};
     }
   }
 
   std::vector<site_draft> sites_;
   std::vector<std::string> remarks_;
+  attributions causes_;
 };
 
 }  // namespace
 
-std::vector<std::string> unify_schemas(std::span<member_schema> sites) {
+std::vector<std::string> unify_schemas(std::span<member_schema> sites, attributions* causes) {
   const auto has_summary = [](const member_schema& site) {
     return site.schema.summary.has_value();
   };
   if (sites.empty() || !std::ranges::all_of(sites, has_summary)) return {};
-  return schema_unifier(sites).write_to(sites);
+  schema_unifier unifier(sites);
+  auto remarks = unifier.write_to(sites);
+  if (causes != nullptr) *causes = unifier.causes();
+  return remarks;
 }
 
 }  // namespace starling::optimizers

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "messages/types/run_cause.hpp"
 #include "optimizers/datasets/schema/member_schema.hpp"
 
 namespace starling::optimizers {
@@ -17,7 +18,8 @@ namespace starling::optimizers {
 /// - A last column with one value is the label, unless the other sites contradict that.
 ///
 /// Returns a line for each change, and for each site that shares no class or word with the others.
-/// Changes nothing unless every site has a `summary`.
-std::vector<std::string> unify_schemas(std::span<member_schema> sites);
+/// `causes` gets the latter. Changes nothing unless every site has a `summary`.
+std::vector<std::string> unify_schemas(std::span<member_schema> sites,
+                                       attributions* causes = nullptr);
 
 }  // namespace starling::optimizers

@@ -375,7 +375,10 @@ result<data_split, data_error> make_examples(const table_values& table, const co
   }
   if (!filled.empty()) out.remarks.push_back(std::move(filled));
   if (total) out.remarks.emplace_back("left out: the last row, which adds up the others");
-  if (rows > labelled.size()) out.remarks.push_back(unlabelled_rows(table, roles.label, rows));
+  if (rows > labelled.size()) {
+    out.remarks.push_back(attributed(out.causes, {run_cause::rows_left_out, like.target_name},
+                                     unlabelled_rows(table, roles.label, rows)));
+  }
   return out;
 }
 

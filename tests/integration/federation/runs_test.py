@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """Runs in a federation, from submission to a verified result. Usage: runs_test.py STARLING"""
 import json
+import re
 import shutil
 
 import consortium
@@ -75,6 +76,21 @@ class Runs(consortium.Consortium):
         self.serve("west")
         self.logged("west", "connected to")
 
+    def test_stored_stops_spending_and_factors_open(self):
+        shutil.unpack_archive(ROOT / "tests/integration/federation/reconciliation.tar.gz",
+                              self.folder)
+        for file in self.folder.glob("*/member.json"):
+            file.write_text(json.dumps({**json.loads(file.read_text()),
+                                        "url": f"https://127.0.0.1:{self.port}"}))
+        self.call("verify", "result")
+        self.call("predict", "result", ROOT / "examples/hospitals/data/south.csv", "--site=south")
+        self.configure("west", {"epsilon": 8})
+        (self.folder / "west/ledgers/patients.ledger").unlink()
+        self.assertIn("had epsilon 0", self.call("site", "reconcile", "west"))
+        self.urls = {"hub": self.serve("hub")}
+        self.serve("west")
+        self.ends("cfaa525ca9fb", "stopped", "as west remembers")
+
     def test_a_run_waits_for_sites_and_approvals_and_a_denial_has_its_reason(self):
         self.found()
         self.configure("north", approve="manual")
@@ -123,7 +139,7 @@ class Runs(consortium.Consortium):
         (self.folder / "west/own.csv").write_text(table + "Jane Doe,f,no,1,1,1,1,1,1,1,ill\n")
         self.configure("west", {"path": "own.csv"})
         said = self.call("program", "run", *FORMULA, "--data=patients", "--as=lab", status=1)
-        self.assertIn("west: a column has words, and no declared levels", said)
+        self.assertIn("west: a column has words among its numbers", said)
         self.assertIn("Jane", next(self.folder.glob("west/runs/*/log")).read_text())
         for file in [self.folder / "hub.log", *self.folder.glob("hub/*sqlite*")]:
             self.assertNotIn(b"Jane", file.read_bytes())
@@ -131,6 +147,17 @@ class Runs(consortium.Consortium):
         self.configure("west", {"path": "lost.csv"})
         self.assertRegex(self.call("site", "check", "west", status=1),
                          "(?s)start the hub.*lost.csv cannot be read")
+
+    def test_other_words_for_the_classes_and_rows_without_a_label_are_in_the_result(self):
+        self.found()
+        table = (ROOT / "examples/hospitals/data/west.csv").read_text()
+        (self.folder / "west/own.csv").write_text(
+            table.replace(",ill\n", ",\n", 9).replace(",ill", ",sick").replace(",well", ",fit"))
+        self.configure("west", {"path": "own.csv"})
+        notes = "\n".join(self.verified(self.submit())["notes"])
+        self.assertRegex(notes, r"west: the sites' tables do not fit together.* \(heart\)")
+        self.assertEqual(re.findall(r"(\w+): rows without a known label", notes), ["west"])
+        self.assertNotIn("sick", notes)
 
     def test_a_site_that_offers_an_address_is_reached_without_the_hub(self):
         self.found(["north"], more={"direct": f"127.0.0.1:{free_ports(1)[0]}"})

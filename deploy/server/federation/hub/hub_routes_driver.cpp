@@ -18,6 +18,12 @@ void require_done(const hub_effects::answer& answer) {
   require(answer.what == outcome::done, answer.text);
 }
 
+auto in_json(const std::function<json(const http_request&, const std::string&)>& handler) {
+  return [handler](const http_request& asked, const std::string& rest) {
+    return json_answer(handler(asked, rest));
+  };
+}
+
 }  // namespace
 
 json hub::roster_fields() {
@@ -121,9 +127,7 @@ std::vector<http_route> hub::routes() {
     };
     all.push_back({method, api_prefix + path, logged, anybody, body_bytes_max});
   };
-  const auto in_json = [](const std::function<json(request, text)>& handler) {
-    return [handler](request asked, text rest) { return json_answer(handler(asked, rest)); };
-  };
+
   add("POST", "join", 1 << 20, in_json([this](request asked, text) {
         return answer_join(self_, parse_object(asked.body));
       }));
