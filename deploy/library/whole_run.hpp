@@ -98,7 +98,7 @@ class whole_run {
     wishes_.tell(what, text, std::move(why));
   }
   /// These four do nothing without `run_wishes::on_event`.
-  void emit(run_event event) const;
+  void emit(const run_event& event) const;
   void start_events();
   void emit_rounds(actors::run_settings& settings);
   void emit_ending(const run_result& result, run_cause diagnosed) const;

@@ -6,8 +6,8 @@
 
 namespace starling::deploy {
 
-void whole_run::emit(run_event event) const {
-  if (wishes_.on_event) wishes_.on_event(std::move(event));
+void whole_run::emit(const run_event& event) const {
+  if (wishes_.on_event) wishes_.on_event(event);
 }
 
 void whole_run::start_events() {
@@ -44,7 +44,7 @@ void whole_run::emit_rounds(actors::run_settings& settings) {
                     {"aggregation", std::max(0.0, busy - training)},
                     {"waiting", waited}};
     event.slowest = report.slowest_host;
-    emit(std::move(event));
+    emit(event);
   };
   emit({.what = run_event::kind::working, .round = ready_.run.rounds_before()});
 }
@@ -54,7 +54,7 @@ void whole_run::emit_ending(const run_result& result, run_cause diagnosed) const
   if (diagnosed == run_cause::diverged && !result.succeeded()) ending.why = {diagnosed};
   if (diagnosed != run_cause::unspecified && result.succeeded())
     emit({.what = run_event::kind::warning, .why = {diagnosed}, .text = result.diagnosis});
-  emit(std::move(ending));
+  emit(ending);
 }
 
 }  // namespace starling::deploy

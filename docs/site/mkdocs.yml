@@ -152,6 +152,7 @@ nav:
           - docs/reference/job-store.md
           - docs/reference/agent-folder.md
           - docs/reference/checkpoint.md
+          - docs/reference/events.md
           - docs/reference/fleet-file.md
           - docs/reference/site-file.md
           - docs/reference/attack-grid.md
@@ -278,5 +279,6 @@ nav:
           - docs/decisions/0043-sites-merge-small-cells.md
           - docs/decisions/0044-an-agent-is-its-folder.md
           - docs/decisions/0045-no-limits-on-files-and-folders.md
+          - docs/decisions/0046-runs-report-events.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

@@ -226,9 +226,9 @@ class hub_actor : public hub_handle::base {
     const auto site = core_.members().name_of(request.at("signer"), "site");
     const std::string to = request.at("to");
     const auto* run = queued_run(request.at("run"));
-    require(run != nullptr && run->order.state == run_state::running &&
-                run->order.approvals.contains(site),
-            "no such run");
+    if (run == nullptr || run->order.state != run_state::running ||
+        !run->order.approvals.contains(site))
+      throw std::invalid_argument("no such run");
     if (to.empty()) return {links_.answer(request.at("link"), site), 1};
     require(run->order.approvals.contains(to) && core_.sessions().contains(to),
             "that site is not connected");

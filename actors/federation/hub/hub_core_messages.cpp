@@ -66,8 +66,9 @@ void hub_core::hear(const std::string& site, site_offer offer) {
              .append(" than before; its ledger may have been restored"));
   }
   queue_.connect(site, offer.parallel_runs);
-  if (std::exchange(known, offer) != offer)
-    out_.emplace_back(hub_effects::store_offer{peer, offer});
+  if (known == offer) return;
+  known = std::move(offer);
+  out_.emplace_back(hub_effects::store_offer{peer, known});
 }
 
 void hub_core::hear(const std::string& site, run_status status) {
@@ -117,7 +118,7 @@ void hub_core::recover(const std::string& site, recovered_message result,
           "the plan's signer is not in the roster");
   auto* queued = queue_.find(plan.id);
   if (queued != nullptr && queued->order.is_active()) return;  // the site answers its order
-  auto run = queued != nullptr ? *queued : stored.value_or(run_record());
+  auto run = queued != nullptr ? *queued : std::move(stored).value_or(run_record());
   if (run.order.id.empty()) {
     run.order.id = plan.id;
     run.order.plan = result.plan;

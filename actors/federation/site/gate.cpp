@@ -98,7 +98,7 @@ curve_points released_curve(const run_observer& seen, const release_terms& terms
 
 /// A site of an older release is not counted in the record.
 std::size_t contributors_in(const json& record) {
-  const auto sites = record.at("sites");
+  const auto& sites = record.at("sites");
   return static_cast<std::size_t>(std::count_if(sites.begin(), sites.end(), [](const json& site) {
     return site.at("rounds") > 0 || site.at("state") == "older release";
   }));

@@ -42,8 +42,8 @@ messages::result<starling::dataset::csv, std::string> with_site_factors(
   for (const auto& [name, factor] : sites->at(site)) {
     if (optimizers::find_column(plain->names(), name))
       table.columns.push_back({name, starling::dataset::column::use::number, factor});
-    log_line("'" + name + "' is in the common unit in all results; " + site + " multiplies it by " +
-             printed(factor));
+    log_line(("'" + name + "' is in the common unit in all results; ").append(site) +
+             " multiplies it by " + printed(factor));
   }
   return table;
 }
