@@ -1,7 +1,8 @@
 #include "actors/federation/simulation/simulated_federation.hpp"
-#include "messages/text/hexadecimal.hpp"
 
 #include <algorithm>
+
+#include "messages/text/hexadecimal.hpp"
 
 namespace starling::actors::federation {
 
@@ -85,7 +86,9 @@ void simulated_federation::carry_out(const hub_effect& effect, std::vector<hub_e
   };
   if (const auto* told = std::get_if<hub_effects::tell>(&effect)) {
     const auto site = site_at(told->session);
-    if (site == sites_.end()) return;
+    if (site == sites_.end() || (removed_ == removed_guard::spending &&
+                                 std::holds_alternative<spending_message>(told->message)))
+      return;
     site->heard_until =
         std::max(site->heard_until, now_ + static_cast<wall_time>(random_.below(300)));
     after(site->heard_until - now_,
@@ -128,9 +131,7 @@ void simulated_federation::deliver(simulated_site& from, const json& text) {
   hub_events::message_heard heard{from.session, site_message_in(text).value(), {}};
   auto* result = std::get_if<recovered_message>(&heard.message);
   auto* status = result != nullptr ? &result->status : std::get_if<run_status>(&heard.message);
-  if ((removed_ == removed_guard::spending &&
-       std::holds_alternative<spending_message>(heard.message)) ||
-      (removed_ == removed_guard::rosters && std::holds_alternative<roster_message>(heard.message)))
+  if (removed_ == removed_guard::rosters && std::holds_alternative<roster_message>(heard.message))
     return;
   std::string denied;
   if (status != nullptr) {

@@ -260,6 +260,7 @@ plan_review review_plan(const run_plan& plan, const site_view& site,
         ", for this researcher and data set.\n";
   }
   review_members(plan, site, review);
+  if (!plan.settings.empty() || !plan.config.empty()) text += "Its settings:\n";
   for (const auto* values : {&plan.settings, &plan.config}) {
     for (const auto& one : values->items())
       text += "  " +
