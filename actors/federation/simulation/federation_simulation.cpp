@@ -88,7 +88,9 @@ void simulated_federation::tick() {
 void simulated_federation::act_as_steward(simulated_site& site) {
   if (site.disk_is_full || !site.core) return;
   for (const auto& [id, run] : runs_) {
-    if (site.is_manual && !run.denied_by.contains(site.name)) site.disk.files["approved/run-" + id];
+    if (!site.is_manual || site.disk.files.contains("approved/run-" + id)) continue;
+    // After a restore, the steward decides again as before.
+    site.disk.files[(run.denied_by.contains(site.name) ? "denied/" : "approved/run-") + id];
   }
   if (random_.below(10) != 0 || !site.disk.files.contains("spending.json")) return;
   const spending_book signed_before(

@@ -179,6 +179,12 @@ void site_core::on(site_events::time_passed /*tick*/) {
   for (auto& entry : runs_) {
     if (entry.second.retry_at != 0 && entry.second.retry_at <= now_) reconcile(entry.second);
   }
+  std::erase_if(unreturned_, [this](const auto& entry) {
+    if (entry.second > now_) return false;
+    // Without a session, the hub asks again in the next one.
+    if (session_) out_.emplace_back(site_effects::upload_result{{entry.first, 0}});
+    return true;
+  });
 }
 
 json site_core::row_of(const local_run& run) const {

@@ -341,6 +341,8 @@ void site_core::on(site_events::reviewed& reviewed) {
 
 void site_core::on(const site_events::task_failed& failed) {
   const auto found = runs_.find(failed.task.run);
+  if (failed.task.number == 0 && failed.is_temporary)
+    unreturned_[failed.task.run] = now_ + retry_after;
   if (failed.task.number == 0 && !failed.is_temporary)
     log(site_effects::log::level::warning,
         "run " + short_id(failed.task.run) +
