@@ -192,7 +192,9 @@ void run_queue::try_start(run_record& run, std::map<std::string, std::size_t>& b
   if (is_answered && !run.order.sites.empty() && run.has_result() &&
       (awaited.empty() || has_stalled(run, now)))
     return run.enter(run_state::finished, "");
-  if (run.sites().size() - denied.size() < run.plan.minimum)
+  // Once a run has begun, a site that has yet to answer may have its result.
+  if (run.sites().size() - denied.size() < run.plan.minimum &&
+      (is_answered || run.order.sites.empty()))
     return run.enter(end, explain(run, denied));
   bool must_wait = willing.size() < run.plan.minimum || !is_answered;
   const bool lacks_first =

@@ -63,10 +63,7 @@ bool keeps_privacy(run_cause cause) {
 }
 
 std::string named_subject(const attribution& why, const release_terms& terms) {
-  // The sites have told each other of such a column, and the model's description names it.
-  const bool is_joint_column = why.cause == run_cause::tables_differ && why.subject.size() <= 100 &&
-                               may_leave(release::description, terms);
-  return is_joint_column || std::ranges::count(terms.subjects, why.subject) > 0 ? why.subject : "";
+  return std::ranges::count(terms.subjects, why.subject) > 0 ? why.subject : "";
 }
 
 std::string in_public_words(const attribution& why, const release_terms& terms) {

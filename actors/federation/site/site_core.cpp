@@ -4,6 +4,8 @@
 
 namespace starling::actors::federation {
 
+constexpr wall_time resend_rosters_after = 3000;
+
 // The session with the hub, the folder, and what the two reveal of each other.
 
 using site_level = site_effects::log::level;
@@ -78,6 +80,8 @@ void site_core::hear(const roster_message& rosters) {
                                  " lacks what roster " + std::to_string(known.version) +
                                  " has; the two are merged");
   }
+  // A hub whose disk is full cannot merge them at once.
+  resend_rosters_at_ = offered.covers(known) ? 0 : now_ + resend_rosters_after;
   bool has_changed = false;
   for (const auto& document : rosters.documents)
     has_changed = known.absorb(roster::read(document, self_.authority)) || has_changed;
@@ -178,6 +182,10 @@ void site_core::on(site_events::time_passed /*tick*/) {
     out_.emplace_back(site_effects::store_file{path, content});
   for (auto& entry : runs_) {
     if (entry.second.retry_at != 0 && entry.second.retry_at <= now_) reconcile(entry.second);
+  }
+  if (resend_rosters_at_ != 0 && resend_rosters_at_ <= now_ && session_ && hub_protocol_ >= 2) {
+    resend_rosters_at_ = now_ + resend_rosters_after;
+    for (const auto& document : self_.members.documents()) send(roster_message{{document}});
   }
   std::erase_if(unreturned_, [this](const auto& entry) {
     if (entry.second > now_) return false;

@@ -126,6 +126,7 @@ class site_core {
   std::map<std::string, std::string> unstored_;  ///< Files to write, by path.
   std::string store_problem_;
   std::map<std::string, wall_time> unreturned_;  ///< When to try again to return a result, by run.
+  wall_time resend_rosters_at_ = 0;              ///< 0: the hub has all that this site knows.
   std::optional<std::uint64_t> session_;
   int hub_protocol_ = 0;  ///< 0: the hub has not greeted in this session.
   std::uint64_t tasks_ = 0;

@@ -14,6 +14,11 @@ TEST_CASE("federation simulation: no invariant is violated, and a seed gives one
   CHECK(simulate_federation(1).trace == simulate_federation(1).trace);
 }
 
+TEST_CASE("federation simulation: results and removals outlast a full disk and a restored site") {
+  for (const std::uint64_t seed : {477U, 660805U, 700543U, 703367U})
+    CHECK_MESSAGE(simulate_federation(seed).violations.empty(), seed);
+}
+
 TEST_CASE("federation simulation: each invariant fails without its guard" *
           doctest::test_suite("slow")) {
   using enum federation_invariant;
