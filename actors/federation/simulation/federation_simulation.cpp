@@ -44,6 +44,8 @@ simulated_federation::simulated_federation(std::uint64_t seed, removed_guard rem
   }
   members.sign(*authority_);
   hub_backup_ = hub_disk_;
+  if (messages::random_source extra(messages::substream(seed, "power cut")); extra.below(3) == 0)
+    after(static_cast<wall_time>(extra.below(10'000)), [this] { roll_back_decision(); });
 }
 
 void simulated_federation::after(wall_time delay, std::function<void()> action) {
@@ -164,6 +166,29 @@ void simulated_federation::change_decision() {
   }
 }
 
+void simulated_federation::restore_hub() {
+  crash_hub();
+  hub_disk_ = hub_backup_;
+  held_denials_.clear();
+}
+
+/// The hub forgets a decision on an active run, and restarted sites know only what they stored.
+/// Independent faults hardly ever meet like this.
+void simulated_federation::roll_back_decision() {
+  submit();
+  hub_backup_ = hub_disk_;
+  const auto delay = static_cast<wall_time>(random_.below(3000));
+  after(delay, [this] { change_decision(); });
+  after(delay + static_cast<wall_time>(random_.below(2000)), [this] {
+    ++outcome_.counts["power cut"];
+    note("power cut, and hub restore");
+    restore_hub();
+    for (auto& site : sites_) {
+      if (random_.below(4) > 0) crash_site(site);
+    }
+  });
+}
+
 void simulated_federation::inject_fault() {
   constexpr std::array kinds{"hub crash", "site crash",  "lost session", "full disk",
                              "backup",    "hub restore", "site restore", "changed table"};
@@ -183,9 +208,7 @@ void simulated_federation::inject_fault() {
     hub_backup_ = hub_disk_;
     site.backup = site.disk;
   } else if (kind == 5) {
-    crash_hub();
-    hub_disk_ = hub_backup_;
-    held_denials_.clear();
+    restore_hub();
   } else if (kind == 6) {
     crash_site(site);
     site.disk = site.backup;

@@ -110,6 +110,8 @@ class simulated_federation {
   void submit();
   void command(const std::string& id, hub_events::run_commanded::action what);
   void act_as_steward(simulated_site& site);
+  void restore_hub();
+  void roll_back_decision();
   void inject_fault();
   void change_decision();
   void check_end();
