@@ -358,10 +358,10 @@ void whole_run::complete(run_result outcome, bool external) {
   for (auto i = warned_before_; i < result.warnings.size(); ++i)
     tell(run_news::kind::warning, result.warnings[i],
          attribution_in(result.causes, result.warnings[i]));
-  auto found = diagnose(input_.result, options_, guessing_of(ready_.data, options_));
+  auto found = diagnose(input_.result, options_, guessing_of(ready_.data, options_), external);
   if (found.found() && !result.warnings.empty())
     found.advice.insert(found.advice.begin(), "first check the warning below");
-  result.diagnosis = input_.diagnosis = to_string(external ? for_external_members(found) : found);
+  result.diagnosis = input_.diagnosis = to_string(found);
   emit_ending(result, !found.found()       ? run_cause::unspecified
                       : found.has_diverged ? run_cause::diverged
                                            : run_cause::learned_nothing);

@@ -80,12 +80,9 @@ programs::program_results noisy_crosstab(const programs::program_file& file,
   for (auto& count : counts) count = std::max(0.0, std::round(count));
   const double rows = std::accumulate(counts.begin(), counts.end(), 0.0);
   outputs.values["rows"].doubles = outputs.values["all_rows"].doubles = {rows};
+  outputs.values["noise"].doubles = {noise};
   auto results = programs::results_of(file, outputs);
   std::erase_if(results.facts, [](const auto& fact) { return fact.first == "dropped_rows"; });
-  for (auto& [name, cell] : results.facts) {
-    if (name == "chi_squared" || name == "p_value") cell = std::nan("");
-  }
-  std::erase_if(results.warnings, [](const auto& text) { return text.ends_with("is rough"); });
   if (const double sensitivity = noise_sensitivity(file); sensitivity > 0) {
     results.facts.emplace_back("epsilon",
                                optimizers::epsilon_spent({noise / sensitivity, 1, 1}, 1e-5));

@@ -165,9 +165,8 @@ std::optional<std::string> sandbox::compile(const limits& within) {
 
 void sandbox::fall_back(const std::string& reason, const limits& within) {
   compiled_.reset();
-  within.warn(
-      "warning: a task cannot be compiled and runs in the interpreter, which is much slower: " +
-      reason);
+  within.warn("a task cannot be compiled and runs in the interpreter, which is much slower: " +
+              reason);
 }
 
 }  // namespace starling::actors

@@ -45,7 +45,9 @@ int run_shard(const batch_arguments& a) {
   // As in a swarm, no task is given a shard without items.
   actors::shard_outcome computed{{actors::task_status::ok, std::string(what.sums ? 4 : 0, '\0')}};
   if (each == 0 || !input.empty())
-    computed = actors::task_runner(!a.interprets).run(work, {.warn = log_line});
+    computed = actors::task_runner(!a.interprets).run(work, {.warn = [](const std::string& text) {
+                                                        log_line("warning: " + text);
+                                                      }});
   const auto& outcome = computed.result;
   if (outcome.status != actors::task_status::ok)
     return refuse(actors::task_status_names[static_cast<std::size_t>(outcome.status)] +

@@ -48,7 +48,7 @@ std::string fact(const std::string& name, const std::string& value) {
 }
 
 /// A cell's figure, its spread below it, and each seed's value for whoever points at it.
-std::string figure_cell(const std::optional<double>& mean, const std::string& shown_text,
+std::string figure_cell(const std::optional<double>& mean, const shown_score& shown_text,
                         const std::string& title, bool best, const char* more) {
   std::string kind = more;
   std::string colours;
@@ -59,11 +59,9 @@ std::string figure_cell(const std::optional<double>& mean, const std::string& sh
     kind += " none";
   }
   if (best) kind += " best";
-  const std::size_t spread = std::min(shown_text.find(" ±"), shown_text.find(" (return"));
-  std::string text = escaped(shown_text.substr(0, spread));
-  if (spread != std::string::npos) {
-    text += "<small>" + escaped(shown_text.substr(spread + 1)) + "</small>";
-  }
+  std::string text = escaped(shown_text.figure);
+  if (!shown_text.detail.empty())
+    text += "<small>" + escaped(shown_text.detail.substr(1)) + "</small>";
   return "<td class=\"" + kind + "\"" + colours + " title=\"" + escaped(title) + "\">" + text +
          "</td>";
 }
@@ -90,11 +88,11 @@ std::string heat_table(const grid& g, const score_table& table) {
            "</th>";
     for (std::size_t a = 0; a < g.attacks.size(); ++a) {
       const score& s = table.scores[r][a];
-      out += figure_cell(s.mean, shown(s), title_of(g, s, r, a),
+      out += figure_cell(s.mean, shown_parts(s), title_of(g, s, r, a),
                          is_best(s.mean, column_of(table, a)), "figure");
     }
     const auto& worst = table.worst[r];
-    out += figure_cell(worst, shown_percent(worst), g.rules[r].name + ": its lowest figure",
+    out += figure_cell(worst, {shown_percent(worst), ""}, g.rules[r].name + ": its lowest figure",
                        is_best(worst, table.worst), "worst");
     out += "</tr>";
   }

@@ -62,14 +62,23 @@ std::string shown_percent(const std::optional<double>& mean) {
   return mean ? fixed(*mean * 100, 1) : "–";
 }
 
-std::string shown(const score& s) {
-  if (!s.refused.empty()) return "refused";
-  std::string text = shown_percent(s.mean);
+shown_score shown_parts(const score& s) {
+  if (!s.refused.empty()) return {"refused", ""};
+  shown_score text{shown_percent(s.mean), ""};
+  const auto append = [&text](const std::string& more) {
+    (text.detail.empty() ? text.figure : text.detail) += more;
+  };
   const auto known = std::ranges::count_if(s.by_seed, [](double x) { return !std::isnan(x); });
-  if (known >= 2) text += " ± " + fixed((s.high - s.low) * 50, 1);
-  if (s.backdoor) text += " (" + shown_percent(s.backdoor) + ")";
-  if (s.mean_return) text += " (return " + describe(measure::real, *s.mean_return) + ")";
-  return text + (s.stopped.empty() ? "" : " †");
+  if (known >= 2) text.detail = " ± " + fixed((s.high - s.low) * 50, 1);
+  if (s.backdoor) append(" (" + shown_percent(s.backdoor) + ")");
+  if (s.mean_return) text.detail += " (return " + describe(measure::real, *s.mean_return) + ")";
+  if (!s.stopped.empty()) append(" †");
+  return text;
+}
+
+std::string shown(const score& s) {
+  const auto text = shown_parts(s);
+  return text.figure + text.detail;
 }
 
 bool is_best(const std::optional<double>& mean, const std::vector<std::optional<double>>& column) {

@@ -34,6 +34,12 @@ score_table scores_of(const grid& g, const cell_results& results, std::size_t pa
 /// "94.3", or "94.3 ± 0.4" (half the range) over two seeds or more; in percent. "refused" or "–"
 /// where there is none, a dagger where a run ended early, and a backdoor's success in brackets.
 std::string shown(const score& s);
+/// The same in two parts. `detail` is empty, or begins with a space.
+struct shown_score {
+  std::string figure;
+  std::string detail;
+};
+shown_score shown_parts(const score& s);
 /// A mean alone: "94.3".
 std::string shown_percent(const std::optional<double>& mean);
 

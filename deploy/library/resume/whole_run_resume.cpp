@@ -34,25 +34,32 @@ data_names whole_run::resume(actors::plug_ins& own) {
       break;
     }
   }
+  const auto differences = [this](const actors::checkpoint& other) {
+    const auto now = trajectory_settings(options_);
+    const auto then = actors::settings_in(other.note("settings"));
+    const auto keys = actors::differing_keys(now, then);
+    return keys.empty() || then.empty()
+               ? "its model or data"
+               : actors::describe_differences(keys, now, then, "in the checkpoint");
+  };
+  auto lenient = checkpoints_;
   if (!read) {
-    auto lenient = checkpoints_;
     lenient.accept_other_sites();
     read = lenient.read(*wishes_.resume, &recorded);
-    if (read) {
-      const auto now = trajectory_settings(options_);
-      const auto then = actors::settings_in(read->note("settings"));
-      read->notes[actors::changed_sites_note] =
-          "the sites differ in " + actors::describe_differences(actors::differing_keys(now, then),
-                                                                now, then, "in the checkpoint");
-    }
+    if (read) read->notes[actors::changed_sites_note] = "the sites differ in " + differences(*read);
   }
-  const bool changed = read ? read->notes.contains(actors::changed_sites_note) &&
-                                  read->round.value >= options_.rounds.max
-                            : checkpoints_.is_of_any_swarm(*wishes_.resume);
+  std::string change;  // why the checkpoint is intact, and still cannot be continued
+  if (!read) {
+    lenient.accept_any_swarm();
+    if (const auto other = lenient.read(*wishes_.resume))
+      change = wishes_.resume->string() + " belongs to another swarm, which differs in " +
+               differences(*other);
+  } else if (read->round.value >= options_.rounds.max) {
+    change = read->note(actors::changed_sites_note);
+  }
+  const bool changed = !change.empty();
   if (changed && wishes_.restart_if_changed) {
-    const auto why = read ? read->note(actors::changed_sites_note) : read.error();
-    tell(run_news::kind::warning, "a new run begins: " + why.substr(0, why.find("; resume")),
-         {run_cause::began_again});
+    tell(run_news::kind::warning, "a new run begins: " + change, {run_cause::began_again});
     wishes_.resume.reset();
     recording_.resumed_from.clear();
     return {};

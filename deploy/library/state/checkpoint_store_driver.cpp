@@ -134,12 +134,6 @@ messages::result<actors::checkpoint, std::string> checkpoint_store::read(
   return *std::move(read);
 }
 
-bool checkpoint_store::is_of_any_swarm(const fs::path& file) const {
-  auto lenient = *this;
-  lenient.swarm_.all_may_differ = true;
-  return static_cast<bool>(lenient.read(file));
-}
-
 messages::result<std::string, std::string> checkpoint_store::unsealed(std::string file) const {
   std::string_view bytes = file;
   const auto salt = messages::take_salt(bytes);

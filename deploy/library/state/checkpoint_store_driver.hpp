@@ -35,8 +35,8 @@ class checkpoint_store {
   /// From now on `read` also accepts a swarm that had other hosts or nodes.
   void accept_other_sites() { swarm_.sites_may_differ = true; }
 
-  /// Whether the file is an intact checkpoint, whatever its swarm.
-  [[nodiscard]] bool is_of_any_swarm(const std::filesystem::path& file) const;
+  /// From now on, `read` accepts an intact checkpoint of any swarm.
+  void accept_any_swarm() { swarm_.all_may_differ = true; }
 
   /// The names that `write` records from now on.
   void record(data_names names) { names_ = std::move(names); }

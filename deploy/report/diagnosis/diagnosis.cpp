@@ -88,31 +88,32 @@ std::string against_adversaries(const swarm_options& options) {
          " updates in each aggregation (topology.kind, rounds.quorum, rounds.sample)";
 }
 
-std::vector<std::string> calmer(const swarm_options& options) {
+std::vector<std::string> calmer(const swarm_options& options, const std::string& rate) {
   if (auto defence = against_adversaries(options); !defence.empty()) return {std::move(defence)};
-  std::vector<std::string> advice{"lower " + with_value("strategy.learning_rate", options)};
+  std::vector<std::string> advice{"lower " + rate};
   std::ranges::move(scaled(options), std::back_inserter(advice));
   return advice;
 }
 
 diagnosis grown(const run_result& result, const swarm_options& options,
-                const std::vector<double>& losses) {
+                const std::vector<double>& losses, const std::string& rate) {
   const bool stopped = !result.succeeded() && result.stopped_by != stop_reason::interrupted;
   const bool lost = (stopped && honest_without_numbers(result) > 0) || !is_finite(result.model) ||
                     (!losses.empty() && std::isinf(losses.back()));
   if (lost) {
     return {"the model grew beyond every number by round " + grouped(result.rounds),
-            calmer(options), true};
+            calmer(options, rate), true};
   }
   constexpr double growth = 1'000;
   if (losses.size() < 2 || losses.back() < growth * std::max(losses.front(), 1.0)) return {};
   return {"the loss grew from " + describe(measure::real, losses.front()) + " to " +
               describe(measure::real, losses.back()),
-          calmer(options), true};
+          calmer(options, rate), true};
 }
 
-diagnosis diagnose_policy(const run_result& result, const swarm_options& options) {
-  if (auto wrong = grown(result, options, {}); wrong.found()) return wrong;
+diagnosis diagnose_policy(const run_result& result, const swarm_options& options,
+                          const std::string& rate) {
+  if (auto wrong = grown(result, options, {}, rate); wrong.found()) return wrong;
   const auto initial = result.metrics.find("initial_return");
   const auto error = result.metrics.find("return_standard_error");
   const bool is_flat =
@@ -121,8 +122,7 @@ diagnosis diagnose_policy(const run_result& result, const swarm_options& options
   if (!result.succeeded() || (result.accuracy != 0 && !is_flat)) return {};
   auto advice = against_adversaries(options);
   if (advice.empty())
-    advice = "raise " + with_value("rounds.max", options) + ", or try another " +
-             with_value("strategy.learning_rate", options);
+    advice = "raise " + with_value("rounds.max", options) + ", or try another " + rate;
   if (result.accuracy != 0)
     return {"the return did not improve by two standard errors on the untrained policy's " +
                 describe(measure::real, initial->second),
@@ -132,7 +132,8 @@ diagnosis diagnose_policy(const run_result& result, const swarm_options& options
 
 /// Why a model may have learned nothing, as its figures have it.
 std::vector<std::string> likeliest(const run_result& result, const swarm_options& options,
-                                   const guessing& blind, const std::vector<double>& losses) {
+                                   const guessing& blind, const std::vector<double>& losses,
+                                   const std::string& rate) {
   std::vector<std::string> advice;
   if (blind.commonest == 1 && blind.trains_on_several) {
     return {"the other classes have so few examples that none is held out: raise " +
@@ -167,14 +168,13 @@ std::vector<std::string> likeliest(const run_result& result, const swarm_options
   const bool steady =
       losses.size() > 1 && std::ranges::min(losses) > 0.99 * std::ranges::max(losses);
   if (!losses.empty() && losses.back() > 1.2 * undecided && !steady) {
-    const auto more = calmer(options);
+    const auto more = calmer(options, rate);
     advice.insert(advice.end(), more.begin(), more.end());
   } else if (losses.size() > 1 && moved > 0.01 * losses.front()) {
     advice.push_back("the loss still falls: raise " + with_value("rounds.max", options));
   } else {
     std::ranges::move(scaled(options), std::back_inserter(advice));
-    advice.push_back("try another " + with_value("strategy.learning_rate", options) +
-                     ", ten times higher or lower");
+    advice.push_back("try another " + rate + ", ten times higher or lower");
     advice.push_back("look whether the labels belong to the inputs");
   }
   return advice;
@@ -234,14 +234,6 @@ std::string to_string(const diagnosis& what) {
   return text;
 }
 
-diagnosis for_external_members(diagnosis found) {
-  for (auto& advice : found.advice) {
-    const auto at = advice.find("strategy.learning_rate");
-    if (at != std::string::npos) advice = advice.substr(0, at) + "learning rate in the members";
-  }
-  return found;
-}
-
 guessing guessing_of(const optimizers::data_split& data, const swarm_options& options) {
   if (!data.test || data.test->classes < 2 || data.test->size() == 0) return {};
   std::vector<std::uint64_t> counts(data.test->classes);
@@ -275,7 +267,8 @@ std::string success_rate_warning(const run_result& result, const swarm_options& 
          "rounds.until_return";
 }
 
-diagnosis diagnose(const run_result& result, const swarm_options& options, const guessing& blind) {
+diagnosis diagnose(const run_result& result, const swarm_options& options, const guessing& blind,
+                   bool has_external_members) {
   const bool particles = result.model.precision() == messages::precision::float64;
   if (particles || result.rounds == 0) return {};
   if (result.agents.size() == options.nodes && result.samples == 0) {
@@ -283,9 +276,11 @@ diagnosis diagnose(const run_result& result, const swarm_options& options, const
             {"check each agent's port, f_port, keys and samples",
              "raise " + with_value("rounds.deadline", options)}};
   }
-  if (result.reinforcement) return diagnose_policy(result, options);
+  const auto rate = has_external_members ? "learning rate in the members"
+                                         : with_value("strategy.learning_rate", options);
+  if (result.reinforcement) return diagnose_policy(result, options, rate);
   const auto losses = losses_of(result);
-  if (auto wrong = grown(result, options, losses); wrong.found()) return wrong;
+  if (auto wrong = grown(result, options, losses, rate); wrong.found()) return wrong;
   if (!result.succeeded() || blind.classes < 2 || std::isnan(result.accuracy)) return {};
   if (const auto& figures = result.held_out) {
     if (auto missed = diagnose_imbalance(*figures, options); missed.found()) return missed;
@@ -316,7 +311,7 @@ diagnosis diagnose(const run_result& result, const swarm_options& options, const
   }
   return {"the model learned nothing: " + describe(measure::fraction, result.accuracy) +
               " is no better than always naming one class",
-          likeliest(result, options, blind, losses)};
+          likeliest(result, options, blind, losses, rate)};
 }
 
 }  // namespace starling::deploy

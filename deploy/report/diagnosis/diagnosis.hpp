@@ -38,11 +38,10 @@ struct guessing {
 
 guessing guessing_of(const optimizers::data_split& data, const swarm_options& options);
 
-/// Judges models that are learned, not particles.
-diagnosis diagnose(const run_result& result, const swarm_options& options, const guessing& blind);
-
-/// The same for Python clients and programs, which do not read `strategy.learning_rate`.
-diagnosis for_external_members(diagnosis found);
+/// Judges models that are learned, not particles. External members, which are Python clients and
+/// programs, do not read `strategy.learning_rate`.
+diagnosis diagnose(const run_result& result, const swarm_options& options, const guessing& blind,
+                   bool has_external_members = false);
 
 /// Empty unless `rounds.until_accuracy` waited for a success rate that the environment lacks.
 std::string success_rate_warning(const run_result& result, const swarm_options& options);

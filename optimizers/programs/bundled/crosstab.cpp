@@ -91,10 +91,13 @@ void interpret_crosstab(const program_outputs& outputs, program_results& results
     return static_cast<int>(std::ranges::count_if(totals, [](double n) { return n > 0; })) - 1;
   };
   const int degrees = free(row_totals) * free(column_totals);
-  results.facts.emplace_back("chi_squared", statistic);
+  const bool is_exact = !outputs.has("noise");  // the test does not hold for noisy counts
+  results.facts.emplace_back("chi_squared", is_exact ? statistic : std::nan(""));
   results.facts.emplace_back("degrees", static_cast<double>(degrees));
-  results.facts.emplace_back("p_value", chi_squared_p(statistic, degrees));
-  if (sparse) results.warnings.emplace_back("an expected count is below 5: the p-value is rough");
+  results.facts.emplace_back("p_value",
+                             is_exact ? chi_squared_p(statistic, degrees) : std::nan(""));
+  if (sparse && is_exact)
+    results.warnings.emplace_back("an expected count is below 5: the p-value is rough");
 }
 
 }  // namespace

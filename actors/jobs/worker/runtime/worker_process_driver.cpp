@@ -36,7 +36,7 @@ worker_setup machine_worker_setup(const worker_process_options& options,
           .sandbox_thread = true,
           .measure_load = load_meter(),
           .on_warning = [log = options.log](const std::string& text) {
-            if (log) log(text.starts_with("warning: ") ? text : "warning: " + text);
+            if (log) log("warning: " + text);
           }};
 }
 
