@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <fstream>
 
+#include <malloc.h>
+
 #include "actors/jobs/worker/runtime/remote_worker_driver.hpp"
 #include "deploy/server/federation/site/steward_driver.hpp"
 #include "messages/codec/decode.hpp"
@@ -231,6 +233,7 @@ site_event site::perform(const site_effect& task,
       const auto run = hosted(id.run);
       const std::shared_ptr<void> at_end(nullptr, [&](void*) {
         run->links_needed_until = transports::now() + std::chrono::seconds(run->stop ? 0 : 10);
+        ::malloc_trim(0);  // each task's thread leaves free memory in its arena
       });
       return run_host(run->task, *order, run->stop, on_progress);
     }
