@@ -1,3 +1,6 @@
+#include <cmath>
+#include <sstream>
+
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/resources/memory_needs.hpp"
 #include "actors/core/task/learning.hpp"
@@ -14,10 +17,28 @@ using messages::node_id;
 
 namespace {
 
+void check_space(const optimizers::search_space& box) {
+  if (box.low.empty() || box.low.size() != box.high.size()) {
+    throw invalid_swarm("objective", "the search space has " + std::to_string(box.low.size()) +
+                                         " lower and " + std::to_string(box.high.size()) +
+                                         " upper bounds (accepted: as many of each, at least one)");
+  }
+  for (std::size_t i = 0; i < box.dimension(); ++i) {
+    if (box.low[i] < box.high[i] && std::isfinite(box.high[i] - box.low[i])) continue;
+    std::ostringstream text;
+    text << "coordinate " << i << " of the search space is from " << box.low[i] << " to "
+         << box.high[i] << " (accepted: finite bounds, with low below high)";
+    throw invalid_swarm("objective", text.str());
+  }
+}
+
 /// What is minimised; also what is learned where that is a model's loss.
 /// Throws: invalid_swarm.
 std::shared_ptr<const optimizers::objective> objective_of(prepared& out, const plug_ins& own) {
-  if (own.objective) return own.objective;
+  if (own.objective) {
+    check_space(own.objective->space());
+    return own.objective;
+  }
   const auto& o = out.run.options;
   if (const auto* loss = std::get_if<objective::training_loss>(&o.objective)) {
     out.data = load_data(o, own);
