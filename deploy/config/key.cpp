@@ -136,7 +136,7 @@ std::vector<section> library_sections() {
       section{"evaluation", "How often and on how much data the model is evaluated."},
       section{"supervision", "Restarts of crashed nodes. Other nodes keep running."},
       section{"heartbeat", "Heartbeats between nodes."},
-      section{"radio", "Firmware agents at the leaves of the swarm, and their radio links."},
+      section{"radio", "Firmware agents, and their radio links."},
       section{"radio.mqtt", "How a gateway logs in to the MQTT broker of its agents."},
       section{"hosts", "The processes of a distributed swarm. `starling node` starts one host."},
       section{"program", "A federated program, which runs instead of a training."}};

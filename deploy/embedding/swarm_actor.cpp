@@ -7,6 +7,7 @@
 #include <caf/send.hpp>
 #include <caf/typed_response_promise.hpp>
 
+#include "actors/core/plan/worker_pool_actor.hpp"
 #include "deploy/embedding/session_driver.hpp"
 
 namespace starling {
@@ -117,15 +118,22 @@ class session_actor : public session_handle::base {
 
 swarm_actor spawn_training(const training& what, caf::actor_system& system,
                            std::vector<swarm_subscriber> subscribers) {
+  for (const auto& one : subscribers) {
+    if (one) deploy::require_reachable(one.address(), "subscriber");
+  }
   const auto session = std::make_shared<deploy::swarm_session>(what, &system);
+  // Not `caf::detached`: CAF 0.17 never ends while its registry holds such an actor.
+  const auto thread = std::make_shared<actors::worker_pool>(system, 1);
   const session_handle handle =
-      system.spawn<session_actor, caf::detached>(session, std::move(subscribers));
+      actors::spawn_on<session_actor>(system, thread, session, std::move(subscribers));
   // The run holds no strong reference, so the actor ends when the application drops it.
   const auto send = [address = handle.address()](auto message) {
     caf::anon_send(caf::actor_cast<caf::actor>(address), std::move(message));
   };
   session->observe([send](const round_report& report) { send(swarm_event::round_closed{report}); });
-  const auto run = [send](caf::blocking_actor*, const std::shared_ptr<deploy::swarm_session>& own) {
+  const auto run = [send, thread, address = handle.address()](
+                       caf::blocking_actor* self,
+                       const std::shared_ptr<deploy::swarm_session>& own) {
     try {
       send(swarm_event::finished{own->run()});
     } catch (const invalid_swarm& error) {
@@ -135,6 +143,8 @@ swarm_actor spawn_training(const training& what, caf::actor_system& system,
     } catch (...) {
       send(error_with("an exception of unknown type"));
     }
+    self->wait_for(address);
+    thread->stop();
   };
   system.spawn(run, session);  // without an argument, CAF 0.17 dereferences a null pointer
   return handle;

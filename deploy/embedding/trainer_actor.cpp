@@ -1,70 +1,137 @@
-#include <cmath>
+#include <deque>
 #include <stdexcept>
 #include <utility>
+#include <variant>
 
-#include <caf/scoped_actor.hpp>
+#include <caf/send.hpp>
 
+#include "actors/core/external/asynchronous_member_driver.hpp"
+#include "actors/core/supervisor/error_text_actor.hpp"
 #include "deploy/embedding/swarm_actor.hpp"
+
+namespace starling::deploy {
+
+/// A node's request for its trainer, and who gets the answer.
+struct trainer_call {
+  using member = actors::asynchronous_member;
+
+  round_model model;
+  std::variant<member::reply<member::fitted>, member::reply<optimizers::measurement>> done;
+};
+
+}  // namespace starling::deploy
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(starling::deploy::trainer_call)
 
 namespace starling {
 
 namespace {
 
-/// A node's strategy that asks an actor, and blocks one of the swarm's threads meanwhile.
-class actor_member final : public optimizers::external_member {
+using deploy::trainer_call;
+using trainer_link_handle = caf::typed_actor<caf::reacts_to<trainer_call>>;
+
+/// Sends a node's requests one at a time, and monitors the trainer. It lives in the trainer's actor
+/// system, because a trainer may keep a response promise for longer than the swarm's system exists.
+class trainer_link : public trainer_link_handle::base {
  public:
-  actor_member(trainer_actor trainer, messages::node_id node, messages::tensor model,
+  trainer_link(caf::actor_config& config, trainer_actor trainer, messages::node_id node,
                std::chrono::milliseconds timeout)
-      : trainer_(std::move(trainer)), node_(node), model_(std::move(model)), timeout_(timeout) {
-    if (!trainer_) throw std::invalid_argument("the node's trainer is a null handle");
+      : trainer_link_handle::base(config),
+        trainer_(std::move(trainer)),
+        node_(node),
+        timeout_(timeout) {}
+
+  behavior_type make_behavior() override {
+    monitor(trainer_);
+    set_down_handler([this](const caf::down_msg& down) {
+      ended_ = down.reason ? "it has exited: " + actors::error_text(system(), down.reason)
+                           : "it has exited";
+      fail_all();
+    });
+    return {[this](trainer_call& call) {
+      calls_.push_back(std::move(call));
+      if (!ended_.empty()) return fail_all();
+      if (calls_.size() == 1) send_first();
+    }};
   }
 
-  optimizers::proposal propose(messages::round_number round) override {
-    auto answer = ask<fit_result>(trainer_request::fit{node_, {round.value, model_}});
-    last_fit_ = std::move(answer.measured);
-    worked_ += last_fit_.examples;
-    const double loss = last_fit_.value_of("loss");
-    return {.parameters = std::move(answer.parameters),
-            .base = model_,
-            .samples = last_fit_.examples,
-            .score = std::isfinite(loss) ? loss : 0};
-  }
-  void adopt(const messages::combination& heard, messages::round_number /*round*/) override {
-    model_ = heard.parameters;
-  }
-  [[nodiscard]] optimizers::measurement measure(const messages::tensor& model,
-                                                messages::round_number round) const override {
-    return ask<optimizers::measurement>(trainer_request::evaluate{node_, {round.value, model}});
-  }
-  [[nodiscard]] optimizers::measurement last_fit() const override { return last_fit_; }
-  [[nodiscard]] messages::tensor parameters() const override { return model_; }
-  [[nodiscard]] messages::sample_count worked() const override { return worked_; }
-  bool exchange(optimizers::state& s) override {
-    s.exchange(model_.mutate());
-    s.exchange(worked_.value);
-    return true;
+  /// A timer or a promise may keep this object for long.
+  void on_exit() override {
+    for (auto& call : std::exchange(calls_, {})) {  // the monitor must not wait for them
+      if (call.done.index() == 1) std::get<1>(call.done)(optimizers::measurement{});
+    }
+    trainer_ = nullptr;
   }
 
  private:
-  template <class Answer, class Request>
-  Answer ask(Request request) const {
-    auto& system = trainer_.home_system();
-    const caf::scoped_actor self(system);
-    Answer answer;
-    caf::error failure;
-    self->request(trainer_, timeout_, std::move(request))
-        .receive([&](Answer& given) { answer = std::move(given); },
-                 [&](caf::error& error) { failure = std::move(error); });
-    if (failure) throw std::runtime_error("the trainer has failed: " + system.render(failure));
-    return answer;
+  void send_first() {
+    if (calls_.empty()) return;
+    auto model = std::move(calls_.front().model);
+    const auto on_error = [this](const caf::error& error) {
+      if (calls_.empty()) return;
+      fail_first(actors::error_text(system(), error));
+      send_first();
+    };
+    if (calls_.front().done.index() == 0) {
+      request(trainer_, timeout_, trainer_request::fit{node_, std::move(model)})
+          .then(
+              [this](const fit_result& given) {
+                deliver(trainer_call::member::fitted{given.parameters, given.measured});
+              },
+              on_error);
+    } else {
+      request(trainer_, timeout_, trainer_request::evaluate{node_, std::move(model)})
+          .then([this](const optimizers::measurement& given) { deliver(given); }, on_error);
+    }
+  }
+
+  template <class Answer>
+  void deliver(Answer given) {
+    if (calls_.empty()) return;
+    std::get<trainer_call::member::reply<Answer>>(calls_.front().done)(std::move(given));
+    calls_.pop_front();
+    send_first();
+  }
+  void fail_first(const std::string& why) {
+    std::visit([&why](auto& done) { done(messages::failure{why}); }, calls_.front().done);
+    calls_.pop_front();
+  }
+  void fail_all() {
+    while (!calls_.empty()) fail_first(ended_);
   }
 
   trainer_actor trainer_;
   messages::node_id node_;
-  messages::tensor model_;
   std::chrono::milliseconds timeout_;
-  optimizers::measurement last_fit_;
-  messages::sample_count worked_;
+  std::deque<trainer_call> calls_;  ///< The first has been sent.
+  std::string ended_;               ///< Why the trainer is gone; empty while it is not.
+};
+
+/// A node's strategy that asks an actor.
+class actor_member final : public actors::asynchronous_member {
+ public:
+  actor_member(const trainer_actor& trainer, messages::node_id node, messages::tensor model,
+               std::chrono::milliseconds timeout)
+      : asynchronous_member(std::move(model)) {
+    if (!trainer) throw std::invalid_argument("the node's trainer is a null handle");
+    deploy::require_reachable(trainer.address(), "trainer");
+    link_ = trainer.home_system().spawn<trainer_link, caf::lazy_init>(trainer, node, timeout);
+  }
+  ~actor_member() override { caf::anon_send_exit(link_, caf::exit_reason::user_shutdown); }
+  actor_member(const actor_member&) = delete;
+  actor_member& operator=(const actor_member&) = delete;
+
+  void request_fit(messages::round_number round, const messages::tensor& model,
+                   reply<fitted> done) const override {
+    caf::anon_send(link_, trainer_call{{round.value, model}, std::move(done)});
+  }
+  void request_evaluation(messages::round_number round, const messages::tensor& model,
+                          reply<optimizers::measurement> done) const override {
+    caf::anon_send(link_, trainer_call{{round.value, model}, std::move(done)});
+  }
+
+ private:
+  trainer_link_handle link_;
 };
 
 }  // namespace

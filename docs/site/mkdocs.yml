@@ -280,5 +280,6 @@ nav:
           - docs/decisions/0044-an-agent-is-its-folder.md
           - docs/decisions/0045-no-limits-on-files-and-folders.md
           - docs/decisions/0046-runs-report-events.md
+          - docs/decisions/0047-nodes-delegate-their-work.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

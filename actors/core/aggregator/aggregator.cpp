@@ -343,7 +343,7 @@ void aggregator::report(std::size_t accepted, double score, effects& out, std::s
   save_into(r);
   if (!parent_ && plan_->evaluated(number_) && !model_.empty()) {
     r.model = plan_->model_in(model_);
-    if (plan_->external) plan_->external->evaluate_all(*plan_, r.model, number_);
+    if (plan_->external) plan_->external->evaluate_all(*plan_, r.model, number_, id_);
     if (plan_->best_wins()) {
       r.evaluated = accepted > 0;
       r.loss = score;

@@ -295,7 +295,6 @@ void reject_exchange(rejection_rows& rows) {
 }
 
 void reject_agents(rejection_rows& rows) {
-  rows.push_back({peers, agents, "agents are leaves", "use a star or a hierarchy"});
   rows.push_back(
       {{"rounds.deadline: 0s", [](facts f) { return f.options.rounds.deadline.count() == 0; }},
        agents,

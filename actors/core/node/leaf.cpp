@@ -98,16 +98,14 @@ void leaf::forget_round() {
 }
 
 void leaf::wake(time_point now, effects& out) {
-  if (firmware() != nullptr && firmware()->step(now - plan_->start) && telling_ == telling::awaited)
-    begin_work(now, out);
+  if (has_worker_answered(now)) begin_work(now, out);
   work_ahead();
   go_on(now, out);
   beat(now, out);
 }
 
 std::optional<time_point> leaf::next_deadline() const {
-  const auto due = firmware() != nullptr ? firmware()->next_deadline() : std::nullopt;
-  return due ? messages::earlier(timers_.next(), plan_->start + *due) : timers_.next();
+  return next_own_deadline();
 }
 
 void leaf::hear_start(const messages::start_round& s, time_point now, effects& out) {
@@ -117,15 +115,18 @@ void leaf::hear_start(const messages::start_round& s, time_point now, effects& o
     return;
   }
   if (asynchronous() && unsent()) return;  // called again for being slow
+  // Firmware answers within the round, if only with the model as it is.
+  const bool works =
+      telling_ == telling::working || (telling_ == telling::delegated && !has_firmware());
   // The rounds take it for silent, and wait for it again once its update arrives, however late.
-  if (telling_ == telling::working && s.round.value <= plan_->last_round() &&
+  if (works && s.round.value <= plan_->last_round() &&
       plan_->options.rounds.spares_silent_senders() &&
       plan_->live.rules->at(s.round)->byzantine(plan_->graph->nodes()) > 0) {
     return;
   }
   const auto roster = plan_->roster();
   if (roster.away(id_, s.round)) return;
-  const bool waits = telling_ == telling::awaited;
+  const bool waits = telling_ == telling::awaited || telling_ == telling::delegated;
   if (s.round == number_ && (waits || mine_.round == number_)) {
     const bool told = telling_ == telling::told && roster.drawn(id_, number_);
     if (told) send_update(out);  // the first answer was lost
@@ -138,17 +139,14 @@ void leaf::hear_start(const messages::start_round& s, time_point now, effects& o
   const bool fragment = parts.is_fragment(*model, before);
   if (fragment && number_ != before) return;  // it lacks the others; the next call has them all
   // A straggler may be called again before it ever sends an update.
-  if (telling_ == telling::working || telling_ == telling::conspired) write_down(out);
+  if (works || telling_ == telling::conspired) write_down(out);
   if (bucket_) bucket_->end();
   renew(s.round);
   adopt(fragment ? parts.with(strategy_->parameters(), *model, before) : *model, before, out);
   if (s.round.value > plan_->last_round()) return timers_.stop_all();
   enter(s.round);
   mine_.parameters = {};  // only peers are asked for an earlier one
-  if (firmware() != nullptr) {
-    telling_ = telling::awaited;
-    return firmware()->call(number_, strategy_->parameters(), now - plan_->start);
-  }
+  if ((has_firmware() || roster.drawn(id_, number_)) && delegate(now)) return;
   if (begin_work(now, out)) save_if_resting(out);
 }
 
@@ -204,11 +202,6 @@ void leaf::write_down(effects& out) {
 void leaf::exchange(archive& a) {
   participant::exchange(a);
   if (bucket_) bucket_->exchange(a);
-}
-
-remote_worker* leaf::firmware() const {
-  return id_.value < plan_->agents.size() ? modules().as_worker(plan_->agents[id_.value].get())
-                                          : nullptr;
 }
 
 }  // namespace starling::actors

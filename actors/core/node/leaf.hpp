@@ -4,7 +4,6 @@
 
 #include "actors/core/node/participant.hpp"
 #include "actors/core/plan/mask_stages.hpp"
-#include "actors/core/plan/remote_worker.hpp"
 
 namespace starling::actors {
 
@@ -40,9 +39,6 @@ class leaf final : public participant {
   void write_down(effects& out);
   void rest(messages::round_number r);
   void forget_round();
-
-  /// Null unless firmware does its work.
-  [[nodiscard]] remote_worker* firmware() const;
 
   messages::node_id parent_;
   std::unique_ptr<leaf_mask_stage> bucket_;  ///< Null without secure aggregation.

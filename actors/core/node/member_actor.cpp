@@ -208,7 +208,7 @@ const link_handle& member_actor<Core>::link(std::size_t slot) {
   auto& handle = links_[slot];
   if (!handle) {
     auto behaviour = wires_->links ? wires_->links(id_, slot) : nullptr;
-    handle = this->template spawn<link_actor, caf::lazy_init>(std::move(behaviour), wires_);
+    handle = spawn_on<link_actor>(*this, wires_->shared->live.pool, std::move(behaviour), wires_);
   }
   return handle;
 }

@@ -80,6 +80,7 @@ void node::hear(const forgery& what, time_point now, effects& out) {
 }
 
 void node::wake(time_point now, effects& out) {
+  if (has_worker_answered(now) && begin_work(now, out)) offer_own(now);
   work_ahead();
   if (state_ == state::ready) begin(round_number{number_.value + 1}, now, out);
   progress(now, out);
@@ -87,7 +88,7 @@ void node::wake(time_point now, effects& out) {
 }
 
 std::optional<time_point> node::next_deadline() const {
-  auto first = timers_.next();
+  auto first = next_own_deadline();
   if (state_ == state::collecting && !unsent())
     first = messages::earlier(first, summing() ? bucket_->next_deadline() : round_.next_deadline());
   if (state_ == state::gathering) first = messages::earlier(first, shards_->next_deadline());
@@ -97,6 +98,7 @@ std::optional<time_point> node::next_deadline() const {
 
 void node::begin(round_number r, time_point now, effects& out) {
   if (shards_) shards_->abandon(out);
+  if (telling_ == telling::delegated) telling_ = telling::withheld;  // decided without it
   if (r.value > plan_->last_round()) return finish();
   STARLING_ASSERT(state_ != state::finished, "a node that has finished begins a round");
   if (bucket_) bucket_->enter(r);
@@ -122,19 +124,25 @@ void node::begin(round_number r, time_point now, effects& out) {
       plan_->dimension != 0 ? plan_->fragments().size(r) : strategy_->parameters().size();
   if (pace_ == pace::waits) pace_ = --waits_left_ == 0 ? pace::in_step : pace::behind;
   if (pace_ == pace::behind) skip_work(out);
-  const bool proposed = pace_ == pace::behind || begin_work(now, out);
+  const bool proposed =
+      pace_ == pace::behind || (!(roster.drawn(id_, r) && delegate(now)) && begin_work(now, out));
   if (shards_) open_exchange(d, out);
   auto senders = expected(r);
   // With shards, the model of a node that is not sampled is not used, so it is no part of a quorum.
-  const bool unused = sharded() && !roster.drawn(id_, r);
-  if (unused) std::erase(senders, id_);
+  if (sharded() && !roster.drawn(id_, r)) std::erase(senders, id_);
   round_.open(r, std::move(senders), sharded() ? 1 : d, now);
-  const bool masked = bucket_ && roster.drawn(id_, r);
-  if (proposed && roster.active(id_, r) && !masked && !unused) offer(id_, mine_, now);
+  if (proposed) offer_own(now);
   const auto due = asynchronous() ? early_.take_all() : early_.take(r);
   for (const auto& e : due) offer(e.from, e.update, now);
   if (!shards_) return;
   for (const auto& message : shards_->early().take(r)) hear_shards(message, r, now, out);
+}
+
+void node::offer_own(time_point now) {
+  const auto roster = plan_->roster();
+  if (!roster.active(id_, number_)) return;
+  const bool is_masked_or_unused = roster.drawn(id_, number_) ? bucket_ != nullptr : sharded();
+  if (!is_masked_or_unused) offer(id_, mine_, now);
 }
 
 void node::finish() {

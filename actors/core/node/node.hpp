@@ -71,6 +71,7 @@ class node final : public participant {
 
   // A round: node.cpp.
   void begin(messages::round_number r, messages::time_point now, effects& out);
+  void offer_own(messages::time_point now);
   void finish();
   void tell(effects& out) override;
   void progress(messages::time_point now, effects& out);

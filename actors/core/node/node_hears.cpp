@@ -41,7 +41,7 @@ void node::hear_request(node_id from, round_number wanted, effects& out) {
     wanted_ = std::max(wanted_, wanted);
   }
   if (hand_over_again(from, wanted, out)) return;
-  if (mine_.parameters.empty() || state_ == state::away) return;
+  if ((mine_.parameters.empty() && telling_ != telling::delegated) || state_ == state::away) return;
   if (previous_.round == wanted && !previous_.parameters.empty()) {
     send(from, previous_, out);
   } else if (mine_.round >= wanted && telling_ == telling::told &&

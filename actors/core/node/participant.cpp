@@ -9,6 +9,7 @@
 
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/external/work_tracker.hpp"
+#include "actors/core/plan/registry.hpp"
 
 namespace starling::actors {
 
@@ -76,6 +77,31 @@ bool participant::begin_work(time_point now, effects& out) {
   if (comes) unpack();
   work_or_rest(out);
   return true;
+}
+
+std::shared_ptr<remote_worker> participant::worker() const {
+  if (!has_firmware()) return plan_->external ? plan_->external->worker_of(id_) : nullptr;
+  const auto& board = plan_->agents[id_.value];
+  return {board, modules().as_worker(board.get())};
+}
+
+bool participant::delegate(time_point now) {
+  const auto remote = worker();
+  if (!remote) return false;
+  replace_mine({number_, adopted_, {}, mine_.score, {}});
+  telling_ = telling::delegated;
+  remote->call(number_, strategy_->parameters(), now - plan_->start);
+  return true;
+}
+
+bool participant::has_worker_answered(time_point now) {
+  const auto remote = worker();
+  return remote && remote->step(now - plan_->start) && telling_ == telling::delegated;
+}
+
+std::optional<time_point> participant::next_own_deadline() const {
+  const auto due = has_firmware() ? worker()->next_deadline() : std::nullopt;
+  return due ? messages::earlier(timers_.next(), plan_->start + *due) : timers_.next();
 }
 
 void participant::work_ahead() {
@@ -146,7 +172,8 @@ void participant::work(effects& out) {
 
 /// Of a round whose proposal nobody was told, nobody is told later either.
 void participant::replace_mine(messages::model_update next) {
-  previous_ = telling_ == telling::told ? std::move(mine_) : messages::model_update{};
+  if (telling_ != telling::delegated)
+    previous_ = telling_ == telling::told ? std::move(mine_) : messages::model_update{};
   mine_ = std::move(next);
 }
 

@@ -9,6 +9,7 @@
 
 #include "actors/core/plan/mask_stages.hpp"
 #include "actors/core/plan/plan.hpp"
+#include "actors/core/plan/remote_worker.hpp"
 #include "actors/core/plan/round_roster.hpp"
 #include "actors/core/reports/effects.hpp"
 #include "messages/types/timer_table.hpp"
@@ -32,8 +33,9 @@ class participant {
     told,       ///< All who hear it have been told; or there is none this round.
     working,    ///< Waits for the emulated work to end.
     conspired,  ///< Held back until the conspiracy has forged it.
-    awaited,    ///< The particle that is to make it is on its way here, or an agent's update.
+    awaited,    ///< The particle that is to make it is on its way here.
     withheld,   ///< Nobody is told, not even when asked.
+    delegated,  ///< A firmware agent or a trainer actor is making it.
   };
   enum class timer : unsigned char {
     work,     ///< The emulated work ends.
@@ -59,6 +61,12 @@ class participant {
   void enter(messages::round_number r);
   /// Begins to work. False: the particle that is to do it is still on its way here.
   bool begin_work(messages::time_point now, effects& out);
+  /// Before that: asks the remote worker for the proposal. False: there is none, so work begins.
+  bool delegate(messages::time_point now);
+  /// Lets the remote worker go on. True: it has answered, so work can begin without waiting.
+  bool has_worker_answered(messages::time_point now);
+  [[nodiscard]] std::optional<messages::time_point> next_own_deadline() const;
+  [[nodiscard]] bool has_firmware() const { return id_.value < plan_->agents.size(); }
   /// Instead: tells the model that it has, with no examples behind it.
   void skip_work(effects& out);
   /// Where work overlaps the exchange: does it, now that the proposal has left.
@@ -94,7 +102,7 @@ class participant {
   [[nodiscard]] messages::duration patience() const;
   [[nodiscard]] bool unsent() const {
     return telling_ == telling::working || telling_ == telling::conspired ||
-           telling_ == telling::awaited;
+           telling_ == telling::awaited || telling_ == telling::delegated;
   }
   [[nodiscard]] bool asynchronous() const {
     return plan_->options.rounds.mode == round_mode::asynchronous;
@@ -115,6 +123,8 @@ class participant {
   std::vector<refused_proposal> refused_;
 
  private:
+  /// Null unless firmware or a trainer actor does its work.
+  [[nodiscard]] std::shared_ptr<remote_worker> worker() const;
   void work_or_rest(effects& out);
   void stand_still();
   void work(effects& out);

@@ -45,6 +45,11 @@ void worker_pool::exec_later(caf::resumable* job) {
   system().scheduler().enqueue(job);
 }
 
+void worker_pool::direct_entry::exec_later(caf::resumable* job) {
+  // The job comes with a reference, and the pool takes one of its own.
+  pool.adopt(*job, this) ? intrusive_ptr_release(job) : pool.exec_later(job);
+}
+
 void worker_pool::work() {
   constexpr std::size_t messages_per_turn = 4;  // asynchronous nodes must let others have a turn
   for (;;) {

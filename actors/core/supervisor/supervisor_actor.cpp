@@ -4,6 +4,7 @@
 
 #include "actors/core/node/member_actor.hpp"
 #include "actors/core/plan/run_clock_actor.hpp"
+#include "actors/core/supervisor/error_text_actor.hpp"
 #include "optimizers/core/machine/memory.hpp"
 
 namespace starling::actors {
@@ -25,11 +26,12 @@ void extend_heap_before(std::uint32_t member) {
 }  // namespace
 
 supervisor_actor::supervisor_actor(caf::actor_config& config, std::shared_ptr<const wiring> wires,
-                                   std::function<void()> on_spawned)
+                                   std::function<void()> on_spawned, crash_callback on_crash)
     : supervisor_handle::base(config),
       wires_(std::move(wires)),
       policy_(wires_->shared->options.supervision),
-      on_spawned_(std::move(on_spawned)) {
+      on_spawned_(std::move(on_spawned)),
+      on_crash_(std::move(on_crash)) {
   set_down_handler([this](const caf::down_msg& what) { crashed(what); });
 }
 
@@ -85,13 +87,16 @@ member_handle supervisor_actor::spawn_member(node_id id, std::size_t incarnation
   const auto& shared = wires_->shared;
   if (shared->program) {
     program_core core(shared->program->make_member(id, shared, incarnation));
-    handle = spawn<part_actor, caf::lazy_init>(std::move(core), id, wires_);
+    handle = spawn_on<part_actor>(*this, shared->live.pool, std::move(core), id, wires_);
   } else if (id.value >= shared->graph->nodes()) {
-    handle = spawn<aggregator_actor, caf::lazy_init>(aggregator(id, shared), id, wires_);
+    handle =
+        spawn_on<aggregator_actor>(*this, shared->live.pool, aggregator(id, shared), id, wires_);
   } else if (shared->graph->parent(id)) {
-    handle = spawn<leaf_actor, caf::lazy_init>(leaf(id, shared, incarnation), id, wires_);
+    handle =
+        spawn_on<leaf_actor>(*this, shared->live.pool, leaf(id, shared, incarnation), id, wires_);
   } else {
-    handle = spawn<node_actor, caf::lazy_init>(actors::node(id, shared, incarnation), id, wires_);
+    handle = spawn_on<node_actor>(*this, shared->live.pool, actors::node(id, shared, incarnation),
+                                  id, wires_);
   }
   monitor(handle);
   return handle;
@@ -108,9 +113,10 @@ void supervisor_actor::crashed(const caf::down_msg& what) {
     const node_id id{i};
     const auto handle = wires_->members->find(id);
     if (!handle || handle.address() != what.source) continue;
-    const auto why = system().render(what.reason);
+    const auto why = error_text(system(), what.reason);
     if (wires_->conspiracy) send(wires_->conspiracy, member_lost{id});
     if (policy_.crashed(id, clock().now())) {
+      if (on_crash_) on_crash_(id, why);
       wires_->shared->counters->restarts.fetch_add(1, std::memory_order_relaxed);
       const auto next = spawn_member(id, policy_.crashes(id));
       wires_->members->replace(id, next);

@@ -14,9 +14,12 @@ namespace starling::actors {
 /// Spawns every member of a swarm, watches them, and restarts those that crash.
 class supervisor_actor : public supervisor_handle::base {
  public:
+  /// Called with the cause, before a member is restarted.
+  using crash_callback = std::function<void(messages::node_id, const std::string&)>;
+
   /// `on_spawned` is called once, when all members exist and none has begun; may be empty.
   supervisor_actor(caf::actor_config& config, std::shared_ptr<const wiring> wires,
-                   std::function<void()> on_spawned);
+                   std::function<void()> on_spawned, crash_callback on_crash = {});
 
   behavior_type make_behavior() override;
   caf::resumable::resume_result resume(caf::execution_unit* worker,
@@ -35,6 +38,7 @@ class supervisor_actor : public supervisor_handle::base {
   std::shared_ptr<const wiring> wires_;
   restart_policy policy_;
   std::function<void()> on_spawned_;
+  crash_callback on_crash_;
 };
 
 }  // namespace starling::actors

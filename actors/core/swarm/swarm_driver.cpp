@@ -18,6 +18,7 @@
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/plan/run_clock_actor.hpp"
 #include "actors/core/reports/program_run.hpp"
+#include "actors/core/supervisor/crash_log.hpp"
 #include "actors/core/supervisor/supervisor_actor.hpp"
 #include "actors/core/swarm/growth.hpp"
 #include "actors/core/swarm/monitor/monitor_actor.hpp"
@@ -186,11 +187,30 @@ bool collect_legacies(const plan& ended) {
   return true;
 }
 
+/// In a system of the run's own it begins at once, as traces on virtual time have it.
+template <class Actor, class... Arguments>
+auto spawn_for(caf::actor_system& system, const plan& run, Arguments&&... arguments) {
+  if (!run.live.pool) return system.spawn<Actor>(std::forward<Arguments>(arguments)...);
+  return spawn_on<Actor>(system, run.live.pool, std::forward<Arguments>(arguments)...);
+}
+
+void connect_external_members(const wiring& wires, const run_settings& settings) {
+  if (!wires.shared->external) return;
+  external_members::wake_callback wake;
+  if (!settings.virtual_time) {
+    wake = [members = wires.members,
+            monitor = wires.monitor](std::optional<messages::node_id> whom) {
+      whom ? caf::anon_send(members->find(*whom), wake_up{}) : caf::anon_send(monitor, wake_up{});
+    };
+  }
+  wires.shared->external->connect_actors(std::move(wake), settings.interrupt);
+}
+
 /// The result; or the plan that has ended, where its successor goes on.
 using stage_end = std::variant<run_result, std::shared_ptr<const plan>>;
 
 stage_end run_actors(plan description, const run_settings& settings,
-                     steady_clock::time_point wall_start) {
+                     steady_clock::time_point wall_start, crash_log& crashes) {
   std::optional<virtual_run> simulated;
   if (settings.virtual_time) simulated.emplace(description, settings);
   const system_of_run runtime(description, settings);
@@ -212,23 +232,31 @@ stage_end run_actors(plan description, const run_settings& settings,
     };
   }
   wires->monitor =
-      system.spawn<monitor_actor>(shared, std::move(on_round), std::move(on_refusal),
-                                  simulated ? simulated->on_checkpoint() : settings.on_checkpoint,
-                                  std::move(promise), wires->batches, std::move(to_hosts));
+      spawn_for<monitor_actor>(system, *shared, shared, std::move(on_round), std::move(on_refusal),
+                               simulated ? simulated->on_checkpoint() : settings.on_checkpoint,
+                               std::move(promise), wires->batches, std::move(to_hosts));
   if (shared->eavesdropper) {
-    wires->conspiracy = system.spawn<conspiracy_actor>(shared, wires->members, wires->monitor);
+    wires->conspiracy =
+        spawn_for<conspiracy_actor>(system, *shared, shared, wires->members, wires->monitor);
   }
+  connect_external_members(*wires, settings);
+  const auto end_actors = [&](const supervisor_handle& supervisor) {
+    if (shared->external) shared->external->disconnect_actors();
+    take_down(system, *wires, supervisor, settings.virtual_time);
+  };
   std::promise<void> spawned;
-  const supervisor_handle supervisor =
-      system.spawn<supervisor_actor>(std::shared_ptr<const wiring>(wires), [&] {
+  const supervisor_handle supervisor = spawn_for<supervisor_actor>(
+      system, *shared, std::shared_ptr<const wiring>(wires),
+      [&] {
         if (settings.on_spawned) settings.on_spawned();
         spawned.set_value();
-      });
+      },
+      [&crashes](messages::node_id member, const std::string& why) { crashes.add(member, why); });
   caf::anon_send(supervisor, spawn_swarm{});
   if (settings.host) {
     spawned.get_future().wait();  // nobody may be missing when the others' first letters come
     hosts = modules().connect_hosts({system, wires, supervisor}, settings);
-    open(*hosts, [&] { take_down(system, *wires, supervisor, settings.virtual_time); });
+    open(*hosts, [&] { end_actors(supervisor); });
   } else if (!simulated) {
     caf::anon_send(supervisor, start_swarm{});
   }
@@ -244,16 +272,17 @@ stage_end run_actors(plan description, const run_settings& settings,
     modules().after_run(*shared, result);
   } catch (...) {
     if (hosts) hosts->dismiss();
-    take_down(system, *wires, supervisor, settings.virtual_time);
+    end_actors(supervisor);
     throw;
   }
   if (collect_legacies(*shared)) {
-    take_down(system, *wires, supervisor, settings.virtual_time);
+    end_actors(supervisor);
     return shared;
   }
   if (hosts) hosts->leave(result);
   take_measures(result, *shared, wall_start);
-  take_down(system, *wires, supervisor, settings.virtual_time);
+  end_actors(supervisor);
+  crashes.explain(result, *shared);
   conclude(result, *shared, settings, hosts.get());
   return result;
 }
@@ -291,7 +320,7 @@ void share_threads(plan& run, std::size_t threads) {
 }
 
 stage_end run_stage(plan description, const run_settings& settings,
-                    steady_clock::time_point wall_start) {
+                    steady_clock::time_point wall_start, crash_log& crashes) {
   if (settings.virtual_time) let_work_take_time(description);
   modules().before_run(description, settings);
   const auto threads = description.options.aggregation.threads;
@@ -302,7 +331,7 @@ stage_end run_stage(plan description, const run_settings& settings,
   if (description.external) {
     description.external->begin(settings.virtual_time ? 1 : threads_of(settings), description.work);
   }
-  return run_actors(std::move(description), with_topics, wall_start);
+  return run_actors(std::move(description), with_topics, wall_start, crashes);
 }
 
 }  // namespace
@@ -317,8 +346,8 @@ run_result run_in_process(plan description, const run_settings& settings) {
       settings.on_model(round, model);
     };
   }
-  for (;;) {
-    auto end = run_stage(std::move(description), settings, wall_start);
+  for (crash_log crashes;;) {
+    auto end = run_stage(std::move(description), settings, wall_start, crashes);
     if (auto* result = std::get_if<run_result>(&end)) return std::move(*result);
     const plan& ended = *std::get<std::shared_ptr<const plan>>(end);
     auto& successor = *ended.live.gate->successor();

@@ -8,6 +8,7 @@
 #include <caf/send.hpp>
 
 #include "actors/core/link/link_actor.hpp"
+#include "actors/core/plan/worker_pool_actor.hpp"
 #include "messages/types/random.hpp"
 #include "transports/emulation/emulated_link.hpp"
 
@@ -29,8 +30,8 @@ void spawn_direct_links(caf::actor_system& system, const std::shared_ptr<wiring>
   const auto count = std::min(direct_links_max, wires->shared->graph->members());
   for (std::size_t i = 0; i < count; ++i) {
     auto* batched = wires->batches ? &wires->batches->links.emplace_back() : nullptr;
-    const auto link = system.spawn<link_actor, caf::lazy_init>(
-        nullptr, wires, batched != nullptr ? &batched->letters : nullptr);
+    const auto link = spawn_on<link_actor>(system, wires->shared->live.pool, nullptr, wires,
+                                           batched != nullptr ? &batched->letters : nullptr);
     if (batched != nullptr) batched->actor = link;
     wires->direct_links.emplace_back(link);
   }

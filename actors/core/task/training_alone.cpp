@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/external/asynchronous_member_driver.hpp"
 #include "actors/core/reports/run_result.hpp"
 #include "optimizers/core/federated/wrapping_strategy.hpp"
 #include "optimizers/core/gradient/gradient_learner.hpp"
@@ -59,6 +60,9 @@ void plan_training_alone(plan& run, optimizers::strategy_factory make) {
     for (auto& site : result.sites) {
       try {
         const auto made = make({site.node});
+        if (auto* later = dynamic_cast<asynchronous_member*>(made.get()))
+          later->connect(
+              {.is_stopped = [interrupt] { return interrupt != nullptr && *interrupt; }});
         const auto model = trained_alone(*made, result, interrupt);
         if (model.empty()) continue;
         const auto measured =

@@ -3,6 +3,7 @@
 #include <exception>
 
 #include "actors/core/checkpoint/archive.hpp"
+#include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/core/link/batches_actor.hpp"
@@ -56,13 +57,17 @@ monitor_actor::monitor_actor(caf::actor_config& config, std::shared_ptr<const pl
 
 monitor_actor::behavior_type monitor_actor::make_behavior() {
   return {
-      [this](const member_report& r) { add(r, step_time(*plan_, clock())); },
+      [this](const member_report& r) {
+        add(r, step_time(*plan_, clock()));
+        release_held();
+      },
       [this](const member_gone& m) {
         add_batch();
         publish(progress_.gone(m.member, m.why, step_time(*plan_, clock())));
       },
       [this](interrupt_run) {
         add_batch();
+        is_interrupted_ = true;
         progress_.interrupt();
         publish({});
       },
@@ -72,6 +77,7 @@ monitor_actor::behavior_type monitor_actor::make_behavior() {
         publish({});
       },
       [this](wake_up) {
+        evaluations_due_.reset();  // a pause may have moved it
         add_batch();
         publish(progress_.wake(step_time(*plan_, clock())));
       },
@@ -79,6 +85,54 @@ monitor_actor::behavior_type monitor_actor::make_behavior() {
 }
 
 void monitor_actor::add(const member_report& report, messages::time_point now) {
+  const auto& members = plan_->external;
+  if (members && members->is_asynchronous()) {
+    auto figures =
+        report.model.empty() ? nullptr : members->take_expected(report.member, report.round);
+    if (held_.hold(report, std::move(figures))) return;
+  }
+  add_complete(report, now);
+}
+
+void monitor_actor::release_held() {
+  if (!plan_->external || !plan_->external->is_asynchronous()) return;
+  const auto now = step_time(*plan_, clock());
+  for (auto& [report, figures] : held_.release(now)) {
+    if (progress_.over()) return;
+    if (const auto own =
+            figures ? plan_->external->record(*figures, report.member) : std::nullopt) {
+      report.loss = own->loss;
+      report.accuracy = own->accuracy;
+    }
+    add_complete(report, now);
+  }
+  wake_at(held_.next_deadline(now), now);
+}
+
+bool monitor_actor::has_final_figures() {
+  const auto& members = plan_->external;
+  if (!members || !members->is_asynchronous()) return true;
+  if (!final_figures_) {
+    const auto last = progress_.outcome();
+    const auto round = last.best_round > 0 ? last.best_round : last.rounds;
+    final_figures_ = members->request_final_figures(
+        *plan_, last.succeeded() ? last.model : messages::tensor(), {round});
+  }
+  const auto now = step_time(*plan_, clock());
+  if (!is_interrupted_ && !final_figures_->is_complete(now)) {
+    wake_at(final_figures_->next_deadline(), now);
+    return false;
+  }
+  members->record(*final_figures_, {});
+  return true;
+}
+
+void monitor_actor::wake_at(std::optional<messages::time_point> due, messages::time_point now) {
+  if (due && std::exchange(evaluations_due_, due) != due)
+    wake_after<monitor_handle>(*this, *plan_, *due - now);
+}
+
+void monitor_actor::add_complete(const member_report& report, messages::time_point now) {
   if (on_refusal_ && !(report.refused.empty() && report.disputed.empty())) on_refusal_(report);
   if (plan_->live.pause && plan_->live.pause->abandoned() && !plan_->home) progress_.interrupt();
   publish(progress_.add(report, now));
@@ -89,6 +143,7 @@ void monitor_actor::add_batch() {
   for (auto& block : batches_->reports.take()) {
     for (const auto& report : std::exchange(block, {})) add(report, step_time(*plan_, clock()));
   }
+  release_held();
 }
 
 void monitor_actor::exchange(archive& a, const checkpoint* from) {
@@ -122,6 +177,7 @@ void monitor_actor::publish(std::vector<round_report> closed) {
     const bool continues = history != nullptr;
     if (continues) plan_->live.gate->successor()->history = std::move(history);
     if (!continues && plan_->live.pause) plan_->live.pause->release();
+    if (!continues && !has_final_figures()) return;
     done_->set_value(continues ? run_result() : progress_.result(step_time(*plan_, clock())));
     done_.reset();
   }

@@ -9,6 +9,7 @@
 
 #include "actors/core/plan/handles_actor.hpp"
 #include "actors/core/plan/run_settings.hpp"
+#include "actors/core/swarm/monitor/held_reports.hpp"
 #include "actors/core/swarm/monitor/progress.hpp"
 
 namespace starling::actors {
@@ -35,6 +36,11 @@ class monitor_actor : public monitor_handle::base {
 
  private:
   void add(const member_report& report, messages::time_point now);
+  void add_complete(const member_report& report, messages::time_point now);
+  void release_held();
+  /// Once the run is over: whether asynchronous members have evaluated its result.
+  bool has_final_figures();
+  void wake_at(std::optional<messages::time_point> due, messages::time_point now);
   /// Before any other message is handled, so that none overtakes a report.
   void add_batch();
   void publish(std::vector<round_report> closed);
@@ -48,6 +54,10 @@ class monitor_actor : public monitor_handle::base {
   std::optional<messages::time_point> armed_;
   std::shared_ptr<message_batches> batches_;
   std::function<void(host_message)> to_hosts_;
+  held_reports held_;
+  std::shared_ptr<evaluation_batch> final_figures_;
+  std::optional<messages::time_point> evaluations_due_;
+  bool is_interrupted_ = false;
 };
 
 }  // namespace starling::actors

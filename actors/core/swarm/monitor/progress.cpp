@@ -460,6 +460,16 @@ void progress::lose_quorum(const member_report& report) {
     missing += (missing.empty() ? "" : ", ") + member_name(*plan_, m);
   result_.detail = "round " + std::to_string(report.round.value) +
                    " found no quorum; missing: " + (missing.empty() ? "nobody" : "node " + missing);
+  const auto is_misshapen = [this](node_id one) {
+    const auto counts = result_.refused_by_peer.find(one);
+    return counts != result_.refused_by_peer.end() &&
+           counts->second[static_cast<std::size_t>(messages::refusal::wrong_shape)] > 0;
+  };
+  if (std::ranges::any_of(report.missing, is_misshapen)) {
+    result_.detail +=
+        "; updates were rejected, because the nodes' parameters differ in number or in precision "
+        "(float32, float64)";
+  }
   if (plan_->home && !plan_->work) result_.detail += "; rounds.deadline has passed";
   const auto& rounds = plan_->options.rounds;
   if (plan_->live.rules->at(report.round)->byzantine(plan_->graph->nodes()) == 0) return;

@@ -60,6 +60,8 @@ class progress {
   std::vector<host_message> settle(messages::time_point now, std::vector<round_report>& closed);
 
   [[nodiscard]] bool over() const;
+  /// How the run has ended, and with which model; `result` describes it further.
+  [[nodiscard]] run_result outcome() const;
   /// Everything but the figures that only the shell knows (times of day, memory, hashes of traces).
   [[nodiscard]] run_result result(messages::time_point now) const;
 

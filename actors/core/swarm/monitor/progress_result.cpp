@@ -229,6 +229,11 @@ run_result progress::own_result() const {
     r.detail = "no round had a usable update";
     r.model = {};
   }
+  if (plan_->objective && r.succeeded() && r.loss == std::numeric_limits<double>::infinity()) {
+    r.stopped_by = stop_reason::nothing_trained;
+    r.detail = "no evaluation of the objective was finite";
+    r.model = {};
+  }
   return r;
 }
 
@@ -268,6 +273,12 @@ void progress::describe_model(run_result& into) const {
                       : can_evaluate
                           ? "; the final figures are of it, those of rounds of each node's own"
                           : "; the figures are of each node's own";
+}
+
+run_result progress::outcome() const {
+  run_result r = own_result();
+  if (agreement_) agreement_->complete(r);
+  return r;
 }
 
 run_result progress::result(time_point now) const {

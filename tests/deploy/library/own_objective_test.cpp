@@ -1,0 +1,67 @@
+#include <doctest/doctest.h>
+
+#include <cmath>
+#include <functional>
+
+#include "deploy/library/starling.hpp"
+
+using namespace starling;
+
+namespace {
+
+class given_objective final : public optimizers::objective {
+ public:
+  given_objective(optimizers::search_space box, std::function<double(double)> of_first)
+      : box_(std::move(box)), of_first_(std::move(of_first)) {}
+  [[nodiscard]] std::string_view name() const override { return "given"; }
+  [[nodiscard]] const optimizers::search_space& space() const override { return box_; }
+  [[nodiscard]] double evaluate(std::span<const double> point) const override {
+    return of_first_(point[0]);
+  }
+
+ private:
+  optimizers::search_space box_;
+  std::function<double(double)> of_first_;
+};
+
+run_result search_in(optimizers::search_space box, std::function<double(double)> of_first) {
+  return swarm_builder()
+      .nodes(12)
+      .topology(topology::mesh{})
+      .build()
+      .minimise(std::make_shared<const given_objective>(std::move(box), std::move(of_first)))
+      .max_rounds(20)
+      .virtual_time(true)
+      .run();
+}
+
+}  // namespace
+
+TEST_CASE("a search space that is no finite box is rejected") {
+  const auto square = [](double x) { return x * x; };
+  for (const auto& box : std::vector<optimizers::search_space>{{{10, 10}, {-10, -10}},
+                                                               {{-10, -10}, {10}},
+                                                               {{0}, {HUGE_VAL}},
+                                                               {{std::nan("")}, {1}},
+                                                               {{-1e308}, {1e308}},
+                                                               {}})
+    CHECK_THROWS_AS(search_in(box, square), invalid_swarm);
+  CHECK(search_in({{-10}, {10}}, square).loss < 0.01);
+}
+
+TEST_CASE("a search without a finite value fails, and says so") {
+  const auto result = search_in({{-10}, {10}}, [](double) { return std::nan(""); });
+  CHECK_FALSE(result.succeeded());
+  CHECK(result.detail == "no evaluation of the objective was finite");
+  CHECK(result.model.empty());
+}
+
+TEST_CASE("what an objective throws reaches the result") {
+  const auto result = search_in({{-10}, {10}}, [](double x) {
+    if (x < -6) throw std::runtime_error("the solver diverged");
+    return x * x;
+  });
+  auto told = result.detail;
+  for (const auto& warning : result.warnings) told += warning;
+  CHECK(told.find("the solver diverged") != std::string::npos);
+}
