@@ -91,8 +91,9 @@ if(TARGET starling)
   # The swarm files, with the tables, texts and scripts that they name.
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples/ DESTINATION ${starling_examples}
     USE_SOURCE_PERMISSIONS FILES_MATCHING REGEX "/jobs/[^/]+$"
-      REGEX "\\.(csv|ipynb|md|mjs|py|sh|toml|tsp|txt|yaml)$" REGEX "${starling_projects}" EXCLUDE
-      PATTERN "CMakeLists.txt" EXCLUDE PATTERN "__pycache__" EXCLUDE)
+      REGEX "\\.(c|csv|h|ipynb|md|mjs|py|sh|toml|tsp|txt|yaml)$"
+      REGEX "${starling_projects}" EXCLUDE PATTERN "CMakeLists.txt" EXCLUDE
+      PATTERN "__pycache__" EXCLUDE)
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR}
     REGEX "/docs/site$" EXCLUDE)
   install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/CHANGELOG.md

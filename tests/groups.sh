@@ -83,9 +83,9 @@ group network 7 \
   '^(transports|actors/network/host)/|/(nat|network|listening)_test|/emulated_network' \
   'iproute2 iptables nftables miniupnpd'
 group firmware 9 \
-  'firmware|^(messages|transports/radio|optimizers/embedded|actors/edge)/|/gateway/' \
+  'firmware|c_agent|^(messages|transports/radio|optimizers/embedded|actors/edge)/|/gateway/' \
   "${packages_firmware[*]} mosquitto libmosquitto1 python3-paho-mqtt python3-msgpack \
-${packages_firmware_riscv[*]} arduino-builder xxd"
+${packages_firmware_riscv[*]} arduino-builder xxd libmsgpack-dev"
 group robots 3 \
   '/(ros|robots|reinforcement)/|/ros\.txt$' \
   'iproute2 libfastrtps-dev python3-venv'

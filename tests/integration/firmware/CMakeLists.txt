@@ -23,7 +23,10 @@ if(STARLING_RADIO)
   add_test(NAME ${serial} COMMAND serial_test)
   add_test(NAME ${mqtt} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/mqtt_test.py
     $<TARGET_FILE:starling> $<TARGET_FILE:agent_process>)
-  set_tests_properties(${serial} ${mqtt} PROPERTIES TIMEOUT 900)
+  set(plain "firmware: an agent in plain C joins a ring")
+  add_test(NAME ${plain} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/c_agent_test.py
+    $<TARGET_FILE:starling>)
+  set_tests_properties(${serial} ${mqtt} ${plain} PROPERTIES TIMEOUT 900)
 endif()
 
 add_executable(stm32_test stm32_test.cpp $<TARGET_OBJECTS:starling_test_main>)

@@ -11,9 +11,10 @@ from installed import (DATA, ENVIRONMENT, Installed, NEWEST_PYTHON, PREFIX, ROOT
 import consortium
 
 FILES = sorted(str(path.relative_to(ROOT)) for path in ROOT.glob("examples/**/*.yaml"))
-# These are not for `starling run`; consumer_test.py builds the programs of the last two.
+# These are not for `starling run` alone. The group `firmware` runs c_agent, and consumer_test.py
+# builds the programs of the last two.
 ELSEWHERE = tuple(f"examples/{name}/" for name in (
-    "attacks", "federation", "flower", "study", "module", "own_program"))
+    "attacks", "c_agent", "federation", "flower", "study", "module", "own_program"))
 FLAGS = {
     **{f"examples/{name}.yaml": SMALLER_MODEL
        for name in ("distributed", "large", "local", "medium", "small")},
