@@ -105,6 +105,25 @@ class Firmware(unittest.TestCase):
         self.write(swarm=re.sub(r'"qemu:[\w-]+"', "native", calm))
         self.assertAlmostEqual(result["accuracy"], self.run_swarm()["accuracy"], delta=0.01)
 
+    def test_two_boards_learn_among_peers_as_they_do_in_a_hierarchy(self):
+        self.write({"port": "qemu:mps2-an500"}, {"port": "qemu:mps2-an386", "link": "ble"})
+        sets = "swarm.nodes=6", "rounds.max=12", "rounds.deadline=10min"
+        expected = self.run_swarm(*sets, "topology.kind=hierarchical")["accuracy"]
+        for kind in "gossip", "ring":
+            result = self.run_swarm(*sets, f"topology.kind={kind}")
+            self.assertAlmostEqual(result["accuracy"], expected, delta=0.02)
+            for counts in result["agents"].values():
+                self.assertEqual((counts["updates"] + counts.get("rounds_unchanged", 0),
+                                  counts["final_models"]), (12, 1))
+
+    def test_a_silent_board_delays_its_neighbours_once_under_a_robust_rule(self):
+        self.write({"silent_from": 3}, {"lies": True})
+        result = self.run_swarm("swarm.nodes=8", "rounds.max=12", "topology.kind=mesh",
+                                "aggregation.rule=trimmed_mean", "aggregation.byzantine=2")
+        self.assertEqual((result["rounds"], result["agents"]["leaf0"]["rounds_missed"]), (12, 10))
+        self.assertLess(result["virtual_seconds"], 120)
+        self.assertGreater(result["accuracy"], 0.8)
+
     def test_mixed_tiers_stay_within_a_point_of_full_precision(self):
         lora = {"link": "lora", "coding": "int4", "top_k": 600, "loss": 0.1}
         wifi = {"link": "wifi", "coding": "fp16", "profile": "embedded_alloc", "gap": "5s"}
@@ -208,7 +227,6 @@ class Firmware(unittest.TestCase):
 
     def test_what_firmware_or_the_law_cannot_do_is_refused_at_the_start(self):
         for agent, sets, says in (
-                ({}, ["topology.kind=mesh", "swarm.nodes=2"], "a star or a hierarchy"),
                 ({}, ["data.side=28"], "at most 128 inputs"),
                 ({}, ["model.kind=mlp", "model.layers=[64,99,10]"], "at most 4096 parameters"),
                 ({}, ["strategy.kind=adam"], "use strategy.kind: sgd"),

@@ -1,4 +1,4 @@
-#include "deploy/embedding/msgpack.hpp"
+#include "deploy/embedding/msgpack_adaptors.hpp"
 
 #include <doctest/doctest.h>
 
