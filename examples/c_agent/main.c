@@ -4,6 +4,7 @@
 #include <sodium.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -79,6 +80,8 @@ int main(int count, char** words) {
   fclose(file);
   strcpy(address.sun_path, words[2]);
   signal(SIGPIPE, SIG_IGN);
+  struct stat earlier;
+  if (lstat(words[2], &earlier) == 0 && S_ISSOCK(earlier.st_mode)) unlink(words[2]);
   const int listener = socket(AF_UNIX, SOCK_STREAM, 0);
   if (bind(listener, (struct sockaddr*)&address, sizeof address) != 0 || listen(listener, 1) != 0) {
     perror(words[2]);

@@ -41,6 +41,18 @@ class PlainAgent(BoardCase):
             self.assertEqual((counts["updates"], counts["sessions"], counts["final_models"]),
                              (20, 1, 1))
 
+    def test_it_starts_on_the_socket_of_an_earlier_run_and_keeps_other_files(self):
+        self.call("bash", "-ec", COMMANDS.split("for name")[0])
+        self.call("starling", "enroll", "ring.yaml", "--agent", "left", "-o", "left.bin")
+        for _ in range(2):
+            with subprocess.Popen(["build/c_agent", "left.bin", "left.line"], cwd=self.folder,
+                                  stdout=subprocess.PIPE, text=True) as agent:
+                said = agent.stdout.readline()
+                agent.kill()
+            self.assertEqual(said, "waiting for a gateway\n")
+        self.call("build/c_agent", "left.bin", "ring.yaml", status=1)
+        self.assertTrue((self.folder / "ring.yaml").is_file())
+
     def test_it_learns_alone_and_repairs_lost_packets(self):
         self.call("bash", "-ec", COMMANDS.split("for name")[0].replace(
             "cc ", "cc -Wall -Wextra -Werror -fsanitize=address,undefined "
