@@ -81,7 +81,8 @@ class Restore(consortium.Consortium):
         self.call("federation", "remove", "hub", "student")
         self.serve("hub")
         self.ends(stopped, "stopped", "before the hub was restored")
-        until(lambda: self.state(later).get("state") == "finished")
+        # The first site's result finishes the run; the other's is added when it has reconnected.
+        until(lambda: len(self.state(later).get("results", ())) == 2)
         self.assertEqual(self.verified(later)["result_signers"], ["north", "south"])
         self.call("federation", "runs", "--as=late")
         self.call("federation", "runs", "--as=student", status=1)
