@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <limits>
@@ -32,6 +33,13 @@ struct population_task {
   std::uint64_t seed =
       0;  ///< The swarm's; particle i draws from substream(seed, "particle", node, i).
   std::size_t particles = 1;  ///< Of this population.
+  messages::tensor start{};   ///< A point to begin with, float64; empty: there is none.
+
+  /// Draws where particle `i` begins. The first of the swarm begins at `start`.
+  void place(std::size_t i, std::span<double> point, messages::random_source& random) const {
+    what->space().draw(point, random);
+    if (i == 0 && node.value == 0) std::ranges::copy(start.doubles(), point.begin());
+  }
 };
 
 /// The particles of one actor: what a swarm optimizer does between two rounds.

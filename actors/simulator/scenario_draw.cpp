@@ -220,6 +220,17 @@ std::string draw_once(scenario& drawn, const scenario_theme& theme, const settin
     drawn.options.evaluation.alone = true;
     drawn.features.emplace_back(alone_feature.name);
   }
+  const auto* function = std::get_if<objective::function>(&drawn.options.objective);
+  if (function != nullptr && messages::substream(drawn.seed, "start") % 4 == 0) {
+    drawn.options.start_point.assign(function->dimension, 1);
+    drawn.features.emplace_back(start_feature.name);
+  }
+  if (theme.on_hosts && function == nullptr &&
+      std::ranges::count(drawn.features, "personal") == 0 &&
+      messages::substream(drawn.seed, "agreed model") % 2 == 0) {
+    drawn.options.hosts.agree_on_model = true;
+    drawn.features.emplace_back(agreed_model_feature.name);
+  }
   // The features' budgets are ample; a run that uses up its own tests more.
   if (drawn.options.privacy.enabled()) drawn.options.privacy.epsilon /= 1U << random.below(8);
   if (theme.protocol == &firmware_feature) draw_firmware(drawn.options, random);

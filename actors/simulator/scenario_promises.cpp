@@ -58,7 +58,8 @@ run_promises promises_of(const scenario& drawn) {
   const auto liars = std::max(o.adversaries.count, o.adversaries.nodes.size());
   const bool withstood = liars == 0 || (defence != nullptr && o.aggregation.changes.empty() &&
                                         liars <= defence->byzantine_max);
-  const bool parts_go_on = std::holds_alternative<starling::topology::mesh>(o.topology) &&
+  const bool has_root = drawn.topology == "star" || drawn.topology == "hierarchy";
+  const bool parts_go_on = !has_root &&
                            (o.rounds.quorum <= 0.5 || o.rounds.mode == round_mode::asynchronous) &&
                            !drawn.host_faults.empty();
   // Elsewhere a host saves its own model, and the faults may have taken its neighbours.

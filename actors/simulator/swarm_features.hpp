@@ -128,6 +128,12 @@ inline const std::vector<swarm_feature> swarm_features{
 inline constexpr swarm_feature alone_feature{"alone", "evaluation.alone=true", "",
                                              feature_effect::report};
 
+/// So are these, which leave the seeds' other draws as they were.
+inline constexpr swarm_feature agreed_model_feature{"agreed_model", "hosts.agree_on_model=true", "",
+                                                    feature_effect::report};
+inline constexpr swarm_feature start_feature{
+    "start", "objective.start=[1, 0, 0, 0, 0, 0, 0, 0, 0, 0]", "objective.kind=function"};
+
 /// Episodes span rounds, so a checkpoint falls into one.
 inline constexpr std::string_view small_grid =
     "environment.kind=grid; environment.side=3; environment.max_steps=9; strategy.local_steps=16; "

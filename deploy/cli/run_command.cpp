@@ -227,7 +227,8 @@ void add_more_run_flags(CLI::App& command, run_arguments& a) {
   command
       .add_option("--start-from", a.start_from,
                   "Initialise the model from an earlier run, given as its run directory or its "
-                  "`model.safetensors`, or from a Hugging Face folder of GPT-2 with its tokenizer")
+                  "`model.safetensors`, or from a Hugging Face folder of GPT-2 with its tokenizer. "
+                  "A search starts from the best point in the run directory")
       ->type_name("MODEL");
   command
       .add_option(

@@ -44,7 +44,8 @@ STARLING_FIELDS(run_result, name, seed, nodes, rounds, stopped_by, detail, best_
                 audit_left_out, guarantee_lost_in, reputation, model, between_hosts, claims_checked,
                 personal, agents, host, groups, bytes_encoded, privacy, secure_aggregation, program,
                 reinforcement, replay, run_id, warnings, rule, model_scope, agreed, sites,
-                diagnosis, verdicts_by_peer, examples, causes, failure)
+                diagnosis, verdicts_by_peer, examples, causes, failure, swarm_model)
+STARLING_FIELDS(agreed_model, parameters, hash, loss, accuracy, hosts)
 STARLING_FIELDS(attribution, cause, subject)
 STARLING_FIELDS(audit_record, what, round, by, peer, why, rule, measured, limit, detail)
 STARLING_FIELDS(counted_node, share, equal, weighted)

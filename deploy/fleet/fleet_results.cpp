@@ -35,6 +35,9 @@ std::string results_table(const std::vector<fleet_result>& results) {
   const std::string none = "–";
   std::vector<std::vector<std::string>> rows{
       {"host", "at", "state", "rounds", "accuracy", "loss", "model", "exit", "restarts", "why"}};
+  const auto shown = [](const run_result& x) {
+    return x.swarm_model.value_or(agreed_model{{}, x.model_hash, x.loss, x.accuracy});
+  };
   for (const auto& r : results) {
     const auto& it = r.outcome;
     const auto found = [&](auto figure) { return r.found ? figure(*r.found) : none; };
@@ -43,10 +46,10 @@ std::string results_table(const std::vector<fleet_result>& results) {
     rows.push_back(
         {r.host, r.at, std::string(to_string(it.now)),
          found([](const run_result& x) { return std::to_string(x.rounds); }),
-         found([](const run_result& x) { return describe(measure::fraction, x.accuracy); }),
-         found([](const run_result& x) { return describe(measure::real, x.loss); }),
+         found([&](const run_result& x) { return describe(measure::fraction, shown(x).accuracy); }),
+         found([&](const run_result& x) { return describe(measure::real, shown(x).loss); }),
          found([&](const run_result& x) {
-           return x.model_hash.empty() ? none : x.model_hash.substr(0, hash_shown);
+           return shown(x).hash.empty() ? none : shown(x).hash.substr(0, hash_shown);
          }),
          it.status ? std::to_string(*it.status) : none, std::to_string(it.restarts), why});
   }
@@ -69,6 +72,11 @@ std::string results_json(const std::vector<fleet_result>& results) {
       one["accuracy"] = number(r.found->accuracy);
       one["loss"] = number(r.found->loss);
       one["model_hash"] = r.found->model_hash;
+      if (const auto& agreed = r.found->swarm_model)
+        one["swarm_model"] = {{"hash", agreed->hash},
+                              {"loss", number(agreed->loss)},
+                              {"accuracy", number(agreed->accuracy)},
+                              {"hosts", agreed->hosts}};
     }
     hosts.push_back(std::move(one));
   }

@@ -21,6 +21,7 @@
 #include "deploy/config/swarm_file.hpp"
 #include "deploy/library/extension/extensions.hpp"
 #include "deploy/library/model_record.hpp"
+#include "deploy/library/start_point.hpp"
 #include "deploy/library/state/checkpoint_writer_driver.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/library/state/first_data.hpp"
@@ -102,9 +103,29 @@ void whole_run::check_combinations(const actors::plug_ins& own) {
   own_ = own;
 }
 
+namespace {
+
+bool searches(const swarm_options& options, const actors::plug_ins& own) {
+  return own.objective ||
+         (!own.strategies && !std::holds_alternative<objective::none>(options.objective));
+}
+
+/// The options with what `--start-from` brings along.
+swarm_options with_start(swarm_options options, const actors::plug_ins& own,
+                         const run_wishes& wishes) {
+  if (!wishes.start_from) return options;
+  if (!searches(options, own))
+    return modules().with_start_model(std::move(options), wishes.start_from);
+  if (!options.start_point.empty())
+    throw invalid_swarm("--start-from", "objective.start names a point too; remove either");
+  options.start_point = start_point_in(*wishes.start_from);
+  return options;
+}
+
+}  // namespace
+
 whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wishes)
-    : options_(wishes.start_from ? modules().with_start_model(std::move(options), wishes.start_from)
-                                 : std::move(options)),
+    : options_(with_start(std::move(options), own, wishes)),
       wishes_(std::move(wishes)),
       key_(checked_key_of(options_, wishes_.report.has_value())),
       checkpoints_(usable_store(options_)) {
@@ -149,7 +170,8 @@ void whole_run::prepare_training(actors::plug_ins own) {
     });
   }
   const auto recorded = resume(own);
-  if (wishes_.start_from) modules().start_from_model(*wishes_.start_from, options_, own);
+  const bool starts_from_model = wishes_.start_from && !searches(options_, own);
+  if (starts_from_model) modules().start_from_model(*wishes_.start_from, options_, own);
   if (wishes_.host && !wishes_.resume) {
     wishes_.host->start_fingerprint =
         modules().start_fingerprint(options_, own, wishes_.start_from);
@@ -177,7 +199,7 @@ void whole_run::prepare_training(actors::plug_ins own) {
   own.check_size = nullptr;
   check_and_record_names(recorded);
   check_combinations(own);
-  if (wishes_.start_from) {
+  if (starts_from_model) {
     for (const auto& warning : modules().warnings_on_start(*wishes_.start_from, ready_.data)) {
       tell(run_news::kind::warning, warning, {run_cause::model_warning});
     }
@@ -351,6 +373,10 @@ void whole_run::complete(run_result outcome, bool external) {
     hash.add(result.model.bytes());
     result.model_hash = hash.hex();
   }
+  if (auto& agreed = result.swarm_model; part_ && agreed) {
+    agreed->parameters = part_->whole_of(agreed->parameters);
+    if (!result.agreed) agreed->hash = result.model_hash;
+  }
   if (result.privacy) record_privacy(*result.privacy, input_);
   tell(run_news::kind::warning, clipping_warning(result), {run_cause::sums_clipped});
   tell(run_news::kind::warning, success_rate_warning(result, options_));
@@ -368,6 +394,13 @@ void whole_run::complete(run_result outcome, bool external) {
   if (wishes_.report && wishes_.model_file) {
     auto bytes = wishes_.model_file(result);
     if (!bytes.empty()) input_.beside_model["model.safetensors"] = std::move(bytes);
+  }
+  if (wishes_.report && wishes_.model_file && result.swarm_model) {
+    auto of_swarm = result;
+    of_swarm.model = result.swarm_model->parameters;
+    of_swarm.model_hash = result.swarm_model->hash;
+    auto bytes = wishes_.model_file(of_swarm);
+    if (!bytes.empty()) input_.beside_model[swarm_model_file] = std::move(bytes);
   }
   if (wishes_.report && wishes_.report_files) {
     for (auto& [name, bytes] : wishes_.report_files(result))

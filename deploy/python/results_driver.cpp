@@ -106,6 +106,15 @@ object dict_of(const run_result& r) {
   if (r.agreed)
     out.set("result_record",
             object::import("json").attribute("loads")(deploy::record_json(*r.agreed)));
+  if (r.swarm_model) {
+    auto agreed = object::dict();
+    agreed.set("hash", r.swarm_model->hash);
+    agreed.set("loss", r.swarm_model->loss);
+    agreed.set("accuracy", r.swarm_model->accuracy);
+    agreed.set("hosts", r.swarm_model->hosts);
+    out.set("swarm_model", agreed);
+    out.set("swarm_parameters", view_of(r.swarm_model->parameters));
+  }
   out.set("model", view_of(r.model));
   return out;
 }

@@ -101,6 +101,8 @@ std::string header(const report_input& input) {
   }
   if (const auto& scope = input.result.model_scope; !scope.empty())
     out += "<p>Saved: " + escaped(printable(scope)) + ".</p>";
+  if (const auto& agreed = input.result.swarm_model)
+    out += "<p>The swarm's model: " + escaped(swarm_model_text(*agreed)) + ".</p>";
   if (input.result.agreed)
     out += "<p>Record: " + escaped(sites_text(*input.result.agreed)) + ".</p>";
   if (!r.detail.empty()) out += "<p class=\"detail\">" + escaped(printable(r.detail)) + "</p>";

@@ -34,12 +34,11 @@ bool is_point(const run_result& result) {
   return result.model.precision() == messages::precision::float64;
 }
 
-std::string model_file(const report_input& input) {
+std::string model_file(const report_input& input, const messages::tensor& model,
+                       const std::string& hash) {
   auto notes = input.inputs;
-  notes.insert({{"format", "starling"},
-                {"name", input.result.name},
-                {"model_hash", input.result.model_hash}});
-  return optimizers::to_safetensors(input.result.model.values(), input.layout, notes);
+  notes.insert({{"format", "starling"}, {"name", input.result.name}, {"model_hash", hash}});
+  return optimizers::to_safetensors(model.values(), input.layout, notes);
 }
 
 /// Why `text`, read from `path`, does not fit; nothing where it is taken over.
@@ -76,7 +75,11 @@ void for_each_run_file(const report_input& input, const run_file_visitor& visit)
   visit("run.json", to_json(input.result, input.diagnosis));
   if (!input.result.model.empty() && !is_point(input.result) &&
       !input.beside_model.contains("model.safetensors")) {
-    visit("model.safetensors", model_file(input));
+    visit("model.safetensors", model_file(input, input.result.model, input.result.model_hash));
+  }
+  if (const auto& agreed = input.result.swarm_model;
+      agreed && !agreed->parameters.empty() && !input.beside_model.contains(swarm_model_file)) {
+    visit(swarm_model_file, model_file(input, agreed->parameters, agreed->hash));
   }
   for (const auto& one : input.result.personal) {
     const auto name = "personal-" + std::to_string(one.node) + ".safetensors";

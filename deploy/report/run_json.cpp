@@ -146,6 +146,12 @@ ordered summary_json(const run_result& result, std::string_view diagnosis) {
   out["restarts"] = result.restarts;
   out["peak_rss_bytes"] = result.peak_rss_bytes;
   out["model_hash"] = printable(result.model_hash);
+  if (const auto& agreed = result.swarm_model) {
+    out["swarm_model"] = {{"hash", printable(agreed->hash)},
+                          {"loss", json_number<ordered>(agreed->loss)},
+                          {"accuracy", json_number<ordered>(agreed->accuracy)},
+                          {"hosts", agreed->hosts}};
+  }
   if (!result.trace_hash.empty()) out["trace_hash"] = printable(result.trace_hash);
   if (result.model.precision() == messages::precision::float64) {
     const auto point = result.model.doubles();
@@ -377,6 +383,13 @@ messages::result<run_result, std::string> from_json(std::string_view text, std::
   std::optional<std::string> complaint;
   object_reader in(root, "", complaint);
   read_head(in, out);
+  if (const json* agreed = in.find("swarm_model")) {
+    object_reader model(*agreed, "swarm_model.", complaint);
+    model.read("hash", out.swarm_model.emplace().hash);
+    model.read("loss", out.swarm_model->loss);
+    model.read("accuracy", out.swarm_model->accuracy);
+    model.read("hosts", out.swarm_model->hosts);
+  }
   if (diagnosis != nullptr) in.read("diagnosis", *diagnosis);
   read_peers(in, "refused_by_peer", out.refused_by_peer);
   read_peers(in, "unused_by_peer", out.refused_by_peer);

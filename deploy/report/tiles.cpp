@@ -28,6 +28,10 @@ std::string hashes(const report_input& input) {
     out += std::string("<span>") + (found ? "Best point" : "Model") + ", BLAKE2b-256 <code>" +
            escaped(printable(r.model_hash)) + "</code></span>";
   }
+  if (r.swarm_model) {
+    out +=
+        "<span>Swarm's model <code>" + escaped(printable(r.swarm_model->hash)) + "</code></span>";
+  }
   if (!r.trace_hash.empty()) {
     out += "<span>Trace <code>" + escaped(printable(r.trace_hash)) + "</code></span>";
   }

@@ -281,5 +281,6 @@ nav:
           - docs/decisions/0045-no-limits-on-files-and-folders.md
           - docs/decisions/0046-runs-report-events.md
           - docs/decisions/0047-nodes-delegate-their-work.md
+          - docs/decisions/0048-peers-agree-on-the-swarms-model.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

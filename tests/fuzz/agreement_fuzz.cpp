@@ -27,6 +27,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto message = actors::decode_agreement(std::span(data, size), 1);
   if (!message) return 0;
   require(actors::decode_agreement(encode_agreement(*message), 1).has_value());
+  if (const auto offer = actors::offer_in(*message)) require(offer->hash.size() <= 128);
   require(actors::signer_of_record(message->record, message->text).size() <= 64);
   return 0;
 }

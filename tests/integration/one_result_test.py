@@ -76,6 +76,40 @@ class OneResult(unittest.TestCase):
         self.assertEqual(self.common_record("acdef")["stopped_by"], "no_improvement")
         self.assertGreater(self.fleet.result("d")["accuracy"], 0.9)
 
+    def swarm_model(self, names):
+        self.assertEqual(self.fleet.wait(*names), dict.fromkeys(names, 0),
+                         [self.fleet.log(name)[-1000:] for name in names])
+        agreed = self.fleet.result(names[0]).get("swarm_model")
+        for name in names:
+            self.assertEqual(self.fleet.result(name).get("swarm_model"), agreed)
+            self.assertEqual(json.loads(self.call("verify", name, "--json"))["result_signers"],
+                             list(names))
+        return agreed
+
+    def test_a_ring_agrees_on_a_model_and_pools_uneven_sites_across_a_checkpoint(self):
+        rows = (self.folder / "b.csv").read_text(encoding="utf-8").splitlines(keepends=True)
+        (self.folder / "b.csv").write_text("".join(rows[:41]), encoding="utf-8")
+        settings = flags("topology.kind=ring", "hosts.agree_on_model=true", "checkpoint.every=1")
+        self.fleet.start(more=settings + flags("rounds.max=8"))
+        whole = self.swarm_model("abcdef")
+        self.assertEqual(len({self.fleet.result(name)["model_hash"] for name in "bcdef"}), 5)
+        found = [json.loads(self.call("evaluate", f"{name}/swarm_model.safetensors", f"{name}.csv",
+                                      "--held-out", "--json")) for name in "bcdef"]
+        self.assertAlmostEqual(whole["loss"], sum(one["loss"] * one["examples"] for one in found)
+                               / sum(one["examples"] for one in found), 4)
+        self.fleet.start(more=settings)
+        self.assertNotEqual(self.swarm_model("abcdef"), whole)
+        for name in "abcdef":
+            self.fleet.flags[name] += ["--resume", f"{name}.checkpoint"]
+        self.fleet.start(more=settings + flags("rounds.max=8"))
+        self.assertEqual(self.swarm_model("abcdef"), whole)
+
+    def test_without_the_key_at_one_host_each_keeps_its_own_model_and_warns(self):
+        self.fleet.start("c", more=flags("topology.kind=ring"))
+        self.fleet.start(*"abdef", more=flags("topology.kind=ring", "hosts.agree_on_model=true"))
+        self.assertIsNone(self.swarm_model("abcdef"))
+        self.assertIn("hosts.agree_on_model is not set at c", self.fleet.log("e"))
+
     def test_the_coordinator_states_the_epsilon_of_the_sites(self):
         self.fleet.start(more=flags(*PRIVATE))
         record = self.common_record("abcdef")

@@ -96,3 +96,58 @@ TEST_CASE("one result: a ring says that its models differ") {
   CHECK(result.agreed.value().signatures.size() == 2);
   CHECK(result.model_scope.starts_with("this host's model, as models differ by design"));
 }
+
+namespace {
+
+/// Checks that so many hosts sign one swarm model with the same figures. Returns the first result.
+run_result agreed_result(actors::scenario drawn, std::size_t hosts) {
+  drawn.options.hosts.agree_on_model = true;
+  const auto results = actors::run_scenario(drawn).results;
+  REQUIRE(results.size() == hosts);
+  for (const auto& one : results) {
+    REQUIRE_MESSAGE(one.succeeded(), one.detail);
+    const auto& agreed = one.agreed.value();
+    CHECK(agreed.record == results.front().agreed.value().record);
+    CHECK(agreed.signatures.size() == hosts);
+    CHECK(agreed.record.model_hash == one.swarm_model.value().hash);
+    CHECK(one.swarm_model->hosts == hosts);
+    CHECK(one.swarm_model->loss == results.front().swarm_model.value().loss);
+    const auto own = std::ranges::find(agreed.record.sites, one.host, &site_record::host);
+    CHECK(own->model_hash == one.model_hash);
+    CHECK(one.model_hash != one.swarm_model->hash);
+  }
+  return results.front();
+}
+
+}  // namespace
+
+TEST_CASE("one result: peers agree on the model that one process saves") {
+  for (const std::string settings :
+       {"topology.kind=ring", "topology.kind=gossip", "topology.kind=pairs",
+        "topology.kind=ring; rounds.max=20; rounds.patience=3; rounds.min_delta=1e9",
+        "topology.kind=ring; aggregation.rule=median; aggregation.byzantine=1; "
+        "adversaries.nodes=[3]; adversaries.claims=[loss, metrics, model]"}) {
+    CAPTURE(settings);
+    const auto alone = actors::run_scenario(written_scenario(settings)).results.at(0);
+    const auto agreed = agreed_result(written_scenario(settings, {1, 2, 1, 1, 2}), 5).swarm_model;
+    CHECK(agreed.value().parameters == alone.model);
+    CHECK(agreed.value().accuracy == doctest::Approx(alone.accuracy));
+  }
+}
+
+TEST_CASE("one result: a ring waits for the models behind a slow link") {
+  auto drawn = written_scenario(
+      "topology.kind=ring; swarm.nodes=8; rounds.max=1; rounds.deadline=60s; "
+      "model.layers=[16, 6000, 10]",
+      {1, 1, 1, 1, 1, 1, 2});
+  drawn.sites.assign(7, {100'000'000, 5ms, 0s});
+  drawn.sites[3] = {1'000'000, 80ms, 0s};
+  CHECK(agreed_result(drawn, 7).warnings.empty());
+}
+
+TEST_CASE("one result: the models go the other way round a lost host, and a warning counts them") {
+  auto drawn = written_scenario("topology.kind=ring; rounds.quorum=0.6", {1, 1, 1, 2, 2});
+  drawn.host_faults = {{actors::host_fault::kind::kill, 1, 130ms}};
+  CHECK(std::ranges::count(agreed_result(drawn, 4).warnings,
+                           "the swarm's model is made of the models of 6 of 7 nodes") == 1);
+}

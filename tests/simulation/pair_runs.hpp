@@ -202,6 +202,7 @@ inline std::string fingerprint(const run_result& r, effect respect) {
   text << r.trace_hash << r.bytes_sent << ' ' << r.samples << ' ' << r.claims_checked << ' '
        << r.best_round << ' ' << r.accuracy << ' ' << r.backdoor_success << r.detail;
   for (const auto& round : r.per_round) text << ' ' << total(round.refused) << round.accuracy;
+  if (r.swarm_model) text << r.swarm_model->hash;
   for (const auto& site : r.sites) text << ' ' << site.loss;
   for (const auto& [peer, reputation] : r.reputation) text << ' ' << reputation;
   return text.str();

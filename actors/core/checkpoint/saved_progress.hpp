@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 #include <tuple>
+#include <vector>
 
 #include "messages/types/tensor.hpp"
 
@@ -17,6 +18,8 @@ struct evaluated_round {
   double accuracy_min = 0;
   messages::tensor model{};
   std::map<std::string, double> metrics{};
+  /// What `model` is the mean of, where hosts will combine them. Not saved.
+  std::vector<messages::tensor> node_models{};
 
   static auto saved_fields(auto& self) {
     return std::tie(self.round, self.loss, self.accuracy, self.accuracy_min, self.model,

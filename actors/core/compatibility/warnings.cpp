@@ -11,6 +11,7 @@
 #include "actors/core/compatibility/privacy_rejections.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "aggregation/catalogue/rules.hpp"
+#include "messages/text/listed.hpp"
 #include "optimizers/core/data/load.hpp"
 #include "optimizers/core/data/member_paths.hpp"
 
@@ -356,7 +357,15 @@ void warn_of_operation(warning_rows& rows) {
                   "there is no radio"});
   rows.push_back({{"hosts.*"},
                   {"an empty hosts.list", [](facts f) { return f.options.hosts.list.empty(); }},
-                  "one process holds all nodes"});
+                  "one process holds all nodes",
+                  {},
+                  [](facts f, conflict& found) {
+                    auto keys = f.context.keys_set("hosts.*");
+                    std::erase(keys, "hosts.agree_on_model");
+                    found.setting = messages::listed(keys);
+                    if (!keys.empty()) found.key = keys.front();
+                    return !keys.empty();
+                  }});
   rows.push_back({{"hosts.compression"},
                   {"hosts.list run in one process",
                    [](facts f) { return !f.options.hosts.list.empty() && !as_host.holds(f); }},

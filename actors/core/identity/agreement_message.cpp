@@ -29,19 +29,36 @@ bool is_plausible(const agreed_record& record, std::size_t hosts) {
          is_success(static_cast<stop_reason>(record.stopped_by));
 }
 
-}  // namespace
-
-std::vector<std::uint8_t> encode_agreement(const agreement_message& message) {
+std::vector<std::uint8_t> encoded_bytes(const auto& message) {
   std::vector<std::uint8_t> bytes(messages::encoded_size(message));
   static_cast<void>(messages::encode(message, std::as_writable_bytes(std::span(bytes))));
   return bytes;
+}
+
+}  // namespace
+
+std::vector<std::uint8_t> encode_offer(const bundle_offer& offer) {
+  return encoded_bytes(offer);
+}
+
+std::optional<bundle_offer> offer_in(const agreement_message& report) {
+  constexpr std::size_t bytes_max = 128;
+  auto offer = messages::decode<bundle_offer>(std::as_bytes(std::span(report.bytes)),
+                                              {bytes_max, bytes_max});
+  if (!offer || (offer->count > 0 && !messages::is_lowercase_hex(offer->hash, 64)))
+    return std::nullopt;
+  return *std::move(offer);
+}
+
+std::vector<std::uint8_t> encode_agreement(const agreement_message& message) {
+  return encoded_bytes(message);
 }
 
 std::optional<agreement_message> decode_agreement(std::span<const std::uint8_t> bytes,
                                                   std::size_t hosts) {
   auto message = messages::decode<agreement_message>(std::as_bytes(bytes),
                                                      {messages::posting_max, model_chunk_bytes});
-  if (!message || message->what > agreement_message::senders ||
+  if (!message || message->what > agreement_message::figures ||
       message->bytes.size() > model_chunk_bytes || !messages::is_lowercase_hex(message->nonce, 32))
     return std::nullopt;
   const double epsilon = message->record.epsilon.value();

@@ -37,6 +37,8 @@ struct agreement_message {
     request,     ///< For the model with hash `text`, from byte `number`.
     chunk,       ///< The answer; without bytes, the sender lacks the model.
     senders,     ///< A lower aggregator has closed round `number`. `bytes`: 1 for each host in it.
+    progress,    ///< It has fetched `number` chunks of the nodes' models so far.
+    figures,     ///< Of the agreed model with hash `text`, on `size` examples.
   };
 
   std::uint8_t what = hello;
@@ -56,6 +58,18 @@ struct agreement_message {
                     self.accuracy, self.bytes, self.nonce, self.established);
   }
 };
+
+/// The `bytes` of a report, from a host with `hosts.agree_on_model`.
+struct bundle_offer {
+  std::string hash{};       ///< Of its nodes' models, one after the other.
+  std::uint64_t count = 0;  ///< Of those; 0: it has none to offer.
+
+  static constexpr auto name = "bundle_offer";
+  static constexpr auto fields(auto& self) { return std::tie(self.hash, self.count); }
+};
+std::vector<std::uint8_t> encode_offer(const bundle_offer& offer);
+/// None where the report has no valid one.
+std::optional<bundle_offer> offer_in(const agreement_message& report);
 
 std::vector<std::uint8_t> encode_agreement(const agreement_message& message);
 /// None where the bytes are no such message of a swarm with so many hosts, or exceed a limit.

@@ -3,6 +3,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -61,6 +62,11 @@ class result_agreement {
                          std::uint64_t without_improvement) = 0;
   /// This host begins a term as the root, or with null ends one. False: its result is settled.
   virtual bool change_term(std::shared_ptr<const root_term> term) = 0;
+  /// With `hosts.agree_on_model` among peers, before `finish`: the models of the nodes here.
+  virtual void offer_node_models(std::span<const messages::tensor> models) = 0;
+  /// The agreed model, for as long as the hosts wait for `share_figures`; else empty.
+  [[nodiscard]] virtual messages::tensor model_to_evaluate() const = 0;
+  virtual void share_figures(const figures& measured, messages::time_point now) = 0;
   virtual void abort() = 0;
   [[nodiscard]] virtual bool running() const = 0;
   [[nodiscard]] virtual bool done() const = 0;

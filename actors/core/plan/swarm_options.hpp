@@ -250,6 +250,7 @@ struct hosts_options {
   std::size_t minimum = 0;  ///< The fewest hosts with training nodes that a round needs.
   /// The hosts that take over the root of a tree if its host fails, by name.
   std::vector<std::string> backup_roots{};
+  bool agree_on_model = false;  ///< The run ends with a `run_result::swarm_model`.
 };
 
 /// What differential privacy hides.
@@ -350,6 +351,8 @@ struct swarm_options {
   environment::options environment{};
   /// The swarm file that these options were read from, which no output may replace; or empty.
   std::filesystem::path source_file{};
+  /// `objective.start`: a point of the search space to begin with; empty: all are drawn.
+  std::vector<double> start_point{};
 };
 
 }  // namespace starling

@@ -228,6 +228,16 @@ struct round_report {
   }
 };
 
+/// The one model of a run with `hosts.agree_on_model`: the same in every process of the run.
+struct agreed_model {
+  messages::tensor parameters;
+  std::string hash;  ///< BLAKE2b-256 of `parameters`, hex.
+  /// Over the held-out examples of all hosts; NaN where none has any, or may tell of them.
+  double loss = 0;
+  double accuracy = 0;
+  std::uint64_t hosts = 0;  ///< Behind these figures; 0 in one process.
+};
+
 struct program_outcome;
 
 struct run_result {
@@ -307,6 +317,7 @@ struct run_result {
   std::uint64_t examples = 0;  ///< Behind `loss`, `accuracy` and `metrics`, in this process.
   attributions causes{};       ///< Of `warnings`.
   attribution failure{};       ///< Where more is known than `stopped_by` says.
+  std::optional<agreed_model> swarm_model{};  ///< Only with `hosts.agree_on_model`.
 
   void warn(run_cause cause, std::string text) {
     warnings.push_back(attributed(causes, {cause}, std::move(text)));

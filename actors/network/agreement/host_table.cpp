@@ -115,6 +115,7 @@ std::optional<agreement_message> host_table::hear(const host_event& event) {
       from.withdrawn = from.overdue = false;
       from.report.reset();
       from.signature.reset();
+      from.figures.reset();
       introduce(event.host);
     } else if (entries_[here_].report && !from.signature && !from.withdrawn) {
       introduce(std::nullopt);  // others may still reach it
@@ -130,6 +131,8 @@ std::optional<agreement_message> host_table::hear(const host_event& event) {
     established_ = message->established;
   }
   if (!std::exchange(from.spoke, true) && !from.connected) answer_newcomer();
+  if (message->what == agreement_message::progress && message->number <= from.chunks)
+    return std::nullopt;
   note(event.host, *message);
   return message;
 }
@@ -155,6 +158,12 @@ void host_table::note(std::size_t host, const agreement_message& message) {
       return;
     case agreement_message::senders:
       return count_below(host, message);
+    case agreement_message::progress:
+      from.chunks = message.number;
+      return;
+    case agreement_message::figures:
+      from.figures = message;
+      return;
     default:
       return;
   }
@@ -184,6 +193,7 @@ void host_table::introduce(std::optional<std::size_t> to) {
   post(hello, to);
   if (own.report) post(*own.report, to);
   if (own.signature) post(*own.signature, to);
+  if (own.figures) post(*own.figures, to);
 }
 
 void host_table::send(agreement_message message, std::optional<std::size_t> to) {
@@ -196,7 +206,8 @@ void host_table::post(agreement_message message, std::optional<std::size_t> to) 
   message.established = established_;
   auto bytes = encode_agreement(message);
   if (to && entries_[*to].connected) return outbox_.push_back({to, std::move(bytes)});
-  if (message.what >= agreement_message::request) return;
+  if (message.what >= agreement_message::request && message.what <= agreement_message::senders)
+    return;
   const auto& hosts = plan_->options.hosts.list;
   for (std::size_t i = 0; i < size() && !hosts[here_].is_seat(); ++i) {
     if (i == here_ || entries_[i].connected || entries_[i].withdrawn || hosts[i].is_seat())

@@ -30,6 +30,8 @@ class host_table {
     std::string history{};
     std::optional<agreement_message> report{};
     std::optional<agreement_message> signature{};
+    std::optional<agreement_message> figures{};
+    std::uint64_t chunks = 0;  ///< Its latest progress.
   };
 
   explicit host_table(std::shared_ptr<const plan> shared);

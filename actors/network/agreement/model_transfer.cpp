@@ -6,11 +6,47 @@
 
 namespace starling::actors {
 
+namespace {
+
+constexpr std::uint64_t unknown_model_bytes_max = std::uint64_t{2} << 30U;
+
+std::string hash_of_bytes(const messages::tensor& numbers) {
+  messages::content_hash hash;
+  hash.add(numbers.bytes());
+  return hash.hex();
+}
+
+}  // namespace
+
 std::string model_transfer::hash_of(const messages::tensor& model) const {
   const auto& whole = plan_->agreement->whole_model;
-  messages::content_hash hash;
-  hash.add((whole ? whole(model) : model).bytes());
-  return hash.hex();
+  return hash_of_bytes(whole ? whole(model) : model);
+}
+
+std::string model_transfer::hold_bundle(const messages::tensor& bundle) {
+  return bundles_.emplace(hash_of_bytes(bundle), bundle).first->first;
+}
+
+messages::tensor model_transfer::find_bundle(const std::string& hash) const {
+  const auto found = bundles_.find(hash);
+  return found == bundles_.end() ? messages::tensor() : found->second;
+}
+
+void model_transfer::fetch_bundle(const std::string& hash, std::uint64_t models,
+                                  std::uint64_t model_bytes, std::deque<std::size_t> sources,
+                                  messages::time_point now) {
+  const bool fits = model_bytes > 0 && model_bytes % sizeof(float) == 0 &&
+                    (!held_.empty() || model_bytes <= unknown_model_bytes_max);
+  if (!fits || bundles_.contains(hash)) return;
+  fetching_.emplace(hash, download{models * model_bytes, std::move(sources), now, now, true});
+  await_relays(now);
+  wake(now);
+}
+
+/// A neighbour may begin to fetch a whole `finish_within` later than this host.
+void model_transfer::await_relays(messages::time_point now) {
+  for (auto& entry : fetching_)
+    entry.second.retry_until = now + 3 * plan_->options.hosts.finish_within / 2;
 }
 
 std::string model_transfer::hold(const messages::tensor& model) {
@@ -24,7 +60,6 @@ messages::tensor model_transfer::find(const std::string& hash) const {
 
 void model_transfer::fetch(const std::string& hash, std::uint64_t bytes,
                            std::deque<std::size_t> sources, messages::time_point now) {
-  constexpr std::uint64_t unknown_model_bytes_max = std::uint64_t{2} << 30U;
   if (held_.contains(hash)) return;
   const auto like = held_.empty() ? plan_->model_in(plan_->initial) : held_.begin()->second;
   if (!like.empty()) bytes = like.bytes().size();
@@ -37,7 +72,7 @@ void model_transfer::fetch(const std::string& hash, std::uint64_t bytes,
 }
 
 bool model_transfer::serve(std::size_t host, const agreement_message& request) {
-  const auto model = find(request.text);
+  const auto model = held_.contains(request.text) ? find(request.text) : find_bundle(request.text);
   auto rest = model.bytes().subspan(std::min<std::size_t>(request.number, model.bytes().size()));
   rest = rest.first(std::min(rest.size(), model_chunk_bytes));
   const auto* first = reinterpret_cast<const std::uint8_t*>(rest.data());
@@ -78,13 +113,21 @@ void model_transfer::take_chunk(download& into, const agreement_message& chunk,
   if (chunk.bytes.size() !=
       std::min<std::uint64_t>(model_chunk_bytes, into.size - into.bytes.size()))
     return;
+  ++chunks_taken_;
+  for (auto& [hash, other] : fetching_) {  // their chunks queue behind this one
+    if (other.is_bundle && &other != &into && other.asked && !other.answered &&
+        other.sources.front() == into.sources.front())
+      other.due = std::max(other.due, now + plan_->options.hosts.finish_within / 2);
+  }
+  if (into.is_bundle) await_relays(now);
   into.bytes.insert(into.bytes.end(), chunk.bytes.begin(), chunk.bytes.end());
   into.asked = into.bytes.size() == into.size;
   if (!into.asked) return;
   auto model = messages::tensor::uninitialised(into.size / sizeof(float));
   std::memcpy(model.mutate().data(), into.bytes.data(), into.size);
-  if (hash_of(model) != chunk.text) return;
-  if (model.all_finite()) held_.emplace(chunk.text, std::move(model));
+  if ((into.is_bundle ? hash_of_bytes(model) : hash_of(model)) != chunk.text) return;
+  if (into.is_bundle || model.all_finite())
+    (into.is_bundle ? bundles_ : held_).emplace(chunk.text, std::move(model));
   into.sources.resize(1);
 }
 

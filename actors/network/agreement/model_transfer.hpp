@@ -28,6 +28,16 @@ class model_transfer {
   /// Does nothing for a model that is here, or has a size that cannot be right.
   void fetch(const std::string& hash, std::uint64_t bytes, std::deque<std::size_t> sources,
              messages::time_point now);
+
+  /// The same for the models of a host's nodes, which the sources may still be fetching themselves.
+  std::string hold_bundle(const messages::tensor& bundle);
+  [[nodiscard]] messages::tensor find_bundle(const std::string& hash) const;
+  void fetch_bundle(const std::string& hash, std::uint64_t models, std::uint64_t model_bytes,
+                    std::deque<std::size_t> sources, messages::time_point now);
+  /// Some host is still fetching, so the sources that lack something get more time.
+  void await_relays(messages::time_point now);
+  [[nodiscard]] std::uint64_t chunks_taken() const { return chunks_taken_; }
+
   [[nodiscard]] bool busy() const { return !fetching_.empty(); }
 
   /// Takes a request or a chunk. Returns whether a host has got further with a model from here.
@@ -44,6 +54,7 @@ class model_transfer {
     std::deque<std::size_t> sources;   ///< The first is being asked.
     messages::time_point retry_until;  ///< A source that lacks the model may be fetching it.
     messages::time_point due{};
+    bool is_bundle = false;
     bool answered = false;
     bool asked = false;
     std::vector<std::uint8_t> bytes{};
@@ -55,6 +66,8 @@ class model_transfer {
 
   std::shared_ptr<const plan> plan_;
   std::map<std::string, messages::tensor> held_;
+  std::map<std::string, messages::tensor> bundles_;
+  std::uint64_t chunks_taken_ = 0;
   std::map<std::string, download> fetching_;
   std::map<std::pair<std::size_t, std::string>, std::uint64_t> served_;  ///< The furthest byte.
   outbox outbox_;

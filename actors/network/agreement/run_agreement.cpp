@@ -49,10 +49,12 @@ void run_agreement::hear(const host_event& event, time_point now) {
   if (message->what == agreement_message::evaluation) {
     evaluations_.add(event.host, message->number,
                      {message->loss.value(), message->accuracy.value(), message->size});
+  } else if (message->what == agreement_message::progress) {
+    hear_progress(*message, now);
   } else if ((message->what == agreement_message::request ||
               message->what == agreement_message::chunk) &&
              models_.receive(event.host, *message, now) && due_) {
-    due_ = now + plan_->options.hosts.finish_within;
+    due_ = std::max(*due_, now + plan_->options.hosts.finish_within);
   }
 }
 
@@ -121,7 +123,8 @@ std::optional<stop_reason> run_agreement::decided_elsewhere() const {
   const auto all = candidates();
   if (all.empty() || !has_majority()) return std::nullopt;
   const auto record = middle_record(all);
-  if (!one_model_ && !stopped_early(record)) return std::nullopt;
+  const bool has_own_end = !aims_at_one_model() && plan_->nodes_here() > 0;
+  if (has_own_end && !stopped_early(record)) return std::nullopt;
   return static_cast<stop_reason>(record.stopped_by);
 }
 
@@ -142,6 +145,7 @@ void run_agreement::finish(const run_result& own, bool behind, time_point now) {
   own_.model = own.model;
   const auto hash = models_.hold(own.model);
   if (!behind || !one_model_) own_.model_hash = hash;
+  if (behind) offer_ = {};  // its models are of an earlier round
   due_ = now + plan_->options.hosts.finish_within;
   phase_ = phase::reporting;
   if (!own.succeeded()) return withdraw();
@@ -175,8 +179,9 @@ void run_agreement::abort() {
 bool run_agreement::await_decision(time_point now) {
   const bool decided =
       follows_root() ? hosts_[*root_].report.has_value() : root_ == here_ || has_majority();
+  const bool depends_on_others = !decided && aims_at_one_model();
   bool will_end = false;
-  for (std::size_t i = 0; i < hosts_.size() && !decided && one_model_; ++i) {
+  for (std::size_t i = 0; i < hosts_.size() && depends_on_others; ++i) {
     if (hosts_[i].report || hosts_[i].overdue || !hosts_.is_reachable(i)) continue;
     const bool decides = follows_root() ? root_ == i : hosts_.weight(i) > 0;
     will_end = will_end || (decides && hosts_[i].rounds_max <= plan_->options.rounds.max);
@@ -216,6 +221,7 @@ void run_agreement::step(time_point now) {
       !(follows_root() && await_decision(now))) {
     auto report = hosts_.own_report(own_);
     report.record.model_hash = own_.model_hash;
+    if (plan_->options.hosts.agree_on_model) report.bytes = encode_offer(offer_);
     hosts_.send(std::move(report));
     reported_ = true;
     if (follows_root())
@@ -234,11 +240,13 @@ void run_agreement::step(time_point now) {
     if (phase_ == phase::signing) review_signatures(now);
     again = phase_ == phase::fetching && !models_.busy();
   }
+  if (phase_ == phase::pooling) await_figures(now);
+  tell_progress(now);
   for (auto& [host, message] : models_.take_messages()) hosts_.send(std::move(message), host);
 }
 
 std::optional<time_point> run_agreement::next_deadline() const {
-  if (done()) return std::nullopt;
+  if (done() || phase_ == phase::evaluating) return std::nullopt;
   return phase_ == phase::fetching ? models_.next_deadline() : due_;
 }
 
@@ -273,7 +281,11 @@ void run_agreement::choose(time_point now) {
   for (std::size_t i = 0; i < hosts_.size(); ++i) {
     if (record_.sites[i].state != "finished") hosts_.expect(i, false);
   }
-  if (!one_model_) return;
+  if (!one_model_) {
+    record_.model_hash.clear();
+    if (aims_at_one_model()) fetch_bundles(now);
+    return;
+  }
   if (!record_.model_hash.empty()) return fetch(record_.model_hash, now);
   for (const auto& one : all) fetch(one.record->model_hash, now);
 }
@@ -288,10 +300,12 @@ void run_agreement::fetch(const std::string& hash, time_point now) {
     if (hosts_[i].connected && hosts_.is_reachable(i))
       sources.insert(holds ? sources.begin() : sources.end(), i);
   }
-  models_.fetch(hash, bytes, std::move(sources), now);
+  models_.fetch(hash, bytes, one_model_ ? std::move(sources) : reachable_neighbours(), now);
+  if (!one_model_) models_.await_relays(now);
 }
 
 void run_agreement::sign(time_point now) {
+  if (combines_nodes_ && attempt_ == 0 && !combine_bundles()) return withdraw();
   if (one_model_ && record_.model_hash.empty()) {
     const auto all = candidates();
     const auto liars = liars_among(*plan_, all);
@@ -306,7 +320,7 @@ void run_agreement::sign(time_point now) {
         fetched.size() > 2 * liars ? models_.hold(robust_mean_of(fetched, liars)) : own_.model_hash;
   }
   const auto model = models_.find(record_.model_hash);
-  if (one_model_ && model.empty() && !record_.model_hash.empty()) {
+  if (model.empty() && !record_.model_hash.empty()) {
     failure_ = "this host could not get the agreed model " + record_.model_hash;
     return withdraw();
   }
@@ -331,13 +345,18 @@ void run_agreement::review_signatures(time_point now) {
   const bool alike =
       std::ranges::all_of(all, [this](const auto& one) { return *one.record == record_; });
   if (alike || attempt_ > 1 || root_ == here_ || follows_root()) {
-    phase_ = phase::done;
-    if (one_model_ && !root_) failure_ = lack_of_support(*plan_, hosts_, record_);
+    const bool has_model = one_model_ || !record_.model_hash.empty();
+    if (has_model && !root_) failure_ = lack_of_support(*plan_, hosts_, record_);
+    const bool pools =
+        plan_->options.hosts.agree_on_model && failure_.empty() && !record_.model_hash.empty();
+    phase_ = pools ? phase::evaluating : phase::done;
     return;
   }
-  record_ = backed_record(all, liars_among(*plan_, all), true).value_or(record_);
+  const auto backed = backed_record(all, liars_among(*plan_, all), true);
+  if (backed && (one_model_ || plan_->options.hosts.agree_on_model || backed->model_hash.empty()))
+    record_ = *backed;
   phase_ = phase::fetching;
-  if (one_model_) fetch(record_.model_hash, now);
+  if (one_model_ || !record_.model_hash.empty()) fetch(record_.model_hash, now);
 }
 
 void run_agreement::complete(run_result& result) const {
@@ -354,6 +373,7 @@ void run_agreement::complete(run_result& result) const {
     std::erase_if(result.per_round, [&](const auto& one) { return one.round > result.rounds; });
   }
   add_record(*plan_, hosts_, record_, result);
+  if (agreed && plan_->options.hosts.agree_on_model) add_swarm_model(result);
   if (root_candidates_.empty() ||
       (plan_->home->root() == root_candidates_.front() && !(term_ && term_->from)))
     return;

@@ -52,6 +52,9 @@ class run_agreement final : public result_agreement {
   void replicate(std::uint64_t round, const evaluated_round& best,
                  std::uint64_t without_improvement) override;
   bool change_term(std::shared_ptr<const root_term> term) override;
+  void offer_node_models(std::span<const messages::tensor> models) override;
+  [[nodiscard]] messages::tensor model_to_evaluate() const override;
+  void share_figures(const figures& measured, messages::time_point now) override;
   /// Waits for nobody any more.
   void abort() override;
   [[nodiscard]] bool running() const override { return phase_ <= phase::overtaken; }
@@ -60,7 +63,16 @@ class run_agreement final : public result_agreement {
   void complete(run_result& result) const override;
 
  private:
-  enum class phase : unsigned char { training, overtaken, reporting, fetching, signing, done };
+  enum class phase : unsigned char {
+    training,
+    overtaken,
+    reporting,
+    fetching,
+    signing,
+    evaluating,
+    pooling,
+    done
+  };
 
   void note_connection(const host_event& event, messages::time_point now);
   void find_root();
@@ -76,6 +88,21 @@ class run_agreement final : public result_agreement {
   void withdraw();
   [[nodiscard]] std::vector<host_statement> candidates() const;
   [[nodiscard]] bool has_majority() const;
+
+  // With `hosts.agree_on_model`: run_agreement_swarm_model.cpp.
+  [[nodiscard]] bool wants_swarm_model(std::size_t host) const;
+  [[nodiscard]] std::vector<std::string> hosts_without_key() const;
+  [[nodiscard]] bool aims_at_one_model() const;
+  [[nodiscard]] std::uint64_t model_bytes() const;
+  void fetch_bundles(messages::time_point now);
+  std::deque<std::size_t> reachable_neighbours();
+  void tell_progress(messages::time_point now);
+  void hear_progress(const agreement_message& message, messages::time_point now);
+  /// Sets the record's model. False: too few models are here.
+  bool combine_bundles();
+  [[nodiscard]] bool owes_figures(std::size_t host) const;
+  void await_figures(messages::time_point now);
+  void add_swarm_model(run_result& result) const;
 
   std::shared_ptr<const plan> plan_;
   std::size_t here_;
@@ -97,6 +124,13 @@ class run_agreement final : public result_agreement {
   std::shared_ptr<const root_term> term_;
   root_journal journal_;
   bool aborted_ = false;
+
+  bundle_offer offer_;
+  std::vector<bundle_offer> offers_;  ///< Of all hosts, in their order.
+  bundle_offer combined_;             ///< The model that this host has made, and of how many.
+  std::vector<bool> is_neighbour_;    ///< By host.
+  bool combines_nodes_ = false;
+  messages::time_point progress_told_{};
 };
 
 }  // namespace starling::actors

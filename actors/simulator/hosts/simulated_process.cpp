@@ -216,6 +216,10 @@ void simulated_process::publish(std::vector<round_report> closed) {
     if (plan_->privacy) complete_private_result(*plan_->privacy, *result_);
     session_.finish({!result_->succeeded()});
   }
+  if (!progress_.model_to_evaluate().empty()) {
+    progress_.evaluate_agreed_model(now());
+    return publish({});
+  }
   const auto next = progress_.next_deadline();
   if (result_ || !next || (armed_ && *armed_ <= *next)) return;
   armed_ = next;

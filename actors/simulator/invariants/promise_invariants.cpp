@@ -37,7 +37,10 @@ void check_influence(const run_history& history, invariant_checks& checks) {
       check(report->model, report->round.value);
   }
   if (!history.options.hosts.list.empty()) return;
-  for (const auto& result : history.results) check(result.model, result.rounds);
+  for (const auto& result : history.results) {
+    check(result.model, result.rounds);
+    if (result.swarm_model) check(result.swarm_model->parameters, result.rounds);
+  }
 }
 
 std::set<std::string> lying_hosts(const run_history& history) {
@@ -94,13 +97,15 @@ std::string ending_of_host(const run_result& result) {
 }
 
 void check_one_result(const std::vector<const run_result*>& results, invariant_checks& checks) {
+  const auto hash_of = [](const run_result& result) {
+    return result.swarm_model ? result.swarm_model->hash : result.model_hash;
+  };
   const run_result* first = nullptr;
   for (const auto* result : results) {
     if (!result->succeeded()) continue;
     if (first == nullptr) first = result;
-    const bool recorded =
-        !result->agreed || result->agreed->record.model_hash == result->model_hash;
-    checks.check(invariant::one_result, recorded && result->model_hash == first->model_hash, [&] {
+    const bool recorded = !result->agreed || result->agreed->record.model_hash == hash_of(*result);
+    checks.check(invariant::one_result, recorded && hash_of(*result) == hash_of(*first), [&] {
       return "two hosts have finished with different models" + ending_of_host(*first) +
              ending_of_host(*result);
     });
@@ -160,7 +165,8 @@ void check_promises(const run_history& history, const run_promises& promised,
                     invariant_checks& checks) {
   const auto honest = honest_results(history);
   if (promised.bounded_influence) check_influence(history, checks);
-  if (promised.one_result && history.one_model) check_one_result(honest, checks);
+  if (promised.one_result && (history.one_model || history.options.hosts.agree_on_model))
+    check_one_result(honest, checks);
 
   check_recount(history, checks);
   check_accusations(history, checks);

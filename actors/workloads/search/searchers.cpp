@@ -24,12 +24,36 @@ void check_space(const optimizers::search_space& box) {
                                          " upper bounds (accepted: as many of each, at least one)");
   }
   for (std::size_t i = 0; i < box.dimension(); ++i) {
-    if (box.low[i] < box.high[i] && std::isfinite(box.high[i] - box.low[i])) continue;
+    if (box.low[i] <= box.high[i] && std::isfinite(box.high[i] - box.low[i])) continue;
     std::ostringstream text;
     text << "coordinate " << i << " of the search space is from " << box.low[i] << " to "
-         << box.high[i] << " (accepted: finite bounds, with low below high)";
+         << box.high[i] << " (accepted: finite bounds, with low at most high)";
     throw invalid_swarm("objective", text.str());
   }
+}
+
+/// The point of `objective.start`; empty where there is none. Throws: invalid_swarm.
+messages::tensor checked_start(const optimizers::objective& what, std::span<const double> point) {
+  if (point.empty()) return {};
+  const auto& box = what.space();
+  std::ostringstream text;
+  text << "the starting point ";
+  if (point.size() != box.dimension()) {
+    text << "has " << point.size() << " coordinates (accepted: " << box.dimension() << ')';
+    throw invalid_swarm("objective.start", text.str());
+  }
+  if (dynamic_cast<const optimizers::tours*>(&what) != nullptr &&
+      optimizers::tour_of(point).empty()) {
+    text << "is no tour (accepted: each of 0 to " << point.size() - 1 << " once)";
+    throw invalid_swarm("objective.start", text.str());
+  }
+  for (std::size_t i = 0; i < point.size(); ++i) {
+    if (point[i] >= box.low[i] && point[i] <= box.high[i]) continue;
+    text << "has " << point[i] << " as coordinate " << i << " (accepted: " << box.low[i] << " to "
+         << box.high[i] << ')';
+    throw invalid_swarm("objective.start", text.str());
+  }
+  return messages::tensor(point);
 }
 
 /// What is minimised; also what is learned where that is a model's loss.
@@ -69,7 +93,9 @@ void add_walkers(prepared& out, const std::shared_ptr<const optimizers::objectiv
                                              "' has no gradient: choose a swarm optimizer");
   }
   run.dimension = what->dimension();
-  run.initial = optimizers::walkers_start(*what, run.options.seed);
+  const auto given = checked_start(*what, run.options.start_point);
+  run.initial = given.empty() ? optimizers::walkers_start(*what, run.options.seed)
+                              : optimizers::in_float32(given);
   run.evaluate = [what](const messages::tensor& point) {
     return optimizers::value_at(*what, point);
   };
@@ -92,7 +118,8 @@ void add_particles(prepared& out, const plug_ins& own,
       {},
       run.options.nodes,
       run.options.seed,
-      std::visit([](const auto& h) { return h.work.particles; }, how)};
+      std::visit([](const auto& h) { return h.work.particles; }, how),
+      checked_start(*what, run.options.start_point)};
   auto make = own.population;
   if (!make) {
     if (auto trial = optimizers::make_population(how, task); !trial) {

@@ -57,6 +57,7 @@ std::string first_swarm_identity(const swarm_options& options) {
   what.rounds.until_loss_below = 0;
   what.rounds.patience = 0;
   what.rounds.min_delta = 0;
+  what.hosts.agree_on_model = false;
   what.checkpoint = {};
   what.compliance = {};
   what.evaluation = {};

@@ -146,6 +146,11 @@ std::vector<key> host_keys() {
                "The hosts that may take over the root of a star or hierarchy if its host fails. "
                "They are trusted like the root. Every round then needs a majority of the hosts.",
                [](auto& o) { return &o.hosts.backup_roots; }));
+  all.push_back(make_key(
+      {"hosts.agree_on_model", set_by::file, hold::free, scope::training}, flag(),
+      "End with one model for the whole swarm, beside each host's own, and pool the hosts' figures "
+      "of it. In gossip and rings, every host receives the final models of all nodes.",
+      [](auto& o) { return &o.hosts.agree_on_model; }));
   add_host_timeouts(all);
   add_host_transport(all);
   all.push_back(

@@ -114,6 +114,11 @@ void add_objective(std::vector<key>& all) {
                          "Compute the loss on the first this many examples. 0 uses all.",
                          objective_of,
                          [](auto& f) -> decltype(&f.examples) { return &f.examples; }));
+  all.push_back(make_key({"objective.start", set_by::request, hold::on_resume, scope::training},
+                         list(real<double>({-real_max, real_max}), 0, 1'000'000),
+                         "A point to start from: a swarm optimizer's result is no worse than "
+                         "it. For `tsp`, a tour of the cities from 0. Empty: all are drawn.",
+                         [](auto& o) { return &o.start_point; }));
   all.push_back(
       held_key({"objective.bounds", set_by::request, hold::all_hosts, scope::training},
                one_of<enum objective::bounds>({{"clamp", objective::bounds::clamp},

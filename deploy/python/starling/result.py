@@ -33,6 +33,8 @@ class Result:
             model's "loss" and "accuracy" at each node of this process, and with
             `evaluation.alone` the "alone_loss" and "alone_accuracy" of its own training.
         personal: With `strategy.personal`, the result of each node of this process, by number.
+        swarm_model: With `hosts.agree_on_model`, the model that all hosts have agreed on, with
+            their pooled loss and accuracy.
     """
 
     loss: float
@@ -42,6 +44,7 @@ class Result:
     figures: dict[str, Any] = dataclasses.field(repr=False)
     _dtypes: dict[str, str] = dataclasses.field(default_factory=dict, repr=False)  # by name
     personal: dict[int, Result] = dataclasses.field(default_factory=dict, repr=False)
+    swarm_model: Result | None = dataclasses.field(default=None, repr=False)
 
     def arrays(self) -> dict[str, Array]:
         """Returns `parameters` by name. The arrays of a list are named "0", "1" and so on."""

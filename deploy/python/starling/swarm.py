@@ -25,7 +25,7 @@ Callback = Callable[[Mapping[str, Any]], None]
 _SWARM = ("file", *settings.SHORTCUTS, *settings.SECTIONS)
 _TRAIN = ("client", "rounds", *RUN_KEYWORDS, "host", *HOST_KEYWORDS)
 _MINIMISE = ("objective", "low", "high", "batched", "rounds", "on_round", "threads", "callbacks",
-             "progress")
+             "progress", "start")
 _LEARN = ("environment", *(name for name in _TRAIN if name != "client"))
 _JOIN = ("client", *RUN_KEYWORDS, *(name for name in HOST_KEYWORDS if name != "key"))
 
@@ -211,7 +211,7 @@ class Swarm:
                  high: Sequence[float], *, batched: bool = False, rounds: int | None = None,
                  on_round: Callback | None = None, threads: int = 0,
                  callbacks: Sequence[_callbacks.Callback] = (), progress: bool | None = None,
-                 **unknown: Any) -> Result:
+                 start: Sequence[float] | None = None, **unknown: Any) -> Result:
         """Searches for the minimum of a function within bounds.
 
         The section `strategy` names the optimizer; the default is a particle swarm.
@@ -226,6 +226,7 @@ class Swarm:
             threads: How many nodes work at the same time; 0: one for each core.
             callbacks: Instances of `starling.callbacks.Callback`.
             progress: Whether to show a progress bar. Default: in terminals and notebooks.
+            start: A point to start from; overrides `objective.start`.
             **unknown: Rejected, with a suggestion.
 
         Returns:
@@ -244,7 +245,10 @@ class Swarm:
         options.native.update(objective=objective, batched=bool(batched),
                               bounds=read_bounds(low, high))
         chosen = self._file is not None or "strategy" in self._sections
-        text = self._text(rounds, {} if chosen else {"strategy": {"kind": "pso"}})
+        more: dict[str, Any] = {} if chosen else {"strategy": {"kind": "pso"}}
+        if start is not None:
+            more["objective"] = {"start": [float(x) for x in start]}
+        text = self._text(rounds, more)
         return Run(text, self._file or "", options, self._rule).execute(None)
 
     def describe(self, *, parameters: int | None = None, threads: int = 0) -> dict[str, Any]:

@@ -13,7 +13,8 @@ namespace starling::deploy {
 
 namespace {
 
-/// Only the record, the model's hash, and the ending as `detail`; none where they cannot be read.
+/// Only the record, the hash of the swarm's model or else of the host's, and the ending as
+/// `detail`; none where they cannot be read.
 std::optional<run_result> recorded_result(const std::filesystem::path& directory,
                                           const run_key& key) {
   constexpr std::size_t result_bytes_max = 256U << 20U;
@@ -28,6 +29,8 @@ std::optional<run_result> recorded_result(const std::filesystem::path& directory
   std::optional<std::string> complaint;
   object_reader in(run, "", complaint);
   in.read("model_hash", result.model_hash);
+  if (const auto* agreed = in.find("swarm_model"))
+    object_reader(*agreed, "", complaint).read("hash", result.model_hash);
   in.read("stopped_by", result.detail);
   return result;
 }

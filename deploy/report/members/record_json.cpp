@@ -4,6 +4,7 @@
 
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/figures/json_values.hpp"
+#include "deploy/report/run_directory.hpp"
 
 namespace starling::deploy {
 
@@ -78,6 +79,16 @@ std::optional<std::string> read_record(const nlohmann::json& run, run_result& ou
   } catch (const nlohmann::json::exception& problem) {
     return std::string("warnings or result_record is malformed: ") + problem.what();
   }
+}
+
+std::string swarm_model_text(const agreed_model& agreed) {
+  std::string text = swarm_model_file;
+  if (!std::isnan(agreed.accuracy))
+    text += ", accuracy " + describe(measure::fraction, agreed.accuracy);
+  if (!std::isnan(agreed.loss)) text += ", loss " + describe(measure::real, agreed.loss);
+  if (agreed.hosts > 0)
+    text += " over " + std::to_string(agreed.hosts) + (agreed.hosts == 1 ? " host" : " hosts");
+  return text;
 }
 
 std::string sites_text(const signed_result& agreed) {

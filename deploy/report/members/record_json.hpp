@@ -16,5 +16,7 @@ std::optional<std::string> read_record(const nlohmann::json& run, run_result& ou
 
 /// "rounds of ant 60, bee 3; signed by 1 of 2 hosts".
 std::string sites_text(const signed_result& agreed);
+/// Its file and its figures.
+std::string swarm_model_text(const agreed_model& agreed);
 
 }  // namespace starling::deploy

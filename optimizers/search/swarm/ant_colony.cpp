@@ -92,6 +92,10 @@ ant_colony::ant_colony(const ant_options& chosen, population_task task)
       walks_(rule_->wears_trails() ? task_.particles : 1, ant_walk(map_.cities())),
       built_(task_.particles) {
   rule_->start(trails_);
+  if (task_.start.empty()) return;
+  own_best_.cities = tour_of(task_.start.doubles());
+  own_best_.length = map_.length(own_best_.cities);
+  best_so_far_ = own_best_;
 }
 
 void ant_colony::walk_apart() {

@@ -33,7 +33,7 @@ artificial_bee_colony::artificial_bee_colony(const population_task& task,
   in_vain_.assign(half, 0);
   shares_.resize(half);
   choices_.resize(n - half);
-  for (std::size_t i = 0; i < half; ++i) what_->space().draw(row(trials_, i), random_[i]);
+  for (std::size_t i = 0; i < half; ++i) task.place(i, row(trials_, i), random_[i]);
   points_.assign(trials_.begin(), trials_.begin() + static_cast<std::ptrdiff_t>(half * dimension_));
 }
 

@@ -84,6 +84,8 @@ cma_es::cma_es(const population_task& task, const starling::strategy::cma_es& op
   for (auto* m : {&covariance_, &axes_}) m->resize(d * d);
   resize(samples_at_start_);
   begin();
+  starts_at_mean_ = !task.start.empty();
+  std::ranges::copy(task.start.doubles(), mean_.begin());
 }
 
 /// As many samples; those that are new have sources of their own.
@@ -123,6 +125,10 @@ double cma_es::deviation(std::size_t j) const {
 }
 
 void cma_es::advance() {
+  if (starts_at_mean_ && evaluations_ == 0) {  // no sample would fall on it
+    best_.evaluated(mean_, what_->evaluate(mean_));
+    ++evaluations_;
+  }
   if (stuck_ != 0) {
     resize(std::min(2 * samples(), growth_max * samples_at_start_));
     begin();

@@ -92,6 +92,7 @@ class cma_es final : public point_population {
   std::uint64_t generation_ = 0;  ///< Since it last began.
   std::uint64_t decomposed_ = 0;  ///< The generation whose C the axes are of.
   std::uint8_t stuck_ = 0;
+  bool starts_at_mean_ = false;     ///< The first mean was given.
   candidate injected_ = nothing();  ///< The last one.
 };
 

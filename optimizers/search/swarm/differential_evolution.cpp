@@ -25,7 +25,7 @@ differential_evolution::differential_evolution(
   trials_.resize(n * d);
   trial_values_.resize(n);
   strangers_.resize(3 * d);
-  for (std::size_t i = 0; i < n; ++i) what_->space().draw(row(points_, i), random_[i]);
+  for (std::size_t i = 0; i < n; ++i) task.place(i, row(points_, i), random_[i]);
   trials_ = points_;
 }
 

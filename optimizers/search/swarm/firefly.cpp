@@ -46,7 +46,7 @@ firefly::firefly(const population_task& task, const starling::strategy::firefly&
   sources_.reserve(n);
   for (std::size_t i = 0; i < n; ++i) {
     sources_.emplace_back(messages::substream(task.seed, "particle", task.node.value, i));
-    what_->space().draw(row(positions_, i), sources_[i]);
+    task.place(i, row(positions_, i), sources_[i]);
   }
   best_point_.assign(positions_.begin(), positions_.begin() + static_cast<long>(dimension_));
   ranks_.resize(n);

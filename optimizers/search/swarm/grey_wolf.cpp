@@ -29,7 +29,7 @@ grey_wolf::grey_wolf(const population_task& task, const starling::strategy::grey
   values_.assign(n, worst_value);
   own_points_.resize(ranks * dimension_);
   own_values_.fill(worst_value);
-  for (std::size_t i = 0; i < n; ++i) what_->space().draw(row(points_, i), random_[i]);
+  for (std::size_t i = 0; i < n; ++i) task.place(i, row(points_, i), random_[i]);
 }
 
 void grey_wolf::advance() {

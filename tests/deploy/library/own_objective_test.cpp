@@ -47,6 +47,7 @@ TEST_CASE("a search space that is no finite box is rejected") {
                                                                {}})
     CHECK_THROWS_AS(search_in(box, square), invalid_swarm);
   CHECK(search_in({{-10}, {10}}, square).loss < 0.01);
+  CHECK(search_in({{-10, 3}, {10, 3}}, square).model.doubles()[1] == 3);
 }
 
 TEST_CASE("a search without a finite value fails, and says so") {
@@ -64,4 +65,36 @@ TEST_CASE("what an objective throws reaches the result") {
   auto told = result.detail;
   for (const auto& warning : result.warnings) told += warning;
   CHECK(told.find("the solver diverged") != std::string::npos);
+}
+
+namespace {
+
+/// In a plain with one hole, which no drawn point hits.
+run_result search_from(std::vector<double> point, strategy::options how) {
+  swarm_options options;
+  options.nodes = 4;
+  options.rounds.max = 3;
+  options.strategy = std::move(how);
+  options.start_point = std::move(point);
+  actors::plug_ins own;
+  own.objective = std::make_shared<const given_objective>(
+      optimizers::search_space{{-10, -10}, {10, 10}}, [](double x) { return x == 2.5 ? -1 : 0; });
+  return training(options, own, {}).virtual_time(true).run();
+}
+
+}  // namespace
+
+TEST_CASE("no optimizer ends worse than its starting point") {
+  for (const auto& how : std::vector<strategy::options>{
+           strategy::pso{}, strategy::cma_es{}, strategy::differential_evolution{},
+           strategy::bee_colony{}, strategy::firefly{}, strategy::grey_wolf{}}) {
+    CAPTURE(how.index());
+    CHECK(search_from({}, how).loss == 0);
+    CHECK(search_from({2.5, 10}, how).loss == -1);
+  }
+}
+
+TEST_CASE("a starting point outside the search space is rejected") {
+  for (const auto& point : std::vector<std::vector<double>>{{1}, {1, 2, 3}, {0, 10.5}, {NAN, 0}})
+    CHECK_THROWS_AS(search_from(point, strategy::pso{}), invalid_swarm);
 }

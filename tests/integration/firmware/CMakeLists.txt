@@ -10,7 +10,10 @@ set(fleet "firmware: agents learn in a swarm over every kind of line")
 add_test(NAME ${boards} COMMAND boards_test)
 add_test(NAME ${fleet} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/../firmware_test.py
   $<TARGET_FILE:starling> ${STARLING_TEST_DATA})
-set_tests_properties(${boards} ${fleet}
+set(anywhere "firmware: one swarm file trains in one process, on hosts and with boards")
+add_test(NAME ${anywhere}
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/anywhere_test.py $<TARGET_FILE:starling>)
+set_tests_properties(${boards} ${fleet} ${anywhere}
   PROPERTIES FIXTURES_REQUIRED images TIMEOUT 900 PROCESSORS 2)
 
 if(STARLING_RADIO)

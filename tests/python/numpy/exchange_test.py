@@ -81,6 +81,22 @@ def test_hosts_keep_personal_layers_and_compress(tmp_path):
         assert site.loss == site.figures["site_figures"][0]["alone_loss"] == 2 * (node + 1)
 
 
+def test_a_ring_of_hosts_ends_with_the_model_of_one_process(tmp_path):
+    def train(name, _, as_host):
+        return starling.Swarm(tmp_path / "swarm.yaml", hosts={"agree_on_model": True}
+                              ).train(Site, report=tmp_path / f"{name}.out", **as_host)
+
+    results = [one.result() for one in run_hosts(tmp_path, train, (1, 3, 1), "ring")]
+    alone = starling.Swarm(tmp_path / "swarm.yaml").train(Site)
+    assert alone.swarm_model is None and len({one.loss for one in results}) == 3
+    for result in results:
+        assert result.swarm_model.arrays()["w"].tolist() == alone.arrays()["w"].tolist()
+        assert result.swarm_model.loss == pytest.approx(alone.loss)
+    results[0].swarm_model.save(tmp_path / "saved")
+    assert [file.read_bytes() for file in tmp_path.glob("*.out/swarm_model.safetensors")
+            ] == [(tmp_path / "saved").read_bytes()] * 3
+
+
 @pytest.mark.parametrize("client, message", [(Counter, "needs names"), (Site, "no parameters")])
 def test_personal_layers_must_exist(client, message):
     with pytest.raises(ValueError, match=message):

@@ -218,6 +218,16 @@ def test_particles_find_the_minimum():
     assert result.parameters[0].shape == (2,)
 
 
+def test_a_search_starts_from_a_point_and_keeps_a_fixed_coordinate():
+    def hole(point):
+        return -float(point[0] == 0.25)
+
+    result = mesh().minimise(hole, [0, 3], [1, 3], start=np.array([0.25, 3]), rounds=2)
+    assert (result.loss, result.parameters[0].tolist()) == (-1, [0.25, 3])
+    with pytest.raises(ValueError, match="has 2 as coordinate 0"):
+        mesh().minimise(hole, [0], [1], start=[2])
+
+
 @pytest.mark.parametrize("low, high", [([0, 0], [1]), ([], []), ([1], [0]), ([0], [np.inf])])
 def test_a_wrong_box_is_rejected(low, high):
     with pytest.raises(ValueError, match="low.*high"):

@@ -98,7 +98,7 @@ void monitor_actor::release_held() {
   if (!plan_->external || !plan_->external->is_asynchronous()) return;
   const auto now = step_time(*plan_, clock());
   for (auto& [report, figures] : held_.release(now)) {
-    if (progress_.over()) return;
+    if (progress_.over() || has_asked_for_final_figures_) return;
     if (const auto own =
             figures ? plan_->external->record(*figures, report.member) : std::nullopt) {
       report.loss = own->loss;
@@ -115,16 +115,27 @@ bool monitor_actor::has_final_figures() {
   if (!final_figures_) {
     const auto last = progress_.outcome();
     const auto round = last.best_round > 0 ? last.best_round : last.rounds;
-    final_figures_ = members->request_final_figures(
-        *plan_, last.succeeded() ? last.model : messages::tensor(), {round});
+    auto model = progress_.model_to_evaluate();
+    if (model.empty() && last.succeeded()) model = last.model;
+    final_figures_ = members->request_final_figures(*plan_, model, {round});
+    has_asked_for_final_figures_ = true;
   }
   const auto now = step_time(*plan_, clock());
   if (!is_interrupted_ && !final_figures_->is_complete(now)) {
     wake_at(final_figures_->next_deadline(), now);
     return false;
   }
-  members->record(*final_figures_, {});
+  members->record(*std::exchange(final_figures_, nullptr), {});
   return true;
+}
+
+void monitor_actor::agree_with_hosts(std::vector<round_report>& closed) {
+  for (;;) {
+    for (auto& message : progress_.settle(step_time(*plan_, clock()), closed))
+      to_hosts_(std::move(message));
+    if (progress_.model_to_evaluate().empty() || !has_final_figures()) return;
+    progress_.evaluate_agreed_model(step_time(*plan_, clock()));
+  }
 }
 
 void monitor_actor::wake_at(std::optional<messages::time_point> due, messages::time_point now) {
@@ -156,10 +167,7 @@ void monitor_actor::exchange(archive& a, const checkpoint* from) {
 }
 
 void monitor_actor::publish(std::vector<round_report> closed) {
-  if (to_hosts_) {
-    for (auto& message : progress_.settle(step_time(*plan_, clock()), closed))
-      to_hosts_(std::move(message));
-  }
+  if (to_hosts_) agree_with_hosts(closed);
   for (auto& round : closed) {
     if (const auto agreed = plan_->counters->run_id.load()) {
       round.run_id = *agreed;

@@ -38,8 +38,10 @@ class monitor_actor : public monitor_handle::base {
   void add(const member_report& report, messages::time_point now);
   void add_complete(const member_report& report, messages::time_point now);
   void release_held();
-  /// Once the run is over: whether asynchronous members have evaluated its result.
+  /// Once the rounds are over: whether asynchronous members have evaluated the hosts' agreed model,
+  /// or else the result.
   bool has_final_figures();
+  void agree_with_hosts(std::vector<round_report>& closed);
   void wake_at(std::optional<messages::time_point> due, messages::time_point now);
   /// Before any other message is handled, so that none overtakes a report.
   void add_batch();
@@ -58,6 +60,7 @@ class monitor_actor : public monitor_handle::base {
   std::shared_ptr<evaluation_batch> final_figures_;
   std::optional<messages::time_point> evaluations_due_;
   bool is_interrupted_ = false;
+  bool has_asked_for_final_figures_ = false;
 };
 
 }  // namespace starling::actors

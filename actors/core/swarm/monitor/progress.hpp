@@ -59,6 +59,10 @@ class progress {
   /// evaluations of all hosts to `closed`, and returns what to send.
   std::vector<host_message> settle(messages::time_point now, std::vector<round_report>& closed);
 
+  /// The model that the hosts have agreed on, while they wait for `evaluate_agreed_model`.
+  [[nodiscard]] messages::tensor model_to_evaluate() const;
+  void evaluate_agreed_model(messages::time_point now);
+
   [[nodiscard]] bool over() const;
   /// How the run has ended, and with which model; `result` describes it further.
   [[nodiscard]] run_result outcome() const;
@@ -131,6 +135,13 @@ class progress {
   /// Has the data or the members in this process evaluate any model; NaN where they cannot.
   evaluated_round evaluate_model(const messages::tensor& model, std::uint64_t round) const;
   [[nodiscard]] evaluated_round latest_figures() const;
+  /// Makes them the latest.
+  void take_round(const evaluated_round& figures);
+  /// The weight of this host's figures; 0 where it has measured nothing.
+  [[nodiscard]] std::uint64_t examples_to_share(double loss, double accuracy) const;
+  /// Whether hosts make the swarm's model of their nodes' models.
+  [[nodiscard]] bool shares_node_models() const;
+  void offer_node_models(const messages::tensor& own);
   [[nodiscard]] run_result own_result() const;
   void describe_model(run_result& into) const;
   void warn_of_shapes(const member_report& report);
@@ -220,6 +231,7 @@ class progress {
   std::shared_ptr<result_agreement> agreement_;  ///< Null in one process.
   std::deque<judged_round> undecided_;
   std::shared_ptr<const root_term> term_;
+  std::vector<messages::tensor> node_models_;  ///< See `evaluated_round::node_models`.
 
   static auto saved_fields(auto& self) {
     return std::tie(self.last_closed_, self.first_open_, self.open_, self.committed_until_,

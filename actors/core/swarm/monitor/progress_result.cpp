@@ -28,8 +28,19 @@ void take_figures(const evaluated_round& from, run_result& into) {
 }  // namespace
 
 evaluated_round progress::latest_figures() const {
-  return {last_evaluated_,      result_.loss,  result_.accuracy,
-          result_.accuracy_min, result_.model, result_.metrics};
+  return {last_evaluated_, result_.loss,    result_.accuracy, result_.accuracy_min,
+          result_.model,   result_.metrics, node_models_};
+}
+
+void progress::take_round(const evaluated_round& figures) {
+  take_figures(figures, result_);
+  last_evaluated_ = figures.round;
+  node_models_ = figures.node_models;
+}
+
+std::uint64_t progress::examples_to_share(double loss, double accuracy) const {
+  if (std::isnan(loss) && std::isnan(accuracy)) return 0;
+  return plan_->external && !plan_->evaluate ? examples_evaluated_ : plan_->held_out_examples;
 }
 
 evaluated_round progress::evaluate_model(const messages::tensor& model, std::uint64_t round) const {
@@ -78,8 +89,7 @@ void progress::begin(time_point now) {
 void progress::conclude(judged_round judged, std::vector<round_report>& closed) {
   auto& report = judged.report;
   const auto& r = judged.round;
-  take_figures(judged.figures, result_);
-  last_evaluated_ = judged.figures.round;
+  take_round(judged.figures);
   if (!pools_evaluations()) {
     check_goal(report);
     if (!r.verdicts.empty()) check_patience(report);
@@ -108,11 +118,8 @@ void progress::share_evaluation(judged_round judged, time_point now) {
   const auto& report = judged.report;
   judged.due = now;
   if (report.round == 0 || plan_->evaluated({report.round})) {
-    const auto examples =
-        plan_->external && !plan_->evaluate ? examples_evaluated_ : plan_->held_out_examples;
-    const bool measured = !std::isnan(report.loss) || !std::isnan(report.accuracy);
-    agreement_->share_evaluation(report.round,
-                                 {report.loss, report.accuracy, measured ? examples : 0});
+    const auto examples = examples_to_share(report.loss, report.accuracy);
+    agreement_->share_evaluation(report.round, {report.loss, report.accuracy, examples});
     if (!agreement_->follows_root()) judged.due += plan_->options.hosts.silence_max / 2;
   }
   undecided_.push_back(std::move(judged));
@@ -152,10 +159,7 @@ std::vector<host_message> progress::settle(time_point now, std::vector<round_rep
     conclude(std::move(first), closed);
     undecided_.pop_front();
   }
-  if (!undecided_.empty() && !stopped()) {
-    take_figures(undecided_.back().figures, result_);
-    last_evaluated_ = undecided_.back().figures.round;
-  }
+  if (!undecided_.empty() && !stopped()) take_round(undecided_.back().figures);
   if (!stopped() || later_stop == stop_reason::interrupted) stopped_by_ = later_stop;
   agreement_->step(now);
   if (agreement_->running()) {
@@ -167,6 +171,7 @@ std::vector<host_message> progress::settle(time_point now, std::vector<round_rep
     }
     if (stopped()) {
       undecided_.clear();
+      if (shares_node_models()) offer_node_models(own_result().model);
       agreement_->finish(own_result(), behind, now);
       agreement_->step(now);
     }
@@ -311,6 +316,8 @@ run_result progress::result(time_point now) const {
   r.model_hash = hash.hex();
   if (plan_->external) plan_->external->describe_sites(*plan_, r);
   if (plan_->assess && r.succeeded()) plan_->assess(r);
+  if (plan_->options.hosts.agree_on_model && !agreement_ && r.succeeded())
+    r.swarm_model = {r.model, r.model_hash, r.loss, r.accuracy};
   if (plan_->examine) r.held_out = plan_->examine(r.model);
   if (plan_->replay) r.replay = plan_->replay(r.model);
   if (plan_->backdoor) r.backdoor_success = plan_->backdoor(r.model).accuracy;

@@ -95,6 +95,7 @@ void progress::judge_models(round_report& report, open_round& r) {
     report.accuracy_min = report.accuracy_max = unknown_figure;
   if (report.loss_min > report.loss_max) report.loss_min = report.loss_max = unknown_figure;
   auto earlier = std::exchange(result_.model, robust_mean_of(models, liars));
+  if (shares_node_models()) node_models_ = models;
   const auto f =
       liars > 0 ? plan_->live.rules->at({report.round})->byzantine(plan_->options.nodes) : 0;
   if (!plan_->home && !tree() && models.size() <= 2 * f &&
@@ -182,8 +183,8 @@ void progress::check_patience(const round_report& report) {
   const bool first = best_.round == 0 && best_.model.empty();
   const bool better = first || report.loss < best_.loss - rounds.min_delta;
   if (better && !std::isnan(report.loss)) {
-    best_ = {report.round,        report.loss,   report.accuracy,
-             report.accuracy_min, result_.model, report.metrics};
+    best_ = {report.round,  report.loss,    report.accuracy, report.accuracy_min,
+             result_.model, report.metrics, node_models_};
     in_vain_ = 0;
     return;
   }

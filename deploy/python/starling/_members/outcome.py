@@ -18,25 +18,30 @@ class Outcome:
 
     def __init__(self, members: LocalMembers | None, adapters_only: bool) -> None:
         self._members, self._adapters_only = members, adapters_only
-        self._models: dict[int | None, dict[str, Tensor]] = {}
+        self._models: dict[int | str | None, dict[str, Tensor]] = {}
 
     def result(self, figures: dict[str, Any]) -> Result:
         vector, history = figures.pop("model"), figures.pop("history")
 
-        def of(node: int | None, vector: Any, measured: dict[str, Any]) -> Result:
+        def of(owner: int | str | None, vector: Any, measured: dict[str, Any]) -> Result:
             loss, accuracy = (math.nan if measured[name] is None else float(measured[name])
                               for name in ("loss", "accuracy"))
             if self._members is None or not vector.size:
                 return Result(loss, accuracy, [np.array(vector)], history, figures)
-            if node not in self._models:
-                self._models[node] = self._members.final_model(vector, node, self._models.get(None))
-            model = self._models[node]
+            if owner not in self._models:
+                self._models[owner] = self._members.final_model(
+                    vector, owner if isinstance(owner, int) else None, self._models.get(None))
+            model = self._models[owner]
             return Result(loss, accuracy, [one.array for one in model.values()], history, figures,
                           {name: one.dtype for name, one in model.items()})
 
         personal = zip(figures.get("personal", ()), figures.pop("personal_models", ()))
+        joint, swarm = of(None, vector, figures), None
+        if agreed := figures.get("swarm_model"):
+            swarm = dataclasses.replace(of("swarm", figures.pop("swarm_parameters"), agreed),
+                                        figures={**figures, "model_hash": agreed["hash"]})
         return dataclasses.replace(
-            of(None, vector, figures),
+            joint, swarm_model=swarm,
             personal={own["node"]: of(own["node"], model, own) for own, model in personal})
 
     def files(self, figures: dict[str, Any]) -> dict[str, bytes]:
@@ -45,8 +50,10 @@ class Outcome:
         if self._members is None or not self._models:
             return {}
         files = {}
-        for name, one in {"model": result, **{f"personal-{node}": own for node, own
-                                              in result.personal.items()}}.items():
+        models = {"model": result, **{f"personal-{n}": own for n, own in result.personal.items()}}
+        if result.swarm_model:
+            models["swarm_model"] = result.swarm_model
+        for name, one in models.items():
             tensors, metadata = one._file_content()
             if self._adapters_only:
                 if one is result:

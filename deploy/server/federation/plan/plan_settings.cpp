@@ -15,6 +15,10 @@ void require_submittable(const std::string& path, const std::string& place) {
   const auto near = nearest_key(path);
   require(find_key(path) != nullptr,
           shown + ": unknown key" + (near.empty() ? "" : "; did you mean " + near + '?'));
+  require(path != "hosts.agree_on_model",
+          shown +
+              ": sites would send each other their final models and held-out figures, which "
+              "their policies do not cover; a star or a mesh ends with one model without it");
   throw std::invalid_argument(shown +
                               ": a plan cannot set this key; the sites decide on paths, commands, "
                               "addresses and file formats" +

@@ -42,7 +42,7 @@ particle_swarm::particle_swarm(const population_task& task, const starling::stra
     new (&sources()[i])
         messages::random_source(messages::substream(task.seed, "particle", task.node.value, i));
     const auto p = at(i);
-    space.draw(p.position, p.random);
+    task.place(i, p.position, p.random);
     space.draw(p.velocity, p.random);
     for (std::size_t j = 0; j < d; ++j) {
       p.velocity[j] = own.start * (p.velocity[j] - p.position[j]);

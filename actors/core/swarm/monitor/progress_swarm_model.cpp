@@ -1,0 +1,36 @@
+// What a host contributes to the swarm's model and its figures: `hosts.agree_on_model`.
+
+#include "actors/core/identity/run_identity.hpp"
+#include "actors/core/plan/host_services.hpp"
+#include "actors/core/swarm/monitor/progress.hpp"
+
+namespace starling::actors {
+
+bool progress::shares_node_models() const {
+  return agreement_ && plan_->options.hosts.agree_on_model && !has_one_model(*plan_);
+}
+
+void progress::offer_node_models(const messages::tensor& own) {
+  auto models = best_.model.empty() ? node_models_ : best_.node_models;
+  if (models.empty() && !own.empty()) {  // the starting model, or a checkpoint's
+    models.assign(plan_->nodes_here(), own);
+    if (models.size() > 1 && own != plan_->model_in(plan_->initial))
+      result_.warn(run_cause::result_warning,
+                   "the checkpoint has only the mean of this host's models in the result's round, "
+                   "so that stands for each of its nodes in the swarm's model");
+  }
+  agreement_->offer_node_models(models);
+}
+
+messages::tensor progress::model_to_evaluate() const {
+  return agreement_ ? agreement_->model_to_evaluate() : messages::tensor();
+}
+
+void progress::evaluate_agreed_model(messages::time_point now) {
+  if (plan_->options.privacy.hides_test_set()) return agreement_->share_figures({}, now);
+  const auto own = evaluate_model(model_to_evaluate(), result_.rounds);
+  agreement_->share_figures({own.loss, own.accuracy, examples_to_share(own.loss, own.accuracy)},
+                            now);
+}
+
+}  // namespace starling::actors

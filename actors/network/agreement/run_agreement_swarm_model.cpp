@@ -1,0 +1,172 @@
+// The agreement's part in `hosts.agree_on_model`: peers combine the models of all nodes, and in
+// any topology the hosts pool their figures of the result.
+
+#include <algorithm>
+
+#include "actors/core/task/crowd.hpp"
+#include "actors/network/agreement/node_models.hpp"
+#include "actors/network/agreement/run_agreement.hpp"
+#include "messages/text/listed.hpp"
+
+namespace starling::actors {
+
+using messages::time_point;
+
+void run_agreement::offer_node_models(std::span<const messages::tensor> models) {
+  offer_ = {models_.hold_bundle(bundle_of(models)), models.size()};
+}
+
+bool run_agreement::wants_swarm_model(std::size_t host) const {
+  return hosts_[host].report && offer_in(*hosts_[host].report);
+}
+
+/// Those that would sign a record without the swarm's model. Guests sign nothing that counts.
+std::vector<std::string> run_agreement::hosts_without_key() const {
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < hosts_.size(); ++i) {
+    const auto& host = plan_->options.hosts.list[i];
+    if (!host.is_seat() && (hosts_.is_older(i) || (hosts_[i].report && !wants_swarm_model(i))))
+      names.push_back(host.name);
+  }
+  return names;
+}
+
+bool run_agreement::aims_at_one_model() const {
+  return one_model_ || (plan_->options.hosts.agree_on_model && hosts_without_key().empty());
+}
+
+/// This host's own size, or else the median claim.
+std::uint64_t run_agreement::model_bytes() const {
+  if (!own_.model.empty()) return own_.model.bytes().size();
+  std::vector<std::uint64_t> claimed;
+  for (const auto& one : candidates()) claimed.push_back(hosts_[one.host].report->size);
+  std::ranges::sort(claimed);
+  return claimed.empty() ? 0 : claimed[claimed.size() / 2];
+}
+
+void run_agreement::fetch_bundles(time_point now) {
+  combines_nodes_ = true;
+  progress_told_ = now;
+  for (const auto& one : candidates()) {
+    const auto offer = offer_in(*hosts_[one.host].report).value();
+    if (offer.count == 0 || offer.count > one.weight) continue;
+    offers_.push_back(offer);
+    auto sources = reachable_neighbours();
+    std::ranges::stable_partition(sources, [&](auto source) { return source == one.host; });
+    models_.fetch_bundle(offer.hash, offer.count, model_bytes(), std::move(sources), now);
+  }
+}
+
+std::deque<std::size_t> run_agreement::reachable_neighbours() {
+  if (is_neighbour_.empty()) is_neighbour_ = neighbour_hosts(*plan_);
+  std::deque<std::size_t> found;
+  for (std::size_t i = 0; i < hosts_.size(); ++i) {
+    if (is_neighbour_[i] && hosts_[i].connected && hosts_.is_reachable(i)) found.push_back(i);
+  }
+  return found;
+}
+
+/// A slow link anywhere holds up the bundles behind it, and the signature of its host.
+void run_agreement::tell_progress(time_point now) {
+  if (!combines_nodes_ || models_.chunks_taken() == hosts_[here_].chunks ||
+      now < progress_told_ + plan_->options.hosts.finish_within / 4)
+    return;
+  progress_told_ = now;
+  hosts_.send({agreement_message::progress, models_.chunks_taken()});
+}
+
+void run_agreement::hear_progress(const agreement_message& message, time_point now) {
+  const auto chunks_max = 2 * (plan_->graph->nodes() + 1) * (model_bytes() / model_chunk_bytes + 1);
+  if (running() || message.number > chunks_max) return;
+  models_.await_relays(now);
+  if (due_) due_ = std::max(*due_, now + plan_->options.hosts.finish_within);
+}
+
+/// As `progress::judge_models` does in one process: the same models in the same order.
+bool run_agreement::combine_bundles() {
+  std::vector<messages::tensor> all;
+  for (const auto& offer : offers_) {
+    const auto bundle = models_.find_bundle(offer.hash);
+    if (!bundle.empty() && bundle.bytes().size() == offer.count * model_bytes())
+      unpack_bundle(bundle, offer.count, all);
+  }
+  const messages::round_number round{record_.best_round > 0 ? record_.best_round : record_.rounds};
+  const auto liars = plan_->liars_tolerated(round);
+  const auto f = liars > 0 ? plan_->live.rules->at(round)->byzantine(plan_->graph->nodes()) : 0;
+  if (all.size() <= 2 * f) {
+    failure_ = "the swarm's model needs the models of " + std::to_string(2 * f + 1) +
+               " nodes, and this host has " + std::to_string(all.size());
+    return false;
+  }
+  record_.model_hash = models_.hold(robust_mean_of(all, liars));
+  combined_ = {record_.model_hash, all.size()};
+  return true;
+}
+
+messages::tensor run_agreement::model_to_evaluate() const {
+  return phase_ == phase::evaluating ? models_.find(record_.model_hash) : messages::tensor();
+}
+
+void run_agreement::share_figures(const figures& measured, time_point now) {
+  constexpr int steps_for_evaluation = 6;  // it takes longer than any message
+  hosts_.send({.what = agreement_message::figures,
+               .size = measured.examples,
+               .text = record_.model_hash,
+               .loss = measured.loss,
+               .accuracy = measured.accuracy});
+  due_ = now + steps_for_evaluation * plan_->options.hosts.finish_within;
+  phase_ = phase::pooling;
+}
+
+bool run_agreement::owes_figures(std::size_t host) const {
+  const auto& other = hosts_[host];
+  return !other.figures && wants_swarm_model(host) && other.signature &&
+         other.signature->record.model_hash == record_.model_hash &&
+         (hosts_.weight(host) > 0 || root_ == host);
+}
+
+void run_agreement::await_figures(time_point now) {
+  for (std::size_t i = 0; i < hosts_.size() && now < due_ && !aborted_; ++i) {
+    if (owes_figures(i) && hosts_.is_reachable(i)) return;
+  }
+  phase_ = phase::done;
+}
+
+void run_agreement::add_swarm_model(run_result& result) const {
+  if (record_.model_hash.empty()) {
+    const auto others = hosts_without_key();
+    return result.warn(run_cause::no_agreement,
+                       "each host keeps only its own model, because hosts.agree_on_model is not "
+                       "set at " +
+                           (others.empty() ? "another host" : messages::listed(others)));
+  }
+  evaluation_pool pool(hosts_.size());
+  std::vector<std::string> silent;
+  std::size_t evaluators = 0;
+  std::size_t nodes = 0;
+  for (std::size_t i = 0; i < hosts_.size(); ++i) {
+    nodes += hosts_.weight(i);
+    const auto& said = hosts_[i].figures;
+    if (hosts_.weight(i) == 0 && root_ != i) continue;
+    if (!said || said->text != record_.model_hash) {
+      silent.push_back(plan_->options.hosts.list[i].name);
+    } else if (said->size > 0) {
+      pool.add(i, 0, {said->loss.value(), said->accuracy.value(), said->size});
+      ++evaluators;
+    }
+  }
+  const auto liars = std::min(plan_->liars_tolerated({record_.rounds}),
+                              (std::max<std::size_t>(evaluators, 1) - 1) / 2);
+  const auto all = pool.pooled(0, std::vector(hosts_.size(), true), liars);
+  result.swarm_model = {models_.find(record_.model_hash), record_.model_hash, all.loss,
+                        all.accuracy, evaluators};
+  if (combined_.hash == record_.model_hash && combined_.count < nodes)
+    result.warn(run_cause::fewer_sites, "the swarm's model is made of the models of " +
+                                            std::to_string(combined_.count) + " of " +
+                                            std::to_string(nodes) + " nodes");
+  if (!silent.empty())
+    result.warn(run_cause::fewer_sites,
+                "the figures of the swarm's model lack those of " + messages::listed(silent));
+}
+
+}  // namespace starling::actors
