@@ -74,6 +74,13 @@ void actors_options(CLI::App& command, actors_case& c) {
   threads(command, c.threads);
 }
 
+void trainers_options(CLI::App& command, trainers_case& c) {
+  add_count(command, "--nodes", c.nodes, "Number of nodes, each with a trainer", 1, 100'000);
+  add_count(command, "--rounds", c.rounds, "Number of rounds", 1, 10'000);
+  add_count(command, "--delay", c.delay_ms, "Milliseconds until a trainer answers", 0, 60'000);
+  add_count(command, "--threads", c.threads, "Threads of the swarm, and of the trainers", 1, 1024);
+}
+
 void virtual_time_options(CLI::App& command, virtual_time_case& c) {
   add_count(command, "--nodes", c.nodes, "Number of nodes", 3, nodes_max);
   command.add_option("--hours", c.hours, "Simulated duration, in hours")
@@ -321,6 +328,9 @@ void add_bench(CLI::App& program, int& status) {
   add<actors_case>(*bench, out, "actors",
                    "Measure gossip averaging of one value across many node actors", bench_actors,
                    actors_options);
+  add<trainers_case>(*bench, out, "trainers",
+                     "Time the rounds of a star whose trainer actors answer after a delay",
+                     bench_trainers, trainers_options);
   add<virtual_time_case>(*bench, out, "virtual-time",
                          "Measure the speed of heartbeats and rounds in virtual time",
                          bench_virtual_time, virtual_time_options);

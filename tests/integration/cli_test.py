@@ -149,7 +149,8 @@ class Words(Cli):
                 (["rendezvous"], "--listen is required"),
                 (["rendezvous", "--listen", "here"], "--listen: "),
                 (["rendezvous", "--listen", "127.0.0.1:0", "--allow", "x"], "'x' is not a peer id"),
-                (["bench"], "(accepted: train, models, actors, virtual-time, gossip, fedavg, "
+                (["bench"], "(accepted: train, models, actors, trainers, virtual-time, gossip, "
+                            "fedavg, "
                             "federated, aggregation, optimize, compress, envelope, masking, "
                             "firmware, link, membership, scaling, knowledge, reinforcement)"),
                 (["bench", "frob"], "no subcommand frob"),

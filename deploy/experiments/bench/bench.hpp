@@ -82,6 +82,14 @@ struct actors_case {
 };
 std::vector<measurement> bench_actors(const actors_case& c);
 
+struct trainers_case {
+  std::size_t nodes = 1000;
+  std::size_t rounds = 15;
+  std::size_t delay_ms = 200;
+  std::size_t threads = 2;
+};
+std::vector<measurement> bench_trainers(const trainers_case& c);
+
 struct virtual_time_case {
   std::size_t nodes = 32;
   double hours = 1;
