@@ -46,21 +46,27 @@ double weight_limit(std::vector<double> weights, std::size_t byzantine) {
 
 double bounded_mean(std::span<const weighted_claim> claims, std::size_t byzantine) {
   if (claims.empty()) return std::numeric_limits<double>::quiet_NaN();
-  std::vector<double> values;
-  std::vector<double> weights;
-  for (const auto& one : claims) {
-    values.push_back(one.value);
-    weights.push_back(one.weight);
-  }
-  const auto [low, high] = trimmed_range(values, byzantine);
-  for (double& value : values) value = std::clamp(value, low, high, less_with_nan_last);
-  const double limit = weight_limit(weights, byzantine);
-  const double first = std::isfinite(values.front()) ? values.front() : 0;
+  const auto all = [claims](double weighted_claim::*part) {
+    std::vector<double> parts(claims.size());
+    std::ranges::transform(claims, parts.begin(), part);
+    return parts;
+  };
+  // Without liars, no value and no weight is beyond its bound.
+  const bool trusts = byzantine == 0;
+  const auto range =
+      trusts ? std::pair(0.0, 0.0) : trimmed_range(all(&weighted_claim::value), byzantine);
+  const auto bounded = [&](double value) {
+    return trusts ? value : std::clamp(value, range.first, range.second, less_with_nan_last);
+  };
+  const double limit = trusts ? std::numeric_limits<double>::infinity()
+                              : weight_limit(all(&weighted_claim::weight), byzantine);
+  const double first =
+      std::isfinite(bounded(claims.front().value)) ? bounded(claims.front().value) : 0;
   double sum = 0;
   double total = 0;
-  for (std::size_t i = 0; i < values.size(); ++i) {
-    const double weight = std::min(weights[i], limit);
-    sum += weight * (values[i] - first);
+  for (const auto& one : claims) {
+    const double weight = std::min(one.weight, limit);
+    sum += weight * (bounded(one.value) - first);
     total += weight;
   }
   return first + sum / total;

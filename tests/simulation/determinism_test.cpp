@@ -1,3 +1,4 @@
+#include "tests/simulation/one_number.hpp"
 #include "tests/simulation/swarms.hpp"
 
 using namespace simulation;
@@ -79,4 +80,25 @@ TEST_CASE("a full quorum gives the same model on threads, how many there may be,
       CHECK(real.model_hash == simulated.model_hash);
     }
   }
+}
+
+TEST_CASE("a swarm so large that its links run the nodes ends with the bits of any other") {
+  constexpr std::size_t nodes = 8192;  // enough for one thread, and too few for two
+  const auto on_threads = [](std::size_t threads, fault_options faults) {
+    swarm_options o;
+    o.nodes = nodes;
+    o.topology = topology::gossip{.fanout = 2};
+    o.rounds.max = 5;
+    o.rounds.deadline = {};
+    o.faults = std::move(faults);
+    one_numbers all(nodes);
+    for (std::size_t i = 0; i < nodes; ++i) all.starts.push_back(static_cast<float>(i));
+    CHECK(swarm_builder(o).build().train(all.factory()).threads(threads).run().rounds == 5);
+    std::vector<float> numbers;
+    for (const auto& one : all.nodes) numbers.push_back(one.number);
+    return numbers;
+  };
+  const auto expected = on_threads(2, {});
+  CHECK(on_threads(1, {}) == expected);
+  CHECK(on_threads(1, {.work = 1ms}) == expected);  // timers wake the nodes, too
 }

@@ -137,3 +137,37 @@ TEST_CASE("a swarm whose every round fails has lost, and says why") {
     CHECK(result.detail.find("too_costly: moody rejected 10 updates") != std::string::npos);
   }
 }
+
+namespace {
+
+class constant_rule final : public aggregation::rule {
+ public:
+  explicit constant_rule(std::vector<float> values) : values_(std::move(values)) {}
+  [[nodiscard]] std::string_view name() const override { return "constant"; }
+  [[nodiscard]] std::size_t contributions_min(std::size_t) const override { return 1; }
+  messages::result<messages::combination, aggregation::rule_error> decide(
+      aggregation::gathering& heard) override {
+    return heard.combined(messages::tensor(std::span<const float>(values_)));
+  }
+
+ private:
+  std::vector<float> values_;
+};
+
+}  // namespace
+
+TEST_CASE("a rule's result of another size, or that is not finite, fails the run with the reason") {
+  for (const auto& fault : {std::pair(std::vector<float>{1, 2}, "2 numbers for updates of 1"),
+                            std::pair(std::vector<float>{NAN}, "numbers that are not finite")}) {
+    one_numbers all(10);
+    const auto result =
+        swarm_builder()
+            .aggregation([&] { return std::make_unique<constant_rule>(fault.first); }, 0)
+            .build()
+            .train(all.factory())
+            .virtual_time()
+            .run();
+    CHECK_FALSE(result.succeeded());
+    CHECK(result.detail.ends_with(std::string("the rule constant has returned ") + fault.second));
+  }
+}

@@ -339,7 +339,7 @@ void aggregator::report(std::size_t accepted, double score, effects& out, std::s
   r.held_for_liars = held_for_liars_;
   r.failure = std::move(failure);
   r.senders = buckets_ ? answered_ : jury_.take_senders();
-  r.missing = std::exchange(jury_.spared_last(), {});
+  r.missing = jury_.spared_last().take();
   save_into(r);
   if (!parent_ && plan_->evaluated(number_) && !model_.empty()) {
     r.model = plan_->model_in(model_);

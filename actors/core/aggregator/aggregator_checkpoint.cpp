@@ -100,7 +100,7 @@ void aggregator::exchange(archive& a) {
   if (!round_.silent_marks().empty()) held_for_liars_ |= silent;
   a(saved_fields(*this));
   if ((held_for_liars_ & more) != 0) a(downlink_, announced_);
-  if ((held_for_liars_ & silent) != 0) a(round_.silent_marks());
+  if ((held_for_liars_ & silent) != 0) a(round_.silent_marks().edit());
   held_for_liars_ &= ~(more | silent);
   if (buckets_) a(*buckets_);
   if (a.reading() && !a.failed() && downlink_) downlink_->replace(origin());

@@ -49,6 +49,15 @@ bool needs_median(const plan& run, const aggregation::rule& rule,
          !run.options.aggregation.trusted && rule.traits().needs_byzantine;
 }
 
+/// What is wrong with the result of a rule, which may be the user's; empty: nothing.
+std::string fault_of(const messages::tensor& combined,
+                     std::span<const messages::contribution> heard) {
+  const auto size = heard.front().parameters.size();
+  if (combined.size() != size)
+    return std::to_string(combined.size()) + " numbers for updates of " + std::to_string(size);
+  return combined.all_finite() ? "" : "numbers that are not finite";
+}
+
 }  // namespace
 
 void note_server_state(run_counters& counters, std::uint64_t bytes) {
@@ -79,10 +88,13 @@ aggregation::rule& jury::rule_of(round_number round) {
 
 void jury::note(std::span<const refused_proposal> refused, const round& closing) {
   if (plan_->agreement && plan_->home) {
-    for (const auto& one : closing.contributions()) senders_.push_back(one.sender);
+    for (const auto& one : closing.contributions()) senders_.edit().push_back(one.sender);
   }
-  spared_ = spared(closing);
-  for (const auto& one : closing.contributions()) std::erase(passed_over_, one.sender);
+  if (auto silent = spared(closing); !silent.empty() || !spared_.empty())
+    spared_.edit() = std::move(silent);
+  if (!passed_over_.empty()) {
+    for (const auto& one : closing.contributions()) std::erase(passed_over_.edit(), one.sender);
+  }
   if (!suspicion_) return;
   // An asynchronous round waits for nobody.
   const bool waits = plan_->options.rounds.mode != round_mode::asynchronous;
@@ -168,7 +180,9 @@ jury::verdict jury::decide_with(std::span<const messages::contribution> heard, s
   if (needs_median(*plan_, *rule_, combined)) {
     combined = aggregation::median().combine(heard, context);
   }
-  if (combined) {
+  if (const auto why = combined ? fault_of(combined->parameters, heard) : ""; !why.empty()) {
+    out.failure = "the rule " + in_force_->name + " has returned " + why;
+  } else if (combined) {
     for (const auto& j : combined->judgements) {
       out.refused.push_back({j.peer, j.why, j.measured, j.limit});
     }
@@ -333,9 +347,9 @@ std::size_t jury::count_absent(const round& open) {
 bool jury::pass_over_missing(round& open) {
   const auto missing = open.missing();
   if (!can_spare(open, missing)) return false;
-  passed_over_.insert(passed_over_.end(), missing.begin(), missing.end());
+  passed_over_.edit().insert(passed_over_.view().end(), missing.begin(), missing.end());
   const auto missed_enough = [this](auto one) {
-    return std::cmp_greater_equal(std::ranges::count(passed_over_, one),
+    return std::cmp_greater_equal(std::ranges::count(passed_over_.view(), one),
                                   plan_->options.rounds.deadlines_missed_max);
   };
   return std::ranges::all_of(missing, missed_enough) && spare_missing(open);

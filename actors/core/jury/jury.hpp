@@ -15,6 +15,7 @@
 #include "actors/core/plan/rule_schedule.hpp"
 #include "actors/core/reports/member_report.hpp"
 #include "actors/core/round/round.hpp"
+#include "messages/types/lazy_vector.hpp"
 
 namespace starling::actors {
 
@@ -104,9 +105,9 @@ class jury {
   [[nodiscard]] bool can_spare(const round& open, std::span<const messages::node_id> silent);
 
   /// On a host: whose updates the rounds have accepted since the last call.
-  std::vector<messages::node_id> take_senders() { return std::exchange(senders_, {}); }
+  std::vector<messages::node_id> take_senders() { return senders_.take(); }
   /// Whom the round that `note` last saw did without, until its report takes them.
-  std::vector<messages::node_id>& spared_last() { return spared_; }
+  messages::lazy_vector<messages::node_id>& spared_last() { return spared_; }
 
  private:
   std::size_t byzantine_for(messages::round_number round, std::size_t heard);
@@ -129,9 +130,9 @@ class jury {
   std::unique_ptr<claims> claims_;        // null where there is nothing to look into them with
   std::unique_ptr<suspicion> suspicion_;  // null where the options ask for none
   std::vector<optimizers::server_memory> moments_;  // by fragment; none without a server step
-  std::vector<messages::node_id> senders_;
-  std::vector<messages::node_id> spared_;
-  std::vector<messages::node_id> passed_over_;  // each once for every deadline that it missed
+  messages::lazy_vector<messages::node_id> senders_;
+  messages::lazy_vector<messages::node_id> spared_;
+  messages::lazy_vector<messages::node_id> passed_over_;  // each once for every missed deadline
 };
 
 }  // namespace starling::actors

@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "actors/core/checkpoint/archive.hpp"
+#include "actors/core/link/receiver_turns_actor.hpp"
 #include "actors/core/plan/run_clock_actor.hpp"
 #include "messages/codec/encoded_size.hpp"
+#include "messages/types/tensor_prefetch.hpp"
 #include "transports/emulation/emulated_link.hpp"
 
 namespace starling::actors {
@@ -49,33 +51,65 @@ void link_actor::carry(messages::letter& what) {
   pass(wires_->members->find(what.to), what, size);
 }
 
-/// Delivers in the order of the receivers, who then run in the order in which they lie in memory.
-/// The letters to one receiver keep their order.
 void link_actor::carry_batch() {
   auto blocks = batch_->take();
-  std::vector<std::pair<std::uint32_t, messages::letter*>> by_receiver;
-  std::uint64_t bytes = 0;
+  std::vector<std::pair<std::uint32_t, messages::letter*>> due;
+  const auto add = [&due](auto& letters) {
+    for (auto& what : letters) due.emplace_back(what.to.value, &what);
+  };
+  if (!wires_->batches->links_resume_receivers) {
+    std::ranges::for_each(blocks, add);
+    return deliver(due, nullptr);
+  }
+  // The oldest round first: nodes that run ahead only fill the memory with their messages.
   for (auto& block : blocks) {
-    for (auto& what : block) {
-      bytes += messages::encoded_size(what);
-      by_receiver.emplace_back(what.to.value, &what);
+    for (auto& what : std::exchange(block, {})) {
+      const auto round = std::visit([](const auto& message) { return message.round; }, what.what);
+      by_round_[round].push_back(std::move(what));
     }
   }
+  if (by_round_.empty()) return;
+  auto oldest = by_round_.extract(by_round_.begin());
+  add(oldest.mapped());
+  receiver_turns turns(*context(), caf::actor_cast<caf::abstract_actor*>(wires_->monitor));
+  deliver(due, &turns);
+  turns.resume_monitor();
+  if (!by_round_.empty() && mailbox().empty()) send(batch_link_handle(this), wake_up{});
+}
+
+/// Delivers in the order of the receivers, who then run in the order in which they lie in memory.
+/// The letters to one receiver keep their order.
+void link_actor::deliver(std::vector<std::pair<std::uint32_t, messages::letter*>>& due,
+                         receiver_turns* turns) {
+  std::uint64_t bytes = 0;
+  for (const auto& entry : due) bytes += messages::encoded_size(*entry.second);
   wires_->shared->counters->bytes_sent.fetch_add(bytes, std::memory_order_relaxed);
-  std::ranges::stable_sort(by_receiver, {}, [](const auto& entry) { return entry.first; });
-  wires_->members->read([&](const std::vector<member_handle>& members) {
-    constexpr std::size_t prefetch_distance = 8;
-    for (std::size_t i = 0; i < by_receiver.size(); ++i) {
-      const auto later = by_receiver[std::min(i + prefetch_distance, by_receiver.size() - 1)].first;
-      if (later < members.size()) prefetch_mailbox(members[later]);
-      auto& what = *by_receiver[i].second;
-      if (const auto* host = host_of(what)) {
-        send(*host, std::move(what));
-      } else if (what.to.value < members.size()) {
-        anon_send(members[what.to.value], std::move(what));
+  std::ranges::stable_sort(due, {}, [](const auto& entry) { return entry.first; });
+  constexpr std::size_t group = 8;
+  for (std::size_t first = 0; first < due.size(); first += group) {
+    wires_->members->read([&](const std::vector<member_handle>& members) {
+      for (auto i = first; i < std::min(first + group, due.size()); ++i) {
+        const auto later = due[std::min(i + group, due.size() - 1)].first;
+        if (later < members.size()) prefetch_mailbox(members[later]);
+        auto& what = *due[i].second;
+        if (const auto* update = std::get_if<messages::model_update>(&what.what))
+          prefetch_storage(update->parameters);
+        if (const auto* host = host_of(what)) {
+          send(*host, std::move(what));
+        } else if (what.to.value < members.size() && members[what.to.value]) {
+          members[what.to.value]->eq_impl(caf::make_message_id(), nullptr, turns, std::move(what));
+        }
       }
-    }
-  });
+    });
+    if (turns != nullptr) turns->resume_receivers();
+  }
+}
+
+/// Gives way to the other links after each round.
+caf::resumable::resume_result link_actor::resume(caf::execution_unit* worker,
+                                                 std::size_t messages_max) {
+  const bool takes_turns = batch_ != nullptr && wires_ && wires_->batches->links_resume_receivers;
+  return batch_link_handle::base::resume(worker, takes_turns ? 1 : messages_max);
 }
 
 const link_handle* link_actor::host_of(const messages::letter& what) const {

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <deque>
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -11,6 +13,7 @@
 namespace starling::actors {
 
 class archive;
+class receiver_turns;
 
 /// An edge of the topology: counts what passes and hands it on as its link says; or, without one,
 /// many edges that hand on at once.
@@ -21,6 +24,8 @@ class link_actor : public batch_link_handle::base {
              std::shared_ptr<const wiring> wires, batch_queue<messages::letter>* batch = nullptr);
 
   behavior_type make_behavior() override;
+  caf::resumable::resume_result resume(caf::execution_unit* worker,
+                                       std::size_t messages_max) override;
   /// The wiring may hold handles of links: they would keep each other alive.
   void on_exit() override { wires_.reset(); }
   /// For a snapshot: the state of an emulated link. No other kind has one that can be saved.
@@ -29,6 +34,9 @@ class link_actor : public batch_link_handle::base {
  private:
   void carry(messages::letter& what);
   void carry_batch();
+  /// `due`: with their receivers. Without `turns`, the scheduler runs these.
+  void deliver(std::vector<std::pair<std::uint32_t, messages::letter*>>& due,
+               receiver_turns* turns);
   /// Null if the receiver lives in this process.
   [[nodiscard]] const link_handle* host_of(const messages::letter& what) const;
   template <class Handle>
@@ -37,6 +45,7 @@ class link_actor : public batch_link_handle::base {
   std::unique_ptr<transports::link> link_;  // null: direct delivery
   std::shared_ptr<const wiring> wires_;
   batch_queue<messages::letter>* batch_;
+  std::map<messages::round_number, std::deque<messages::letter>> by_round_;
 };
 
 }  // namespace starling::actors

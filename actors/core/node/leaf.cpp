@@ -49,6 +49,10 @@ void leaf::hear(const messages::letter& what, time_point now, effects& out) {
     // A call to work, or a model to adopt, comes from one's parent or from a liar; nobody votes.
     refuse(what.from, messages::refusal::unknown_sender);
     out.reports.push_back(made_report(member_report::kind::written));
+  } else if (awaits_work_ahead()) {
+    std::erase_if(deferred_,
+                  [&](const auto& one) { return one.what.index() == what.what.index(); });
+    deferred_.push_back(what);
   } else if (order != nullptr) {
     hear_start(*order, now, out);
   } else if (const auto model = unpack_model(snapshot->model, snapshot->round, out)) {
@@ -99,7 +103,8 @@ void leaf::forget_round() {
 
 void leaf::wake(time_point now, effects& out) {
   if (has_worker_answered(now)) begin_work(now, out);
-  work_ahead();
+  work_ahead(now);
+  for (const auto& order : std::exchange(deferred_, {})) hear(order, now, out);
   go_on(now, out);
   beat(now, out);
 }

@@ -42,6 +42,8 @@ class leaf final : public participant {
 
   messages::node_id parent_;
   std::unique_ptr<leaf_mask_stage> bucket_;  ///< Null without secure aggregation.
+  /// The latest call and the latest model that came while a trainer actor was working ahead.
+  std::vector<messages::letter> deferred_;
 };
 
 }  // namespace starling::actors

@@ -98,7 +98,7 @@ auto member_actor<Core>::resume(caf::execution_unit* worker, std::size_t message
 
 template <class Core>
 void member_actor<Core>::on_exit() {
-  links_.clear();
+  links_ = {};
   if constexpr (!std::is_same_v<Core, program_core>) {
     auto* next = wires_->shared->live.gate->successor();
     if (next == nullptr || !next->collecting) return;
@@ -203,9 +203,10 @@ template <class Core>
 const link_handle& member_actor<Core>::link(std::size_t slot) {
   const auto& direct = wires_->direct_links;
   if (!direct.empty()) return direct[id_.value % direct.size()];
-  if (links_.empty()) links_.resize(std::max<std::size_t>(1, wires_->shared->graph->links(id_)));
-  slot %= links_.size();
-  auto& handle = links_[slot];
+  auto& own = links_.edit();
+  if (own.empty()) own.resize(std::max<std::size_t>(1, wires_->shared->graph->links(id_)));
+  slot %= own.size();
+  auto& handle = own[slot];
   if (!handle) {
     auto behaviour = wires_->links ? wires_->links(id_, slot) : nullptr;
     handle = spawn_on<link_actor>(*this, wires_->shared->live.pool, std::move(behaviour), wires_);
@@ -216,8 +217,8 @@ const link_handle& member_actor<Core>::link(std::size_t slot) {
 template <class Core>
 void member_actor<Core>::exchange(archive& a) {
   std::vector<std::uint64_t> slots;
-  for (std::size_t slot = 0; slot < links_.size(); ++slot) {
-    if (links_[slot]) slots.push_back(slot);
+  for (std::size_t slot = 0; slot < links().size(); ++slot) {
+    if (links()[slot]) slots.push_back(slot);
   }
   if constexpr (std::is_same_v<Core, program_core>) {
     a.reject();  // the parts of a program save a consistent cut of their own

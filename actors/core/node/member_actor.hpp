@@ -33,7 +33,8 @@ class member_actor : public member_handle::base {
 
   /// For a snapshot: the core, the timer, and which links exist, but not their state.
   void exchange(archive& a);
-  [[nodiscard]] const std::vector<link_handle>& links() const { return links_; }
+  [[nodiscard]] const std::vector<link_handle>& links() const { return links_.view(); }
+  [[nodiscard]] const Core& core() const { return core_; }
   [[nodiscard]] bool started() const { return started_; }
 
  private:
@@ -50,7 +51,7 @@ class member_actor : public member_handle::base {
   messages::node_id id_;
   bool started_ = false;  ///< By the first `wake_up`, or the first letter of its parent.
   std::shared_ptr<const wiring> wires_;
-  std::vector<link_handle> links_;
+  messages::lazy_vector<link_handle> links_;
   std::optional<messages::time_point> armed_;  ///< On the clock, which goes on in a pause.
   std::uint64_t sent_bytes_ = 0;               ///< Since the last report of a closed round.
 };

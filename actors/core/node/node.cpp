@@ -1,5 +1,6 @@
 #include "actors/core/node/node.hpp"
 #include "messages/assertion.hpp"
+#include "messages/types/tensor_prefetch.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -35,6 +36,14 @@ node::node(node_id id, std::shared_ptr<const plan> shared, std::size_t incarnati
       shards_(sharded_exchange::make(id_, plan_)) {
   if (plan_->votes()) convene();
   if (plan_->buckets) join_bucket();
+}
+
+void node::prefetch() const {
+  __builtin_prefetch(jury_.get());
+  __builtin_prefetch(strategy_.get());
+  prefetch_storage(mine_.parameters);
+  prefetch_storage(previous_.parameters);
+  round_.prefetch();
 }
 
 void node::start(time_point now, effects& out) {
@@ -81,7 +90,7 @@ void node::hear(const forgery& what, time_point now, effects& out) {
 
 void node::wake(time_point now, effects& out) {
   if (has_worker_answered(now) && begin_work(now, out)) offer_own(now);
-  work_ahead();
+  work_ahead(now);
   if (state_ == state::ready) begin(round_number{number_.value + 1}, now, out);
   progress(now, out);
   beat(now, out);
@@ -258,7 +267,7 @@ void node::report_closed(effects& out, std::size_t accepted, std::string failure
   if (voting_) r.committed = std::exchange(voting_->committed, std::nullopt);
   r.held_for_liars = held_for_liars_;
   r.senders = jury_->take_senders();
-  r.missing = std::exchange(jury_->spared_last(), {});
+  r.missing = jury_->spared_last().take();
   save_into(r);
   out.reports.push_back(std::move(r));
 }

@@ -19,6 +19,7 @@
 #include "actors/core/round/round.hpp"
 #include "actors/exchange/shards/sharded_exchange.hpp"
 #include "actors/exchange/vote/council.hpp"
+#include "messages/types/lazy_vector.hpp"
 
 namespace starling::actors {
 
@@ -39,6 +40,8 @@ class node final : public participant {
   /// For a snapshot.
   void exchange(archive& a);
   [[nodiscard]] std::vector<std::byte> rule_memory() { return jury_->memory(); }
+  /// Begins to load what the next step reads outside this object.
+  void prefetch() const;
 
  private:
   /// Where not all hear each other, some may be so many rounds ahead though nothing was lost.
@@ -191,9 +194,9 @@ class node final : public participant {
   std::unique_ptr<sharded_exchange> shards_;
   std::unique_ptr<peer_mask_stage> bucket_;  ///< Null without secure aggregation.
   /// Asynchronous rounds: the latest updates that were accepted, ascending.
-  std::vector<std::pair<messages::round_number, messages::node_id>> used_updates_;
+  messages::lazy_vector<std::pair<messages::round_number, messages::node_id>> used_updates_;
   /// During a vote: how far the updates that came late are from this node's aggregate, descending.
-  std::vector<std::pair<double, messages::node_id>> late_distances_;
+  messages::lazy_vector<std::pair<double, messages::node_id>> late_distances_;
 
   static auto saved_fields(auto& self) {
     return std::tie(self.state_, self.asked_, self.silent_, self.pace_, self.waits_left_,

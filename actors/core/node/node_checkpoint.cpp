@@ -54,9 +54,9 @@ void node::exchange(archive& a) {
   if (!used_updates_.empty()) held_for_liars_ |= more;
   if (!late_distances_.empty()) held_for_liars_ |= late;
   a(saved_fields(*this));
-  if ((held_for_liars_ & more) != 0) a(used_updates_);
-  if ((held_for_liars_ & late) != 0) a(late_distances_);
-  if ((held_for_liars_ & silent) != 0) a(round_.silent_marks(), jury_->spared_last());
+  if ((held_for_liars_ & more) != 0) a(used_updates_.edit());
+  if ((held_for_liars_ & late) != 0) a(late_distances_.edit());
+  if ((held_for_liars_ & silent) != 0) a(round_.silent_marks().edit(), jury_->spared_last().edit());
   held_for_liars_ &= ~(more | late | silent);
   if (shards_) a(*shards_);
   if (bucket_) a(*bucket_);

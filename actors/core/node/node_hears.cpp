@@ -84,7 +84,7 @@ std::optional<messages::refusal> node::admit_once(node_id from, const messages::
   if (u.round.value > plan_->last_round()) return messages::refusal::unknown_sender;
   const auto age_max = std::min(number_.value, plan_->options.rounds.staleness_max);
   const std::pair oldest{round_number{number_.value - age_max}, node_id{0}};
-  auto& used = used_updates_;
+  auto& used = used_updates_.edit();
   used.erase(used.begin(), std::lower_bound(used.begin(), used.end(), oldest));
   const std::pair update{u.round, from};
   const auto place = std::lower_bound(used.begin(), used.end(), update);
@@ -132,6 +132,7 @@ bool node::accept_substitute(node_id from, const messages::model_update& u, time
 std::vector<node_id> node::expected(round_number r) const {
   const auto roster = plan_->roster();
   std::vector<node_id> senders;
+  senders.reserve(plan_->graph->links(id_) + 1);
   plan_->graph->sources(id_, r, senders);
   std::erase_if(senders, [&](node_id peer) { return !roster.drawn(peer, r); });
   if (roster.active(id_, r)) {

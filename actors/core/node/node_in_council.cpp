@@ -42,7 +42,7 @@ void node::put_to_vote(jury::verdict decided, std::span<const messages::contribu
       !mine_.parameters.empty())
     own.model = mine_.parameters;
   own.reach = reach_of(heard, own.model);
-  late_distances_.clear();
+  late_distances_ = {};
   STARLING_ASSERT(state_ == state::collecting, "a node votes on a round that is not open");
   state_ = state::deciding;
   await_quorum(now);
@@ -56,7 +56,7 @@ void node::put_to_vote(jury::verdict decided, std::span<const messages::contribu
 /// f + 1 farthest late updates one is honest, so their distance is a valid radius too.
 void node::widen_radius(const messages::letter& what, time_point now, council_effects& said) {
   if (state_ != state::deciding) return;
-  auto& late = late_distances_;
+  auto& late = late_distances_.edit();
   const auto* update = std::get_if<messages::model_update>(&what.what);
   if (update != nullptr && update->round == number_ && what.from.value < plan_->roster().voters() &&
       std::ranges::none_of(late, [&](const auto& one) { return one.second == what.from; })) {
@@ -149,7 +149,7 @@ void node::take_decision(effects& out) {
   report_closed(out, of_this_round ? v.accepted : 0, std::move(failure));
   if (of_this_round && decision->own) out.reports.back().counted = std::move(v.counted);
   v.combined.reset();
-  late_distances_.clear();
+  late_distances_ = {};
   v.failure.clear();
   timers_.stop(timer::give_up);
   state_ = state::ready;

@@ -87,7 +87,7 @@ std::shared_ptr<remote_worker> participant::worker() const {
 
 bool participant::delegate(time_point now) {
   const auto remote = worker();
-  if (!remote) return false;
+  if (!remote || plan_->options.exchange.overlap) return false;
   replace_mine({number_, adopted_, {}, mine_.score, {}});
   telling_ = telling::delegated;
   remote->call(number_, strategy_->parameters(), now - plan_->start);
@@ -96,7 +96,8 @@ bool participant::delegate(time_point now) {
 
 bool participant::has_worker_answered(time_point now) {
   const auto remote = worker();
-  return remote && remote->step(now - plan_->start) && telling_ == telling::delegated;
+  return remote && !has_asked_ahead_ && remote->step(now - plan_->start) &&
+         telling_ == telling::delegated;
 }
 
 std::optional<time_point> participant::next_own_deadline() const {
@@ -104,8 +105,13 @@ std::optional<time_point> participant::next_own_deadline() const {
   return due ? messages::earlier(timers_.next(), plan_->start + *due) : timers_.next();
 }
 
-void participant::work_ahead() {
-  if (!std::exchange(works_ahead_, false)) return;
+void participant::work_ahead(time_point now) {
+  if (!works_ahead_) return;
+  if (const auto remote = worker()) {
+    if (!std::exchange(has_asked_ahead_, true)) remote->call(number_, {}, now - plan_->start);
+    if (!remote->step(now - plan_->start)) return;
+  }
+  works_ahead_ = has_asked_ahead_ = false;
   const phase_times::timer timed(plan_->counters->phases, &phase_times::training);
   strategy_->work_ahead();
   count_work();

@@ -69,8 +69,10 @@ class participant {
   [[nodiscard]] bool has_firmware() const { return id_.value < plan_->agents.size(); }
   /// Instead: tells the model that it has, with no examples behind it.
   void skip_work(effects& out);
-  /// Where work overlaps the exchange: does it, now that the proposal has left.
-  void work_ahead();
+  /// Where work overlaps the exchange: does it, now that the proposal has left. A trainer actor is
+  /// asked at the first call, and the work ends at the first one after its answer.
+  void work_ahead(messages::time_point now);
+  [[nodiscard]] bool awaits_work_ahead() const { return works_ahead_ && worker() != nullptr; }
   /// Ends the work whose time has come, and asks for a particle that is late.
   void go_on(messages::time_point now, effects& out);
   /// Takes a particle that moves here; true: it was waited for, and works now.
@@ -112,6 +114,7 @@ class participant {
   std::uint32_t incarnation_;
   telling telling_ = telling::told;
   bool works_ahead_ = false;  ///< At the next step, when its letters are on their way.
+  bool has_asked_ahead_ = false;
   std::shared_ptr<const plan> plan_;
   std::unique_ptr<optimizers::strategy> strategy_;
   messages::timer_table<timer, 4> timers_;

@@ -56,7 +56,7 @@ void round::open(messages::round_number number, std::vector<node_id> expected,
 std::optional<refusal> round::offer(node_id from, const messages::model_update& update,
                                     time_point now) {
   const bool async = policy_->mode == round_mode::asynchronous;
-  std::erase(silent_, from);
+  if (!silent_.empty()) std::erase(silent_.edit(), from);
   if (!async && update.round < number_) {
     if (recent_ && update.round.value + 1 == number_.value) note_late(from, now);
     return refusal::late;
@@ -146,12 +146,12 @@ void round::note(std::size_t absent, bool held, time_point now) {
 void round::mark_silent(std::span<const node_id> senders) {
   STARLING_ASSERT(std::ranges::is_sorted(senders), "silent senders are not in order");
   std::vector<node_id> all;
-  std::ranges::set_union(silent_, senders, std::back_inserter(all));
-  silent_ = std::move(all);
+  std::ranges::set_union(silent_.view(), senders, std::back_inserter(all));
+  silent_.edit() = std::move(all);
 }
 
 std::vector<node_id> round::silent() const {
-  auto here = silent_;
+  auto here = silent_.view();
   std::erase_if(here, [this](node_id one) { return !std::ranges::binary_search(expected_, one); });
   return here;
 }

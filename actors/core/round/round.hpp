@@ -11,6 +11,7 @@
 #include "actors/core/plan/swarm_options.hpp"
 #include "actors/core/reports/member_report.hpp"
 #include "actors/core/round/arrival_statistics.hpp"
+#include "messages/types/lazy_vector.hpp"
 #include "messages/types/refusal.hpp"
 #include "messages/types/time.hpp"
 #include "messages/types/timer_table.hpp"
@@ -66,7 +67,7 @@ class round {
   /// Those of the missing that are marked as silent, ascending.
   [[nodiscard]] std::vector<messages::node_id> silent() const;
   /// All marks, which `saved_fields` does not have.
-  [[nodiscard]] std::vector<messages::node_id>& silent_marks() { return silent_; }
+  [[nodiscard]] messages::lazy_vector<messages::node_id>& silent_marks() { return silent_; }
   [[nodiscard]] verdict judge(messages::time_point now) const;
   /// When `judge` may change its mind without a new proposal, or a held round is to be looked at
   /// again; none in asynchronous rounds, nor where the options set no deadline.
@@ -104,6 +105,12 @@ class round {
   /// Closes the round: the accepted proposals, ascending by sender, weighted by samples and
   /// staleness where the options say so. Nothing of the round is kept but its number and `spoilt`.
   [[nodiscard]] std::vector<messages::contribution> take();
+
+  void prefetch() const {
+    __builtin_prefetch(expected_.data());
+    __builtin_prefetch(arrived_.data(), 1);
+    __builtin_prefetch(arrived_.data() + arrived_.size(), 1);
+  }
 
   /// What a snapshot holds of it; see actors/core/checkpoint/archive.hpp.
   static auto saved_fields(auto& self) {
@@ -152,9 +159,9 @@ class round {
   messages::round_number number_;
   std::size_t dimension_ = 0;
   std::vector<messages::node_id> expected_;
-  std::vector<arrival> arrived_;           // ascending by sender
-  std::vector<messages::node_id> spoilt_;  // ascending
-  std::vector<messages::node_id> silent_;  // ascending
+  std::vector<arrival> arrived_;                     // ascending by sender
+  std::vector<messages::node_id> spoilt_;            // ascending
+  messages::lazy_vector<messages::node_id> silent_;  // ascending
   messages::time_point opened_;
   messages::time_point overdue_at_;
   messages::time_point repair_at_;

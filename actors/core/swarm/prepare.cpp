@@ -313,6 +313,8 @@ prepared prepare(swarm_options options, plug_ins own) {
     run.external->wrap_factories(own);
   }
   if (own.strategies) {
+    if (!own.initial.all_finite())
+      throw invalid_swarm("strategy", "the initial model holds numbers that are not finite");
     run.strategies = own.strategies;
     run.initial = own.initial;
     run.precision.reset();

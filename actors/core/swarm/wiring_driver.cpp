@@ -26,8 +26,15 @@ transports::link_factory emulated_links(const swarm_options& options) {
 
 /// Links that only hand on, a few for all members.
 void spawn_direct_links(caf::actor_system& system, const std::shared_ptr<wiring>& wires) {
-  constexpr std::size_t direct_links_max = 64;
-  const auto count = std::min(direct_links_max, wires->shared->graph->members());
+  const auto& run = *wires->shared;
+  // A link's receivers then work one after the other, so each thread needs several busy links.
+  const std::size_t enough = 4 * system.scheduler().num_workers();
+  const auto count = std::min(std::max<std::size_t>(64, enough), run.graph->members());
+  if (wires->batches && !run.home && !run.live.pool && !run.external && run.agents.empty() &&
+      !run.program && run.graph->aggregators() == 0 &&
+      run.options.rounds.mode != round_mode::asynchronous)
+    wires->batches->links_resume_receivers =
+        run.graph->nodes() >= enough * message_batches::receivers_in_a_row;
   for (std::size_t i = 0; i < count; ++i) {
     auto* batched = wires->batches ? &wires->batches->links.emplace_back() : nullptr;
     const auto link = spawn_on<link_actor>(system, wires->shared->live.pool, nullptr, wires,

@@ -16,7 +16,7 @@ using messages::round_number;
 class random_rings final : public topology {
  public:
   random_rings(std::size_t nodes, std::size_t fanout, bool pull, std::uint64_t seed)
-      : nodes_(nodes), fanout_(fanout), pull_(pull), seed_(seed) {}
+      : nodes_(nodes), fanout_(fanout), pull_(pull), stream_(messages::substream(seed, "gossip")) {}
 
   [[nodiscard]] std::string_view kind() const override { return "gossip"; }
   [[nodiscard]] std::size_t nodes() const override { return nodes_; }
@@ -41,7 +41,8 @@ class random_rings final : public topology {
 
  private:
   [[nodiscard]] random_permutation order(round_number round) const {
-    return {nodes_, messages::substream(seed_, "gossip", round.value)};
+    // The last step of substream(seed, "gossip", round).
+    return {nodes_, messages::mix(stream_ ^ messages::mix(round.value))};
   }
 
   [[nodiscard]] std::uint64_t distance(node_id from, node_id to, round_number round) const {
@@ -66,7 +67,7 @@ class random_rings final : public topology {
   std::size_t nodes_;
   std::size_t fanout_;
   bool pull_;
-  std::uint64_t seed_;
+  std::uint64_t stream_;
 };
 
 class random_pairs final : public topology {

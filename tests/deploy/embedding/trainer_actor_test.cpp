@@ -107,6 +107,28 @@ TEST_CASE_FIXTURE(trainers_application, "all trainers have a request at once, on
   }
 }
 
+TEST_CASE_FIXTURE(trainers_application, "trainers that work ahead have a request at once, too") {
+  for (const auto& shape : trainer_topologies) {
+    swarm_options options;
+    options.topology = shape;
+    options.rounds.max = 6;
+    options.exchange.overlap = true;
+    const auto by = [&](const trainer_actor& one) {
+      return swarm_builder(options).build().train(
+          actor_trainers([one](messages::node_id) { return one; }, messages::tensor(1)));
+    };
+    const auto result = by(trainer({}, 0, options.nodes)).threads(1).run();
+    REQUIRE(result.stopped_by == stop_reason::rounds_done);
+    CHECK(result.model == by(trainer()).virtual_time(true).run().model);
+  }
+}
+
+TEST_CASE_FIXTURE(trainers_application, "an initial model that is not finite is rejected") {
+  const auto start = actor_trainers([one = trainer()](messages::node_id) { return one; },
+                                    messages::tensor(std::span<const float>({NAN})));
+  CHECK_THROWS_AS(swarm_builder().build().train(start).run(), invalid_swarm);
+}
+
 TEST_CASE_FIXTURE(trainers_application,
                   "a quorum finishes without trainers that have gone silent") {
   round_options rounds;

@@ -299,6 +299,7 @@ void progress::note_rule(std::uint64_t round) {
 
 void progress::count_verdict(const member_report& report, open_round& r) {
   if (!report.evaluated && report.model.empty()) return;
+  if (r.verdicts.empty() && !tree()) r.verdicts.reserve(live());
   if (report.evaluated) {
     r.verdicts.push_back(
         {report.member, report.loss, report.accuracy, report.model, report.positions});

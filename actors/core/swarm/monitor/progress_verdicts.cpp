@@ -79,6 +79,8 @@ void progress::judge_models(round_report& report, open_round& r) {
   models.reserve(r.verdicts.size());
   std::vector<aggregation::weighted_claim> losses;
   std::vector<aggregation::weighted_claim> accuracies;
+  losses.reserve(r.verdicts.size());
+  accuracies.reserve(r.verdicts.size());
   report.loss_min = report.accuracy_min = std::numeric_limits<double>::infinity();
   report.loss_max = report.accuracy_max = -std::numeric_limits<double>::infinity();
   for (auto& v : r.verdicts) {
