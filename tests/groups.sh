@@ -82,10 +82,11 @@ group ssh 2 \
 group network 7 \
   '^(transports|actors/network/host)/|/(nat|network|listening)_test|/emulated_network' \
   'iproute2 iptables nftables miniupnpd'
+firmware_paths='firmware|c_agent|anywhere|/gateway/'
 group firmware 11 \
-  'firmware|c_agent|anywhere|^(messages|transports/radio|optimizers/embedded|actors/edge)/|/gateway/' \
+  "$firmware_paths|^(messages|transports/radio|optimizers/embedded|actors/edge)/" \
   "${packages_firmware[*]} mosquitto libmosquitto1 python3-paho-mqtt python3-msgpack \
-${packages_firmware_riscv[*]} arduino-builder xxd libmsgpack-dev iproute2"
+libmsgpack-dev iproute2 ${packages_firmware_riscv[*]} arduino-builder xxd"
 group robots 3 \
   '/(ros|robots|reinforcement)/|/ros\.txt$' \
   'iproute2 libfastrtps-dev python3-venv'

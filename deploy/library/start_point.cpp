@@ -5,9 +5,9 @@
 
 namespace starling::deploy {
 
-std::vector<double> start_point_in(const std::filesystem::path& run_directory) {
+std::vector<double> start_point_in(const std::filesystem::path& run_directory, bool takes_model) {
   const auto earlier = read_run_directory(run_directory);
-  if (!earlier || earlier->result.model.empty()) {
+  if (!earlier || earlier->result.model.empty() || (earlier->result.held_out && !takes_model)) {
     throw invalid_swarm("--start-from",
                         (earlier ? run_directory.string() + " holds no point" : earlier.error()) +
                             " (accepted for a search: the run directory of an earlier one; "

@@ -5,8 +5,8 @@
 
 namespace starling::deploy {
 
-/// The best point of an earlier search, or the parameters of its model: `--start-from`.
-/// Throws: invalid_swarm.
-std::vector<double> start_point_in(const std::filesystem::path& run_directory);
+/// The best point of an earlier search, for `--start-from`; with `takes_model`, also the
+/// parameters of a trained model. Throws: invalid_swarm.
+std::vector<double> start_point_in(const std::filesystem::path& run_directory, bool takes_model);
 
 }  // namespace starling::deploy

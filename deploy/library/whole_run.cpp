@@ -28,6 +28,7 @@
 #include "deploy/library/state/reputation_file.hpp"
 #include "deploy/report/diagnosis/agent_warnings.hpp"
 #include "deploy/report/diagnosis/diagnosis.hpp"
+#include "deploy/report/members/record_json.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/report/run_directory.hpp"
 #include "messages/types/content_hash.hpp"
@@ -118,7 +119,9 @@ swarm_options with_start(swarm_options options, const actors::plug_ins& own,
     return modules().with_start_model(std::move(options), wishes.start_from);
   if (!options.start_point.empty())
     throw invalid_swarm("--start-from", "objective.start names a point too; remove either");
-  options.start_point = start_point_in(*wishes.start_from);
+  options.start_point = start_point_in(
+      *wishes.start_from,
+      !own.objective && std::holds_alternative<objective::training_loss>(options.objective));
   return options;
 }
 

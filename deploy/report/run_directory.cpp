@@ -7,6 +7,7 @@
 #include "actors/system/pending_file_driver.hpp"
 #include "deploy/report/audit_lines.hpp"
 #include "deploy/report/html_report.hpp"
+#include "deploy/report/members/record_json.hpp"
 #include "deploy/report/page/search/comparison.hpp"
 #include "deploy/report/rounds_csv.hpp"
 #include "deploy/report/run_json.hpp"
@@ -35,8 +36,7 @@ bool is_point(const run_result& result) {
 }
 
 std::string model_file(const report_input& input, const messages::tensor& model,
-                       const std::string& hash) {
-  auto notes = input.inputs;
+                       const std::string& hash, std::map<std::string, std::string> notes) {
   notes.insert({{"format", "starling"}, {"name", input.result.name}, {"model_hash", hash}});
   return optimizers::to_safetensors(model.values(), input.layout, notes);
 }
@@ -75,11 +75,17 @@ void for_each_run_file(const report_input& input, const run_file_visitor& visit)
   visit("run.json", to_json(input.result, input.diagnosis));
   if (!input.result.model.empty() && !is_point(input.result) &&
       !input.beside_model.contains("model.safetensors")) {
-    visit("model.safetensors", model_file(input, input.result.model, input.result.model_hash));
+    visit("model.safetensors",
+          model_file(input, input.result.model, input.result.model_hash, input.inputs));
   }
   if (const auto& agreed = input.result.swarm_model;
       agreed && !agreed->parameters.empty() && !input.beside_model.contains(swarm_model_file)) {
-    visit(swarm_model_file, model_file(input, agreed->parameters, agreed->hash));
+    auto notes = input.inputs;
+    // A host knows only the range of its own rows, and all are to write the same file.
+    if (!input.result.host.empty()) {
+      for (const char* own : {"input_min", "input_max"}) notes.erase(own);
+    }
+    visit(swarm_model_file, model_file(input, agreed->parameters, agreed->hash, std::move(notes)));
   }
   for (const auto& one : input.result.personal) {
     const auto name = "personal-" + std::to_string(one.node) + ".safetensors";

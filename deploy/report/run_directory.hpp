@@ -12,8 +12,6 @@
 
 namespace starling::deploy {
 
-inline constexpr auto swarm_model_file = "swarm_model.safetensors";
-
 using run_file_visitor = std::function<void(const std::string& name, std::string_view content)>;
 
 /// Makes each file that `write_run_directory` writes. The same input gives the same bytes.

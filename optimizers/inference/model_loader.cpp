@@ -105,6 +105,16 @@ result<safetensors_model, std::string> read_model_file(const std::filesystem::pa
                    (has_safetensors_header(*bytes) ? ": " : ": is not a safetensors file: ") +
                    file.error()};
   }
+  if (const auto agreed = path / "swarm_model.safetensors";
+      folder && std::filesystem::exists(agreed, error)) {
+    const auto other = read_model_file(agreed, name);
+    name = file_name.string();
+    if (!other || other->parameters != file->parameters)
+      file->warnings.push_back(
+          "is this host's own model; for the one that all hosts have signed, "
+          "name " +
+          agreed.string());
+  }
   const std::string prefix = name + ": ";
   for (auto& warning : file->warnings) warning.insert(0, prefix);
   return file;

@@ -93,6 +93,9 @@ class OneResult(unittest.TestCase):
         self.fleet.start(more=settings + flags("rounds.max=8"))
         whole = self.swarm_model("abcdef")
         self.assertEqual(len({self.fleet.result(name)["model_hash"] for name in "bcdef"}), 5)
+        self.assertEqual(len({(self.folder / name / "swarm_model.safetensors").read_bytes()
+                              for name in "bcdef"}), 1)
+        self.assertIn("name b/swarm_model.safetensors", self.call("predict", "b", "b.csv"))
         found = [json.loads(self.call("evaluate", f"{name}/swarm_model.safetensors", f"{name}.csv",
                                       "--held-out", "--json")) for name in "bcdef"]
         self.assertAlmostEqual(whole["loss"], sum(one["loss"] * one["examples"] for one in found)
@@ -109,6 +112,11 @@ class OneResult(unittest.TestCase):
         self.fleet.start(*"abdef", more=flags("topology.kind=ring", "hosts.agree_on_model=true"))
         self.assertIsNone(self.swarm_model("abcdef"))
         self.assertIn("hosts.agree_on_model is not set at c", self.fleet.log("e"))
+
+    def test_figures_that_a_defence_has_bounded_say_so(self):
+        self.fleet.start(more=flags("hosts.agree_on_model=true", "aggregation.byzantine=2"))
+        self.assertEqual(self.swarm_model("abcdef")["hosts"], 5)
+        self.assertIn("the defence has bounded the hosts' figures", self.fleet.log("e"))
 
     def test_the_coordinator_states_the_epsilon_of_the_sites(self):
         self.fleet.start(more=flags(*PRIVATE))

@@ -50,7 +50,7 @@ class Completion(Cli):
         self.assertEqual(self.by_bash("starling", "ru"), ["run"])
         self.assertEqual(self.by_bash("starling", "run", "--vir"), ["--virtual-time"])
         self.assertEqual(self.by_bash("starling", "run", "sm"), ["small.yaml"])
-        self.assertEqual(self.by_bash("starling", "bench", "tra"), ["train"])
+        self.assertEqual(self.by_bash("starling", "bench", "tra"), ["train", "trainers"])
         self.assertEqual(self.by_bash("starling", "bench", "train", "--topology", "r"), ["ring"])
         self.assertEqual(self.by_bash("starling", "config", "quick"), ["quickstart"])
         self.assertEqual(self.by_bash("starling", "run", "x", "--seed", ""), [])

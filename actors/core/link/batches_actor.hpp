@@ -2,6 +2,8 @@
 
 #include <deque>
 
+#include <caf/resumable.hpp>
+
 #include "actors/core/link/batch_queue_driver.hpp"
 #include "actors/core/plan/handles_actor.hpp"
 
@@ -30,6 +32,8 @@ struct message_batches {
   std::deque<direct_link> links;  ///< As `wiring::direct_links`.
   /// A link gives its receivers their turn itself, while their letters are in its core's cache.
   bool links_resume_receivers = false;
+  /// With that: begins to load what a receiver's step will read.
+  void (*prefetch_receiver)(const caf::resumable&) = nullptr;
 };
 
 }  // namespace starling::actors

@@ -101,7 +101,7 @@ void link_actor::deliver(std::vector<std::pair<std::uint32_t, messages::letter*>
         }
       }
     });
-    if (turns != nullptr) turns->resume_receivers();
+    if (turns != nullptr) turns->resume_receivers(wires_->batches->prefetch_receiver);
   }
 }
 

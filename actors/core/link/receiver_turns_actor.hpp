@@ -8,8 +8,6 @@
 #include <caf/scheduled_actor.hpp>
 #include <caf/scheduler/abstract_coordinator.hpp>
 
-#include "actors/core/node/member_actor.hpp"
-
 namespace starling::actors {
 
 /// Runs the nodes that a link wakes on the link's own thread, while their messages are in its
@@ -31,8 +29,8 @@ class receiver_turns final : public caf::execution_unit {
       receivers_.push_back(job);
     }
   }
-  void resume_receivers() {
-    for (const auto* job : receivers_) static_cast<const node_actor*>(job)->core().prefetch();
+  void resume_receivers(void (*prefetch)(const caf::resumable&)) {
+    for (const auto* job : receivers_) prefetch(*job);
     is_resuming_ = true;
     for (auto* job : receivers_) resume(job, *this);
     receivers_.clear();

@@ -8,6 +8,7 @@
 #include <caf/send.hpp>
 
 #include "actors/core/link/link_actor.hpp"
+#include "actors/core/node/member_actor.hpp"
 #include "actors/core/plan/worker_pool_actor.hpp"
 #include "messages/types/random.hpp"
 #include "transports/emulation/emulated_link.hpp"
@@ -30,11 +31,17 @@ void spawn_direct_links(caf::actor_system& system, const std::shared_ptr<wiring>
   // A link's receivers then work one after the other, so each thread needs several busy links.
   const std::size_t enough = 4 * system.scheduler().num_workers();
   const auto count = std::min(std::max<std::size_t>(64, enough), run.graph->members());
-  if (wires->batches && !run.home && !run.live.pool && !run.external && run.agents.empty() &&
-      !run.program && run.graph->aggregators() == 0 &&
-      run.options.rounds.mode != round_mode::asynchronous)
-    wires->batches->links_resume_receivers =
-        run.graph->nodes() >= enough * message_batches::receivers_in_a_row;
+  const bool are_plain_peers = run.graph->aggregators() == 0 && !run.program && !run.external &&
+                               run.agents.empty() &&
+                               run.options.rounds.mode != round_mode::asynchronous;
+  if (wires->batches && are_plain_peers && !run.home && !run.live.pool &&
+      run.graph->nodes() >= enough * message_batches::receivers_in_a_row) {
+    wires->batches->links_resume_receivers = true;
+    wires->batches->prefetch_receiver = [](const caf::resumable& receiver) {
+      // NOLINTNEXTLINE(*-static-cast-downcast): all members are nodes
+      static_cast<const node_actor&>(receiver).core().prefetch();
+    };
+  }
   for (std::size_t i = 0; i < count; ++i) {
     auto* batched = wires->batches ? &wires->batches->links.emplace_back() : nullptr;
     const auto link = spawn_on<link_actor>(system, wires->shared->live.pool, nullptr, wires,

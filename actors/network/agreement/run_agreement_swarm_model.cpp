@@ -2,6 +2,8 @@
 // any topology the hosts pool their figures of the result.
 
 #include <algorithm>
+#include <cmath>
+#include <sstream>
 
 #include "actors/core/task/crowd.hpp"
 #include "actors/network/agreement/node_models.hpp"
@@ -160,6 +162,17 @@ void run_agreement::add_swarm_model(run_result& result) const {
   const auto all = pool.pooled(0, std::vector(hosts_.size(), true), liars);
   result.swarm_model = {models_.find(record_.model_hash), record_.model_hash, all.loss,
                         all.accuracy, evaluators};
+  // Honest hosts with uneven data are bounded too, and that must not pass for the plain mean.
+  const auto plain = pool.pooled(0, std::vector(hosts_.size(), true), 0);
+  const auto differs = [](double a, double b) { return std::abs(a - b) > 0.01 * std::abs(a); };
+  if (differs(all.loss, plain.loss) || differs(all.accuracy, plain.accuracy)) {
+    std::ostringstream text;
+    text << "the defence has bounded the hosts' figures of the swarm's model; if all hosts are "
+            "honest, its loss is "
+         << plain.loss;
+    if (!std::isnan(plain.accuracy)) text << " and its accuracy " << plain.accuracy;
+    result.warn(run_cause::result_warning, text.str());
+  }
   if (combined_.hash == record_.model_hash && combined_.count < nodes)
     result.warn(run_cause::fewer_sites, "the swarm's model is made of the models of " +
                                             std::to_string(combined_.count) + " of " +

@@ -37,7 +37,7 @@ messages::tensor checked_start(const optimizers::objective& what, std::span<cons
   if (point.empty()) return {};
   const auto& box = what.space();
   std::ostringstream text;
-  text << "the starting point ";
+  text << "the point of objective.start or --start-from ";
   if (point.size() != box.dimension()) {
     text << "has " << point.size() << " coordinates (accepted: " << box.dimension() << ')';
     throw invalid_swarm("objective.start", text.str());

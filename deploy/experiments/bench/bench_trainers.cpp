@@ -5,7 +5,7 @@
 
 #include "deploy/embedding/swarm_actor.hpp"
 #include "deploy/experiments/bench/bench.hpp"
-#include "deploy/library/starling.hpp"
+#include "deploy/library/swarm_builder.hpp"
 
 namespace starling::deploy {
 

@@ -114,7 +114,7 @@ void add_objective(std::vector<key>& all) {
                          "Compute the loss on the first this many examples. 0 uses all.",
                          objective_of,
                          [](auto& f) -> decltype(&f.examples) { return &f.examples; }));
-  all.push_back(make_key({"objective.start", set_by::request, hold::on_resume, scope::training},
+  all.push_back(make_key({"objective.start", set_by::request, hold::all_hosts, scope::training},
                          list(real<double>({-real_max, real_max}), 0, 1'000'000),
                          "A point to start from: a swarm optimizer's result is no worse than "
                          "it. For `tsp`, a tour of the cities from 0. Empty: all are drawn.",

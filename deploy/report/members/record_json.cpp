@@ -4,7 +4,6 @@
 
 #include "deploy/report/figures/figures.hpp"
 #include "deploy/report/figures/json_values.hpp"
-#include "deploy/report/run_directory.hpp"
 
 namespace starling::deploy {
 

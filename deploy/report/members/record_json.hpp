@@ -8,6 +8,8 @@
 
 namespace starling::deploy {
 
+inline constexpr auto swarm_model_file = "swarm_model.safetensors";
+
 /// Returns the member "result_record" of run.json, without its name.
 std::string record_json(const signed_result& agreed);
 

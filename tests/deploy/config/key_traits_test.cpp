@@ -88,7 +88,8 @@ bool was_binding(const deploy::key& one) {
 
 bool took_effect_in_programs(const deploy::key& one) {
   if (one.section == "hosts")
-    return !has_word("compression bandwidth buffer_max keep_majority peers_max", one.name);
+    return !has_word("compression bandwidth buffer_max keep_majority peers_max agree_on_model",
+                     one.name);
   return has_word("program swarm links links.emulate checkpoint", one.section) ||
          has_word(
              "topology.kind data.kind privacy.ledger rounds.deadline secure_aggregation.enabled "

@@ -64,7 +64,7 @@ class Anywhere(unittest.TestCase):
             reports = self.start_hosts(folder)
         else:
             self.call(folder, "keygen", "-o", "run.key")
-            self.call(folder, "run", "swarm.yaml", "--report", "out", "--signing-key", "run.key")
+            self.call(folder, "run", "swarm.yaml", "--report", "out", "--key", "run.key")
             reports = [folder / "out"]
         runs = [json.loads((report / "run.json").read_text("utf-8")) for report in reports]
         for report, run in zip(reports, runs):
@@ -88,9 +88,10 @@ class Anywhere(unittest.TestCase):
                 self.assertEqual([one["final_models"] for one in boards["agents"].values()], [1, 1])
 
     def test_boards_and_servers_share_a_ring_across_hosts_under_a_robust_rule(self):
-        images = f"  images: {ROOT / 'build/firmware'}\n"
-        run = self.train("ring", EXAMPLE + RADIO + images + "aggregation: {rule: median}\n")
-        self.assertGreater(run["swarm_model"]["accuracy"], 0.8)
+        rest = f"{RADIO}  images: {ROOT / 'build/firmware'}\naggregation: {{rule: median}}\n"
+        alone, run = (self.train("ring", swarm + rest) for swarm in (WITHOUT_HOSTS, EXAMPLE))
+        print("median", alone["swarm_model"], run["swarm_model"])
+        self.assertAlmostEqual(run["swarm_model"]["accuracy"], alone["accuracy"], delta=0.02)
         self.assertTrue(all(one["updates"] > 6 for one in run["agents"].values()), run["agents"])
 
 

@@ -169,7 +169,7 @@ class progress {
   void add_external_metrics(round_report& report, const open_round& r);
   void note_positions(round_report& report, const open_round& r);
   /// The best of them, where particles look for the least value.
-  void judge_points(round_report& report, const open_round& r);
+  void judge_points(round_report& report, open_round& r);
   void resume(const checkpoint& from);
   /// With backup roots: notices that this host has gained or lost the root.
   void follow_term();

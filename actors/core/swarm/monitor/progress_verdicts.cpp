@@ -57,19 +57,7 @@ void progress::drop_unusable(std::vector<verdict>& verdicts) {
 void progress::judge_models(round_report& report, open_round& r) {
   std::sort(r.verdicts.begin(), r.verdicts.end(),
             [](const verdict& a, const verdict& b) { return a.node < b.node; });
-  if (plan_->best_wins()) {
-    // Without simulated adversaries, the nodes here are trusted to have verified what they hold.
-    if (plan_->objective && plan_->options.adversaries.count > 0 &&
-        plan_->options.aggregation.verify.best) {
-      for (auto& v : r.verdicts) {
-        if (v.model.empty()) continue;
-        const auto point = v.model.doubles();
-        v.loss = plan_->objective->space().contains(point) ? plan_->objective->evaluate(point)
-                                                           : unknown_figure;
-      }
-    }
-    return judge_points(report, r);
-  }
+  if (plan_->best_wins()) return judge_points(report, r);
   // A restarted node may report a round twice, and is still only one of the f.
   const auto same_node = [](const verdict& a, const verdict& b) { return a.node == b.node; };
   r.verdicts.erase(std::unique(r.verdicts.begin(), r.verdicts.end(), same_node), r.verdicts.end());
@@ -129,7 +117,17 @@ void progress::judge_models(round_report& report, open_round& r) {
   result_.accuracy_min = report.accuracy_min;
 }
 
-void progress::judge_points(round_report& report, const open_round& r) {
+void progress::judge_points(round_report& report, open_round& r) {
+  // Without simulated adversaries, the nodes here are trusted to have verified what they hold.
+  if (plan_->objective && plan_->options.adversaries.count > 0 &&
+      plan_->options.aggregation.verify.best) {
+    for (auto& v : r.verdicts) {
+      if (v.model.empty()) continue;
+      const auto point = v.model.doubles();
+      v.loss = plan_->objective->space().contains(point) ? plan_->objective->evaluate(point)
+                                                         : unknown_figure;
+    }
+  }
   std::vector<double> values;
   const verdict* best = nullptr;
   for (const auto& v : r.verdicts) {
