@@ -98,11 +98,13 @@ class OneResult(unittest.TestCase):
         self.assertIn("name b/swarm_model.safetensors", self.call("predict", "b", "b.csv"))
         found = [json.loads(self.call("evaluate", f"{name}/swarm_model.safetensors", f"{name}.csv",
                                       "--held-out", "--json")) for name in "bcdef"]
-        self.assertAlmostEqual(whole["loss"], sum(one["loss"] * one["examples"] for one in found)
-                               / sum(one["examples"] for one in found), 4)
+        right = sum(one["accuracy"] * one["examples"] for one in found)
+        self.assertAlmostEqual(whole["accuracy"], right / sum(one["examples"] for one in found))
+        for name in "bcdef":
+            self.fleet.flags[name] += flags(f"checkpoint.path={name}.checkpoint")
         self.fleet.start(more=settings)
         self.assertNotEqual(self.swarm_model("abcdef"), whole)
-        for name in "abcdef":
+        for name in "bcdef":
             self.fleet.flags[name] += ["--resume", f"{name}.checkpoint"]
         self.fleet.start(more=settings + flags("rounds.max=8"))
         self.assertEqual(self.swarm_model("abcdef"), whole)
@@ -114,7 +116,9 @@ class OneResult(unittest.TestCase):
         self.assertIn("hosts.agree_on_model is not set at c", self.fleet.log("e"))
 
     def test_figures_that_a_defence_has_bounded_say_so(self):
-        self.fleet.start(more=flags("hosts.agree_on_model=true", "aggregation.byzantine=2"))
+        table = self.folder / "b.csv"
+        table.write_text(table.read_text("utf-8").replace("well", "ill", 100), "utf-8")
+        self.fleet.start(more=flags("hosts.agree_on_model=true", "aggregation.byzantine=1"))
         self.assertEqual(self.swarm_model("abcdef")["hosts"], 5)
         self.assertIn("the defence has bounded the hosts' figures", self.fleet.log("e"))
 
