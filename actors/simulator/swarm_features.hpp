@@ -132,7 +132,8 @@ inline constexpr swarm_feature alone_feature{"alone", "evaluation.alone=true", "
 inline constexpr swarm_feature agreed_model_feature{"agreed_model", "hosts.agree_on_model=true", "",
                                                     feature_effect::report};
 inline constexpr swarm_feature start_feature{
-    "start", "objective.start=[1, 0, 0, 0, 0, 0, 0, 0, 0, 0]", "objective.kind=function"};
+    "start", "objective.start=[0.3, -1.7, 2.9, -4.1, 0.7, 1.3, -2.3, 3.7, -0.9, 4.3]",
+    "objective.kind=function"};
 
 /// Episodes span rounds, so a checkpoint falls into one.
 inline constexpr std::string_view small_grid =

@@ -122,11 +122,12 @@ run_result agreed_result(actors::scenario drawn, std::size_t hosts) {
 }  // namespace
 
 TEST_CASE("one result: peers agree on the model that one process saves") {
+  const auto* with_liar =
+      "topology.kind=ring; aggregation.rule=median; aggregation.byzantine=1; "
+      "adversaries.nodes=[3]; adversaries.claims=[loss, metrics, model]";
   for (const std::string settings :
        {"topology.kind=ring", "topology.kind=gossip", "topology.kind=pairs",
-        "topology.kind=ring; rounds.max=20; rounds.patience=3; rounds.min_delta=1e9",
-        "topology.kind=ring; aggregation.rule=median; aggregation.byzantine=1; "
-        "adversaries.nodes=[3]; adversaries.claims=[loss, metrics, model]"}) {
+        "topology.kind=ring; rounds.max=20; rounds.patience=3; rounds.min_delta=1e9", with_liar}) {
     CAPTURE(settings);
     const auto alone = actors::run_scenario(written_scenario(settings)).results.at(0);
     const auto agreed = agreed_result(written_scenario(settings, {1, 2, 1, 1, 2}), 5).swarm_model;

@@ -41,7 +41,7 @@ struct uneven_trainers {
     options.rounds.max = 6;
     own.external_clients = true;
     own.initial = messages::tensor(1);
-    const auto trainer = caf::actor_cast<trainer_actor>(system.spawn(uneven_trainer, 0.25F));
+    auto trainer = caf::actor_cast<trainer_actor>(system.spawn(uneven_trainer, 0.25F));
     own.strategies =
         actor_trainers([trainer](messages::node_id) { return trainer; }, own.initial).make;
   }

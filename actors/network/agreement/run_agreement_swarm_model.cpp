@@ -54,7 +54,7 @@ void run_agreement::fetch_bundles(time_point now) {
     if (offer.count == 0 || offer.count > one.weight) continue;
     offers_.push_back(offer);
     auto sources = reachable_neighbours();
-    std::ranges::stable_partition(sources, [&](auto source) { return source == one.host; });
+    if (std::erase(sources, one.host) > 0) sources.push_front(one.host);
     models_.fetch_bundle(offer.hash, offer.count, model_bytes(), std::move(sources), now);
   }
 }
