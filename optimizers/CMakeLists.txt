@@ -9,7 +9,8 @@ starling_library(optimizers
   EXCEPT backends/torch/torch_model_driver ALSO core/kernels/blas_threads_driver.cpp
   DEPENDS starling::messages ZLIB::ZLIB PkgConfig::OPENBLAS PkgConfig::UTF8PROC
     PkgConfig::EXPAT PkgConfig::ZIP)
-target_link_libraries(starling_optimizers PRIVATE hwy::hwy $<BUILD_INTERFACE:starling_msgpack>
+target_link_libraries(starling_optimizers PRIVATE hwy::hwy yaml-cpp PkgConfig::LZ4
+  $<BUILD_INTERFACE:starling_msgpack>
   $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 # The headers alone: its library is a wrapper around the libblas.so.3 alternative.
 target_include_directories(starling_optimizers SYSTEM PRIVATE ${ARMADILLO_INCLUDE_DIRS})

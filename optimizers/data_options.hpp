@@ -60,6 +60,24 @@ struct declared_column {
   std::optional<double> fill{};  ///< Replaces a missing number; none: `mean` does.
   bool operator==(const declared_column&) const = default;
 };
+/// An entry of a data dictionary: what a column must hold at every site.
+struct variable {
+  enum class kind : unsigned char { text, number, integer, binary, category, date };
+
+  std::string name;
+  kind type = kind::text;  ///< `text` accepts any cell.
+  std::vector<std::string> levels{};
+  std::string unit{};
+  std::vector<double> range{};         ///< The least and the greatest plausible value, or empty.
+  std::vector<std::string> missing{};  ///< Codes that stand for a missing value.
+  bool operator==(const variable&) const = default;
+};
+/// A column that is computed from the others of its row.
+struct derived_column {
+  std::string name;
+  std::string expression;
+  bool operator==(const derived_column&) const = default;
+};
 /// A table, as spreadsheets and programs write it. What is 0 or empty is found out by the reader.
 struct csv {
   enum class first_row : unsigned char { found_out, names, data };
@@ -81,6 +99,10 @@ struct csv {
   bool verbatim = false;
   /// A site names no category or class of fewer training rows. It is no key: see `host_flags`.
   std::size_t smallest_cell = 0;
+  std::filesystem::path mapping{};  ///< Empty: the one beside the table, if there is one.
+  std::vector<variable> variables{};
+  std::vector<derived_column> derive{};
+  std::vector<std::size_t> shape{};  ///< Of the picture that a row's inputs make; empty: none.
 };
 /// Two .npy files: inputs (n × features) and labels (n).
 struct npy {

@@ -26,6 +26,9 @@ class matrix_device;
 struct member_table;
 class model;
 struct picture;
+struct table_dialect;
+struct table_fault;
+struct table_text;
 class text_embedder;
 struct trained_model;
 
@@ -52,6 +55,12 @@ struct registry {
       load_sites{"datasets"};
   module_hook<std::optional<std::size_t>(const std::vector<std::string>&, const std::string&)>
       find_word{"datasets"};
+  module_hook<messages::result<table_text, table_fault>(table_text, const table_dialect*)>
+      prepare_table{"datasets"};
+  module_hook<std::vector<starling::dataset::variable>(const std::string&)> parse_dictionary{
+      "datasets"};
+  module_hook<std::string(const std::vector<starling::dataset::variable>&)> dictionary_text{
+      "datasets"};
   module_hook<or_error<std::shared_ptr<const bpe_tokenizer>>(const path&)> require_tokenizer{
       "datasets"};
   module_hook<std::string(const bpe_tokenizer&)> fingerprint_of{"datasets"};

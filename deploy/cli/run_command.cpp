@@ -47,6 +47,13 @@ progress_options terminal_options(std::size_t line_seconds_min) {
   return options;
 }
 
+/// A host's folder may have the mapping of its table.
+void adopt_host_mapping(const std::filesystem::path& swarm_file, swarm_options& options) {
+  auto* const table = std::get_if<dataset::csv>(&options.data);
+  const auto beside = absolute(swarm_file).parent_path() / "mapping.yaml";
+  if (table != nullptr && table->mapping.empty() && exists(beside)) table->mapping = beside;
+}
+
 /// Files first: whoever reads stdout may be gone. With the JSON on stdout, nothing else is there;
 /// it also goes there where its file has no room, for it is all that is left of the run, unless
 /// the run encrypts.
@@ -146,8 +153,9 @@ int run(const run_arguments& a) {
   if (a.host) set_log_context("", a.host->name, 0);
   const auto overrides = collect_overrides(a.overrides);
   if (!overrides) return refuse(overrides.error());
-  const auto file = read_swarm_file(a.file, *overrides);
+  auto file = read_swarm_file(a.file, *overrides);
   if (!file) return refuse(file.error());
+  if (a.host) adopt_host_mapping(a.file, file->options);
   if (a.json && a.json != "-") {
     if (const auto why = unwritable_file(*a.json); !why.empty()) return refuse_flag("--json", why);
     actors::remove_abandoned_parts(*a.json);

@@ -74,6 +74,7 @@ std::vector<std::pair<std::string, policy_reader>> policy_keys() {
       {"duration_max", read_policy_duration},
       {"pairs", policy_member(flag(), &site_policy::pairs)},
       {"withhold", policy_member(flag(), &site_policy::withhold)},
+      {"total_cells", policy_member(flag(), &site_policy::total_cells)},
       {"levels_max", policy_limit(&site_policy::levels_max)},
       {"levels_per_row", policy_limit(&site_policy::levels_per_row)}};
 }

@@ -19,6 +19,7 @@
 #include "optimizers/programs/bundled/catalogue.hpp"
 #include "optimizers/programs/graph/passport.hpp"
 #include "optimizers/programs/graph/program_error.hpp"
+#include "optimizers/programs/statistics/stored_factors.hpp"
 
 namespace starling::deploy {
 
@@ -150,6 +151,7 @@ std::vector<std::string> present_program(report_input& report) {
     const bool rounded = outcome.noise > 0 && programs::origin_of(file).name == "crosstab";
     results = rounded ? noisy_crosstab(file, outputs, outcome.noise)
                       : programs::results_of(file, outputs);
+    programs::store_factors(outcome.factors, results);
   } catch (const std::invalid_argument& error) {
     results.failure = error.what();
   }

@@ -4,9 +4,11 @@
 #include <stdexcept>
 
 #include "deploy/config/document.hpp"
+#include "deploy/config/keys/table_dictionary.hpp"
 #include "deploy/programs/policy_file.hpp"
 #include "optimizers/core/data/text_encoding.hpp"
 #include "optimizers/core/data/whole_file.hpp"
+#include "optimizers/datasets/dictionary/dictionary.hpp"
 #include "optimizers/onnx/format/onnx_file.hpp"
 
 namespace starling::deploy {
@@ -24,8 +26,17 @@ class study_reader {
       } else if (entry.key == "where" || entry.key == "derive" || entry.key == "missing" ||
                  entry.key == "levels") {
         options_[entry.key] = texts(entry, true);
+      } else if (entry.key == "variables") {
+        options_[entry.key] = {variables_text(entry)};
+      } else if (entry.key == "sit_out" || entry.key == "sit_out_share" ||
+                 entry.key == "total_cell") {
+        auto option = entry.key;
+        std::ranges::replace(option, '_', '-');
+        options_[option] = {optimizers::in_small_letters(text(entry))};
       } else {
-        reject(entry, "unknown key", "where, derive, missing, levels, analyses");
+        reject(entry, "unknown key",
+               "where, derive, missing, levels, variables, sit_out, sit_out_share, total_cell, "
+               "analyses");
       }
     }
     return std::move(options_);
@@ -66,6 +77,15 @@ class study_reader {
       return (one.key.empty() ? "" : one.key + '=') + text(one);
     });
     return all;
+  }
+
+  [[nodiscard]] std::string variables_text(const node& given) const {
+    optimizers::dictionary variables;
+    if (const auto wrong = dictionary().read(given, {}, variables)) {
+      throw std::invalid_argument(to_string(config_error{
+          file_, wrong->line, wrong->column, given.key, wrong->message, wrong->accepted}));
+    }
+    return optimizers::to_text(variables);
   }
 
   void read_analysis(const node& analysis) {

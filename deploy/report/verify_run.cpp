@@ -91,7 +91,7 @@ std::string verdict_text(const run_verification& found) {
     case run_status::no_manifest:
       break;
   }
-  return "no manifest: nothing can be verified; releases before 0.2.0 wrote none";
+  return "no manifest: nothing can be verified, because nobody has signed this directory";
 }
 
 }  // namespace

@@ -70,6 +70,7 @@ nav:
           - docs/guides/federated.md
           - docs/guides/statistics.md
           - docs/guides/study.md
+          - docs/guides/different-sites.md
           - docs/guides/data-sources.md
           - docs/guides/large-models.md
           - docs/guides/optimizing.md
@@ -155,6 +156,7 @@ nav:
           - docs/reference/events.md
           - docs/reference/fleet-file.md
           - docs/reference/site-file.md
+          - docs/reference/dictionary.md
           - docs/reference/attack-grid.md
           - docs/reference/topology.md
       - Federated methods:

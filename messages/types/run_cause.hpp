@@ -74,6 +74,13 @@ enum class run_cause : unsigned char {
   code_warning,
   model_warning,
   result_warning,
+  codes_as_numbers,
+  labels_as_numbers,
+  no_values,
+  wrong_type,
+  other_unit,
+  implausible_values,
+  zone_assumed,
 };
 
 /// What a program needs to know of a message, so that it need not read its text.

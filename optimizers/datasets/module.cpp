@@ -4,6 +4,8 @@
 #include "optimizers/datasets/array/idx.hpp"
 #include "optimizers/datasets/array/npy.hpp"
 #include "optimizers/datasets/array/npz.hpp"
+#include "optimizers/datasets/columns/prepared_table.hpp"
+#include "optimizers/datasets/dictionary/dictionary.hpp"
 #include "optimizers/datasets/picture/picture_folder.hpp"
 #include "optimizers/datasets/schema/agree.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
@@ -68,6 +70,9 @@ void register_datasets(registry& into) {
                             : load_examples_of(sites, data, seed, by_name);
   };
   into.fingerprint_of = [](const bpe_tokenizer& tokenizer) { return tokenizer.fingerprint(); };
+  into.prepare_table = prepare_table;
+  into.parse_dictionary = parse_dictionary;
+  into.dictionary_text = [](const dictionary& variables) { return to_text(variables); };
   into.find_word = find_word;
   into.require_tokenizer = require_tokenizer;
   into.files_of = files_of;

@@ -109,6 +109,7 @@ result<model_examples, data_error> read_model_table(const trained_model& model,
                                                     const std::vector<held_out_split>& splits) {
   auto source = from;
   source.written.path = from.file == "-" ? "standard input" : from.file;
+  source.written.derive = model.table_format.derive;
   const auto reject = [&](const std::string& expected, const std::string& found) {
     return failure{data_error{.file = source.written.path.string(),
                               .expected = expected,
@@ -120,9 +121,13 @@ result<model_examples, data_error> read_model_table(const trained_model& model,
   if (!bytes) return reject(bytes.error().expected, bytes.error().found);
   if (const char* other = other_than_table(*bytes)) return reject("a table", other);
   const auto read = [&](std::string text) {
-    return model.reads_sentences
-               ? read_sentence_rows(std::move(text), model, source)
-               : read_number_rows(std::move(text), model, source, factors, splits);
+    if (model.reads_sentences) return read_sentence_rows(std::move(text), model, source);
+    auto unlabelled = source;  // new rows need not have the sources of a derived label
+    if (std::erase_if(unlabelled.written.derive,
+                      [&](const auto& one) { return one.name == model.schema.label; }) > 0) {
+      if (auto rows = read_number_rows(text, model, source, factors, splits)) return rows;
+    }
+    return read_number_rows(std::move(text), model, unlabelled, factors, splits);
   };
   const auto as_in_training = with_training_format(source.written, model.table_format);
   if (!as_in_training) return read(*std::move(bytes));

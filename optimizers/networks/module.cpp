@@ -1,7 +1,11 @@
+#include <numeric>
+#include <set>
+
 #include <algorithm>
 #include <cmath>
 
 #include "optimizers/core/models/catalogue.hpp"
+#include "optimizers/core/models/picture_inputs.hpp"
 #include "optimizers/core/models/zoo.hpp"
 #include "optimizers/networks/build_network.hpp"
 #include "optimizers/networks/layers/picture/convolution.hpp"
@@ -76,9 +80,39 @@ std::optional<std::pair<double, double>> network_activations(const model& of, do
                    chain_scratch(layers, of.features(), examples));
 }
 
+/// A table is taken for images only where it has their shape, or where its columns are numbered
+/// pixels, and at least 8 × 8.
+std::optional<std::string> misfit_of_table(const std::vector<std::string>& layers,
+                                           const dataset& table) {
+  constexpr std::size_t pixels_min = 64;
+  if (table.feature_names.empty()) return std::nullopt;
+  const auto inputs = "the table has " + std::to_string(table.features) + " inputs";
+  if (!table.shape.empty()) {
+    const auto shape = inputs_of(table.shape, table.features).shape;
+    const auto numbers =
+        std::reduce(table.shape.begin(), table.shape.end(), std::size_t{1}, std::multiplies<>());
+    if (table.shape.size() > 1 && numbers == table.features && shape.height > 1)
+      return std::nullopt;
+    return inputs +
+           ", and data.shape must be [HEIGHT, WIDTH] or [HEIGHT, WIDTH, CHANNELS] of as many";
+  }
+  std::set<std::string> stems;
+  for (auto name : table.feature_names) {
+    std::erase_if(name, [](char c) { return c >= '0' && c <= '9'; });
+    stems.insert(name);
+  }
+  const bool needs_image = std::ranges::any_of(layers, [](const std::string& layer) {
+    return layer.starts_with("conv") || layer.find("pool") != layer.npos;
+  });
+  if (!needs_image || (table.features >= pixels_min && stems.size() == 1)) return std::nullopt;
+  return "its layers take images, and " + inputs +
+         "; if these are pixels, give data.shape: [HEIGHT, WIDTH], and otherwise use dense layers";
+}
+
 registry::or_error<std::shared_ptr<const model>> make_network(
     const registry::model_options& options, const dataset& d, const embedder_factory& embedder) {
   const auto outputs = std::max<std::size_t>(1, d.classes);
+  if (auto why = misfit_of_table(*layers_of(options), d)) return messages::failure{*std::move(why)};
   auto built = build_network(*layers_of(options), d.shape, d.features, outputs,
                              d.classes == 0 ? loss_kind::squared : loss_kind::cross_entropy,
                              {storage_of(options), embedder});

@@ -181,6 +181,19 @@ std::vector<std::string> names_in(const onnx_file& file, const char* key) {
   return out;
 }
 
+/// The classes of a classifier of the domain `ai.onnx.ml`, as skl2onnx writes it.
+std::vector<std::string> classifier_labels(const onnx_file& file) {
+  for (const auto& node : file.nodes) {
+    for (const auto& [name, given] : node.attributes) {
+      if (node.domain != "ai.onnx.ml" || !name.starts_with("classlabels_")) continue;
+      auto labels = given.texts;
+      for (const auto number : given.wholes) labels.push_back(std::to_string(number));
+      if (!labels.empty()) return labels;
+    }
+  }
+  return {};
+}
+
 /// Takes the preprocessing that `starling export` has recorded. Tables are converted with the
 /// factors of their own site, so the scaling undoes those that the graph applies.
 void take_exported_notes(const model_metadata& metadata, trained_model& out) {
@@ -191,6 +204,7 @@ void take_exported_notes(const model_metadata& metadata, trained_model& out) {
   if (!notes) throw std::runtime_error(notes.error());
   out.schema.label = std::move(notes->schema.label);
   out.schema.scaling.missing = std::move(notes->schema.scaling.missing);
+  out.schema.cell_units = std::move(notes->schema.cell_units);
   out.units = std::move(notes->units);
   out.range = std::move(notes->range);
   out.table_format = std::move(notes->table_format);
@@ -222,6 +236,7 @@ messages::result<trained_model, std::string> from_onnx(std::string_view bytes,
     trained_model out;
     auto inputs = names_in(file, "inputs");
     out.schema.classes = names_in(file, "classes");
+    if (out.schema.classes.empty()) out.schema.classes = classifier_labels(file);
     const bool planes = file.notes.contains("channels_first");
 
     if (inputs.size() == net->features()) out.schema.inputs = std::move(inputs);

@@ -62,6 +62,8 @@ EXCEPTIONS = {
     ("messages/types/storage/block_pool.hpp", "#include <mutex>"): "all threads share the pool",
     ("optimizers/core/machine/workspace.hpp", "#include <mutex>"):
         "all threads share large buffers",
+    ("optimizers/datasets/columns/column_cache.hpp", "#include <mutex>"):
+        "copies of a table share what has been read",
     ("actors/core/plan/round_gate.hpp", "#include <mutex>"):
         "what all threads hold while it changes",
     ("aggregation/catalogue/rules.cpp", "#include <mutex>"): "all threads share the rules by name",

@@ -82,6 +82,8 @@ if(TARGET starling)
       programs/command_test.py ${program} TIMEOUT 300)
     starling_script_test("integration: programs account for every row, and protect few rows"
       programs/no_guess_test.py ${program} TIMEOUT 300)
+    starling_script_test("integration: sites map their tables, and small ones sit out"
+      programs/different_sites_test.py ${program} TIMEOUT 300)
     starling_script_test("programs: results equal statsmodels, R, scikit-learn and XGBoost"
       programs/oracle_test.py ${program} GROUP programs)
     starling_script_test("integration: sites approve a federated program and run it as hosts"

@@ -197,6 +197,54 @@ class Hosts(Sites):
         for own, expected in zip(found, self.in_bare_loop()["coefficients"], strict=True):
             self.assertAlmostEqual(own["estimate"], expected["estimate"], places=13)
 
+    def with_rare_rows(self, **counts):
+        """Gives each site so many rows with g = 1."""
+        for site, name in enumerate(self.fleet.names):
+            head, *lines = self.table(site).splitlines()
+            self.write(f"tables/{name}.csv", f"{head},g\n" + "".join(
+                f"{line},{int(i < counts[name])}\n" for i, line in enumerate(lines)))
+
+    def test_a_host_maps_its_table_and_sits_out_with_zeros(self):
+        self.with_rare_rows(a=30, b=20, c=2)
+        self.build("glm", "--formula", "x ~ g", "--sit-out")
+        expected = self.in_bare_loop()
+        table = self.folder / "tables/b.csv"
+        table.write_text(table.read_text().replace(",g", ",group", 1))
+        self.write("tables/b.mapping.yaml", "variables: {g: group}\n")
+        self.approve()
+        found = self.run_hosts()
+        self.assertEqual(found["coefficients"], expected["coefficients"])
+        self.assertEqual((found["rows"], found["sites_sitting_out"]), (160, "c"))
+        self.assertEqual({x for entry in self.sent("c") for value in entry.get("values", ())
+                          for x in value["numbers"]}, {0})
+        self.fleet.write(f"secure_aggregation: {{enabled: true}}\n{SWARM}")
+        self.approve()
+        self.assertIn("--total-cell", self.rejection("b"))
+
+    def test_with_masks_a_policy_may_leave_its_cell_rule_to_the_total(self):
+        self.fleet.write(f"secure_aggregation: {{enabled: true}}\n{SWARM}")
+        self.write("policy.yaml", "total_cells: true\npairs: false\n")
+        table = "crosstab", "--columns", "g,one", "--derive", "one=x > -99", "--levels", "g=0,1"
+        for program, name in (((*table, "--levels", "one=0,1"), "counts"),
+                              (("glm", "--formula", "x ~ g"), "coefficients")):
+            self.with_rare_rows(a=2, b=3, c=1)
+            self.build(*program, "--total-cell", "5")
+            self.approve()
+            self.assertIn("a policy with total_cells", self.rejection("b"))
+            self.approve("--policy", "policy.yaml", "--runs", "2")
+            found = self.run_hosts()[name]
+            expected = json.loads(self.call("program", "run", *program, "--data", "tables",
+                                            "--smallest-cell=0", "--json", "-"))[name]
+            for own, right in zip(found, expected, strict=True):
+                for key, value in right.items():
+                    self.assertAlmostEqual(own[key], value, places=11)
+            self.with_rare_rows(a=2, b=1, c=1)
+            before = len(self.sent("b"))
+            self.assertIsNone(self.run_hosts(status=1))
+            self.assertIn("in the total of all sites", self.fleet.result("a")["detail"])
+            self.assertEqual([entry for entry in self.sent("b")[before:]
+                              if entry["kind"] == "masked" and entry["to"] == "centre"], [])
+
     def test_sites_of_a_split_model_send_to_each_other_and_keep_their_weights(self):
         self.build("split", "--site", "b=x", "--target", "y", "--target-site", "c", "--rounds", "5")
         self.write("policy.yaml", "reveal: true\n")

@@ -5,7 +5,7 @@ endif()
 
 set(package ${PROJECT_BINARY_DIR}/python)
 set(variables PYTHONPATH=${package} STARLING_PROGRAM=$<TARGET_FILE:starling>
-  OPENBLAS_CORETYPE=HASWELL
+  OPENBLAS_CORETYPE=HASWELL STARLING_TEST_DATA=${STARLING_TEST_DATA}
   PYTHONDONTWRITEBYTECODE=)  # uv compiles nothing: the first import does, for all later ones
 
 set(python_debian /usr/bin/python3)

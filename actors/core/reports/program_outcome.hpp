@@ -33,6 +33,8 @@ struct program_outcome {
   /// Empty without a centre, and unless the program has finished.
   std::string results_text{};
   std::string results_json{};
+  /// By site: the unit factors that the swarm file gives it.
+  std::map<std::string, std::map<std::string, float>> factors{};
 };
 
 }  // namespace starling

@@ -112,6 +112,18 @@ constexpr auto cause_texts = std::to_array<cause_text>({
     {run_cause::model_warning, "model_warning",
      "its rows do not fit the model well, for example in their range"},
     {run_cause::result_warning, "result_warning", "the results have a warning"},
+    {run_cause::codes_as_numbers, "codes_as_numbers",
+     "a column's codes are taken as numbers, and other sites may code it otherwise: declare its "
+     "levels"},
+    {run_cause::labels_as_numbers, "labels_as_numbers",
+     "a column's labels for yes and no count as 1 and 0, and its own codes do not"},
+    {run_cause::no_values, "no_values", "it has no value of a variable"},
+    {run_cause::wrong_type, "wrong_type", "a variable has values of another type than declared"},
+    {run_cause::other_unit, "other_unit", "a variable has another unit than declared"},
+    {run_cause::implausible_values, "implausible_values",
+     "a variable has values outside its declared range"},
+    {run_cause::zone_assumed, "zone_assumed",
+     "a column's time stamps have no zone of their own, so a date may be a day off"},
 });
 
 constexpr auto causes_in_order = [] {
@@ -120,7 +132,7 @@ constexpr auto causes_in_order = [] {
   return all;
 }();
 static_assert(std::ranges::is_sorted(causes_in_order) &&
-              causes_in_order.size() == static_cast<std::size_t>(run_cause::result_warning) + 1);
+              causes_in_order.size() == static_cast<std::size_t>(run_cause::zone_assumed) + 1);
 
 run_cause cause_of(stop_reason reason) {
   switch (reason) {

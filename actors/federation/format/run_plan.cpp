@@ -57,7 +57,7 @@ run_plan run_plan::read(const json& document) {
   const auto has_only = [&](const char* file) {
     return plan.files.size() == 1 && plan.files.contains(file);
   };
-  require((plan.kind == "training" && plan.files.empty()) ||
+  require(((plan.kind == "training" || plan.kind == "check") && plan.files.empty()) ||
               (plan.kind == "statistics" && has_only("program.onnx")) ||
               (plan.kind == "evaluation" && has_only("model.safetensors")) ||
               (plan.has_code() && plan.files.contains("pyproject.toml")) ||

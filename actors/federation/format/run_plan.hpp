@@ -25,7 +25,7 @@ struct run_plan {
   std::string researcher;
   std::string nonce;
   std::string label;
-  std::string kind = "training";  ///< Or statistics, evaluation, client or flower.
+  std::string kind = "training";  ///< Or statistics, evaluation, check, client or flower.
   std::string dataset;
   names sites;  ///< The first that takes part holds the root or the centre.
   std::map<std::string, std::string> peers;
@@ -44,6 +44,7 @@ struct run_plan {
   static run_plan read(const json& document);
 
   [[nodiscard]] bool has_code() const { return kind == "client" || kind == "flower"; }
+  [[nodiscard]] bool runs_at_each_site() const { return kind == "evaluation" || kind == "check"; }
   [[nodiscard]] bool trains_in_swarm() const { return kind == "training" || kind == "client"; }
 
   /// The researcher and these sites must be members, with the keys that the plan names.

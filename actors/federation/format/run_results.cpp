@@ -95,7 +95,7 @@ void add_warnings(const run_plan& plan, const names& taking_part, checked_result
 }  // namespace
 
 bool are_enough(const run_plan& plan, const names& sites, const names& finished) {
-  if (plan.kind == "evaluation") return finished.size() >= plan.minimum;
+  if (plan.runs_at_each_site()) return finished.size() >= plan.minimum;
   return 2 * finished.size() > sites.size() &&
          (plan.trains_in_swarm() || std::ranges::count(finished, sites.front()) > 0);
 }
@@ -134,7 +134,7 @@ checked_results check_results(const run_plan& plan, const std::map<std::string, 
   }
   if (plan.trains_in_swarm()) {
     choose_models(found, by_record ? found.by_site.size() : chosen->first.size());
-  } else if (plan.kind != "evaluation") {
+  } else if (!plan.runs_at_each_site()) {
     found.files = found.by_site.at(chosen->first.front()).files;
   }
   pool_figures(found, plan.has_code());

@@ -237,7 +237,7 @@ void run_queue::watch(run_record& run, wall_time now) const {
     return run_cause_named(run.statuses.at(site).cause);
   };
   const bool was_interrupted = std::ranges::count(failed, run_cause::interrupted, cause_at) > 0;
-  const bool can_restart = finished.empty() || run.plan.kind == "evaluation";
+  const bool can_restart = finished.empty() || run.plan.runs_at_each_site();
   // A ServerApp would go on without the clients that it has lost.
   if ((run.disturbed || was_interrupted) && can_restart &&
       (!failed.empty() || run.plan.kind == "flower"))

@@ -122,6 +122,8 @@ void part_member::run_part(time_point now) {
   if (done.failure)
     return fail(stop_cause{done.failure->message, done.failure->public_message, done.failure->why});
   for (const auto& value : done.emitted) host_->emitted(me_, value);
+  while (withdrawals_told_ < part_->withdrawals().size())
+    host_->withdrawn(me_, part_->withdrawals()[withdrawals_told_++]);
   events_due_.reset();
   if (!part_->awaited_events().empty()) {
     has_work_ = part_->post_from(host_->events(), is_centre() ? centre : terms_->sites[me_.value]);
@@ -157,9 +159,32 @@ void part_member::transmit(part_message message) {
   if (!masks_used_.emplace(message.exchange, message.iteration).second) {
     return fail("a mask would be used twice");
   }
-  auto item = masked(message, *masks_);
+  total_cells_ ? share_cells(std::move(message)) : send_masked(message);
+}
+
+void part_member::send_masked(const part_message& sum) {
+  auto item = masked(sum, *masks_);
   if (!item) return fail("secure aggregation needs finite summands below 3e35 in magnitude");
-  send(to, *std::move(item), &message);
+  send(sum.to, *std::move(item), &sum);
+}
+
+void part_member::share_cells(part_message sum) {
+  const part_message logged{
+      .exchange = sum.exchange, .iteration = sum.iteration, .values = sum.cells};
+  messages::key_stream entropy(host_->fresh_entropy());
+  auto counts = total_cells_->hold(std::move(sum), *masks_, entropy);
+  for (std::uint32_t site = 0; site < centre_id().value; ++site) {
+    if (site != me_.value) send({site}, counts, &logged);
+  }
+  add_cells(me_, std::move(counts));
+}
+
+void part_member::add_cells(node_id from, masked_item counts) {
+  const auto passed = total_cells_->add(from.value, std::move(counts));
+  if (passed && *passed) send_masked(**passed);
+  if (passed) return;
+  const auto& [why, is_small] = passed.error();
+  fail(stop_cause{why, why, {is_small ? run_cause::small_cell : run_cause::program_stopped}});
 }
 
 void part_member::send(node_id to, const stream_item& item, const part_message* content) {
@@ -205,12 +230,18 @@ void part_member::deliver(node_id from, part_message message) {
 bool part_member::on(node_id from, const values_item& values) {
   auto message = decode_message(values.message.bytes());
   if (phase_ != phase::running || !message) return false;
-  if (terms_->masked && message->kind == message_kind::sum) return false;
+  if (terms_->masked &&
+      (message->kind == message_kind::sum || message->kind == message_kind::withdrawal))
+    return false;
   deliver(from, *std::move(message));
   return true;
 }
 
 bool part_member::on(node_id from, masked_item& summands) {
+  if (phase_ == phase::running && total_cells_ && from != centre_id()) {
+    add_cells(from, std::move(summands));
+    return true;
+  }
   if (phase_ != phase::running || !is_centre() || !terms_->masked) return false;
   auto all = masked_totals_.add(from.value, std::move(summands));
   if (!all) {

@@ -12,6 +12,7 @@
 
 #include "actors/core/reports/program_run.hpp"
 #include "actors/program/member/protected_sums.hpp"
+#include "actors/program/member/total_cells.hpp"
 #include "actors/program/part/part.hpp"
 #include "actors/program/wire/packet_stream.hpp"
 
@@ -74,6 +75,8 @@ class member_host {
   [[nodiscard]] virtual bool is_written(std::uint64_t round) const = 0;
 
   virtual void emitted(messages::node_id member, const named_value& value) = 0;
+  /// A site has withdrawn from an analysis. The text may depend on rows.
+  virtual void withdrawn(messages::node_id /*member*/, const std::string& /*text*/) {}
   [[nodiscard]] virtual event_source events() = 0;
   virtual void part_finished(messages::node_id member, const part& done) = 0;
   virtual void run_finished() = 0;
@@ -129,6 +132,9 @@ class part_member final : public actors::program_member {
   void send(node_id to, const stream_item& item, const part_message* content = nullptr);
   void send_to_sites(const stream_item& item);
   void transmit(part_message message);
+  void send_masked(const part_message& sum);
+  void share_cells(part_message sum);
+  void add_cells(node_id from, masked_item counts);
   [[nodiscard]] std::string log(node_id to, const std::string& kind, const part_message* content,
                                 const std::string& reason = {});
   void deliver(node_id from, part_message message);
@@ -178,6 +184,8 @@ class part_member final : public actors::program_member {
   std::optional<site_masks> masks_;
   std::set<std::pair<std::uint64_t, std::uint64_t>> masks_used_;  ///< Exchange and iteration.
   masked_totals masked_totals_;
+  std::optional<total_cells> total_cells_;
+  std::size_t withdrawals_told_ = 0;
 
   std::optional<messages::time_point> events_due_;
   bool has_work_ = false;

@@ -87,6 +87,7 @@ void part_member::send_ready() {
   if (terms_->masked) {
     const messages::agreement_seed seed(host_->fresh_entropy().bytes());
     ready.keys.push_back(masks_.emplace(*run_, me_.value, seed, host_->signer()).own_key());
+    if (part_->total_cell() > 0) total_cells_.emplace(terms_->sites.size(), part_->total_cell());
   }
   send(centre_id(), ready);
 }

@@ -55,16 +55,21 @@ class part_installer {
     state_->parts = derive_parts(file_, chosen_places(targets));
     check_roster();
     for (const auto& each : state_->parts) check_permissions(*state_, bindings_, each);
-    for (auto& each : state_->parts) apply_policy(state_->policy, each);
-    const auto smallest = settings_->policy.smallest_cell;
+    state_->notes = file_.notes;
+    state_->read_analyses();
+    state_->may_withdraw = state_->policy.withhold && !settings_->is_masked;
+    state_->total_cell = settings_->total_cell;
+    for (auto& each : state_->parts) apply_policy(state_->policy, each, state_->total_cell > 0);
+    const auto smallest = std::max(settings_->policy.smallest_cell, state_->total_cell);
     const bool counts = smallest > 1 && !state_->guarded_sums.empty();
     state_->plan = plan_parts(state_->parts, counts ? smallest : 0, part::poll_nodes_max);
     check_cost(*state_);  // without rows, before components take memory
+    if (settings_->table) check_variables(*state_, *settings_->table);
     make_components();
     check_cost(*state_);
     check_amounts(*state_);
     check_columns(*state_);
-    state_->notes = std::move(file_.notes);
+    check_cohorts(*state_, *settings_);
     prepare_steps();
     state_->identity = identity_.hex();
     return part(std::move(state_));
@@ -241,12 +246,14 @@ class part_installer {
       if (auto* source = dynamic_cast<data_source*>(made.get())) {
         source->load(context);
         const auto& loaded = source->loaded();
-        state_->tables[context.slot] = {loaded.rows,
-                                        source->dropped(),
-                                        loaded.remarks,
-                                        source->excluded_lines(),
-                                        source->incomplete_lines(),
-                                        loaded.causes};
+        auto& read = state_->tables[context.slot] = {loaded.rows,
+                                                     source->dropped(),
+                                                     loaded.remarks,
+                                                     source->excluded_lines(),
+                                                     source->incomplete_lines(),
+                                                     loaded.causes};
+        for (const auto& [text, why] : state_->mismatches)
+          read.remarks.push_back(attributed(read.causes, why, text));
         state_->rows = std::max(state_->rows, static_cast<std::int64_t>(loaded.rows));
       }
       if (auto* protocol = dynamic_cast<protocol_component*>(made.get())) {

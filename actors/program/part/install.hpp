@@ -30,6 +30,12 @@ struct install_settings {
   std::uint64_t seed = 0;  ///< The same at every peer.
   /// The `program_file_hash` of each file that may run; none: any file may.
   std::optional<std::set<std::string>> approved{};
+  /// Its owner masks each sum. A site then withdraws from no analysis, since its zeros would leave
+  /// the others' sums less hidden.
+  bool is_masked = false;
+  /// Above 0, the part applies no cell rule to a sum. It counts the rows of each cell up to this
+  /// number, and its owner must check their totals: see `part_message::cells`.
+  std::size_t total_cell = 0;
 };
 
 enum class install_fault : std::uint8_t {

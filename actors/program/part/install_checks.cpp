@@ -4,9 +4,12 @@
 #include <cmath>
 #include <sstream>
 
+#include "actors/program/part/cohort_differences.hpp"
 #include "actors/program/roles/data_source.hpp"
 #include "messages/text/printable.hpp"
+#include "optimizers/datasets/columns/table_check.hpp"
 #include "optimizers/onnx/stage/withholding.hpp"
+#include "optimizers/programs/graph/setting_note.hpp"
 
 namespace starling::programs {
 
@@ -28,6 +31,42 @@ void require_allowed_component(const part_state& state, const slot_bindings& bin
   const bool is_slot = std::ranges::any_of(
       state.parts, [&](const derived_part& each) { return each.slots.contains(name); });
   if (is_slot && bound != bindings.end()) require(bound->second.component);
+}
+
+/// Like every breach of the cell rule, this stops the run or an analysis; here before its first
+/// step.
+void require_no_small_cell(part_state& state, const std::string& slot, const std::string& what,
+                           std::size_t rows) {
+  const auto text = " singles out a cell of fewer than " +
+                    std::to_string(state.policy.smallest_cell) +
+                    " rows, the smallest that the site's policy allows";
+  const auto local = what + text + " (one has " + std::to_string(rows) + ')';
+  if (rows == 0 || state.failure || state.withdraw_table(slot, local)) return;
+  state.failure = {
+      part_failure::reason::policy, local, "a column or filter" + text, {run_cause::small_cell}};
+}
+
+/// What a column adds to the masked count of the rows that differ from all the others.
+double rows_apart(std::span<const double> cells, std::size_t enough) {
+  if (const auto rows = optimizers::rows_singled_out(cells, enough))
+    return static_cast<double>(rows);
+  std::set<double> values;
+  std::size_t filled = 0;
+  for (const double x : cells) {
+    if (!std::isnan(x) && ++filled > 0 && values.size() < 2) values.insert(x);
+  }
+  return static_cast<double>(filled < enough ? filled : values.size() > 1 ? enough : 0);
+}
+
+/// In a study, each model is compared with its own rows. Otherwise the largest is, with each slot.
+std::int64_t parameters_on(const part_state& state, const derived_part& each,
+                           const std::string& slot) {
+  if (state.analyses.empty()) return each.leaves.parameters;
+  std::int64_t most = 0;
+  for (const auto& sent : each.leaves.values) {
+    if (sent.origin.tables.contains(slot)) most = std::max(most, sent.parameters);
+  }
+  return most;
 }
 
 }  // namespace
@@ -72,7 +111,7 @@ void check_cost(const part_state& state) {
   }
 }
 
-void check_amounts(const part_state& state) {
+void check_amounts(part_state& state) {
   const auto& policy = state.policy;
   std::ostringstream text;
   text.precision(15);
@@ -84,17 +123,25 @@ void check_amounts(const part_state& state) {
   }
   for (const auto& each : state.parts) {
     for (const auto& [slot, table] : state.tables) {
-      const auto allowed = policy.parameters_per_row * static_cast<double>(table.rows);
-      if (table.rows == 0 && !table.excluded_lines.empty()) continue;
-      if (!each.slots.contains(slot) || !(static_cast<double>(each.leaves.parameters) > allowed)) {
+      if (!each.slots.contains(slot)) continue;
+      if (table.rows == 0) {
+        const auto* analysis = state.analysis_of(slot);
+        if (analysis != nullptr &&
+            state.notes.at(analysis_note_prefix + *analysis) == sits_out_note)
+          state.withdraw_table(slot, "it has no row with all values");
         continue;
       }
-      text << "too few rows for " << each.leaves.parameters << " parameters: the policy allows "
+      const auto parameters = parameters_on(state, each, slot);
+      const auto allowed = policy.parameters_per_row * static_cast<double>(table.rows);
+      if (!(static_cast<double>(parameters) > allowed)) continue;
+      text.str("");
+      text << "too few rows for " << parameters << " parameters: the policy allows "
            << policy.parameters_per_row << " parameters per row";
       const auto public_text = text.str();
       text << ", and the table has " << table.rows << " complete rows";
-      reject_install(install_fault::policy, text.str(), public_text,
-                     {run_cause::too_many_parameters});
+      if (!state.withdraw_table(slot, text.str()))
+        reject_install(install_fault::policy, text.str(), public_text,
+                       {run_cause::too_many_parameters});
     }
   }
 }
@@ -108,45 +155,110 @@ void check_columns(part_state& state) {
         summed.insert(sent.origin.reads.begin(), sent.origin.reads.end());
     }
   }
-  const auto require_none = [&](const std::string& what, std::size_t rows) {
-    const auto text = " singles out a cell of fewer than " + std::to_string(policy.smallest_cell) +
-                      " rows, the smallest that the site's policy allows";
-    // Like every breach of the cell rule, this stops the run; here before its first step.
-    if (rows > 0 && !state.failure)
-      state.failure = {part_failure::reason::policy,
-                       what + text + " (one has " + std::to_string(rows) + ')',
-                       "a column or filter" + text,
-                       {run_cause::small_cell}};
-  };
   for (const auto& [slot, made] : state.components) {
     const auto* source = dynamic_cast<const data_source*>(made.get());
     if (source == nullptr || source->is_private()) continue;
-    for (const auto& [what, rows] : source->singled_out()) require_none(what, rows);
+    for (const auto& [what, rows] : source->singled_out())
+      require_no_small_cell(state, slot, what, rows);
     for (std::size_t i = 0; i < source->requests().size(); ++i) {
       const auto& column = source->requests()[i];
       const auto cells = source->loaded().cells(i);
       const auto what = "the column '" + column.name + "'";
-      if (summed.contains({slot, column.name}))
-        require_none(what, optimizers::rows_singled_out(cells, policy.smallest_cell));
+      if (summed.contains({slot, column.name}) && state.total_cell > 0) {
+        state.unchecked_cells[""].push_back(rows_apart(cells, state.total_cell));
+      } else if (summed.contains({slot, column.name})) {
+        require_no_small_cell(state, slot, what,
+                              optimizers::rows_singled_out(cells, policy.smallest_cell));
+      }
       if (column.levels.empty()) continue;
       std::set<double> levels;
       std::ranges::copy_if(cells, std::inserter(levels, levels.end()),
                            [](double x) { return !std::isnan(x); });
+      const auto why = what + " has more categories than levels_max or levels_per_row allow";
       if (static_cast<double>(levels.size()) >
-          std::min(policy.levels_max, policy.levels_per_row * static_cast<double>(cells.size())))
-        reject_install(install_fault::policy,
-                       what + " has more categories than levels_max or levels_per_row allow",
+              std::min(policy.levels_max,
+                       policy.levels_per_row * static_cast<double>(cells.size())) &&
+          !state.withdraw_table(slot, why))
+        reject_install(install_fault::policy, why,
                        "a column has more categories than the policy allows",
                        {run_cause::too_many_categories, column.name});
     }
   }
 }
 
-void apply_policy(const site_policy& policy, derived_part& to) {
+void check_variables(part_state& state, const optimizers::column_table& table) {
+  std::vector<std::string> columns;
+  bool reads_exactly = false;
+  for (const auto& each : state.parts) {
+    columns.insert(columns.end(), each.leaves.columns.begin(), each.leaves.columns.end());
+    reads_exactly = reads_exactly || each.leaves.reads_exactly;
+  }
+  if (columns.empty()) return;
+  table.prefetch(columns);
+  if (!state.notes.contains(variables_note)) return;
+  optimizers::dictionary variables;
+  try {
+    variables = optimizers::parse_dictionary(state.notes.at(variables_note));
+  } catch (const std::invalid_argument& error) {
+    reject_install(install_fault::malformed, std::string("its variables: ") + error.what());
+  }
+  std::erase_if(variables,
+                [&](const auto& one) { return std::ranges::count(columns, one.name) == 0; });
+  // No row may stop a private program.
+  const auto found = optimizers::check_table(table, variables, reads_exactly);
+  for (const auto& one : found ? *found : std::vector<optimizers::mismatch>()) {
+    if (!one.is_warning())
+      reject_install(install_fault::failed_construction,
+                     "the table does not fit the study's variables: " + one.text +
+                         "; `starling program check` proposes a mapping",
+                     "the table does not fit the study's variables", one.why);
+    if (one.why.cause == run_cause::implausible_values)
+      state.mismatches[one.text] = one.rows < state.policy.smallest_cell ? attribution{} : one.why;
+  }
+}
+
+void check_cohorts(part_state& state, const install_settings& settings) {
+  if (!settings.table) return;
+  const auto& own_tables = settings.tables;
+  const auto smallest = state.policy.smallest_cell;
+  std::vector<std::pair<std::string, const data_source*>> sources;
+  for (const auto& [slot, made] : state.components) {
+    const auto* source = dynamic_cast<const data_source*>(made.get());
+    if (source == nullptr || source->is_private() || source->requests().empty() ||
+        own_tables.contains(slot) || smallest < 2)
+      continue;
+    sources.emplace_back(slot, source);
+  }
+  if (sources.size() < 2) return;
+  const auto& first = *sources[0].second;
+  const auto all = first.loaded().rows + first.dropped() + first.excluded_lines().size();
+  cohort_differences filtered(all, smallest), complete(all, smallest);
+  // A slot with more rows comes first, so that the narrower analysis is the one that gives way.
+  std::ranges::stable_sort(sources, {},
+                           [](const auto& one) { return one.second->excluded_lines().size(); });
+  for (const auto& [slot, source] : sources) {
+    if (state.has_withdrawn(slot)) continue;
+    auto lines = source->excluded_lines();
+    const auto rows = filtered.add(lines);
+    require_no_small_cell(state, slot,
+                          "the difference between its filter and those of other analyses", rows);
+    if (rows > 0) continue;
+    for (const auto& column : source->incomplete_lines())
+      lines.insert(lines.end(), column.second.begin(), column.second.end());
+    std::ranges::sort(lines);
+    if (complete.add(lines) == 0) continue;
+    state.tables.at(slot).remarks.push_back(
+        "through missing values, " + slot.substr(0, slot.rfind('.')) +
+        " differs from other analyses by fewer rows than the smallest cell, whose values the "
+        "difference can reveal; a filter on is.na() for the whole study prevents that");
+  }
+}
+
+void apply_policy(const site_policy& policy, derived_part& to, bool on_total) {
   edit_each_node(to.nodes, [&](node& each) {
     if (!policy.pairs && is_starling(each, "Cross"))
       each.attributes["pairs"] = integer_attribute(0);
-    if (policy.withhold && is_withholding(each))
+    if (policy.withhold && is_withholding(each) && !(on_total && is_starling(each, "SmallCells")))
       each.attributes["smallest"] =
           integer_attribute(static_cast<std::int64_t>(policy.smallest_cell));
   });

@@ -23,7 +23,7 @@ void check_permissions(part_state& state, const slot_bindings& bindings, const d
 /// Memory and work.
 void check_cost(const part_state& state);
 /// The budget and the parameters per row, which depend on the number of rows.
-void check_amounts(const part_state& state);
+void check_amounts(part_state& state);
 
 /// Filters and columns that single out few rows, and the number of categories.
 void check_columns(part_state& state);
@@ -32,6 +32,11 @@ void check_columns(part_state& state);
 void check_call(const derived_part& part, const node& call, const component_type& type);
 
 /// Gives the operators that depend on the policy their attributes, which no file can set.
-void apply_policy(const site_policy& policy, derived_part& to);
+void apply_policy(const site_policy& policy, derived_part& to, bool on_total = false);
+
+/// Reads the columns of all slots at once, and compares them with the dictionary of a study.
+void check_variables(part_state& state, const optimizers::column_table& table);
+/// Compares the rows that the slots read with each other.
+void check_cohorts(part_state& state, const install_settings& settings);
 
 }  // namespace starling::programs

@@ -83,8 +83,9 @@ messages::result<local_run_result, local_run_error> run_locally(
   local_run_result result{peers.back().running.outputs()};
   for (std::size_t i = 0; i < sites.size(); ++i) {
     const auto& site = peers[i].running;
-    result.sites.push_back(
-        {sites[i].name, site.outputs(), site.tables(), site.counters(), site.numbers_max()});
+    result.sites.push_back({sites[i].name, site.outputs(), site.tables(), site.counters(),
+                            site.numbers_max(), site.withdrawals()});
+    if (const auto& table = sites[i].settings.table) result.sites.back().factors = table->factors();
     result.rounds = std::max(result.rounds, site.counters().messages_sent);
   }
   return result;

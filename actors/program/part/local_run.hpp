@@ -32,6 +32,8 @@ struct site_report {
   std::map<std::string, table_summary> tables{};  ///< By slot.
   part_counters sent{};
   double numbers_max = 0;  ///< What its disclosure allows.
+  std::vector<std::string> withdrawals{};
+  std::map<std::string, float> factors{};  ///< Of its table, by column.
 };
 
 struct local_run_result {

@@ -261,6 +261,14 @@ const std::map<std::string, std::int64_t>& part::counts() const {
   return state_->scope.counts;
 }
 
+const std::vector<std::string>& part::withdrawals() const {
+  return state_->withdrawal_texts;
+}
+
+std::size_t part::total_cell() const {
+  return state_->total_cell;
+}
+
 const std::optional<part_failure>& part::failure() const {
   return state_->failure;
 }

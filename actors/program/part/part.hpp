@@ -68,7 +68,8 @@ using event_source = std::function<std::optional<tensor>(
 struct part_state;
 
 /// The parts of a program that one peer runs; `install` makes it. It uses no socket, thread or
-/// clock. Messages may arrive in any order and more than once. Not thread-safe.
+/// clock. Messages may arrive more than once and in any order, but a withdrawal must not come
+/// after the run's last message. Not thread-safe.
 class part {
  public:
   static constexpr std::size_t poll_nodes_max = 1'000;
@@ -105,6 +106,10 @@ class part {
   [[nodiscard]] const part_counters& counters() const;
   /// Set from the start if the site's data breach the cell rule.
   [[nodiscard]] const std::optional<part_failure>& failure() const;
+  /// For the site's owner: the analyses from which it has withdrawn, and why.
+  [[nodiscard]] const std::vector<std::string>& withdrawals() const;
+  /// As in `install_settings`.
+  [[nodiscard]] std::size_t total_cell() const;
   /// The totals of `count`, by name.
   [[nodiscard]] const std::map<std::string, std::int64_t>& counts() const;
 

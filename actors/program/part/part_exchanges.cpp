@@ -122,10 +122,16 @@ void part_state::transmit(const part_plan::step& step, const step_state& state) 
                          .iteration = state.counter};
     for (std::size_t i = 0; i < names.size(); ++i) {
       const auto& sent = *read(step.inputs[i]);
+      if (has_withdrawn(names[i])) {
+        message.values.push_back(
+            {names[i], make_tensor(sent.element(), sent.shape, std::vector<double>(sent.size()))});
+        continue;
+      }
       message.values.push_back({names[i], has_entry_per_site(exchange, "to")
                                               ? entry_for_site(sent, site, receivers_of_it.size())
                                               : sent});
     }
+    if (total_cell > 0) message.cells = take_cells(exchange);
     dispatch(std::move(message));
   }
 }
@@ -156,6 +162,8 @@ std::size_t part_state::accept(part_message message) {
       stop_received = scope.stopped = true;
       rejected = 0;
     }
+  } else if (message.kind == message_kind::withdrawal) {
+    if (accept_withdrawal(message)) rejected = 0;
   } else if (message.kind == message_kind::protocol) {
     const auto protocol = protocols.find(message.slot);
     for (auto& each : message.values) {

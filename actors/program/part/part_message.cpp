@@ -17,8 +17,9 @@ void exchange_part_message(optimizers::state& saved, part_message& message) {
   saved.exchange(message.kind);
   exchange_values(saved, message.exchange, message.iteration, message.slot);
   const auto count = exchange_count(saved, message.values.size());
-  if (saved.reading() && (version != part_message_version || message.kind > message_kind::stop ||
-                          count > bundle_values_max || message.slot.size() > name_bytes_max)) {
+  if (saved.reading() &&
+      (version != part_message_version || message.kind > message_kind::withdrawal ||
+       count > bundle_values_max || message.slot.size() > name_bytes_max)) {
     return saved.refuse();
   }
   message.values.resize(count);
@@ -31,7 +32,8 @@ void exchange_part_message(optimizers::state& saved, part_message& message) {
 }  // namespace
 
 std::string_view to_string(message_kind kind) {
-  constexpr std::array names{"broadcast", "sum", "combine", "send", "protocol", "stop"};
+  constexpr std::array names{"broadcast", "sum",  "combine",   "send",
+                             "protocol",  "stop", "withdrawal"};
   return names.at(static_cast<std::size_t>(kind));
 }
 

@@ -25,7 +25,10 @@ enum class message_kind : std::uint8_t {
   combine,   ///< A value and its sample count.
   send,      ///< Also what `collect` and `scatter` record.
   protocol,  ///< A protocol's own message, for the component in `slot`.
-  stop       ///< The centre has run `Stop`.
+  stop,      ///< The centre has run `Stop`.
+  /// The site sends zeros for the analysis whose prefix is in `slot`. `iteration` is a
+  /// `withdrawal`.
+  withdrawal
 };
 std::string_view to_string(message_kind kind);
 
@@ -38,6 +41,9 @@ struct part_message {
   std::uint64_t iteration = 0;  ///< How often this exchange has run before.
   std::string slot{};
   std::vector<named_value> values{};
+  /// With `install_settings::total_cell`, and never encoded: the rows behind each cell of what the
+  /// values depend on. The site's own policy exempts a cell whose count has a minus sign.
+  std::vector<named_value> cells{};
 
   [[nodiscard]] std::size_t numbers() const;
 };

@@ -59,6 +59,10 @@ struct part_state {
   std::map<std::string, std::string> guarded_sums{};      ///< A sum over rows, and its first exit.
   std::map<std::string, std::string> notes{};             ///< The file's metadata.
   bool has_budget = false;                                ///< False for a centre without data.
+  std::vector<std::string> analyses{};  ///< The prefixes of those from which a site may withdraw.
+  attributions mismatches{};            ///< With a study's dictionary, as far as the run can go on.
+  bool may_withdraw = false;
+  std::size_t total_cell = 0;
 
   // What a snapshot holds, with the components.
   std::vector<shared_tensor> held{};  ///< By value; null until it is there and after its last use.
@@ -75,6 +79,9 @@ struct part_state {
   bool finished = false;
 
   std::optional<part_failure> failure{};
+  std::vector<std::string> withdrawal_texts{};
+  /// With `total_cell`: the counts that have yet to leave, by sum. Those of columns are under "".
+  std::map<std::string, std::vector<double>> unchecked_cells{};
   std::optional<messages::time_point> origin{};  ///< When the run began, on the owner's clock.
   std::optional<messages::duration> wake_at{};
   double inbox_bytes = 0;
@@ -130,6 +137,22 @@ struct part_state {
   void count_sent(std::size_t numbers);
   void dispatch(part_message message);
   void flush_protocols();
+
+  // part_withdrawals.cpp
+  void read_analyses();
+  /// Withdraws from the analyses of all values that `is_affected` picks. False, without any change,
+  /// if one of them belongs to none.
+  bool withdraw(const std::function<bool(const disclosed_value&)>& is_affected,
+                const std::string& why);
+  /// The same for all that depends on a data slot.
+  bool withdraw_table(const std::string& slot, const std::string& why);
+  /// The prefix of the analysis that a value's or a slot's name belongs to; null: none.
+  [[nodiscard]] const std::string* analysis_of(const std::string& name) const;
+  [[nodiscard]] bool has_withdrawn(const std::string& name) const;
+  [[nodiscard]] bool has_sent(const std::string& analysis) const;
+  /// At the centre. False if it is invalid.
+  bool accept_withdrawal(const part_message& message);
+  [[nodiscard]] std::vector<named_value> take_cells(const node& exchange);
 
   // part_snapshot.cpp. False: a component cannot save itself, or the bytes do not fit.
   bool exchange(optimizers::state& saved);

@@ -183,19 +183,26 @@ void part_state::run_stage(const part_plan::step& step) {
   for (const auto position : step.inputs) {
     inputs[plan.entries[position].name] = read(position).get();
   }
-  auto computed = step.stage->run(inputs);
+  auto computed = step.stage->run(inputs, total_cell > 0);
+  for (const auto& [sum, counts] : computed.cell_counts) {
+    if (!guarded_sums.contains(sum)) continue;
+    auto& unchecked = unchecked_cells[sum];
+    unchecked.insert(unchecked.end(), counts.begin(), counts.end());
+  }
   for (const auto& [sum, count] : computed.small_cells) {
     const auto exit = guarded_sums.find(sum);
-    if (exit == guarded_sums.end()) continue;
+    if (exit == guarded_sums.end() || total_cell > 0) continue;
     auto text = '"' + messages::printable(exit->second);
     text += "\" depends on a sum with a cell of fewer than ";
     text += std::to_string(policy.smallest_cell);
     text += " rows, the smallest that the site's policy allows";
-    throw part_stopped(
-        part_failure::reason::policy,
-        text + " (one has " + std::to_string(count) + ')' +
-            cell_name(*this, sum, exit->second, computed.small_cell_positions.at(sum)),
-        text, true);
+    const auto local = text + " (one has " + std::to_string(count) + ')' +
+                       cell_name(*this, sum, exit->second, computed.small_cell_positions.at(sum));
+    const auto has_sum = [&small = sum](const disclosed_value& sent) {
+      return sent.origin.sums.contains(small);
+    };
+    if (!withdraw(has_sum, local))
+      throw part_stopped(part_failure::reason::policy, local, text, true);
   }
   for (const auto position : step.outputs) {
     store_checked(position, std::move(computed.values.at(plan.entries[position].name)));

@@ -38,6 +38,8 @@ struct site_policy {
   /// The most categories that a column may have at the site, in all and for each of its rows.
   double levels_max = unlimited;
   double levels_per_row = unlimited;
+  /// Whether a bundled program with masked sums may have the cell rule applied to their total.
+  bool total_cells = false;
 
   /// DataSHIELD's default thresholds.
   static site_policy standard() {

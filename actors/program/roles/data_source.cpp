@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <numeric>
+#include <set>
 #include <span>
 #include <stdexcept>
 #include <tuple>
@@ -91,7 +92,40 @@ void data_source::load(const component_context& context) {
   if (!is_complete) {
     throw std::runtime_error("the data source has not returned the requested columns");
   }
+  if (!is_private_) remark_on_columns(context);
   drop_rows(required);
+  loaded_.lines = std::vector<std::uint64_t>();
+}
+
+void data_source::remark_on_columns(const component_context& context) {
+  constexpr double code_max = 9;
+  const auto cohort = std::ranges::find(context.calls, "Cohort", &node::operation);
+  const auto definition =
+      cohort == context.calls.end() ? optimizers::cohort() : cohort_of(**cohort);
+  for (std::size_t c = 0; c < requests_.size() && loaded_.rows > 0; ++c) {
+    const auto& name = requests_[c].name;
+    std::set<double> values;
+    for (const double x : loaded_.cells(c)) {
+      if (!std::isnan(x) && values.insert(x).second && values.size() > 2) break;
+    }
+    const auto add = [&](run_cause cause, const std::string& text) {
+      loaded_.remarks.push_back(attributed(loaded_.causes, {cause, name}, text));
+    };
+    if (values.empty()) add(run_cause::no_values, "no row has a value of '" + name + "'");
+    const bool has_codes = values.size() == 2 && values != std::set{0.0, 1.0} &&
+                           std::ranges::all_of(values, [](double x) {
+                             return x == std::floor(x) && std::abs(x) <= code_max;
+                           });
+    const bool is_told = std::ranges::any_of(loaded_.causes, [&](const auto& one) {
+      return one.second == attribution{run_cause::codes_as_numbers, name};
+    });
+    if (has_codes && !is_told && requests_[c].levels.empty() && definition.find(name) == nullptr &&
+        context.directory->peers.sites.size() > 1)
+      add(run_cause::codes_as_numbers,
+          "'" + name +
+              "' has only two values, which are not 0 and 1; if they are codes, declare "
+              "its levels, so that the sites' codings are compared");
+  }
 }
 
 void data_source::read_requests(const component_context& context) {

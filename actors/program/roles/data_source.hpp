@@ -44,6 +44,7 @@ class data_source : public role_component<role::data> {
 
  private:
   void read_requests(const component_context& context);
+  void remark_on_columns(const component_context& context);
   void drop_rows(const std::vector<bool>& required);
   [[nodiscard]] tensor design(const std::vector<std::size_t>& columns, bool intercept) const;
   std::vector<tensor> next_batch(const std::vector<std::size_t>& columns, std::size_t size);

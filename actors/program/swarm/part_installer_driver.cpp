@@ -9,7 +9,10 @@
 #include "actors/privacy/ledger_store_driver.hpp"
 #include "actors/program/site/approval_review_driver.hpp"
 #include "actors/program/site/table_remarks.hpp"
+#include "optimizers/programs/bundled/catalogue.hpp"
 #include "optimizers/programs/graph/passport.hpp"
+#include "optimizers/programs/graph/program_error.hpp"
+#include "optimizers/programs/graph/setting_note.hpp"
 
 namespace starling::programs {
 
@@ -17,6 +20,31 @@ namespace {
 
 rejected_part publicly_rejected(std::string key, const std::string& why) {
   return {std::move(key), {why, why}};
+}
+
+/// Sets what follows from the masks. Returns why the program does not fit them or the policy.
+std::optional<std::string> settle_masks(const std::string& bytes, install_settings& settings) try {
+  const auto file = read_program(bytes);
+  const auto options = origin_of(file).options;
+  const bool sits_out = std::ranges::any_of(
+      file.notes, [](const auto& note) { return note.second == sits_out_note; });
+  if (settings.is_masked && sits_out)
+    return "a site that sits out would leave the others' masked sums less hidden; use --total-cell";
+  if (!options.contains("total-cell")) return std::nullopt;
+  if (!settings.is_masked) return "--total-cell needs secure_aggregation.enabled";
+  const auto rows = option_integer(options, "total-cell", 2, 1'000'000);
+  if (!settings.policy.total_cells || rows < settings.policy.smallest_cell)
+    return "--total-cell needs a policy with total_cells, and at least its smallest cell of " +
+           std::to_string(settings.policy.smallest_cell);
+  // Another program could send what a site's own small cell has, and not its part of the total.
+  if (!matches_origin(file))
+    return "--total-cell is only for the programs that this release builds";
+  settings.total_cell = rows;
+  return std::nullopt;
+} catch (const std::invalid_argument& error) {
+  return error.what();
+} catch (const program_error&) {
+  return std::nullopt;  // `install` says what is wrong
 }
 
 /// Several slots may read one table, so the rows are those of the slot that leaves out most.
@@ -193,6 +221,10 @@ messages::result<part, rejected_part> process_installer::install_part(messages::
   }
   // Noise would drown the marks of withheld cells.
   if (options_.program.noise > 0) settings.policy.withhold = false;
+  settings.is_masked = options_.secure_aggregation.enabled;
+  if (const auto unfit = is_site ? settle_masks(file_, settings) : std::nullopt)
+    return messages::failure{
+        rejected_part{"program.file", {*unfit, *unfit, {run_cause::program_rejected}}}};
   roster peers{{static_cast<std::uint32_t>(sites_.size())}};
   for (std::uint32_t i = 0; i < sites_.size(); ++i) peers.sites.push_back({sites_[i].name, {i}});
   auto installed = install(member, peers, file_, settings);

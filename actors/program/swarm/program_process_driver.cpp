@@ -74,6 +74,10 @@ class program_process final : public actors::program_run,
           {place_of(site), totals_[site.value].numbers_sent, outputs_of(site)});
     }
     outcome.outputs = outputs_of(centre_member());
+    for (const auto& site : installer_.sites()) {
+      auto& factors = outcome.factors[site.name];
+      for (const auto& column : site.table.columns) factors[column.name] = column.factor;
+    }
     result.program = std::make_shared<const program_outcome>(std::move(outcome));
     if (!finished_ && !stop_reason_.empty()) result.detail = stop_reason_;
     if (!finished_) result.failure = stop_cause_;
@@ -121,6 +125,9 @@ class program_process final : public actors::program_run,
       text.append(" ") += std::to_string(numbers[i]);
     }
     installer_.context().on_remark(text + (numbers.size() > shown_max ? " ..." : ""), {});
+  }
+  void withdrawn(node_id member, const std::string& text) override {
+    installer_.context().on_remark(place_of(member) + ": " + text, {});
   }
   event_source events() override { return events_; }
 

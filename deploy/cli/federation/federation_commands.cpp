@@ -1,8 +1,12 @@
 #include "deploy/cli/federation/federation_commands.hpp"
 
+#include "actors/core/reports/run_event.hpp"
 #include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/programs/table_findings.hpp"
+#include "deploy/report/figures/text_table.hpp"
 #include "messages/text/listed.hpp"
+#include "messages/text/printable.hpp"
 
 namespace starling::deploy::federation {
 
@@ -43,6 +47,47 @@ fs::path submit_program(const std::string& folder, const std::string& bytes, con
   return results;
 }
 
+/// The hub's last word on a site that has no result. It is not signed.
+std::string why_unchecked(const json& run, const std::string& site) {
+  const auto reasons = run.value("site_reasons", json::object());
+  return messages::printable(reasons.value(site, "it has not answered"));
+}
+
+int check_sites(const std::string& folder, const std::string& dataset, const std::string& variables,
+                const names& sites) {
+  researcher self(folder);
+  submission what;
+  what.variables = variables;
+  what.sets = {"data.name=" + dataset};
+  what.sites = sites;
+  what.minimum = 1;
+  const auto id = self.submit(what).front();
+  const auto run = follow(self, id);
+  const auto plan = run_plan::read(run.at("plan"));
+  const auto results = run.at("results").empty() ? checked_results() : self.fetch(id);
+  std::vector<names> rows{{"site", "variable", "finding"}};
+  bool passes = true;
+  for (const auto& site : plan.sites) {
+    const auto own = results.by_site.find(site);
+    if (own == results.by_site.end()) {
+      rows.push_back({site, "", "NOT CHECKED: " + why_unchecked(run, site)});
+      passes = false;
+      continue;
+    }
+    if (own->second.warnings.empty()) rows.push_back({site, "", "fits"});
+    for (const auto& one : own->second.warnings) {
+      const auto cause = run_cause_named(one.cause);
+      rows.push_back({site, messages::printable(one.subject),
+                      (is_mere_note(cause) ? "note: " : "") + std::string(public_sentence(cause))});
+      passes = passes && is_mere_note(cause);
+    }
+  }
+  print(text_table(rows) +
+        (passes ? ""
+                : "At a site, `starling site check` shows the values and proposes a mapping.\n"));
+  return passes ? exit_success : exit_failed;
+}
+
 }  // namespace
 
 }  // namespace starling::deploy::federation
@@ -64,6 +109,7 @@ void register_federation(command_registry& into) {
   });
   into.verify_fetched_run = federation::findings_on;
   into.simulate_federations = federation::simulate_federations;
+  into.check_sites = federation::check_sites;
   into.submit_program = federation::submit_program;
 }
 

@@ -18,7 +18,7 @@ namespace starling::deploy::federation {
 namespace {
 
 struct site_arguments {
-  std::string folder, metrics, reason, code, researcher, dataset;
+  std::string folder, metrics, reason, code, researcher, dataset, study;
   std::string page = "127.0.0.1:0";
   names runs;
 };
@@ -110,12 +110,15 @@ void print_checks(const site_arguments& a) {
   bool passed = true;
   const auto self = member::open(a.folder, {"site"});
   use_folder_environment(self);
-  for (const auto& one : check_site(self)) {
+  const auto findings = check_site(self, a.study);
+  std::string proposals;
+  for (const auto& one : findings) {
+    if (!one.proposal.empty()) proposals += '\n' + one.proposal;
     rows.push_back({one.subject, one.remedy.empty() ? "ok" : "FAILED", one.text});
     if (!one.remedy.empty()) rows.push_back({"", "remedy", one.remedy});
     passed = passed && one.remedy.empty();
   }
-  print(text_table(rows));
+  print(text_table(rows) + proposals);
   if (!passed) throw std::runtime_error("the site is not ready");
 }
 
@@ -188,6 +191,10 @@ void add_site_commands(CLI::App& group) {
     one->option("DIR", &arguments::folder, "The site's folder");
   for (auto* one : {&approve, &deny})
     one->option("RUN", &arguments::runs, "A run's id, or its first digits");
+  check.option("--study", &arguments::study,
+               "Compare the tables with this study's variables. Default: with those of the latest "
+               "`program check`",
+               "FILE");
   deny.option("--reason", &arguments::reason, "What the researcher is told", "TEXT");
   serve.option("--page", &arguments::page,
                "Loopback address of the site's page. Default: a free port, which is printed",

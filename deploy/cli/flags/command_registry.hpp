@@ -73,6 +73,11 @@ struct command_registry {
                                     const std::vector<std::string>&,
                                     const std::vector<std::string>&, const std::string& report)>
       submit_program{"federation"};
+  /// Takes the researcher's folder, the data set, the variables and the sites. Prints the findings,
+  /// and returns the exit status.
+  module_hook<int(const std::string&, const std::string&, const std::string&,
+                  const std::vector<std::string>&)>
+      check_sites{"federation"};
 };
 
 void add_modules(command_registry& into);

@@ -14,7 +14,8 @@ namespace {
 /// The keys of the swarm file that say how a table is written.
 const std::vector<std::string>& table_format_keys() {
   static const std::vector<std::string> keys{"data.separator", "data.decimal", "data.header",
-                                             "data.encoding",  "data.sheet",   "data.columns"};
+                                             "data.encoding",  "data.sheet",   "data.columns",
+                                             "data.mapping"};
   return keys;
 }
 
@@ -58,7 +59,8 @@ void add_table_format_flag(CLI::App& command, std::vector<std::string>& sets) {
   command
       .add_option("--set", sets,
                   "Specify the table format if it is ambiguous, as in `--set data.decimal=comma`, "
-                  "or unit factors, as in `--set 'data.columns=[sugar: 0.0555]'`")
+                  "unit factors, as in `--set 'data.columns=[sugar: 0.0555]'`, or a site's "
+                  "mapping, as in `--set data.mapping=site.yaml`")
       ->type_name("KEY=VALUE")
       ->allow_extra_args(false)
       ->check(offered(offers));

@@ -2,6 +2,7 @@
 #include <set>
 #include <stdexcept>
 
+#include "actors/audit/manifest/directory_driver.hpp"
 #include "actors/core/plan/swarm_options.hpp"
 #include "actors/program/site/approval_review_driver.hpp"
 #include "actors/program/swarm/event_lines_driver.hpp"
@@ -62,7 +63,8 @@ std::string compiled_program(const program_arguments& a,
 
   if (small_cell || error.rejected == programs::install_fault::policy) {
     throw std::runtime_error(
-        text + ". --smallest-cell, --allow and --policy (a file, or `standard`) change the policy");
+        text + ". --smallest-cell, --allow and --policy (a file, or `standard`) change the policy" +
+        (small_cell ? ", and --sit-out goes on without such a site" : ""));
   }
   if (error.rejected) throw std::invalid_argument(text);
   throw std::runtime_error(text);
@@ -88,12 +90,19 @@ void write_program_report(const program_arguments& a, const std::filesystem::pat
   for (const auto& [name, content] : files) write_program_output(folder / name, content);
 }
 
+/// Last, because `--json` and `--csv` may name files in it.
+void sign_program_report(const std::filesystem::path& folder) {
+  const auto problem = actors::write_manifest(folder, actors::one_time_signer());
+  if (!problem.empty()) throw std::runtime_error(problem);
+}
+
 int present_results(const program_arguments& a, const programs::program_results& results,
                     const std::optional<std::string>& report) {
   print_warnings(results.warnings);
   if (report) write_program_report(a, *report, results);
   if (a.json) write_program_output(*a.json, to_json(results));
   if (a.csv) write_program_output(*a.csv, results.tables.empty() ? "" : to_csv(results.tables[0]));
+  if (report) sign_program_report(*report);
   if (!results.failure.empty()) return refuse(results.failure, exit_failed);
   if (a.json != "-" && a.csv != "-") write_program_output("-", results_text(results));
   return std::ranges::all_of(results.analyses, [](const auto& one) { return one.failure.empty(); })

@@ -28,8 +28,9 @@ std::vector<std::filesystem::path> site_table_paths(const program_arguments& a) 
   std::vector<std::filesystem::path> paths;
   for (const auto& given : a.data) {
     std::error_code error;
-    if (!std::filesystem::is_directory(given, error)) {
-      paths.emplace_back(given);
+    if (!std::filesystem::is_directory(given, error) || optimizers::is_one_table(given)) {
+      const std::filesystem::path path = given;
+      paths.push_back(path.has_filename() ? path : path.parent_path());
       continue;
     }
     const auto tables = optimizers::member_tables(given, 0);

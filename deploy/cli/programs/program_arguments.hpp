@@ -31,11 +31,13 @@ struct program_arguments {
   std::optional<std::string> report;
   std::string researcher;  ///< With it, `data` names a data set of a federation.
   std::vector<std::string> sites;
+  bool header_only = false;
 };
 
 /// The subcommands. They return the exit status.
 int build_program_file(const program_arguments& a);
 int show_program_file(const program_arguments& a);
+int check_tables(const program_arguments& a);
 int run_program_locally(const program_arguments& a);
 
 /// Throws: programs::program_error unless it is a compiled program.

@@ -6,6 +6,7 @@
 #include <CLI/Formatter.hpp>
 
 #include "deploy/cli/flags/commands.hpp"
+#include "deploy/cli/flags/event_flag.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/inputs/table_format.hpp"
 #include "deploy/cli/programs/approve_command.hpp"
@@ -149,6 +150,42 @@ void add_program_show(CLI::App& group, int& status) {
       "program.");
 }
 
+void add_researcher_flags(CLI::App& command, program_arguments& a) {
+  command
+      .add_option("--as", a.researcher,
+                  "Submit it to the federation of this researcher's folder, and wait. `--data` "
+                  "then names a data set of the sites")
+      ->excludes("--policy", "--smallest-cell", "--allow")
+      ->type_name("DIR");
+  command
+      .add_option("--sites", a.sites,
+                  "The sites that take part. Default: all that offer the data set")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->needs("--as")
+      ->type_name("NAMES");
+}
+
+void add_program_check(CLI::App& group, int& status) {
+  auto* command =
+      group.add_subcommand("check", "List how each site's table differs from a study's variables");
+  const auto a = call_with_arguments(*command, status, check_tables);
+  command
+      ->add_option("FILE", a->program,
+                   "A study file, a compiled program, or a swarm file with `data.variables`")
+      ->required()
+      ->type_name("");
+  add_site_flags(*command, *a, true);
+  add_researcher_flags(*command, *a);
+  command->add_flag("--header-only", a->header_only, "Compare names and units, and read no cell")
+      ->excludes("--as");
+  add_events_flag(*command);
+  command->footer(
+      "On local tables it shows the offending values and proposes a mapping. In a federation it "
+      "needs no approval, and a site names no value, and no mismatch of fewer rows than its "
+      "smallest cell. The exit status is 1 if a table does not fit.");
+}
+
 void add_program_run(CLI::App& group, int& status) {
   auto* command = group.add_subcommand("run", "Run a program on local tables, one for each site");
   const auto a = call_with_arguments(*command, status, run_program_locally);
@@ -159,19 +196,7 @@ void add_program_run(CLI::App& group, int& status) {
       ->check(offered(bundled_program_names()))
       ->type_name("");
   add_site_flags(*command, *a, true);
-  command
-      ->add_option("--as", a->researcher,
-                   "Submit it to the federation of this researcher's folder, and wait. `--data` "
-                   "then names a data set of the sites")
-      ->excludes("--policy", "--smallest-cell", "--allow")
-      ->type_name("DIR");
-  command
-      ->add_option("--sites", a->sites,
-                   "The sites that take part. Default: all that offer the data set")
-      ->delimiter(',')
-      ->allow_extra_args(false)
-      ->needs("--as")
-      ->type_name("NAMES");
+  add_researcher_flags(*command, *a);
   command->add_option("--json", a->json, "Write all results as JSON; `-` is stdout")
       ->type_name("FILE");
   command->add_option("--csv", a->csv, "Write the first table as CSV; `-` is stdout")
@@ -190,6 +215,7 @@ void add_program(CLI::App& program, int& status) {
   group->require_subcommand(1);
   add_program_build(*group, status);
   add_program_show(*group, status);
+  add_program_check(*group, status);
   add_program_approve(*group, status);
   add_program_run(*group, status);
 }

@@ -1,6 +1,7 @@
 #include "deploy/config/key.hpp"
 #include "deploy/config/keys/bounds.hpp"
 #include "deploy/config/keys/table_column.hpp"
+#include "deploy/config/keys/table_dictionary.hpp"
 #include "optimizers/core/data/digits.hpp"
 
 // The data set, and its partition among the nodes.
@@ -99,6 +100,30 @@ void add_table(std::vector<key>& all) {
       [](auto& d) -> decltype(&d.sheet) { return &d.sheet; }));
 }
 
+void add_dictionary(std::vector<key>& all) {
+  constexpr auto member = &swarm_options::data;
+  all.push_back(held_key(
+      {"data.variables", set_by::anybody, hold::on_resume, scope::training}, dictionary(),
+      "The data dictionary, such as `{age: {range: [18, 110]}, sex: {levels: [F, M]}}`. Every "
+      "table must fit it.",
+      member, [](auto& d) -> decltype(&d.variables) { return &d.variables; }));
+  all.push_back(held_key(
+      {"data.mapping", set_by::file, hold::on_resume, scope::programs_too}, path(true),
+      "The file that maps this site's columns, spellings, codes and units to the common ones. If "
+      "empty, it is `NAME.mapping.yaml` or `mapping.yaml` beside the table, if there is one.",
+      member, [](auto& d) -> decltype(&d.mapping) { return &d.mapping; }));
+  all.push_back(held_key({"data.derive", set_by::request, hold::on_resume, scope::training},
+                         derived_columns(),
+                         "Columns that are computed from the others of their row, such as `{year: "
+                         "year(date(admitted))}`. The model keeps the expressions for `predict`.",
+                         member, [](auto& d) -> decltype(&d.derive) { return &d.derive; }));
+  all.push_back(held_key({"data.shape", set_by::anybody, hold::on_resume, scope::training},
+                         list(whole<std::size_t>(1, 4096), 0, 3),
+                         "The height, the width and optionally the channels of the image that the "
+                         "inputs of a row make, for a convolutional network.",
+                         member, [](auto& d) -> decltype(&d.shape) { return &d.shape; }));
+}
+
 void add_data(std::vector<key>& all) {
   constexpr auto member = &swarm_options::data;
   all.push_back(choice_key<dataset::options>(
@@ -163,6 +188,7 @@ void add_data(std::vector<key>& all) {
                "(`standard`) are scaled only if a value lies outside ±10.",
                member, [](auto& d) -> decltype(&d.scale) { return &d.scale; }));
   add_table(all);
+  add_dictionary(all);
 }
 
 void add_partition(std::vector<key>& all) {

@@ -16,6 +16,7 @@
 #include "optimizers/programs/statistics/cohort_options.hpp"
 #include "optimizers/programs/statistics/model_frame.hpp"
 #include "optimizers/programs/statistics/predict.hpp"
+#include "optimizers/programs/statistics/stored_factors.hpp"
 
 namespace starling::deploy {
 namespace {
@@ -37,6 +38,8 @@ std::string shown_origin(const programs::program_file& file, std::string_view by
   for (const auto& [name, values] : origin.options) {
     for (const auto& value : values) {
       if (origin.name == "study") {
+        if (name.starts_with("sit-out") || name == "total-cell" || name == "variables")
+          analyses += shown_line("option", (name + '=').append(value));
         if (name == "analysis" || name == "option")
           analyses += shown_line(name == "option" ? name : "runs", value);
         continue;
@@ -61,6 +64,7 @@ struct site_check {
   std::string problem{};  ///< Why the policy rejects it.
   bool was_run = false;
   std::vector<std::string> remarks{};
+  std::vector<std::string> withdrawals{};
 };
 
 /// Installs the site's part. If `tries`, it then runs the program on this table alone,
@@ -90,6 +94,7 @@ site_check check_at_site(std::string_view bytes, const std::vector<std::string>&
     check.rows = std::to_string(fewest->rows) + " complete rows";
     if (fewest->dropped > 0) check.rows += ", " + std::to_string(fewest->dropped) + " dropped";
   }
+  check.withdrawals = part->withdrawals();
   if (const auto& breach = part->failure()) check.problem = breach->message;
   if (!tries || peers.sites.size() > 1 || !check.problem.empty()) return check;
   const auto run =
@@ -97,6 +102,7 @@ site_check check_at_site(std::string_view bytes, const std::vector<std::string>&
                             {.centre = {.policy = site.settings.policy},
                              .interrupted = [polls = 0]() mutable { return ++polls > 2000; }});
   check.was_run = static_cast<bool>(run);
+  if (run) check.withdrawals = run->sites[0].withdrawals;
   if (!run && run.error().stopped == programs::part_failure::reason::policy)
     check.problem = run.error().message;
   return check;
@@ -116,6 +122,8 @@ std::string shown_checks(const std::vector<programs::local_site>& sites,
                                   : "allows it to start; the cell rule applies in each round";
     }
     text += shown_line("policy", line);
+    for (const auto& one : checks[i].withdrawals)
+      text += shown_line("policy", (sites.size() == 1 ? "but it " : sites[i].name + ": ") + one);
   }
   return text;
 }
@@ -126,15 +134,19 @@ programs::program_results local_results(const programs::program_file& file,
                                         const programs::local_run_result& run) {
   programs::program_outputs outputs{run.outputs};
   std::set<std::string> remarks;
+  std::map<std::string, std::map<std::string, float>> factors;
   double numbers = 0;
   for (const auto& site : run.sites) {
     outputs.sites.push_back(site.name);
     for (const auto& [name, value] : site.outputs) outputs.values[site.name + '/' + name] = value;
     for (const auto& remark : programs::table_remarks(site.tables))
       remarks.insert(site.name + ": " + remark);
+    for (const auto& text : site.withdrawals) remarks.insert(site.name + ": " + text);
+    factors[site.name] = site.factors;
     numbers = std::max(numbers, static_cast<double>(site.sent.numbers_sent));
   }
   auto results = programs::results_of(file, outputs);
+  programs::store_factors(factors, results);
   results.warnings.insert(results.warnings.end(), remarks.begin(), remarks.end());
   results.facts.emplace_back("site_count", static_cast<double>(run.sites.size()));
   results.facts.emplace_back("messages_per_site", static_cast<double>(run.rounds));
@@ -195,6 +207,8 @@ programs::program_results evaluate_results(programs::program_results fitted,
                                            optimizers::column_table table,
                                            const std::string& site) {
   programs::bundled_options options;
+  std::vector<std::string> remarks;
+  table = programs::with_stored_factors(fitted, table, site, remarks);
   if (fitted.program == "boosted_trees") {  // their predictions are a model of one column
     const programs::model_terms terms(fitted.options, programs::option_family(fitted.options),
                                       false);
@@ -224,6 +238,7 @@ programs::program_results evaluate_results(programs::program_results fitted,
   if (!run) throw std::invalid_argument(run.error().message);
   auto results = local_results(programs::read_program(bytes), *run);
   results.options["formula"] = fitted.options["formula"];
+  results.warnings.insert(results.warnings.end(), remarks.begin(), remarks.end());
   if (!results.failure.empty()) throw std::invalid_argument(results.failure);
   std::erase_if(results.facts,
                 [](const auto& fact) { return fact.first.find("site") != fact.first.npos; });

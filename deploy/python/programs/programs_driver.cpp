@@ -18,6 +18,7 @@
 #include "deploy/python/programs/conversions_driver.hpp"
 #include "deploy/python/programs/recorder_driver.hpp"
 #include "optimizers/datasets/schema/member_tables.hpp"
+#include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/programs/bundled/catalogue.hpp"
 #include "optimizers/programs/compiler/compiler.hpp"
 #include "optimizers/programs/statistics/predict.hpp"
@@ -79,6 +80,7 @@ object program_graph_hash(const object& arguments) {
 /// The names and paths of the tables in a folder of sites.
 object program_site_files(const object& arguments) {
   std::vector<std::filesystem::path> paths;
+  if (optimizers::is_one_table(arguments[0].as_text())) paths.emplace_back(arguments[0].as_text());
   for (const auto& table : optimizers::member_tables(arguments[0].as_text(), 0))
     paths.push_back(table.path);
   std::vector<object> sites;
@@ -87,19 +89,26 @@ object program_site_files(const object& arguments) {
   return to_python(sites);
 }
 
-/// `source` is a path and a swarm file with its format, or a name and a list of columns.
+object program_reads_parquet(const object& /*arguments*/) {
+  return to_python(optimizers::has_parquet_library());
+}
+
+/// `source` is a name or a path, a list of columns or None, and a swarm file with its format or
+/// None.
 optimizers::column_table open_site_table(const object& source) {
   const auto checked = [](auto table) {
     if (!table) throw std::invalid_argument(optimizers::to_string(table.error()));
     return *std::move(table);
   };
-  if (PyUnicode_Check(source[1].get())) {
-    auto format = std::get<dataset::csv>(read_options(source[1].as_text(), "").options.data);
-    format.path = source[0].as_text();
-    for (const auto& column : format.columns) {
-      if (column.what == dataset::column::use::number) continue;
-      throw std::invalid_argument("table_format: '" + column.name + "' can only have a factor");
-    }
+  dataset::csv format;
+  if (!source[2].is_none())
+    format = std::get<dataset::csv>(read_options(source[2].as_text(), "").options.data);
+  format.path = source[0].as_text();
+  for (const auto& column : format.columns) {
+    if (column.what == dataset::column::use::number) continue;
+    throw std::invalid_argument("table_format: '" + column.name + "' can only have a factor");
+  }
+  if (source[1].is_none()) {
     const gil_release unlocked;
     return checked(optimizers::column_table::open(format));
   }
@@ -115,6 +124,8 @@ optimizers::column_table open_site_table(const object& source) {
       columns.back().owner = numbers;
     }
   }
+  if (!source[2].is_none())
+    return checked(optimizers::column_table::from_columns(std::move(columns), format));
   return checked(optimizers::column_table::from_columns(source[0].as_text(), std::move(columns)));
 }
 
@@ -303,6 +314,7 @@ PyMethodDef* program_functions() {
       function_entry<program_repeated_options>("program_repeated_options"),
       function_entry<with_rejections<program_inspect>>("program_inspect"),
       function_entry<with_rejections<program_graph_hash>>("program_graph_hash"),
+      function_entry<program_reads_parquet>("program_reads_parquet"),
       function_entry<program_site_files>("program_site_files"),
       function_entry<with_rejections<program_show>>("program_show"),
       function_entry<program_run>("program_run"),

@@ -1086,7 +1086,7 @@ components:
         id: {type: string}
         name: {type: string}
         researcher: {type: string}
-        kind: {type: string, enum: [training, statistics, evaluation, client, flower]}
+        kind: {type: string, enum: [training, statistics, evaluation, check, client, flower]}
         dataset: {type: string}
         sites: {type: array, items: {type: string}}
         state: {type: string, enum: [waiting, running, finished, failed, denied, stopped]}
@@ -1098,3 +1098,4 @@ components:
         log: {type: array, items: {type: array, items: {}}}
         plan: {$ref: "#/components/schemas/Signed"}
         results: {type: object, additionalProperties: {$ref: "#/components/schemas/Signed"}}
+        site_reasons: {type: object, additionalProperties: {type: string}}

@@ -26,4 +26,9 @@ inline constexpr std::string_view host_mark = "{host}";
 /// The path of one host; unchanged where the mark is not in it.
 std::filesystem::path table_of_host(const std::filesystem::path& path, const std::string& host);
 
+/// Whether it is a folder that holds the parts of one table, and not the tables of several members.
+bool is_one_table(const std::filesystem::path& folder);
+/// At any depth, in the order of their paths; none whose name or folder begins with . or _.
+std::vector<std::filesystem::path> parquet_files_in(const std::filesystem::path& folder);
+
 }  // namespace starling::optimizers

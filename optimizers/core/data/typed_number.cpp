@@ -165,10 +165,11 @@ measured take_unit(std::string_view text) {
 }
 
 bool is_missing(std::string_view text) {
-  constexpr std::array words = {
-      "",        "na",     "n/a",    "nan",     "null",  "none",  "?",       "-",      "--",
-      "#n/a",    "#na",    "nil",    "n.a.",    "k.a.",  "n.d.",  ".",       "\\n",    "unknown",
-      "missing", "\u2013", "\u2014", "#div/0!", "#num!", "#ref!", "#value!", "#name?", "#null!"};
+  constexpr std::array words = {"",        "na",     "n/a",    "nan",     "null",  "none",
+                                "?",       "-",      "--",     "#n/a",    "#na",   "nil",
+                                "n.a.",    "k.a.",   "n.d.",   ".",       "\\n",   "unknown",
+                                "missing", "\u2013", "\u2014", "#div/0!", "#num!", "#ref!",
+                                "#value!", "#name?", "#null!", "-nan",    "nat",   "<na>"};
   constexpr std::size_t longest = 7;
   if (text.size() > longest) return false;
   std::string low(text);

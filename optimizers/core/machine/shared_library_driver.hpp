@@ -24,12 +24,18 @@ class shared_library {
     throw std::runtime_error(std::string(*names.begin()) + " was not found: " + remedy);
   }
 
+  [[nodiscard]] bool has(const char* name) const { return ::dlsym(handle_, name) != nullptr; }
+  /// For a function that is called often. Throws: std::runtime_error.
+  template <class Function>
+  [[nodiscard]] Function* function(const char* name) const {
+    void* const found = ::dlsym(handle_, name);
+    if (found == nullptr) throw std::runtime_error(std::string(name) + " was not found");
+    return reinterpret_cast<Function*>(found);
+  }
   /// The arguments must have the types that the function takes.
   template <class Result, class... Arguments>
   Result ask(const char* name, Arguments... arguments) const {
-    void* const function = ::dlsym(handle_, name);
-    if (function == nullptr) throw std::runtime_error(std::string(name) + " was not found");
-    return reinterpret_cast<Result (*)(Arguments...)>(function)(arguments...);
+    return function<Result(Arguments...)>(name)(arguments...);
   }
   /// Of one that returns a status. Throws: std::runtime_error unless that is 0.
   void call(const char* name, auto... arguments) const {

@@ -16,6 +16,7 @@
 #include "optimizers/datasets/columns/column_table.hpp"
 #include "optimizers/datasets/formats/converted_table.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
+#include "optimizers/datasets/sources/typed_column.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 
 namespace starling::optimizers {
@@ -60,19 +61,31 @@ inline std::optional<double> read_date(std::string_view text, column_request::fo
   return static_cast<double>(std::chrono::sys_days(date).time_since_epoch().count());
 }
 
+/// Where a cell stands in a list of words, however its number is written.
+inline std::optional<std::size_t> position_in(const std::vector<std::string>& words,
+                                              std::string_view cell, char decimal = '.') {
+  if (const auto index = find_word(words, one_spelling(cell))) return index;
+  const auto number = read_float64(cell, decimal);
+  return number ? find_word(words, shortest_decimal(*number)) : std::nullopt;
+}
+
+/// "none" and "nil" may be categories.
+inline bool means_missing(std::string_view word) {
+  return is_missing(word) && in_small_letters(word) != "none" && in_small_letters(word) != "nil";
+}
+
 /// Converts the cells of one column.
 class cell_parser {
  public:
-  cell_parser(const column_request& request, char decimal, const column_choice::column& choice,
-              label_codes::mapped_type codes)
+  cell_parser(const column_request& request, char decimal, const column_choice::column& choice)
       : request_(request),
-        codes_(std::move(codes)),
         decimal_(decimal),
-        factor_(read_float64(shortest_decimal(choice.factor), '.').value_or(1)),
+        factor_(widened(choice.factor)),
         has_factor_(choice.type == starling::dataset::column::use::number) {
     for (const auto& level : request.levels) levels_.push_back(one_spelling(level));
-    uses_codes_ = prefers_codes();
   }
+
+  [[nodiscard]] double factor() const { return factor_; }
 
   /// None: the cell does not fit the column.
   std::optional<double> parse(std::string_view cell) {
@@ -124,9 +137,7 @@ class cell_parser {
     for (const auto& word : missing_words_)
       remarks.push_back("column " + quoted_cell(request_.name) + ": " + word +
                         " counts as missing");
-    if (uses_codes_ && levels_.empty() && codes_.size() > 2)
-      remarks.push_back("column " + quoted_cell(request_.name) +
-                        ": the codes of its labels are taken as numbers");
+
     if (!has_unit()) return;
     remarks.push_back("column " + quoted_cell(request_.name) + ": 1 " + quoted_cell(*unit_) +
                       " counts as " + shortest_decimal(factor_) +
@@ -136,45 +147,9 @@ class cell_parser {
  private:
   using form = column_request::form;
 
-  /// A labelled column is read by its labels or by its codes, never by both.
-  [[nodiscard]] bool prefers_codes() const {
-    int balance = 0;
-    for (const auto& [label, code] : codes_) {
-      const auto number = read_float64(label, '.');
-      if (levels_.empty() && number && number != read_float64(code, '.')) return false;
-      balance += levels_.empty() ? 1
-                                 : int{position_in(levels_, code).has_value()} -
-                                       int{position_in(levels_, label).has_value()};
-    }
-    return balance > 0;
-  }
-
-  [[nodiscard]] std::string_view code_of(std::string_view cell) const {
-    const auto code = codes_.find(cell);
-    return code == codes_.end() ? cell : code->second;
-  }
-
-  [[nodiscard]] std::optional<std::size_t> position_in(const std::vector<std::string>& words,
-                                                       std::string_view cell) const {
-    if (const auto index = find_word(words, one_spelling(cell))) return index;
-    const auto number = read_float64(cell, decimal_);
-    return number ? find_word(words, shortest_decimal(*number)) : std::nullopt;
-  }
-
-  static bool means_missing(std::string_view word) {
-    return is_missing(word) && in_small_letters(word) != "none" && in_small_letters(word) != "nil";
-  }
-
   std::optional<double> convert(std::string_view cell) {
     const auto& absent = request_.missing_codes;
-    if (!absent.empty() && (position_in(absent, cell) ||
-                            (!read_float64(cell, decimal_) && position_in(absent, code_of(cell)))))
-      return missing_cell;
-    if (uses_codes_ && means_missing(cell) && !position_in(levels_, code_of(cell))) {
-      if (!cell.empty()) missing_words_.insert(quoted_cell(cell));
-      return missing_cell;
-    }
-    if (uses_codes_) cell = code_of(cell);
+    if (!absent.empty() && position_in(absent, cell, decimal_)) return missing_cell;
     if (request_.presence_only) return is_missing(cell) ? missing_cell : 1;
     if (!levels_.empty()) return level_of(cell);
     if (request_.read_as == form::plain)
@@ -215,7 +190,7 @@ class cell_parser {
   std::optional<double> level_of(std::string_view cell) {
     constexpr std::size_t cache_size_max = 100'000;
     if (const auto known = cache_.find(cell); known != cache_.end()) return known->second;
-    const auto index = position_in(levels_, cell);
+    const auto index = position_in(levels_, cell, decimal_);
     const auto word = in_small_letters(cell);
     const bool is_other = !index && !means_missing(cell);
     if (is_other && request_.read_as != form::match) return std::nullopt;
@@ -226,8 +201,6 @@ class cell_parser {
   }
 
   const column_request& request_;
-  label_codes::mapped_type codes_;
-  bool uses_codes_ = false;
   std::set<std::string> missing_words_;
   char decimal_;
   double factor_;

@@ -31,6 +31,21 @@ double year_of_day(double day, double /*unused*/) {
   return static_cast<int>(std::chrono::year_month_day(date).year());
 }
 
+/// As in R: the nearer of the two neighbours with so many digits, or the even one.
+double rounded_to_digits(double x, double digits) {
+  const double scale = std::pow(10, std::floor(digits + 0.5));
+  if (std::abs(x) * scale > 1e15) return x;
+  const double steps = std::floor(x * scale);
+  const double low = steps / scale, high = std::ceil(x * scale) / scale;
+  return x - low < high - x || (x - low == high - x && std::fmod(steps, 2) == 0) ? low : high;
+}
+
+/// As in R, so that 1 %/% 0.1 is 9.
+double whole_quotient(double x, double y) {
+  const double quotient = std::floor(x / y);
+  return y == 0 ? HUGE_VAL : quotient + std::floor(std::fma(-quotient, y, x) / y);
+}
+
 std::function<double(double, double)> arithmetic_of(const row_expression& call) {
   const auto& given = call.arguments;
   if (call.is("ns")) {
@@ -59,7 +74,7 @@ std::function<double(double, double)> arithmetic_of(const row_expression& call) 
       {"abs", [](real x, real) { return std::abs(x); }},
       {"ceiling", [](real x, real) { return std::ceil(x); }},
       {"floor", [](real x, real) { return std::floor(x); }},
-      {"round", [](real x, real) { return std::nearbyint(x); }},
+      {"round", rounded_to_digits},
       {"exp", [](real x, real) { return std::exp(x); }},
       {"sqrt", [](real x, real) { return std::sqrt(x); }},
       {"log", [](real x, real) { return std::log(x); }},
@@ -67,6 +82,7 @@ std::function<double(double, double)> arithmetic_of(const row_expression& call) 
       {"log10", [](real x, real) { return std::log10(x); }},
       {"log1p", [](real x, real) { return std::log1p(x); }},
       {"%%", [](real x, real y) { return x - std::floor(x / y) * y; }},
+      {"%/%", whole_quotient},
       {"year", year_of_day}};
   if (all.contains(call.name)) return all.at(call.name);
   throw std::invalid_argument(call.name + "() gives no number");
@@ -251,13 +267,14 @@ class cohort_evaluator {
 
   row_numbers intervals(const row_expression& call, const std::vector<std::string>& texts) {
     const auto edges = call.arguments[1].increasing_numbers();
-    const auto labels = call.texts();
+    const auto labels = call.interval_names();
+    const bool right = call.arguments.size() < 3 || call.arguments[2].number != 0;
     auto result = numbers(call.arguments[0]);
     row_numbers outside;
     for (auto& x : result) {
       if (!std::isfinite(x)) continue;
-      const auto upper = labels[0].ends_with(']') ? std::ranges::lower_bound(edges, x)
-                                                  : std::ranges::upper_bound(edges, x);
+      const auto upper =
+          right ? std::ranges::lower_bound(edges, x) : std::ranges::upper_bound(edges, x);
       outside.push_back(upper == edges.begin() || upper == edges.end() ? 1 : 0);
       x = outside.back() != 0
               ? missing_cell
@@ -304,7 +321,9 @@ class cohort_evaluator {
     if (of.is("ifelse")) return choices(of, texts);
     if (!std::isnan(of.number) && texts.empty() != of.texts().empty())
       throw std::invalid_argument(
-          subject_ + R"( mixes numbers and texts; a date is written date("2024-05-17"))");
+          subject_ +
+          R"( mixes numbers and texts; a date is written date("2024-05-17"), and a site's )"
+          "own spellings belong in its mapping");
     if (of.what == term_kind::column) return column({of.name});
     if (of.what != term_kind::call) {
       row_numbers same(

@@ -3,19 +3,18 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
-#include <numeric>
 #include <optional>
 #include <string_view>
 #include <utility>
 
 #include "optimizers/core/data/text_encoding.hpp"
 #include "optimizers/datasets/columns/cell_parser.hpp"
+#include "optimizers/datasets/columns/column_cache.hpp"
+#include "optimizers/datasets/columns/label_reading.hpp"
+#include "optimizers/datasets/columns/mapped_source.hpp"
+#include "optimizers/datasets/columns/text_source.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
-#include "optimizers/datasets/table/column_roles.hpp"
-#include "optimizers/datasets/table/dialect.hpp"
-#include "optimizers/datasets/table/left_out_rows.hpp"
-#include "optimizers/datasets/table/table_examples.hpp"
 
 namespace starling::optimizers {
 
@@ -24,194 +23,225 @@ using messages::result;
 
 namespace {
 
-/// The number of rows before a final row of totals, by the test that training applies.
-std::optional<std::size_t> rows_before_total(std::string_view text, const table_dialect& dialect) {
-  column_choice all;
-  all.columns.assign(dialect.names.size(), {.chosen = true});
-  const auto values = read_values(text, dialect, all);
-  if (!values || values->columns.empty()) return std::nullopt;
-  column_roles roles;
-  roles.inputs.resize(values->columns.size() - 1);
-  std::iota(roles.inputs.begin(), roles.inputs.end(), 1);
-  roles.label = 0;
-  return has_total_row(*values, roles, {}) ? std::optional(values->rows - 1) : std::nullopt;
-}
-
-/// A separator at the end of a line makes no column.
-bool has_table_width(const table_records& record, const std::vector<std::string>& names) {
-  for (std::size_t i = names.size(); i < record.columns(); ++i) {
-    if (!record.field(i).empty()) return false;
-  }
-  for (std::size_t i = record.columns(); i < names.size(); ++i) {
-    if (!names[i].empty()) return false;
-  }
-  return true;
-}
-
 data_error table_error(const std::string& file, const table_fault& fault) {
   return {file, fault.line, fault.expected, fault.found, data_error::place::line, fault.why};
 }
 
-/// A requested column: its position in the table, and its parser.
-using located_column = std::pair<std::size_t, cell_parser>;
+data_error table_error(const std::filesystem::path& file, const data_error& error) {
+  return table_error(file.string(), {0, error.expected, error.found, error.why});
+}
+
+/// The rows of a source that a table has.
+struct chosen_rows {
+  std::size_t count;
+  std::optional<std::vector<std::size_t>> positions{};  ///< None: all.
+
+  chosen_rows(const source_rows& all, bool every_row, const std::vector<bool>& kept)
+      : count(all.count) {
+    if ((every_row || all.not_data.empty()) && kept.empty()) return;
+    auto& chosen = positions.emplace();
+    for (std::size_t row = 0, counted = 0; row < all.count; ++row) {
+      if (!every_row && std::ranges::binary_search(all.not_data, row)) continue;
+      if (kept.empty() || kept.at(counted++)) chosen.push_back(row);
+    }
+    count = chosen.size();
+  }
+  std::size_t operator[](std::size_t i) const { return positions ? (*positions)[i] : i; }
+};
+
+/// Whether the request takes the column's numbers as they are, without a look at any text.
+bool takes_numbers(const typed_column& column, const column_request& request) {
+  using kind = typed_column::kind;
+  using form = column_request::form;
+  const auto numbers = column.numbers();
+  return column.labels.empty() && request.levels.empty() && !request.presence_only &&
+         request.missing_codes.empty() && numbers.size() == column.size() &&
+         (column.what == kind::date ? request.read_as >= form::date
+                                    : request.read_as == form::plain) &&
+         std::ranges::none_of(numbers, [](double x) { return std::isinf(x); });
+}
+
+std::optional<table_fault> read_column(const typed_column& column, const column_request& request,
+                                       const column_choice::column& choice, const chosen_rows& rows,
+                                       std::size_t into, column_values& out) {
+  cell_parser parser(request, column.decimal, choice);
+  auto& cells = out.columns[into];
+  if (!column.remark.empty()) {
+    out.remarks.push_back(attributed(
+        out.causes, {column.assumes_zone ? run_cause::zone_assumed : run_cause{}, request.name},
+        "column " + quoted_cell(request.name) + ": " + column.remark));
+  }
+  if (takes_numbers(column, request)) {
+    const bool is_date = column.what == typed_column::kind::date;
+    const auto numbers = column.numbers();
+    if (!rows.positions && !is_date && parser.factor() == 1) {
+      out.views[into] = numbers;
+      return std::nullopt;
+    }
+    cells.resize(rows.count);
+    for (std::size_t i = 0; i < rows.count; ++i)
+      cells[i] = is_date ? std::floor(numbers[rows[i]]) : numbers[rows[i]] * parser.factor();
+    return std::nullopt;
+  }
+  label_reading labels(column, request);
+  std::string buffer;
+  cells.reserve(rows.count);
+  for (std::size_t i = 0; i < rows.count; ++i) {
+    const auto cell = labels.text_of(column.stored(rows[i], buffer));
+    const auto value = parser.parse(cell);
+    if (!value) return parser.fault(out.line(i), cell);
+    cells.push_back(*value);
+  }
+  parser.add_remark(out.remarks);
+  labels.add_remarks(out);
+  return std::nullopt;
+}
+
+result<shared_source, data_error> source_of_columns(const std::string& name,
+                                                    std::vector<memory_column> columns) {
+  const auto source = std::make_shared<stored_source>();
+  std::vector<typed_column> typed(columns.size());
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    auto& given = columns[i];
+    const auto cells = given.numbers.size() + given.texts.size() + given.borrowed.size();
+    if (!given.borrowed.empty()) typed[i].borrow(given.borrowed, given.owner);
+    if (!given.numbers.empty()) {
+      const auto own = std::make_shared<const std::vector<double>>(std::move(given.numbers));
+      typed[i].borrow(*own, own);
+    }
+    for (const auto& text : given.texts) typed[i].add_text(text);
+    if (typed[i].size() != typed[0].size() || cells != typed[i].size()) {
+      return failure{table_error(
+          name, table_fault{0,
+                            std::to_string(typed[0].size()) + " numbers or texts in column " +
+                                quoted_cell(given.name),
+                            std::to_string(typed[i].size())})};
+    }
+    source->names.push_back(one_spelling(given.name));
+  }
+  const auto rows = typed.empty() ? 0 : typed[0].size();
+  source->all = finished_columns(std::move(typed), rows);
+  return shared_source(source);
+}
 
 }  // namespace
 
 struct column_table::source {
+  source(std::string name, shared_source from, column_choice chosen)
+      : file(std::move(name)), cache(std::move(from)), choice(std::move(chosen)) {}
+
+  [[nodiscard]] result<std::pair<const source_rows*, std::vector<shared_column>>, data_error> load(
+      const std::vector<std::size_t>& positions, bool are_all = false) const {
+    try {
+      return cache.load(positions, are_all);
+    } catch (const text_fault& error) {
+      return failure{table_error(file, error.fault)};
+    } catch (const std::runtime_error& error) {
+      return failure{table_error(std::filesystem::path(file), source_error(cache.source(), error))};
+    }
+  }
+
   std::string file;
-  table_dialect dialect;  ///< Has the names of columns in memory too.
+  column_cache cache;
   column_choice choice;
-  std::string text;
-  std::optional<std::size_t> rows_max;
-  std::vector<memory_column> memory;
-  std::vector<std::string> remarks;
-
-  label_codes codes;
-
-  /// Calls `use` with each record of the table, until it returns a fault.
-  template <class Use>
-  std::optional<table_fault> for_each_record(const column_table& table, column_values& out,
-                                             const Use& use) const {
-    const auto width = dialect.names.size();
-    table_records record(std::string_view(text).substr(0, dialect.rows_end), dialect.separator,
-                         dialect.rows, width);
-    std::vector<std::uint64_t> empty;
-    for (std::size_t row = 0;;) {
-      const auto more = record.next();
-      if (!more) return more.error();
-      if (!*more) break;
-      std::size_t blanks = 0;
-      while (blanks < record.columns() && record.field(blanks).empty()) ++blanks;
-      if (!table.every_row_ && blanks == record.columns()) {
-        empty.push_back(record.line());
-        continue;
-      }
-      if (!table.every_row_ && row == rows_max) {
-        out.remarks.emplace_back("left out: the last row, which adds up the others");
-        break;
-      }
-      if (!has_table_width(record, dialect.names)) {
-        return table_fault{record.line(), std::to_string(width) + " columns",
-                           std::to_string(record.columns())};
-      }
-      ++row;
-      if (!table.kept_.empty() && !table.kept_.at(row - 1)) continue;
-      out.lines.push_back(record.line());
-      ++out.rows;
-      if (auto fault = use(record)) return fault;
-    }
-    if (!empty.empty())
-      out.remarks.push_back("left out: " + lines_text(empty) + ", without any value");
-    return std::nullopt;
-  }
-
-  std::optional<table_fault> read_text(const column_table& table,
-                                       std::vector<located_column>& wanted,
-                                       column_values& out) const {
-    return for_each_record(
-        table, out, [&](const table_records& record) -> std::optional<table_fault> {
-          if (out.rows * wanted.size() > elements_max) {
-            return table_fault{record.line(),
-                               "at most " + std::to_string(elements_max) + " numbers", "more"};
-          }
-          for (std::size_t i = 0; i < wanted.size(); ++i) {
-            auto& [position, parser] = wanted[i];
-            const auto cell =
-                position < record.columns() ? record.field(position) : std::string_view();
-            const auto value = parser.parse(cell);
-            if (!value) return parser.fault(record.line(), cell);
-            out.columns[i].push_back(*value);
-          }
-          return std::nullopt;
-        });
-  }
-
-  std::optional<table_fault> read_memory(const std::vector<bool>& kept,
-                                         const column_request& request, located_column& wanted,
-                                         std::vector<double>& out,
-                                         std::span<const double>& view) const {
-    const auto& column = memory[wanted.first];
-    const bool plain = kept.empty() && request == column_request{request.name};
-    if (plain && column.texts.empty() &&
-        std::ranges::none_of(column.borrowed, [](double x) { return std::isinf(x); })) {
-      view = column.borrowed;
-      return std::nullopt;
-    }
-    for (std::size_t row = 0; row < column.borrowed.size() + column.texts.size(); ++row) {
-      if (!kept.empty() && !kept.at(row)) continue;
-      const bool is_text = !column.texts.empty();
-      if (!is_text && std::isnan(column.borrowed[row])) {
-        out.push_back(missing_cell);
-        continue;
-      }
-      const auto cell = is_text ? column.texts[row] : exact_field(column.borrowed[row]);
-      const auto value = wanted.second.parse(cell);
-      if (!value) return wanted.second.fault(row + 1, cell);
-      out.push_back(*value);
-    }
-    return std::nullopt;
-  }
 };
 
-column_table::column_table(std::shared_ptr<const source> data) : source_(std::move(data)) {}
+column_table::column_table(std::shared_ptr<const source> data) : source_(std::move(data)) {
+  const auto& columns = source_->choice.columns;
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    if (columns[i].type == starling::dataset::column::use::number) factors_[i] = columns[i].factor;
+  }
+}
 
 result<column_table, data_error> column_table::open(const starling::dataset::csv& options) {
-  const auto reject = [&options](const data_error& e) {
-    return failure{table_error(options.path.string(), {0, e.expected, e.found, e.why})};
-  };
+  const auto typed = open_typed_source(options.path, options.encoding);
+  if (!typed) return failure{table_error(options.path, typed.error())};
+  if (*typed) return from_source(*typed, options);
   auto bytes = read_table_bytes(options.path);
-  if (!bytes) return reject(bytes.error());
+  if (!bytes) return failure{table_error(options.path, bytes.error())};
   return parse(*std::move(bytes), options);
 }
 
 result<column_table, data_error> column_table::parse(std::string bytes,
                                                      const starling::dataset::csv& options) {
-  auto data = std::make_shared<source>();
-  data->file = options.path.string();
-  auto table = open_table(std::move(bytes), options);
-  if (!table) return failure{table_error(data->file, table.error())};
+  const auto typed = typed_source_in(bytes, options.path, options.encoding);
+  if (!typed) return failure{table_error(options.path, typed.error())};
+  if (*typed) return from_source(*typed, options);
+  auto table = open_stored_table(std::move(bytes), options);
+  if (!table) return failure{table_error(options.path.string(), table.error())};
   auto dialect = dialect_of(*table, table->options);
-  if (!dialect) return failure{table_error(data->file, dialect.error())};
-  auto choice = choose_columns(dialect->names, {.columns = options.columns});
-  if (!choice) return failure{table_error(data->file, choice.error())};
-  data->dialect = *std::move(dialect);
-  data->choice = *std::move(choice);
-  data->text = std::move(table->text);
-  data->remarks = std::move(table->remarks);
-  data->rows_max = rows_before_total(data->text, data->dialect);
-  data->remarks.insert(data->remarks.end(), data->dialect.remarks.begin(),
-                       data->dialect.remarks.end());
-  data->codes = std::move(table->codes);
-  return column_table(std::move(data));
+  if (!dialect) return failure{table_error(options.path.string(), dialect.error())};
+  const bool may_have_total = !table->is_typed;
+  return from_source(source_of_text(*std::move(table), *std::move(dialect), may_have_total),
+                     options);
+}
+
+result<column_table, data_error> column_table::from_source(shared_source from,
+                                                           const starling::dataset::csv& options) {
+  const auto file = options.path.string();
+  try {
+    if (const auto mapping = mapping_file_of(options); !mapping.empty())
+      from = mapped(std::move(from), read_mapping_file(mapping, options.path));
+  } catch (const std::invalid_argument& error) {
+    return failure{table_error(
+        file, table_fault{0, "a mapping that fits it", std::string("an error: ") + error.what()})};
+  }
+  auto choice = choose_columns(from->names, {.columns = options.columns});
+  if (!choice) return failure{table_error(file, choice.error())};
+  return column_table(std::make_shared<source>(file, std::move(from), *std::move(choice)));
 }
 
 result<column_table, data_error> column_table::from_columns(std::string name,
                                                             std::vector<memory_column> columns) {
-  auto data = std::make_shared<source>();
-  data->file = std::move(name);
-  data->memory = std::move(columns);
-  for (auto& column : data->memory) {
-    const auto rows =
-        std::max({column.numbers.size(), column.texts.size(), column.borrowed.size()});
-    const auto cells = column.numbers.size() + column.texts.size() + column.borrowed.size();
-    if (!data->rows_max) data->rows_max = rows;
-    if (column.borrowed.empty()) column.borrowed = column.numbers;
-    if (rows != data->rows_max || cells != rows) {
-      return failure{
-          table_error(data->file, {0,
-                                   std::to_string(*data->rows_max) +
-                                       " numbers or texts in column " + quoted_cell(column.name),
-                                   std::to_string(rows)})};
-    }
-    data->dialect.names.push_back(one_spelling(column.name));
-  }
-  data->rows_max = data->rows_max.value_or(0);
-  data->choice.columns.resize(data->memory.size());
-  return column_table(std::move(data));
+  const column_choice all{std::vector<column_choice::column>(columns.size()), std::nullopt};
+  auto from = source_of_columns(name, std::move(columns));
+  if (!from) return failure{from.error()};
+  return column_table(std::make_shared<source>(std::move(name), *std::move(from), all));
+}
+
+result<column_table, data_error> column_table::from_columns(std::vector<memory_column> columns,
+                                                            const starling::dataset::csv& options) {
+  auto from = source_of_columns(options.path.string(), std::move(columns));
+  if (!from) return failure{from.error()};
+  return from_source(*std::move(from), options);
 }
 
 const std::vector<std::string>& column_table::names() const {
-  return source_->dialect.names;
+  return origin().names;
+}
+
+const typed_source& column_table::origin() const {
+  return source_->cache.source();
+}
+
+std::map<std::string, float> column_table::factors() const {
+  std::map<std::string, float> by_name;
+  for (const auto& [position, factor] : factors_) by_name[names()[position]] = factor;
+  return by_name;
+}
+
+column_table column_table::with_factors(const std::map<std::string, float>& factors) const {
+  auto table = *this;
+  table.factors_.clear();
+  for (const auto& [name, factor] : factors) {
+    if (const auto position = find_column(names(), name)) table.factors_[*position] = factor;
+  }
+  return table;
+}
+
+void column_table::prefetch(const std::vector<std::string>& wanted) const {
+  std::vector<std::size_t> positions;
+  for (const auto& name : wanted) {
+    if (const auto position = find_column(names(), name)) positions.push_back(*position);
+  }
+  static_cast<void>(source_->load(positions, true));
+}
+
+result<source_columns, data_error> column_table::typed(
+    const std::vector<std::size_t>& positions) const {
+  auto loaded = source_->load(positions);
+  if (!loaded) return failure{loaded.error()};
+  return source_columns{*loaded->first, std::move(loaded->second)};
 }
 
 result<column_values, data_error> column_table::read(
@@ -226,44 +256,40 @@ result<column_values, data_error> column_table::view(
   const auto reject = [this](const table_fault& fault) {
     return failure{table_error(source_->file, fault)};
   };
-  column_values out{0, std::vector<std::vector<double>>(requests.size()), source_->remarks};
-  std::vector<located_column> wanted;
+  std::vector<std::size_t> positions;
   for (const auto& request : requests) {
     const auto position = find_column(names(), request.name);
     if (!position) return reject(position.error());
-    const auto& choice = source_->choice.columns[*position];
-    if (!choice.read) {
+    if (!source_->choice.columns[*position].read)
       return reject({0, "column " + quoted_cell(request.name), "that data.columns leaves it out"});
-    }
-    wanted.emplace_back(
-        *position, cell_parser(request, source_->dialect.decimal, choice,
-                               source_->codes.contains(*position) ? source_->codes.at(*position)
-                                                                  : label_codes::mapped_type()));
-    const auto& units = source_->dialect.units;
-    if (request.levels.empty() && !choice.type && *position < units.size() &&
-        !units[*position].empty()) {
+    positions.push_back(*position);
+  }
+  const auto loaded = source_->load(positions);
+  if (!loaded) return failure{loaded.error()};
+  const auto& all = *loaded->first;
+  const chosen_rows rows(all, every_row_, kept_);
+  column_values out{rows.count, std::vector<std::vector<double>>(requests.size()),
+                    origin().remarks};
+  out.views.resize(requests.size());
+  if (!every_row_) out.remarks.insert(out.remarks.end(), all.remarks.begin(), all.remarks.end());
+  if (!rows.positions) out.lines = all.lines;
+  for (std::size_t i = 0; rows.positions && i < rows.count; ++i)
+    out.lines.push_back(all.lines.empty() ? rows[i] + 1 : all.lines[rows[i]]);
+  for (std::size_t i = 0; i < requests.size(); ++i) {
+    const auto& request = requests[i];
+    const auto& units = origin().units;
+    column_choice::column choice;
+    if (const auto factor = factors_.find(positions[i]); factor != factors_.end()) {
+      choice = {.type = starling::dataset::column::use::number, .factor = factor->second};
+    } else if (request.levels.empty() && positions[i] < units.size() &&
+               !units[positions[i]].empty()) {
       out.remarks.push_back(attributed(
           out.causes, {run_cause::units_not_converted, request.name},
-          "column " + quoted_cell(request.name) + " is in " + quoted_cell(units[*position]) +
+          "column " + quoted_cell(request.name) + " is in " + quoted_cell(units[positions[i]]) +
               " and is not converted; if other tables differ, give it a factor in `columns`"));
     }
-  }
-  if (source_->memory.empty()) {
-    if (const auto fault = source_->read_text(*this, wanted, out)) return reject(*fault);
-    for (const auto& column : wanted) column.second.add_remark(out.remarks);
-    return out;
-  }
-  for (std::size_t row = 0; row < kept_.size(); ++row) {
-    if (kept_[row]) out.lines.push_back(row + 1);
-  }
-  out.rows = kept_.empty() ? source_->rows_max.value_or(0) : out.lines.size();
-  out.views.resize(requests.size());
-  for (std::size_t i = 0; i < requests.size(); ++i) {
-    if (const auto fault =
-            source_->read_memory(kept_, requests[i], wanted[i], out.columns[i], out.views[i])) {
+    if (const auto fault = read_column(*loaded->second[i], request, choice, rows, i, out))
       return reject(*fault);
-    }
-    wanted[i].second.add_remark(out.remarks);
   }
   return out;
 }
@@ -271,27 +297,18 @@ result<column_values, data_error> column_table::view(
 result<std::vector<std::string>, data_error> column_table::texts(const std::string& name) const {
   const auto position = find_column(names(), name);
   if (!position) return failure{table_error(source_->file, position.error())};
-  std::vector<std::string> cells;
-  if (!source_->memory.empty()) {
-    const auto& column = source_->memory[*position];
-    for (std::size_t row = 0; row < source_->rows_max; ++row) {
-      if (kept_.empty() || kept_.at(row))
-        cells.push_back(column.texts.empty() ? exact_field(column.borrowed[row])
-                                             : column.texts[row]);
-    }
-    return cells;
-  }
-  column_values counted;
-  const auto fault = source_->for_each_record(*this, counted, [&](const table_records& record) {
-    cells.emplace_back(*position < record.columns() ? record.field(*position) : "");
-    return std::optional<table_fault>();
-  });
-  if (fault) return failure{table_error(source_->file, *fault)};
+  const auto loaded = source_->load({*position});
+  if (!loaded) return failure{loaded.error()};
+  const chosen_rows rows(*loaded->first, every_row_, kept_);
+  std::vector<std::string> cells(rows.count);
+  std::string buffer;
+  for (std::size_t i = 0; i < rows.count; ++i) cells[i] = loaded->second[0]->shown(rows[i], buffer);
   return cells;
 }
 
 column_table column_table::with_every_row() const {
-  column_table table(source_);
+  auto table = *this;
+  table.kept_.clear();
   table.every_row_ = true;
   return table;
 }

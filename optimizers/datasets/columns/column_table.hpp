@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <span>
 #include <string>
@@ -12,6 +13,9 @@
 #include "optimizers/data_options.hpp"
 
 namespace starling::optimizers {
+
+class typed_source;
+struct source_columns;
 
 /// A column to read, by its name or its number from 1.
 struct column_request {
@@ -74,8 +78,8 @@ std::size_t drop_incomplete_rows(column_values& values);
 /// Errors may quote cells and column names. Show them at the site and never send them.
 class column_table {
  public:
-  /// Opens `options.path`: a table of any format, a pipe or a query. Uses
-  /// the options separator, decimal, header, encoding, sheet, and the factors in `columns`.
+  /// Opens `options.path`: a table of any format, a pipe or a query. Uses the options separator,
+  /// decimal, header, encoding, sheet and mapping, and the factors in `columns`.
   static messages::result<column_table, data_error> open(const starling::dataset::csv& options);
   /// The same for the bytes of an unpacked file.
   static messages::result<column_table, data_error> parse(std::string bytes,
@@ -84,9 +88,26 @@ class column_table {
   static messages::result<column_table, data_error> from_columns(
       std::string name, std::vector<memory_column> columns);
 
-  [[nodiscard]] const std::vector<std::string>& names() const;
+  /// The same as the table at `options.path`, with its mapping and factors.
+  static messages::result<column_table, data_error> from_columns(
+      std::vector<memory_column> columns, const starling::dataset::csv& options);
+  static messages::result<column_table, data_error> from_source(
+      std::shared_ptr<const typed_source> source, const starling::dataset::csv& options);
 
-  /// Reads the columns in one pass. In a column of numbers, true/yes and false/no are 1 and 0.
+  [[nodiscard]] const std::vector<std::string>& names() const;
+  /// Its names, units and remarks.
+  [[nodiscard]] const typed_source& origin() const;
+  /// The factors of `columns`, by the name of their column.
+  [[nodiscard]] std::map<std::string, float> factors() const;
+
+  /// Reads these columns in one pass, and keeps them for later requests. A name that it lacks and
+  /// a fault in the file are left for those to report.
+  void prefetch(const std::vector<std::string>& names) const;
+  /// The columns at these positions as their source has typed them, with all its rows.
+  [[nodiscard]] messages::result<source_columns, data_error> typed(
+      const std::vector<std::size_t>& positions) const;
+
+  /// In a column of numbers, true/yes and false/no are 1 and 0.
   ///
   /// Errors: an unknown column; a cell that is no finite number, or no declared level; a row with
   ///         another number of columns.
@@ -105,6 +126,8 @@ class column_table {
   [[nodiscard]] column_table with_every_row() const;
   /// The table without the rows whose entry is false. Their cells are not examined.
   [[nodiscard]] column_table only_rows(std::vector<bool> kept) const;
+  /// The table with these factors instead of its own. Those of columns that it lacks are ignored.
+  [[nodiscard]] column_table with_factors(const std::map<std::string, float>& factors) const;
 
  private:
   struct source;
@@ -112,7 +135,8 @@ class column_table {
 
   std::shared_ptr<const source> source_;
   bool every_row_ = false;
-  std::vector<bool> kept_;  ///< Empty: all.
+  std::vector<bool> kept_;                ///< Empty: all.
+  std::map<std::size_t, float> factors_;  ///< By position.
 };
 
 }  // namespace starling::optimizers

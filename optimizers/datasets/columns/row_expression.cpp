@@ -6,6 +6,7 @@
 #include <charconv>
 #include <cmath>
 #include <map>
+#include <optional>
 #include <stdexcept>
 #include <utility>
 
@@ -24,7 +25,7 @@ const std::map<std::string, std::vector<std::string>, std::less<>>& row_function
       {"abs", {"x"}},
       {"c", {}},
       {"ceiling", {"x"}},
-      {"cut", {"x", "breaks", "right?"}},
+      {"cut", {"x", "breaks", "right?", "labels?"}},
       {"date", {"x", "order?"}},
       {"exp", {"x"}},
       {"floor", {"x"}},
@@ -38,7 +39,7 @@ const std::map<std::string, std::vector<std::string>, std::less<>>& row_function
       {"ns", {"x", "knots", "Boundary.knots", "column?"}},
       {"pmax", {"x", "y"}},
       {"pmin", {"x", "y"}},
-      {"round", {"x"}},
+      {"round", {"x", "digits?"}},
       {"site", {}},
       {"sqrt", {"x"}},
       {"year", {"x"}}};
@@ -77,7 +78,7 @@ class expression_parser {
 
   /// Reads operators that bind more tightly than `weakest`.
   row_expression operation(int weakest) {
-    constexpr std::array<std::pair<std::string_view, int>, 18> operators{{{"||", 1},
+    constexpr std::array<std::pair<std::string_view, int>, 19> operators{{{"||", 1},
                                                                           {"|", 1},
                                                                           {"&&", 2},
                                                                           {"&", 2},
@@ -94,6 +95,7 @@ class expression_parser {
                                                                           {"/", 6},
                                                                           {"%in%", 7},
                                                                           {"%%", 7},
+                                                                          {"%/%", 7},
                                                                           {"^", 9}}};
     if (++operands_ > 300) fail("at most 300 operands");
     auto left = operand();
@@ -195,6 +197,7 @@ class expression_parser {
     usage = name == "ns" ? "ns(x, knots = c(A, B), Boundary.knots = c(LOW, HIGH))"
                          : name + '(' + usage + ')';
     auto made = call(name);
+    std::optional<row_expression> labels;  // of cut(), before or after `right`
     while (!take(")")) {
       const auto count = made.arguments.size();
       if (count > 0 && !take(",")) fail("',' or ')'");
@@ -203,6 +206,9 @@ class expression_parser {
       const auto keyword = word();
       if (name == "c" || take("==") || !take("=")) {
         at_ = start;
+      } else if (name == "cut" && keyword == "labels" && count >= 2 && !labels) {
+        labels = operation(0);
+        continue;
       } else if (keyword != parameters[count] && keyword + '?' != parameters[count]) {
         fail(usage);
       }
@@ -211,6 +217,16 @@ class expression_parser {
     if (made.arguments.size() < parameters.size() &&
         !parameters[made.arguments.size()].ends_with('?'))
       fail(usage);
+    auto& given = made.arguments;
+    if (name == "cut" && !labels && given.size() == 3 && given[2].is("c")) {  // as R orders them
+      labels = std::move(given.back());
+      given.pop_back();
+    }
+    if (labels) {
+      if (given.size() == 4) fail(usage);
+      given.resize(3, {.number = 1});
+      given.push_back(*std::move(labels));
+    }
     return name == "I" ? made.arguments[0] : made;
   }
 
@@ -246,23 +262,38 @@ std::vector<double> row_expression::increasing_numbers() const {
   return numbers;
 }
 
+std::vector<std::string> row_expression::interval_names() const {
+  const auto edges = arguments[1].increasing_numbers();
+  if (edges.size() < 3)
+    throw std::invalid_argument("cut() needs three breaks or more, as in c(-Inf, 50, Inf)");
+  std::vector<std::string> all;
+  if (arguments.size() == 4) {
+    for (const auto& one : arguments[3].items()) {
+      if (one.what == kind::text || one.what == kind::number)
+        all.push_back(one.what == kind::text ? one.name : exact_field(one.number));
+    }
+    if (all.size() + 1 != edges.size() || all.size() != arguments[3].items().size() ||
+        std::ranges::count(all, "") > 0)
+      throw std::invalid_argument("the labels of cut() must be a text for each interval");
+    return all;
+  }
+  const bool right = arguments.size() < 3 || arguments[2].number != 0;
+  for (std::size_t i = 1; i < edges.size(); ++i)
+    all.push_back((right ? '(' : '[') + exact_field(edges[i - 1]) + ',' + exact_field(edges[i]) +
+                  (right ? ']' : ')'));
+  return all;
+}
+
 std::vector<std::string> row_expression::texts() const {
   if (what == kind::text) return {name};
   std::vector<std::string> all;
-  if (is("ifelse")) {
-    all = arguments[1].texts();
-    for (const auto& text : arguments[2].texts()) {
+  const auto add = [&all](const std::vector<std::string>& more) {
+    for (const auto& text : more) {
       if (std::ranges::count(all, text) == 0) all.push_back(text);
     }
-  } else if (is("cut")) {
-    const auto edges = arguments[1].increasing_numbers();
-    if (edges.size() < 3)
-      throw std::invalid_argument("cut() needs three breaks or more, as in c(-Inf, 50, Inf)");
-    const bool right = arguments.size() < 3 || arguments[2].number != 0;
-    for (std::size_t i = 1; i < edges.size(); ++i)
-      all.push_back((right ? '(' : '[') + exact_field(edges[i - 1]) + ',' + exact_field(edges[i]) +
-                    (right ? ']' : ')'));
-  }
+  };
+  if (is("cut")) add(interval_names());
+  for (std::size_t i = 1; is("ifelse") && i < 3; ++i) add(arguments[i].texts());
   return all;
 }
 

@@ -26,6 +26,8 @@ struct row_expression {
   [[nodiscard]] std::span<const row_expression> items() const;
   /// Throws: std::invalid_argument unless the items are increasing numbers.
   [[nodiscard]] std::vector<double> increasing_numbers() const;
+  /// Of `cut`, one for each interval. Two may be the same.
+  [[nodiscard]] std::vector<std::string> interval_names() const;
   /// The texts that it can give, in order; none for a number.
   [[nodiscard]] std::vector<std::string> texts() const;
 };

@@ -12,9 +12,11 @@
 #include "optimizers/core/data/scaling.hpp"
 #include "optimizers/core/data/text_encoding.hpp"
 #include "optimizers/core/data/typed_number.hpp"
+#include "optimizers/datasets/dictionary/mapping.hpp"
 #include "optimizers/datasets/schema/known_word.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/datasets/table/dialect.hpp"
+#include "optimizers/registry.hpp"
 
 namespace starling::optimizers {
 
@@ -106,6 +108,7 @@ class declared_reader {
     if (inputs_.empty()) return table_fault{0, "a column besides the label", "none declared"};
     rows_.name = options_.path.stem().string();
     rows_.features = rows_.feature_names.size();
+    rows_.shape = options_.shape;
     rows_.target_name = how_.names[label_];
     if (!options_.regression) rows_.class_names = schema_.classes;
     rows_.classes = rows_.class_names.size();
@@ -260,13 +263,25 @@ class declared_reader {
 result<data_split, table_fault> read_declared_rows(std::string bytes,
                                                    const starling::dataset::csv& options,
                                                    const declared_schema& schema) {
-  const auto table = open_table(std::move(bytes), options);
+  if (!options.variables.empty() || !options.derive.empty()) {
+    return failure{table_fault{0,
+                               "privacy.columns alone in a private run, because one row could "
+                               "stop a check or an expression",
+                               "data.variables or data.derive",
+                               {run_cause::bad_setting}}};
+  }
+  auto table = open_stored_table(std::move(bytes), options);
   if (!table) return failure{table.error()};
   // One stray byte would change how the words of all other rows are read.
   if (options.encoding.empty() && !table->encoding.starts_with("utf")) {
     return failure{table_fault{0, "UTF-8, or data.encoding", "other bytes"}};
   }
-  const auto how = dialect_of_first_line(*table);
+  auto how = dialect_of_first_line(*table);
+  if (how && !mapping_file_of(options).empty()) {
+    table = modules().prepare_table(*std::move(table), &*how);
+    if (!table) return failure{table.error()};
+    how = dialect_of_first_line(*table);
+  }
   if (!how) return failure{how.error()};
   declared_reader reader(*how, options, schema);
   if (auto wrong = reader.find_columns()) return failure{*std::move(wrong)};

@@ -2,7 +2,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -19,9 +18,6 @@ struct conversion_options {
   char decimal = '.';  ///< Numbers are written with it, to match those that are stored as text.
 };
 
-/// By the position of a column: the number that each of its value labels stands for.
-using label_codes = std::map<std::size_t, std::map<std::string, std::string, std::less<>>>;
-
 /// A table as comma-separated text in UTF-8.
 struct converted_table {
   std::string text;
@@ -29,7 +25,6 @@ struct converted_table {
   std::vector<std::string> names{};  ///< Of the columns; empty: a header may be part of `text`.
   bool has_fractions = false;        ///< A number was written with the decimal sign.
   std::vector<std::string> remarks{};
-  label_codes codes{};
 };
 
 /// An error on a line of the file; line 0 stands for the whole file.

@@ -83,6 +83,9 @@ result<own_table, data_error> read_own_table(std::string name,
   out.bytes = *std::move(bytes);
   out.told = schema_to_tell(own->examples, std::move(name), options.smallest_cell);
   out.remarks = std::move(own->examples.remarks);
+  out.causes = std::move(own->examples.causes);
+  std::erase_if(out.causes,
+                [](const auto& one) { return one.second.cause == run_cause::rows_left_out; });
   out.ends_in_total = own->ends_in_total && !options.verbatim;
   auto summary = out.told.schema.summary.value_or(site_summary{});
   // Where all scales are given, no member tells a number of its own.
@@ -116,6 +119,7 @@ result<data_split, data_error> fit_own_tables(std::vector<own_table> tables, joi
   auto test = std::make_shared<dataset>();
   for (const auto& table : tables) {
     out.remarks.insert(out.remarks.end(), table.remarks.begin(), table.remarks.end());
+    joint.causes.insert(table.causes.begin(), table.causes.end());
   }
   for (auto& table : tables) {
     const auto own = fit_table(std::move(table.bytes), schema, table.options);
@@ -150,6 +154,7 @@ result<data_split, data_error> fit_own_tables(std::vector<own_table> tables, joi
     half->name = tables.size() == 1 ? "table of " + tables.front().told.name
                                     : "tables of " + std::to_string(tables.size()) + " members";
     half->features = schema.inputs.size();
+    if (!tables.empty()) half->shape = tables.front().options.shape;
     half->classes = schema.classes.size();
     half->class_names = schema.classes;
     half->feature_names = schema.inputs;

@@ -19,6 +19,7 @@ struct own_table {
   member_schema told;
   std::vector<std::string> remarks;
   bool ends_in_total = false;  ///< The last row adds up the others and is no example.
+  attributions causes{};       ///< Of the remarks that say how it differs from a dictionary.
 };
 
 /// Reads the table at `options.path` as if there were no other. `name`: of the member, for people.

@@ -53,6 +53,11 @@ std::string_view useless(const table_values& table, std::size_t at) {
   if (column.filled == 0) return "empty";
   if (column.words) {
     const std::size_t words = column.book.words().size();
+    const auto& first = column.first_word;
+    const bool is_date = first.size() >= 10 && first[4] == '-' && first[7] == '-' &&
+                         read_number(first.substr(0, 4), '.');
+    if (is_date && (column.book.full() || words > category_words_max || words * 2 > column.filled))
+      return "dates, of which data.derive can make numbers";
     if (column.book.full() || words > category_words_max) return "more than 100 different words";
     if (words * 2 > column.filled) return "words that hardly repeat";
     return words == 1 ? "the same everywhere" : "";

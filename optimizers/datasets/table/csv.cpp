@@ -26,6 +26,7 @@ struct found_table {
   column_choice choice;
   std::string way;  ///< "',', header".
   std::vector<std::string> remarks;
+  attributions causes;
 };
 
 std::string name_of(char separator) {
@@ -47,10 +48,18 @@ result<found_table, table_fault> read_text(std::string bytes,
   }
   auto choice = choose_columns(how->names, options);
   if (!choice) return failure{choice.error()};
+  if (!options.derive.empty() && options.label.empty()) {
+    return failure{table_fault{0,
+                               "data.label, since data.derive adds columns after the last",
+                               "none",
+                               {run_cause::bad_setting}}};
+  }
+  for (const auto& name : decoded->categories)
+    choice->columns[*find_column(how->names, name)].type = starling::dataset::column::use::text;
   auto values = read_values(decoded->text, *how, *choice);
   if (!values) return failure{values.error()};
   if (values->rows == 0) return failure{table_fault{0, "at least one row", "none"}};
-  if (values->rows == 1 && !decoded->names.empty()) {
+  if (values->rows == 1 && !decoded->names.empty() && !decoded->is_typed) {
     return failure{table_fault{0,
                                "a JSON object for each row, as pandas writes with orient='records'",
                                "a single object"}};
@@ -62,7 +71,7 @@ result<found_table, table_fault> read_text(std::string bytes,
   if (how->header_rows > 1) way += " of " + std::to_string(how->header_rows) + " rows";
   decoded->remarks.insert(decoded->remarks.end(), how->remarks.begin(), how->remarks.end());
   return found_table{*std::move(values), *std::move(choice), std::move(way),
-                     std::move(decoded->remarks)};
+                     std::move(decoded->remarks), std::move(decoded->causes)};
 }
 
 data_error error_in(const starling::dataset::csv& options, const table_fault& fault) {
@@ -102,6 +111,7 @@ result<site_table, data_error> read_table_part(std::string bytes,
   std::ranges::move(table->remarks, std::back_inserter(roles->remarks));
   std::ranges::move(merged, std::back_inserter(roles->remarks));
   roles->remarks.insert(roles->remarks.begin(), summary(*table, *roles, options, *out->train));
+  out->causes.merge(table->causes);
   out->remarks.insert(out->remarks.begin(), roles->remarks.begin(), roles->remarks.end());
   return site_table{*std::move(out), std::move(roles->constants), !table->choice.label,
                     has_total_row(table->values, *roles, options)};

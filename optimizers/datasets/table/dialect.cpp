@@ -9,11 +9,13 @@
 
 #include "optimizers/core/data/text_encoding.hpp"
 #include "optimizers/core/data/typed_number.hpp"
+#include "optimizers/datasets/dictionary/mapping.hpp"
 #include "optimizers/datasets/formats/json_lines.hpp"
 #include "optimizers/datasets/formats/xlsx.hpp"
 #include "optimizers/datasets/sources/table_sources.hpp"
 #include "optimizers/datasets/table/left_out_rows.hpp"
 #include "optimizers/datasets/table/separator.hpp"
+#include "optimizers/registry.hpp"
 
 namespace starling::optimizers {
 namespace {
@@ -221,20 +223,28 @@ result<table_text, table_fault> text_of_converted(result<converted_table, data_e
   if (options.decimal == '\0' && has_points) options.decimal = '.';
   return table_text{std::move(converted->text),  std::move(encoding),
                     std::move(options),          std::move(converted->format),
-                    std::move(converted->names), std::move(converted->remarks),
-                    std::move(converted->codes)};
+                    std::move(converted->names), std::move(converted->remarks)};
 }
 
 }  // namespace
 
 result<table_text, table_fault> open_table(std::string bytes,
                                            const starling::dataset::csv& options) {
+  if (options.variables.empty() && options.derive.empty() && mapping_file_of(options).empty())
+    return open_stored_table(std::move(bytes), options);
+  return modules().prepare_table({std::move(bytes), "", options}, nullptr);
+}
+
+result<table_text, table_fault> open_stored_table(std::string bytes,
+                                                  const starling::dataset::csv& options) {
   const conversion_options limits{table_bytes_max, table_columns_max,
                                   options.decimal == ',' ? ',' : '.'};
-  if (auto converted = convert_by_library(bytes, options.path)) {
+  if (auto converted = convert_by_library(bytes, options.path, options.encoding)) {
     auto typed = options;
     typed.decimal = '.';
-    return text_of_converted(*std::move(converted), "utf-8", typed);
+    auto out = text_of_converted(*std::move(converted), "utf-8", typed);
+    if (out) out->is_typed = true;
+    return out;
   }
   if (is_workbook(bytes)) {
     auto out =
@@ -264,6 +274,7 @@ result<table_dialect, table_fault> dialect_of(const table_text& table,
   if (table.names.empty()) return find_dialect(table.text, options);
   table_dialect out;
   out.decimal = table.options.decimal;
+  out.may_have_total = !table.is_typed;
   for (const auto& name : table.names) out.names.push_back(one_spelling(name));
   return out;
 }

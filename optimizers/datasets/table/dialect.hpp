@@ -23,6 +23,7 @@ struct table_dialect {
   std::size_t rows_end = std::string_view::npos;  ///< The offset of a footer.
   std::vector<std::string> units{};    ///< By column: what the other rows of the header say.
   std::vector<std::string> remarks{};  ///< On the lines that are not data.
+  bool may_have_total = true;
 };
 
 /// Finds out what `options` do not say, from the first rows; the decimal sign from as many as it
@@ -40,12 +41,17 @@ struct table_text {
   std::string format{};              ///< Empty where the file is delimited text itself.
   std::vector<std::string> names{};  ///< Of the columns, where the format keeps them apart.
   std::vector<std::string> remarks{};
-  label_codes codes{};
+  bool is_typed = false;                  ///< Its source has no totals, titles or footers.
+  std::vector<std::string> categories{};  ///< The columns that a dictionary declares as such.
+  attributions causes{};                  ///< Of `remarks`.
 };
 
 /// Recognises the format by the bytes, never by the name of the file.
 ///
 /// Errors: as of `decode_text`, `convert_json_lines` and `convert_xlsx`.
+messages::result<table_text, table_fault> open_stored_table(std::string bytes,
+                                                            const starling::dataset::csv& options);
+/// The same with its mapping, its dictionary and its derived columns, if it has any.
 messages::result<table_text, table_fault> open_table(std::string bytes,
                                                      const starling::dataset::csv& options);
 

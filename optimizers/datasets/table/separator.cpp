@@ -53,6 +53,23 @@ std::optional<fit> try_separator(std::string_view text, table_place from, char s
   return fit{separator, static_cast<double>(numbers) / all, static_cast<double>(measured) / all};
 }
 
+/// Whether each line has the same number of tabs, and no field between them has several numbers.
+bool is_parted_by_tabs(std::string_view text, table_place from) {
+  const auto sample = look_at(text, '\t', from);
+  const auto has_numbers = [](const std::string& field) {
+    const auto blank = field.find(' ');
+    return blank != field.npos && !is_number(field) && is_number(field.substr(0, blank)) &&
+           is_number(field.substr(field.rfind(' ') + 1));
+  };
+  return sample.width > 1 && std::ranges::all_of(sample.records, [&](const auto& record) {
+           const bool lacks_index_name =
+               &record == sample.records.data() && record.fields.size() + 1 == sample.width;
+           return (record.fields.size() == sample.width || record.fields.size() == 1 ||
+                   lacks_index_name) &&
+                  std::ranges::none_of(record.fields, has_numbers);
+         });
+}
+
 }  // namespace
 
 std::size_t table_sample::record::filled() const {
@@ -88,7 +105,8 @@ messages::result<char, table_fault> find_separator(std::string_view text, table_
   };
   std::ranges::stable_sort(fits, better);
   if (const auto blanks = try_separator(text, from, ' ');
-      blanks && (fits.empty() || blanks->numbers > fits[0].numbers)) {
+      blanks &&
+      (fits.empty() || (blanks->numbers > fits[0].numbers && !is_parted_by_tabs(text, from)))) {
     return ' ';
   }
   if (fits.empty()) return ',';

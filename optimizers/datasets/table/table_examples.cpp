@@ -313,7 +313,7 @@ bool has_total_row(const table_values& table, const column_roles& roles,
                    const starling::dataset::csv& options) {
   const bool as_stored =
       std::ranges::any_of(options.columns, [](const auto& c) { return c.name == "*"; });
-  return !as_stored && ends_in_total(table, roles);
+  return !as_stored && table.may_have_total && ends_in_total(table, roles);
 }
 
 result<data_split, data_error> make_examples(const table_values& table, const column_roles& roles,
@@ -338,6 +338,7 @@ result<data_split, data_error> make_examples(const table_values& table, const co
   like.feature_names = names_of(table, all);
   like.target_name = table.columns[roles.label].name;
   like.features = like.feature_names.size();
+  like.shape = options.shape;
   std::vector<float> places;
   if (!options.regression) {
     places = classify(table, roles, labelled, like.class_names);

@@ -43,6 +43,7 @@ class value_reader {
  public:
   value_reader(std::string_view text, const table_dialect& how, const column_choice& choice)
       : text_(text.substr(0, how.rows_end)), ascii_(is_ascii(text)), how_(how) {
+    out_.may_have_total = how.may_have_total;
     for (std::size_t i = 0; i < how.names.size(); ++i) {
       const auto& said = choice.columns[i];
       if (!said.read) continue;

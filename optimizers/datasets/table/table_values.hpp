@@ -37,6 +37,7 @@ struct table_values {
   /// Shape: rows × columns, one row after the other; a missing cell is NaN.
   std::vector<float> cells;
   std::vector<std::uint64_t> lines{};  ///< Of each row in the file.
+  bool may_have_total = true;
 
   [[nodiscard]] float at(std::size_t row, std::size_t column) const {
     return cells[row * columns.size() + column];

@@ -197,6 +197,11 @@ void read_table_format(notes_reader& read, starling::dataset::csv& out) {
   }
   read.text("table_encoding", out.encoding);
   read.text("table_sheet", out.sheet);
+  std::vector<std::string> derived;
+  read.words("table_derive", derived);
+  if (derived.size() % 2 != 0) read.complain("table_derive", "names and expressions, in turn");
+  for (std::size_t i = 0; i + 1 < derived.size(); i += 2)
+    out.derive.push_back({derived[i], derived[i + 1]});
 }
 
 }  // namespace
@@ -233,6 +238,10 @@ model_metadata notes_on_table_format(const starling::dataset::options& data) {
   }
   note("table_encoding", table.encoding);
   note("table_sheet", table.sheet);
+  auto derived = json::array();
+  for (const auto& one : table.derive) derived.insert(derived.end(), {one.name, one.expression});
+  if (!derived.empty())
+    notes["table_derive"] = derived.dump(-1, ' ', true, json::error_handler_t::replace);
   return notes;
 }
 

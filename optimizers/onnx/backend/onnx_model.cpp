@@ -16,11 +16,31 @@ auto in_evaluator(const auto& work) try { return work(); } catch (const std::run
   throw evaluator_error(why.what());
 }
 
+/// skl2onnx gives a classifier's label first, and then its probabilities, perhaps in a map. Puts
+/// the tensor of those first, and returns whether it has yet to become an output of the graph.
+bool put_probabilities_first(onnx_file& file) {
+  const bool names_classes = std::ranges::any_of(file.nodes, [](const auto& node) {
+    return node.domain == "ai.onnx.ml" &&
+           (node.operation.ends_with("Classifier") || node.operation == "ZipMap");
+  });
+  if (!names_classes || file.outputs.size() != 2 || !file.outputs[0].ends_with("label"))
+    return false;
+  std::swap(file.outputs[0], file.outputs[1]);
+  for (const auto& node : file.nodes) {
+    if (node.operation != "ZipMap" || node.outputs[0] != file.outputs[0] || node.inputs.empty())
+      continue;
+    file.outputs[0] = node.inputs[0];
+    return true;
+  }
+  return false;
+}
+
 onnx_model on_onnx_runtime(onnx_file file, const std::filesystem::path& path) {
   file.constants.clear();
   if (std::ranges::any_of(file.nodes, [](const auto& node) { return node.outputs.empty(); }))
     throw std::runtime_error("an operator has no output");
-  auto run = open_with_onnx_runtime(path, file);
+  const bool adds_output = put_probabilities_first(file);
+  auto run = open_with_onnx_runtime(path, file, adds_output);
   return {std::make_shared<const onnx_file>(std::move(file)), std::move(run)};
 }
 

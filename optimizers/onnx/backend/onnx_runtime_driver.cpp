@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <memory>
+#include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/core/machine/shared_library_driver.hpp"
 #include "optimizers/onnx/operators/operation.hpp"
 
@@ -18,6 +19,7 @@ enum class ort : std::uint8_t {
   create_environment = 3,
   disable_telemetry = 6,
   create_session = 7,
+  create_session_from_bytes = 8,
   run = 9,
   create_options = 10,
   set_threads = 24,
@@ -146,6 +148,18 @@ onnx_tensor from_onnx_runtime(const onnx_runtime& api, void* value, const std::s
   return out;
 }
 
+/// Protobuf merges a second graph into the first, so one that is appended can add an output.
+std::string with_output(const std::filesystem::path& model, const std::string& name) {
+  constexpr char name_field = 0x0a, output_field = 0x62, graph_field = 0x3a;
+  const auto bytes = read_whole(model);
+  if (!bytes) throw std::runtime_error(bytes.error());
+  if (name.size() > 120) throw std::runtime_error("the name of its probabilities is too long");
+  auto added = name;
+  for (const char field : {name_field, output_field, graph_field})
+    added.insert(0, {field, static_cast<char>(added.size())});
+  return *bytes + added;
+}
+
 }  // namespace
 
 bool prefers_onnx_runtime() {
@@ -153,12 +167,17 @@ bool prefers_onnx_runtime() {
   return !setting.empty() && setting != "off";
 }
 
-onnx_function open_with_onnx_runtime(const std::filesystem::path& model, const onnx_file& outline) {
+onnx_function open_with_onnx_runtime(const std::filesystem::path& model, const onnx_file& outline,
+                                     bool adds_output) {
   static const onnx_runtime api;
   const auto options = api.make(ort::create_options, ort::release_options);
   api.call(ort::set_threads, options.get(), 1);
-  return [session = api.make(ort::create_session, ort::release_session, api.environment,
-                             model.c_str(), options.get()),
+  const auto bytes = adds_output ? with_output(model, outline.outputs.front()) : "";
+  return [session = adds_output
+                        ? api.make(ort::create_session_from_bytes, ort::release_session,
+                                   api.environment, bytes.data(), bytes.size(), options.get())
+                        : api.make(ort::create_session, ort::release_session, api.environment,
+                                   model.c_str(), options.get()),
           ports = outline.inputs,
           output = outline.outputs.front()](const std::map<std::string, onnx_tensor>& inputs) {
     std::vector<std::shared_ptr<void>> owners;

@@ -15,6 +15,8 @@ bool prefers_onnx_runtime();
 
 /// Loads the library, and the model with the inputs and outputs of `outline`.
 /// Throws: std::runtime_error, which says how to get the library if that is missing.
-onnx_function open_with_onnx_runtime(const std::filesystem::path& model, const onnx_file& outline);
+/// `adds_output`: the outline's first output is none of the file's.
+onnx_function open_with_onnx_runtime(const std::filesystem::path& model, const onnx_file& outline,
+                                     bool adds_output = false);
 
 }  // namespace starling::optimizers

@@ -33,9 +33,10 @@ void copy_with_prefetch(std::span<const Number> from, std::span<Number> to) {
 /// The values of one run.
 class stage_run {
  public:
-  stage_run(const stage_plan& plan, std::size_t count_max)
+  stage_run(const stage_plan& plan, std::size_t count_max, bool with_counts)
       : plan_(plan),
         count_max_(count_max),
+        with_counts_(with_counts),
         given_(plan.names.size()),
         owned_(plan.names.size()),
         blocks_(plan.names.size()) {}
@@ -143,6 +144,7 @@ class stage_run {
         result_.small_cells.emplace(plan_.names[value], *smallest);
         result_.small_cell_positions.emplace(plan_.names[value], sums[i].smallest_position());
       }
+      if (with_counts_) result_.cell_counts.emplace(plan_.names[value], sums[i].counts());
       owned_[value] = std::move(sums[i]).take();
     }
   }
@@ -182,6 +184,7 @@ class stage_run {
 
   const stage_plan& plan_;
   std::size_t count_max_;
+  bool with_counts_;
   std::vector<const onnx_tensor*> given_;  ///< By value: the caller's inputs.
   std::vector<onnx_tensor> owned_;         ///< By value: whole results.
   std::vector<onnx_tensor> blocks_;        ///< By value: the current rows of a pass.
@@ -207,8 +210,9 @@ const std::vector<std::string>& onnx_stage::inputs() const {
   return plan_->input_names;
 }
 
-stage_result onnx_stage::run(const std::map<std::string, const onnx_tensor*>& inputs) const {
-  return stage_run(plan_->order, plan_->count_max).run(inputs);
+stage_result onnx_stage::run(const std::map<std::string, const onnx_tensor*>& inputs,
+                             bool with_counts) const {
+  return stage_run(plan_->order, plan_->count_max, with_counts).run(inputs);
 }
 
 bool is_built_in(const onnx_node& node) {

@@ -43,6 +43,8 @@ struct stage_result {
   /// `count_max` are absent.
   std::map<std::string, std::size_t> small_cells{};
   std::map<std::string, std::size_t> small_cell_positions{};  ///< Of those cells, row-major.
+  /// Of all those sums, if `run` is asked for them: see `row_sum::counts`.
+  std::map<std::string, std::vector<double>> cell_counts{};
 };
 
 /// Evaluates a list of pure nodes. Chains of row-wise nodes and the sums that end them run on
@@ -67,7 +69,8 @@ class onnx_stage {
   ///
   /// Throws: std::runtime_error, with the node's output name, where inputs are missing or do not
   ///         fit. The text may depend on rows: show it at the site and never send it.
-  [[nodiscard]] stage_result run(const std::map<std::string, const onnx_tensor*>& inputs) const;
+  [[nodiscard]] stage_result run(const std::map<std::string, const onnx_tensor*>& inputs,
+                                 bool with_counts = false) const;
 
  private:
   struct plan;

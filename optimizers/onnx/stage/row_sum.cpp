@@ -91,6 +91,17 @@ std::optional<std::size_t> row_sum::smallest_cell() const {
   return position == SIZE_MAX ? std::nullopt : std::optional(counts_[position]);
 }
 
+std::vector<double> row_sum::counts() const {
+  const bool is_square = total_.shape.size() == 2 && total_.shape[0] == total_.shape[1];
+  const auto side = skips_pairs_ && is_square ? static_cast<std::size_t>(total_.shape[0]) : 0;
+  std::vector<double> all(counts_.size());
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    const auto count = static_cast<double>(std::min(counts_[i], count_max_));
+    all[i] = side > 0 && i / side != i % side ? -count : count;
+  }
+  return all;
+}
+
 onnx_tensor row_sum::take() && {
   if (mean_of_) {
     const double count = *mean_of_ / static_cast<double>(total_.size());

@@ -29,6 +29,8 @@ class row_sum {
   [[nodiscard]] std::optional<std::size_t> smallest_cell() const;
   /// Where that cell is.
   [[nodiscard]] std::size_t smallest_position() const;
+  /// The count of each cell, up to `count_max`. Negative for one that `pairs` exempts.
+  [[nodiscard]] std::vector<double> counts() const;
   /// The sum, after at least one block.
   [[nodiscard]] onnx_tensor take() &&;
 

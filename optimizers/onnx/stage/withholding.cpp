@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <numeric>
 #include <stdexcept>
 #include <utility>
 
@@ -126,6 +127,28 @@ bool add_complement(const table_line& line, const std::vector<std::size_t>& coun
   return true;
 }
 
+/// Whether a withheld cell follows from the totals of the rows and columns, although each of them
+/// has another withheld cell: it does unless it lies on a cycle of withheld cells.
+bool follows_from_totals(std::size_t cell, std::size_t width, const std::vector<double>& withheld) {
+  const auto height = withheld.size() / width;
+  std::vector<std::size_t> parent(height + width);
+  std::iota(parent.begin(), parent.end(), std::size_t{0});
+  const auto root = [&](std::size_t line) {
+    while (parent[line] != line) line = parent[line] = parent[parent[line]];
+    return line;
+  };
+  for (std::size_t i = 0; i < withheld.size(); ++i) {
+    if (withheld[i] != 0 && i != cell) parent[root(i / width)] = root(height + i % width);
+  }
+  const auto row = cell / width, column = height + cell % width;
+  std::size_t with_row = 0, with_column = 0;
+  for (std::size_t line = 0; line < parent.size(); ++line) {
+    with_row += root(line) == root(row) ? 1 : 0;
+    with_column += root(line) == root(column) ? 1 : 0;
+  }
+  return root(row) != root(column) && with_row > 1 && with_column > 1;
+}
+
 }  // namespace
 
 std::size_t rows_singled_out(std::span<const double> values, std::size_t smallest) {
@@ -174,6 +197,12 @@ std::vector<onnx_tensor> small_cells_operation(const onnx_call& call) {
       grown = add_complement({i * width, width, 1}, counts, k, withheld) || grown;
     for (std::size_t j = 0; j < width; ++j)
       grown = add_complement({j, height, width}, counts, k, withheld) || grown;
+    grown = grown || add_complement({0, counts.size(), 1}, counts, k, withheld);
+  }
+  for (std::size_t i = 0; i < counts.size(); ++i) {
+    if (counts[i] == 0 || counts[i] >= k || !follows_from_totals(i, width, withheld)) continue;
+    std::ranges::transform(counts, withheld.begin(), [](auto rows) { return rows > 0 ? 1 : 0; });
+    break;
   }
   // Empty cells beside a withheld one go too, or the marks would show where the few rows are.
   for (std::size_t first = 0; first < counts.size(); first += width) {

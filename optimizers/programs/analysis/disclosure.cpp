@@ -121,17 +121,20 @@ void add_data_calls(const std::vector<node>& part, disclosure& leaves) {
   if (precision > 0) leaves.noise = 1 / std::sqrt(precision);
 }
 
-std::int64_t widest_cross(const std::vector<node>& part, const type_table& types,
-                          const std::set<std::string>& sums) {
-  std::int64_t widest = 0;
+void add_parameters(const std::vector<node>& part, const type_table& types, disclosure& leaves) {
+  std::map<std::string, std::int64_t> widths;  // by the result of each Cross
   for_each_node(part, [&](const node& each) {
-    if (!is_starling(each, "Cross") || !sums.contains(each.outputs.front())) return;
-    for (const auto& input : each.inputs) {
-      const auto& shape = types.at(input).shape;
-      widest = std::max(widest, shape.size() == 2 ? shape[1] : 1);
+    for (std::size_t i = 0; is_starling(each, "Cross") && i < each.inputs.size(); ++i) {
+      const auto& shape = types.at(each.inputs[i]).shape;
+      auto& width = widths[each.outputs.front()];
+      width = std::max(width, shape.size() == 2 ? shape[1] : 1);
     }
   });
-  return widest;
+  for (auto& sent : leaves.values) {
+    for (const auto& sum : sent.origin.sums)
+      sent.parameters = std::max(sent.parameters, widths[sum]);
+    leaves.parameters = std::max(leaves.parameters, sent.parameters);
+  }
 }
 
 }  // namespace
@@ -177,7 +180,7 @@ disclosure derive_disclosure(const std::vector<node>& part, const type_table& ty
       const auto& name = each.inputs[i];
       auto origin = grades.provenance_of(name);
       names += origin.columns.size() + origin.components.size() + origin.sums.size() +
-               origin.reads.size();
+               origin.reads.size() + origin.tables.size();
       if (leaves.values.size() == exits_max || names > provenance_names_max)
         throw program_error(fault::malformed, describe(each) + ": a part sends at most " +
                                                   std::to_string(exits_max) + " values, from " +
@@ -188,7 +191,7 @@ disclosure derive_disclosure(const std::vector<node>& part, const type_table& ty
     }
   });
   add_data_calls(part, leaves);
-  leaves.parameters = widest_cross(part, types, leaves.origin().sums);
+  add_parameters(part, types, leaves);
   return leaves;
 }
 

@@ -17,6 +17,7 @@ struct disclosed_value {
   grade level = grade::open;
   double times = 1;  ///< At most: the product of the bounds of its loops.
   provenance origin{};
+  std::int64_t parameters = 0;  ///< As of `disclosure`.
 };
 
 /// All that can leave one part.

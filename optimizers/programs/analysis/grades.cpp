@@ -186,6 +186,7 @@ provenance grade_table::provenance_of(const std::string& value) const {
     const auto kind = role_of(*at.producer);
     const auto& columns = texts_of(*at.producer, "columns");
     for (const auto& column : columns) found.reads.emplace(text_of(*at.producer, "slot"), column);
+    if (kind == role::data) found.tables.insert(text_of(*at.producer, "slot"));
     if (kind != role::data)
       found.components.insert(kind ? text_of(*at.producer, "slot") : at.producer->operation);
     else if (columns.empty() && at.producer->operation != "Design")

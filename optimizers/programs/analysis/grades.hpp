@@ -21,7 +21,8 @@ struct provenance {
   std::set<std::string> components{};  ///< Slots; the operator's name for a clock or an event.
   std::set<std::string> sums{};        ///< The sums over rows, by the names of their results.
   std::set<std::pair<std::string, std::string>> reads{};  ///< Each slot with a column of it.
-  bool withholds = false;  ///< It adapts its cells to the site's rule.
+  bool withholds = false;          ///< It adapts its cells to the site's rule.
+  std::set<std::string> tables{};  ///< The data slots.
 };
 
 /// The grade of every value of an inlined graph. It refers to `nodes`, which must outlive it.

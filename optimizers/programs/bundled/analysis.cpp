@@ -80,34 +80,20 @@ result_table heterogeneity_of(const std::vector<std::string>& terms, const resul
   return table;
 }
 
-}  // namespace
-
-void record_analysis(const bundled_program& program, graph& g, const bundled_options& options) {
-  const cohort_texts cohort(options);
-  const bool by_site = option_flag(options, "by-site");
-  const bool drops_sites =
-      options.contains("byzantine") && option_text(options, "byzantine") != "0";
-  if (by_site && (drops_sites || options.contains("epsilon")))
-    throw std::invalid_argument("--by-site does not work with --byzantine or --epsilon");
-  cohort.record(g.data(complete_rows_slot));
-  if (options.contains("epsilon")) return program.record(g, options);
-  if (!cohort.where.empty()) cohort.record(g.data(all_rows_slot));
-  const auto record = [&] {
-    if (!cohort.where.empty() && !drops_sites)
-      g.output("unfiltered_rows", g.sum("unfiltered_rows", total(g.data("unfiltered").ones())));
-    program.record(g, options);
-  };
-  record();
-  if (by_site) g.at_each_site("site.", record);
-}
-
-void interpret_analysis(const bundled_program& program, const program_outputs& outputs,
-                        program_results& results) {
+void interpret_with_sites(const bundled_program& program, const program_outputs& outputs,
+                          const std::vector<std::string>& absent, program_results& results) {
   program.interpret(outputs, results);
+  for (auto& table : results.tables) {
+    if (table.name != "baseline") continue;
+    std::erase_if(table.rows, [&](const auto& row) {
+      return std::ranges::count(absent, std::get<std::string>(row[0])) > 0;
+    });
+  }
   if (!option_flag(results.options, "by-site") || !results.failure.empty()) return;
   const auto facts = table_of_facts(results).columns;
   for (std::size_t i = 0; i < outputs.sites.size(); ++i) {
     const auto& site = outputs.sites[i];
+    if (std::ranges::count(absent, site) > 0) continue;
     program_results own{results.program, results.options};
     program.interpret(outputs_of_site(outputs, i), own);
     if (!own.failure.empty())
@@ -120,6 +106,55 @@ void interpret_analysis(const bundled_program& program, const program_outputs& o
   if (std::ranges::count(results.tables, "site_coefficients", &result_table::name) > 0)
     results.tables.push_back(heterogeneity_of(results.table("coefficients").texts("name"),
                                               results.table("site_coefficients")));
+}
+
+}  // namespace
+
+void record_analysis(const bundled_program& program, graph& g, const bundled_options& options) {
+  const cohort_texts cohort(options);
+  const bool by_site = option_flag(options, "by-site");
+  const bool drops_sites =
+      options.contains("byzantine") && option_text(options, "byzantine") != "0";
+  if (by_site && (drops_sites || options.contains("epsilon")))
+    throw std::invalid_argument("--by-site does not work with --byzantine or --epsilon");
+  const bool sits_out = option_flag(options, "sit-out");
+  const bool on_total = options.contains("total-cell");
+  if (on_total) option_integer(options, "total-cell", 2, 1'000'000);
+  if ((sits_out || on_total) && (drops_sites || options.contains("epsilon")))
+    throw std::invalid_argument(
+        "--sit-out and --total-cell do not work with --byzantine or --epsilon");
+  if (sits_out && on_total)
+    throw std::invalid_argument("--sit-out does not work with masks, which --total-cell needs");
+  if (!sits_out && options.contains("sit-out-share"))
+    throw std::invalid_argument("--sit-out-share needs --sit-out");
+  if (sits_out) g.mark_analysis(true);
+  cohort.record(g.data(complete_rows_slot));
+  if (options.contains("epsilon")) return program.record(g, options);
+  if (!cohort.where.empty()) cohort.record(g.data(all_rows_slot));
+  const auto record = [&] {
+    if (!cohort.where.empty() && !drops_sites)
+      g.output("unfiltered_rows", g.sum("unfiltered_rows", total(g.data("unfiltered").ones())));
+    program.record(g, options);
+  };
+  if (sits_out && program.record_inexactness != nullptr) {
+    g.only_at_sites(
+        sites_taking_part(g, options, [&] { return program.record_inexactness(g, options); }),
+        record);
+  } else {
+    record();
+  }
+  if (by_site) g.at_each_site("site.", record);
+}
+
+void interpret_analysis(const bundled_program& program, const program_outputs& outputs,
+                        program_results& results) {
+  program_results sites{.options = results.options};
+  const auto absent =
+      program.record == nullptr ? std::vector<std::string>() : report_sites(outputs, sites);
+  results.warnings.insert(results.warnings.end(), sites.warnings.begin(), sites.warnings.end());
+  results.failure = sites.failure;
+  if (results.failure.empty()) interpret_with_sites(program, outputs, absent, results);
+  results.facts.insert(results.facts.end(), sites.facts.begin(), sites.facts.end());
 }
 
 }  // namespace starling::programs

@@ -5,6 +5,7 @@
 #include "optimizers/programs/statistics/cohort_options.hpp"
 #include "optimizers/programs/statistics/model_frame.hpp"
 #include "optimizers/programs/statistics/site_units.hpp"
+#include "optimizers/programs/statistics/sitting_out.hpp"
 
 namespace starling::programs {
 
@@ -17,7 +18,7 @@ void interpret_analysis(const bundled_program& program, const program_outputs& o
 /// Completes the description that `Self` returns.
 template <bundled_program (*Self)()>
 bundled_program analysis_program(bundled_program own) {
-  own.options = with_cohort_options(std::move(own.options));
+  own.options = with_small_site_options(with_cohort_options(std::move(own.options)));
   own.options.push_back({"by-site", "",
                          "Also give each site's own results. The centre then sees them", "",
                          option_description::use::flag});

@@ -24,6 +24,8 @@ struct bundled_program {
   void (*interpret)(const program_outputs& outputs, program_results& results);
   /// Null unless it can be an analysis of a study.
   void (*record)(graph& g, const bundled_options& options) = nullptr;
+  /// Null unless sites may withhold or merge cells of its tables. Returns their `inexactness`.
+  value (*record_inexactness)(graph& g, const bundled_options& options) = nullptr;
 };
 
 bundled_program summary_program();

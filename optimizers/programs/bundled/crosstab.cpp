@@ -27,6 +27,19 @@ struct crosstab_layout {
   }
 };
 
+value cell_of_row(const table_slot& table, const crosstab_layout& layout) {
+  const auto row = table.category(layout.columns[0], layout.down);
+  const auto column = table.category(layout.columns[1], layout.across);
+  return row * static_cast<double>(layout.across.size()) + column;
+}
+
+value record_crosstab_inexactness(graph& g, const bundled_options& options) {
+  const crosstab_layout layout(options);
+  const auto withheld = total(small_cells(cell_of_row(g.data(complete_rows_slot), layout),
+                                          std::ssize(layout.down), std::ssize(layout.across)));
+  return inexactness(withheld, withheld);
+}
+
 void record_crosstab(graph& g, const bundled_options& options) {
   const crosstab_layout layout(options);
   if (wants_privacy(options))
@@ -35,9 +48,7 @@ void record_crosstab(graph& g, const bundled_options& options) {
         private_sums(options, 1, layout.columns[0], layout.levels).histogram(g, layout.columns[1]));
   const auto table = g.data(complete_rows_slot);
   count_rows(g, sum_of_all_sites(g));
-  const auto row = table.category(layout.columns[0], layout.down);
-  const auto column = table.category(layout.columns[1], layout.across);
-  const auto cell = row * static_cast<double>(layout.across.size()) + column;
+  const auto cell = cell_of_row(table, layout);
   const auto cells = std::ssize(layout.down) * std::ssize(layout.across);
   const auto withheld =
       reshape(small_cells(cell, std::ssize(layout.down), std::ssize(layout.across)), {cells});
@@ -109,7 +120,8 @@ bundled_program crosstab_program() {
        {columns_option(), levels_option(), epsilon_option(), delta_option()},
        nullptr,
        interpret_crosstab,
-       record_crosstab});
+       record_crosstab,
+       record_crosstab_inexactness});
 }
 
 }  // namespace starling::programs

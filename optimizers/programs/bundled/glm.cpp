@@ -105,6 +105,26 @@ model_estimate fit_negative_binomial(glm_rows& rows, const bundled_options& opti
           solve(pooled("information", rows.information(mu)), identity_matrix(g, p))};
 }
 
+/// Starts from the overall risk, since other starts can give a row a risk above 1. As in R, the
+/// standard errors are those of the expected information.
+model_estimate fit_log_binomial(const glm_rows& rows, const bundled_options& options,
+                                const value& magnitudes, const site_total& pooled) {
+  auto& g = magnitudes.owner();
+  const auto identity = identity_matrix(g, magnitudes.shape()[0]);
+  const auto risk = pooled("events", total(rows.y)) /
+                    maximum(pooled("trials", total(g.data(complete_rows_slot).ones())), 1);
+  const auto start = pick(identity, 0, 0) * log(maximum(risk, 1e-9));
+  const auto fit = maximise_likelihood(options, start, magnitudes, false, [&](const value& trial) {
+    const auto beta = g.broadcast(trial);
+    const auto own = rows.derivatives(beta);
+    return likelihood_derivatives{pooled("gradient", own.gradient),
+                                  pooled("hessian", own.information),
+                                  pooled("deviance", rows.deviance(rows.predictor(beta))) / -2};
+  });
+  const auto mu = rows.mean(rows.predictor(g.broadcast(fit.beta)));
+  return {fit.beta, solve(pooled("information", rows.information(mu)), identity)};
+}
+
 void record_glm_fit(const glm_rows& rows, const model_terms& terms, const value& eta,
                     const site_total& pooled) {
   auto& g = eta.owner();
@@ -159,7 +179,8 @@ void record_glm(graph& g, const bundled_options& options) {
   const auto start = matmul(identity + into_intercept, glm_solution(first));
   const auto magnitudes = squares - shift * sums;
   auto fit =
-      terms.family == model_family::negative_binomial
+      terms.has_log_link ? fit_log_binomial(rows, options, magnitudes, pooled)
+      : terms.family == model_family::negative_binomial
           ? fit_negative_binomial(rows, options, start, magnitudes, pooled)
           : maximise_likelihood(options, start, magnitudes, terms.family == model_family::gaussian,
                                 [&](const value& trial) {
@@ -251,7 +272,14 @@ void interpret_glm(const program_outputs& outputs, program_results& results) {
                               terms.family == model_family::binomial ? "odds_ratio" : "rate_ratio"};
   if (terms.family == model_family::gaussian)
     scale = {wants_robust_errors(results.options) ? 1 : deviance / degrees, degrees};
-  if (!report_coefficients(terms, scale, outputs, results)) return;
+  if (terms.has_log_link) scale.ratio = "risk_ratio";
+  if (!report_coefficients(terms, scale, outputs, results)) {
+    if (terms.has_log_link)
+      results.failure +=
+          ". With the log link a risk may have reached 1; --family poisson --robust has no such "
+          "limit";
+    return;
+  }
   results.facts.emplace_back("deviance", deviance);
   results.facts.emplace_back("residual_degrees", degrees);
   report_glm_fit(terms, outputs, results);
@@ -266,7 +294,8 @@ bundled_program glm_program() {
        with_regression_options(
            {formula_option(),
             {"family", "NAME",
-             "`gaussian` (linear), `binomial` (logistic), `poisson` or `negative_binomial`",
+             "`gaussian` (linear), `binomial` (logistic), `binomial(link=log)`, `poisson` or "
+             "`negative_binomial`",
              "gaussian"},
             levels_option(),
             iterations_option(),

@@ -55,13 +55,19 @@ value agreed_time_step(const value& time, const value& rows, double points) {
   return -floor(-least / decade) * decade;
 }
 
-void record_kaplan_meier(graph& g, const bundled_options& options) {
-  const survival_layout layout(options);
-  model_frame frame(g, layout.terms);
-  const auto rows = maximum(frame.count(sum_of_all_sites(g), false), 1);
+/// A site's rows on the grid.
+struct binned_times {
+  value point;
+  value series;  ///< As for `read_series`; negative where the group is withheld.
+  value ones;
+  value withheld;
+  merged_bins bins;
+};
+
+binned_times bin_times(const survival_layout& layout, const bundled_options& options,
+                       model_frame& frame, value time, const value& rows) {
+  auto& g = time.owner();
   const auto points = static_cast<double>(layout.grid.size());
-  auto time = frame.response();
-  record_unit_check(unsqueeze(time, 1));
   if (!options.contains("grid")) {
     const auto step = agreed_time_step(time, rows, points);
     g.output("step", step);
@@ -75,7 +81,27 @@ void record_kaplan_meier(graph& g, const bundled_options& options) {
   // A group's rows may be known, so its events and its censored rows are withheld together.
   const auto withheld = max(reshape(small_groups(ones, series, 2 * groups), {groups, 2}), {1});
   series = where(gather(withheld, series / 2) > 0, -1, series);
-  const merged_bins bins(minimum(point, points - 1), std::ssize(layout.grid), series, 2 * groups);
+  return {point, series, ones, withheld,
+          merged_bins(minimum(point, points - 1), std::ssize(layout.grid), series, 2 * groups)};
+}
+
+value record_kaplan_meier_inexactness(graph& g, const bundled_options& options) {
+  const survival_layout layout(options);
+  model_frame frame(g, layout.terms);
+  const auto rows = maximum(g.sum("all_rows", total(g.data(complete_rows_slot).ones())), 1);
+  const auto own = bin_times(layout, options, frame, frame.response(), rows);
+  return inexactness(total(own.withheld), own.bins.merged_rows());
+}
+
+void record_kaplan_meier(graph& g, const bundled_options& options) {
+  const survival_layout layout(options);
+  model_frame frame(g, layout.terms);
+  const auto rows = maximum(frame.count(sum_of_all_sites(g), false), 1);
+  const auto points = static_cast<double>(layout.grid.size());
+  const auto time = frame.response();
+  record_unit_check(unsqueeze(time, 1));
+  const auto [point, series, ones, withheld, bins] = bin_times(layout, options, frame, time, rows);
+  const auto groups = std::ssize(layout.groups);
   const auto output = [&](const char* name, const value& own) { g.output(name, g.sum(name, own)); };
   output("left_at_least", bins.cumulative(ones, bins.last));
   output("left_at_most", bins.cumulative(ones, bins.first));
@@ -238,7 +264,8 @@ bundled_program kaplan_meier_program() {
         levels_option()},
        nullptr,
        interpret_kaplan_meier,
-       record_kaplan_meier});
+       record_kaplan_meier,
+       record_kaplan_meier_inexactness});
 }
 
 }  // namespace starling::programs

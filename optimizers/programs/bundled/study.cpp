@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "optimizers/datasets/dictionary/dictionary.hpp"
 #include "optimizers/programs/bundled/analysis.hpp"
 
 namespace starling::programs {
@@ -23,6 +24,25 @@ void within_analysis(const std::string& name, const Work& work) {
   }
 }
 
+std::string as_items(const std::vector<std::string>& texts) {
+  std::string items;
+  for (const auto& text : texts) {
+    if (text.find('"') != text.npos)
+      throw std::invalid_argument("variables: a level or a code cannot have a double quote");
+    items.append(items.empty() ? "" : ",") += text.find(',') == text.npos ? text : '"' + text + '"';
+  }
+  return items;
+}
+
+/// The levels and the missing-value codes of the study's variables.
+void add_dictionary(const bundled_options& study, bundled_options& to) {
+  for (const auto& one : optimizers::parse_dictionary(option_text(study, "variables"))) {
+    if (!one.missing.empty())
+      to["missing"].push_back('`' + one.name + "`=" + as_items(one.missing));
+    if (!one.levels.empty()) to[study_levels].push_back(one.name + '=' + as_items(one.levels));
+  }
+}
+
 void complete_analysis(study_analysis& one, std::span<const study_analysis> earlier,
                        const bundled_options& study) {
   const auto& program = find_bundled(one.own.name);
@@ -40,7 +60,15 @@ void complete_analysis(study_analysis& one, std::span<const study_analysis> earl
     const auto shared = option_values(study, name);
     one.options[name].insert(one.options[name].begin(), shared.begin(), shared.end());
   }
+  if (one.options.contains("total-cell"))
+    throw std::invalid_argument("total_cell is a key of the whole study");
+  for (const auto* name : {"sit-out", "sit-out-share", "total-cell"}) {
+    const bool has_chosen =
+        one.own.options.contains("sit-out") && !option_flag(one.own.options, "sit-out");
+    if (study.contains(name) && !has_chosen) one.options.emplace(name, study.at(name));
+  }
   one.options[study_levels] = option_values(study, "levels");
+  add_dictionary(study, one.options);
   one.options = complete_options(program.options, one.options);
 }
 
@@ -71,7 +99,10 @@ std::vector<study_analysis> analyses_of(const bundled_options& options) {
 program_file build_study(const bundled_options& options) {
   return compile_for_tables(module("study", [&](graph& g) {
     for (const auto& one : analyses_of(options)) {
-      const auto record = [&] { record_analysis(find_bundled(one.own.name), g, one.options); };
+      const auto record = [&] {
+        g.mark_analysis(false);
+        record_analysis(find_bundled(one.own.name), g, one.options);
+      };
       within_analysis(one.name, [&] { g.with_prefix(one.name + '.', record); });
     }
   }));
@@ -99,10 +130,11 @@ void interpret_study(const program_outputs& outputs, program_results& results) {
 bundled_program study_program() {
   constexpr auto repeated = option_description::use::repeated;
   return {"study", "Several analyses under one approval, usually from a study file (`.yaml`)",
-          with_cohort_options(
+          with_small_site_options(with_cohort_options(
               {{"analysis", "NAME=PROGRAM", "An analysis", "", repeated},
                {"option", "NAME.OPTION=VALUE", "An option of an analysis", "", repeated},
-               levels_option()}),
+               {"variables", "MAP", "The data dictionary, in JSON"},
+               levels_option()})),
           build_study, interpret_study};
 }
 

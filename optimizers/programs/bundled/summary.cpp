@@ -24,10 +24,23 @@ class summary_recorder {
         groups_(std::ssize(layout.groups)),
         ones_(table_.ones()) {}
 
+  /// Above 0 if the site would withhold a count or a mean.
+  [[nodiscard]] value withheld_cells() const {
+    const auto group = group_of_row();
+    auto count = total(small_groups(ones_, group, groups_));
+    if (!layout_.numeric.empty())
+      count = count + total(small_groups(numeric_columns(), group, groups_));
+    for (const auto& column : layout_.columns) {
+      if (!layout_.levels.contains(column)) continue;
+      count = count + total(small_cells(cell_of_row(column, group), groups_,
+                                        std::ssize(layout_.levels.at(column))));
+    }
+    return count;
+  }
+
   void record() {
     auto& g = graph_;
-    const auto group = layout_.by.empty() ? cast(ones_, element::int64) * 0
-                                          : table_.category(layout_.by, layout_.groups, keep);
+    const auto group = group_of_row();
     const auto withheld = small_groups(ones_, group, groups_);
     group_ = released_groups(group, withheld);
     withheld_groups_ = unsqueeze(withheld, 1);
@@ -43,7 +56,7 @@ class summary_recorder {
     }
     if (!lower_.empty())
       g.output("quartiles", record_quartiles(concat(lower_, 1), concat(upper_, 1), group_,
-                                             concat(ranked_counts_, 1)));
+                                             concat(ranked_counts_, 1), layout_.percentiles));
     if (layout_.bins == 0) return;
     const auto least = g.sum("histograms_min", concat(least_, 1));
     const auto most = g.sum("histograms_max", concat(most_, 1) + withheld_groups_ * withheld_count);
@@ -55,12 +68,27 @@ class summary_recorder {
  private:
   static constexpr auto keep = table_slot::missing::keep;
 
-  void record_moments() {
-    auto& g = graph_;
+  [[nodiscard]] value group_of_row() const {
+    return layout_.by.empty() ? cast(ones_, element::int64) * 0
+                              : table_.category(layout_.by, layout_.groups, keep);
+  }
+
+  [[nodiscard]] value numeric_columns() const {
     values columns;
     for (const auto& name : layout_.numeric)
       columns.push_back(unsqueeze(table_.column(name, keep), 1));
-    const auto all = concat(columns, 1);
+    return concat(columns, 1);
+  }
+
+  [[nodiscard]] value cell_of_row(const std::string& column, const value& group) const {
+    const auto& levels = layout_.levels.at(column);
+    const auto level = table_.category(column, levels, keep);
+    return where(level < 0, -1, group * static_cast<double>(levels.size()) + level);
+  }
+
+  void record_moments() {
+    auto& g = graph_;
+    const auto all = numeric_columns();
     const auto own = maximum(group_, 0);
     withheld_ = small_groups(all, group_, groups_);
     x_ = where((gather(withheld_, own) > 0) | (group_ < 0), std::nan(""), all);
@@ -81,8 +109,7 @@ class summary_recorder {
 
   void add_categories(const std::string& column) {
     const auto width = std::ssize(layout_.levels.at(column));
-    const auto level = table_.category(column, layout_.levels.at(column), keep);
-    const auto cell = where(level < 0, -1, group_ * static_cast<double>(width) + level);
+    const auto cell = cell_of_row(column, group_);
     const auto withheld = small_cells(cell, groups_, width);
     const auto released = released_groups(cell, reshape(withheld, {groups_ * width}));
     least_.push_back(reshape(sum_by(ones_, released, groups_ * width), {groups_, width}));
@@ -161,6 +188,12 @@ void record_summary(graph& g, const bundled_options& options) {
   summary_recorder(g, layout).record();
 }
 
+value record_summary_inexactness(graph& g, const bundled_options& options) {
+  const summary_layout layout(options);
+  const auto withheld = summary_recorder(g, layout).withheld_cells();
+  return inexactness(withheld, withheld);
+}
+
 }  // namespace
 
 bundled_program summary_program() {
@@ -175,13 +208,15 @@ bundled_program summary_program() {
         {"quartiles", "",
          "Find the quartiles of all numeric columns, not only of those with `--breaks`", "",
          use::flag},
+        {"percentiles", "GRID", "Also find these percentiles of all numeric columns, as in `5,95`"},
         epsilon_option(),
         delta_option(),
         {"bounds", "COLUMN=LOW,HIGH",
          "With `--epsilon`: the range to which values are cut for a mean", "", use::repeated}},
        nullptr,
        interpret_summary,
-       record_summary});
+       record_summary,
+       record_summary_inexactness});
 }
 
 }  // namespace starling::programs

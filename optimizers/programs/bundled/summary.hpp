@@ -17,6 +17,7 @@ struct summary_layout {
   std::map<std::string, std::size_t> first_bin;  ///< Of each column that has bins, within a group.
   std::size_t bins = 0;
   std::vector<std::string> ranked;  ///< The columns that get quartiles from a search.
+  std::vector<double> percentiles;  ///< Which that search finds besides.
   std::map<std::string, std::string> bounds;
 
   explicit summary_layout(const bundled_options& options)
@@ -33,8 +34,16 @@ struct summary_layout {
     }
     breaks = option_breaks(options, numeric);
     bounds = option_by_column(options, "bounds", numeric);
+    if (options.contains("percentiles")) {
+      percentiles = parse_grid("percentiles", option_text(options, "percentiles"));
+      if (percentiles.size() > 20 || percentiles.front() <= 0 || percentiles.back() >= 100 ||
+          wants_privacy(options))
+        throw std::invalid_argument(
+            "--percentiles: expected at most 20 numbers between 0 and 100, and no --epsilon");
+    }
     for (const auto& column : numeric) {
-      if (!wants_privacy(options) && (breaks.contains(column) || option_flag(options, "quartiles")))
+      if (!wants_privacy(options) &&
+          (breaks.contains(column) || option_flag(options, "quartiles") || !percentiles.empty()))
         ranked.push_back(column);
     }
     for (const auto& column : columns) {

@@ -94,6 +94,8 @@ class summary_tables {
                        {"column", "group", "count", "missing", "mean", "standard_deviation"}};
   result_table histogram{"histogram",
                          {"column", "group", "bin", "count", "count_min", "count_max"}};
+  result_table percentiles{"percentiles",
+                           {"column", "group", "percent", "value", "value_min", "value_max"}};
   result_table paper{"table_one", {"characteristic"}};
   std::set<std::string> withheld;
 
@@ -147,11 +149,12 @@ class summary_tables {
     if (!outputs_.has("quartiles"))
       return histogram_quantile(layout_.breaks.at(column), counts_of(column),
                                 static_cast<double>(which + 1) / 4);
+    const auto found = 3 + layout_.percentiles.size();
     const auto bound = [&](std::size_t part) {
       return without_rounding_error(
-          of_group("quartiles", 6 * ranked.size())[part * ranked.size() + at]);
+          of_group("quartiles", 2 * found * ranked.size())[part * ranked.size() + at]);
     };
-    return {(bound(which) + bound(which + 3)) / 2, bound(which), bound(which + 3)};
+    return {(bound(which) + bound(which + found)) / 2, bound(which), bound(which + found)};
   }
 
   void add(const std::string& column) {
@@ -184,6 +187,11 @@ class summary_tables {
       }
       write(column + ", median (quartiles)",
             texts.empty() ? absent : texts[1] + " (" + texts[0] + "; " + texts[2] + ')');
+    }
+    for (std::size_t i = 0; i < layout_.percentiles.size() && at < numeric.size(); ++i) {
+      const auto found = n > 0 ? quartile(column, 3 + i) : bounded_number{NAN, NAN, NAN};
+      percentiles.rows.push_back(
+          {column, layout_.groups[group_], layout_.percentiles[i], found[0], found[1], found[2]});
     }
     row.resize(summary.columns.size(), std::nan(""));
     summary.rows.push_back(row);
@@ -220,6 +228,7 @@ void interpret_summary(const program_outputs& outputs, program_results& results)
                                "', and those that would reveal them");
   results.tables = {tables.summary};
   if (layout.bins > 0) results.tables.push_back(tables.histogram);
+  if (!layout.percentiles.empty()) results.tables.push_back(tables.percentiles);
   if (layout.groups.size() == 2 && !layout.numeric.empty() && !is_private)
     results.tables.push_back(welch_tests(layout, tables.summary));
   results.tables.push_back(tables.paper);

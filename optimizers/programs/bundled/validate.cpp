@@ -23,6 +23,8 @@ model_terms validated_terms(const bundled_options& options) {
   if (!terms.formula.failures.empty() || !terms.formula.start.empty())
     throw std::invalid_argument(
         "a validation needs one outcome for each row: no cbind() or start times");
+  if (terms.has_log_link)
+    throw std::invalid_argument("a validation needs the logit link, with which it recalibrates");
   return terms;
 }
 
@@ -88,6 +90,18 @@ void record_recalibration(const bundled_options& options, const value& magnitude
                                   g.sum("hessian", own.information),
                                   g.sum("log_likelihood", *own.log_likelihood)};
   }).output();
+}
+
+value record_validate_inexactness(graph& g, const bundled_options& options) {
+  const auto terms = validated_terms(options);
+  model_frame frame(g, terms);
+  const glm_rows rows(frame, terms);
+  if (terms.family != model_family::binomial) return total(g.data(complete_rows_slot).ones()) * 0;
+  const auto risk = rows.mean(rows.predictor(validated_coefficients(g, terms, options)));
+  const auto edges = risk_edges(options);
+  const merged_bins bins(count_edges(risk, edges, true), std::ssize(edges) + 1,
+                         cast(rows.y, element::int64), 2);
+  return inexactness(g.scalar(0), bins.merged_rows());
 }
 
 void record_validate(graph& g, const bundled_options& options) {
@@ -228,7 +242,8 @@ bundled_program validate_program() {
         tolerance_option()},
        nullptr,
        interpret_validate,
-       record_validate});
+       record_validate,
+       record_validate_inexactness});
 }
 
 }  // namespace starling::programs

@@ -2,6 +2,7 @@
 
 #include <utility>
 #include "optimizers/programs/graph/setting_note.hpp"
+#include "optimizers/programs/recorder/operators.hpp"
 #include "optimizers/programs/recorder/recording.hpp"
 
 namespace starling::programs {
@@ -89,7 +90,8 @@ value graph::broadcast(const value& from, line at) {
 
 value graph::sum(const std::string& name, const value& from, line at) {
   if (state_->at_each_site) return from;
-  return record(starling_domain, "Sum", {from},
+  const auto own = state_->takes_part ? where(*state_->takes_part, from, 0) : from;
+  return record(starling_domain, "Sum", {own},
                 {{"name", text_attribute(state_->name_prefix + name)}}, 1, at)[0];
 }
 
@@ -135,6 +137,23 @@ void graph::with_prefix(const std::string& prefix, const std::function<void()>& 
   records();
   for (auto* names : {&state_->slot_prefix, &state_->name_prefix})
     names->resize(names->size() - prefix.size());
+}
+
+void graph::with_name_prefix(const std::string& prefix, const std::function<void()>& records) {
+  state_->name_prefix += prefix;
+  records();
+  state_->name_prefix.resize(state_->name_prefix.size() - prefix.size());
+}
+
+void graph::only_at_sites(const value& takes_part, const std::function<void()>& records) {
+  const auto outer = std::exchange(state_->takes_part, takes_part);
+  records();
+  state_->takes_part = outer;
+}
+
+void graph::mark_analysis(bool sites_may_sit_out) {
+  note(analysis_note_prefix + state_->name_prefix,
+       sites_may_sit_out ? sits_out_note : "every site is needed");
 }
 
 void graph::at_each_site(const std::string& prefix, const std::function<void()>& records) {

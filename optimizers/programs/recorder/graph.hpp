@@ -98,6 +98,14 @@ class graph {
   values call(const slot_call& request, line at = line::here());
   /// Records `records` with `prefix` before the names of its data slots, sums and outputs.
   void with_prefix(const std::string& prefix, const std::function<void()>& records);
+  /// The same without the data slots.
+  void with_name_prefix(const std::string& prefix, const std::function<void()>& records);
+  /// Records `records` so that a site sends zeros for each `sum` unless its boolean `takes_part` is
+  /// true.
+  void only_at_sites(const value& takes_part, const std::function<void()>& records);
+  /// Lets a site withdraw from all that has the present prefix, where its policy would stop the
+  /// run.
+  void mark_analysis(bool sites_may_sit_out);
   /// Records `records` for each site alone: `sum` and `broadcast` move nothing, and the centre
   /// collects the outputs, with `prefix` before their names. Loops take all their iterations.
   void at_each_site(const std::string& prefix, const std::function<void()>& records);

@@ -30,6 +30,7 @@ struct graph::recording {
   std::string slot_prefix{};
   std::string name_prefix{};
   bool at_each_site = false;
+  std::optional<value> takes_part{};
   std::map<std::string, value> outputs{};
 
   [[nodiscard]] std::string source_of(source_line at) const;

@@ -42,7 +42,11 @@ value softplus_of(const value& x) {
 }  // namespace
 
 glm_rows::glm_rows(model_frame& rows, const model_terms& terms)
-    : family(terms.family), frame(rows), x(rows.design()), y(rows.response()) {
+    : family(terms.family),
+      has_log_link(terms.has_log_link),
+      frame(rows),
+      x(rows.design()),
+      y(rows.response()) {
   if (!terms.weights.empty()) weights = frame.variable({terms.weights});
   if (terms.formula.failures.empty()) return;
   trials = y + frame.variable({terms.formula.failures});
@@ -57,6 +61,7 @@ value glm_rows::predictor(const value& beta) const {
 value glm_rows::mean(const value& eta) const {
   if (family == model_family::gaussian) return eta;
   const auto bounded = maximum(eta, -30);
+  if (has_log_link) return exp(minimum(bounded, -1e-9));
   return family == model_family::binomial ? sigmoid(minimum(bounded, 30))
                                           : exp(minimum(bounded, 60));
 }
@@ -71,15 +76,19 @@ value glm_rows::weighted(const value& rows) const {
 }
 
 value glm_rows::score(const value& mu) const {
+  if (has_log_link) return weighted((y - mu) / (1 - mu));
   return weighted(theta ? (y - mu) * mu / variance(mu) : y - mu);
 }
 
 value glm_rows::information(const value& mu) const {
+  if (has_log_link) return cross(x, x * weighted(mu / (1 - mu)));
   return cross(x, x * weighted(theta ? mu * mu / variance(mu) : variance(mu)));
 }
 
 likelihood_derivatives glm_rows::derivatives(const value& beta) const {
   const auto mu = mean(predictor(beta));
+  if (has_log_link)
+    return {cross(x, score(mu)), cross(x, x * weighted(mu * (1 - y) / pow(1 - mu, 2)))};
   return {cross(x, score(mu)),
           theta ? cross(x, x * weighted(*theta * mu * (y + *theta) / pow(mu + *theta, 2)))
                 : information(mu)};
@@ -106,6 +115,10 @@ likelihood_derivatives glm_rows::first_problem() const {
 
 value glm_rows::deviance(const value& eta) const {
   if (family == model_family::gaussian) return total(weighted((y - eta) * (y - eta)));
+  if (has_log_link) {  // a risk above 1 has no likelihood
+    const auto mu = mean(eta);
+    return total(weighted(where(eta < 0, -2 * log(where(y > 0, mu, 1 - mu)), 1e12)));
+  }
   if (family == model_family::binomial && !trials)
     return 2 * total(weighted(softplus_of((1 - 2 * y) * eta)));
   const auto rest = trials  ? times_its_log(1 - y) + softplus_of(eta)

@@ -28,6 +28,7 @@ struct glm_rows {
   [[nodiscard]] value log_likelihood(const value& eta) const;
 
   model_family family;
+  bool has_log_link;
   model_frame& frame;
   value x;
   value y;                       ///< With `trials`, the fraction of successes.

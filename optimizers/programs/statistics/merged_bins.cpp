@@ -36,6 +36,10 @@ value merged_bins::spread() const {
   return cumsum(cumulative(share, begin) - cumulative(share, end), 1);
 }
 
+value merged_bins::merged_rows() const {
+  return total(cast(first < last));
+}
+
 value merged_bins::block() const {
   const auto bins = static_cast<double>(bins_);
   return (series_ * bins + first) * bins + last;

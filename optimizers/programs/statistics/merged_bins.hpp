@@ -19,6 +19,8 @@ class merged_bins {
   /// between the two divisions is a small cell.
   [[nodiscard]] std::pair<value, value> refine(const value& x,
                                                const std::vector<double>& edges) const;
+  /// How many rows lie in more than one bin.
+  [[nodiscard]] value merged_rows() const;
   /// int64[rows], the same for rows that are merged.
   [[nodiscard]] value block() const;
 

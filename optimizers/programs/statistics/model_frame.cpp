@@ -42,7 +42,17 @@ std::map<std::string, column_domain> column_domains(const model_terms& terms) {
   return domains;
 }
 
+bool names_log_link(const bundled_options& options) {
+  auto family = option_text(options, "family");
+  std::erase_if(family, [](char c) { return c == ' ' || c == '"' || c == '\''; });
+  return family == "binomial(link=log)" || family == "binomial(log)";
+}
+
 void check_model_response(const model_terms& terms) {
+  if (terms.has_log_link &&
+      (terms.keeps_missing || !terms.formula.failures.empty() || !terms.formula.intercept))
+    throw std::invalid_argument(
+        "--family: the log link is for glm, with an intercept and an outcome of 0 or 1");
   using function = formula_variable::function;
   const auto& response = terms.formula.response;
   const auto& event = terms.formula.event;
@@ -182,7 +192,8 @@ model_terms::model_terms(const bundled_options& options, model_family of, bool k
       levels(option_levels(options, formula.columns())),
       columns(design_columns(formula, levels)),
       weights(option_text(options, "weights")),
-      keeps_missing(options.contains("trees")) {
+      keeps_missing(options.contains("trees")),
+      has_log_link(of == model_family::binomial && names_log_link(options)) {
   check_model_response(*this);
   if (keep_intercept) return;
   formula.intercept = true;
@@ -191,9 +202,10 @@ model_terms::model_terms(const bundled_options& options, model_family of, bool k
 }
 
 model_family option_family(const bundled_options& options) {
-  const auto name =
-      option_choice(options, "family",
-                    {"gaussian", "binomial", "poisson", "negative_binomial", "linear", "logistic"});
+  if (names_log_link(options)) return model_family::binomial;
+  const auto name = option_choice(options, "family",
+                                  {"gaussian", "binomial", "poisson", "negative_binomial", "linear",
+                                   "logistic", "binomial(link=log)"});
   if (name == "negative_binomial") return model_family::negative_binomial;
   if (name == "poisson") return model_family::poisson;
   return name == "gaussian" || name == "linear" ? model_family::gaussian : model_family::binomial;

@@ -48,6 +48,7 @@ struct model_terms {
   std::vector<design_column> columns{};
   std::string weights{};
   bool keeps_missing = false;  ///< Trees: a missing predictor is NaN, and its row stays.
+  bool has_log_link = false;   ///< Binomial, with risk ratios instead of odds ratios.
 
   [[nodiscard]] std::vector<std::string> names() const;
 

@@ -11,6 +11,7 @@
 #include "optimizers/programs/statistics/cohort_options.hpp"
 #include "optimizers/programs/statistics/model_frame.hpp"
 #include "optimizers/programs/statistics/network_training.hpp"
+#include "optimizers/programs/statistics/stored_factors.hpp"
 
 namespace starling::programs {
 namespace {
@@ -61,6 +62,7 @@ row_predictor formula_predictor(const model_terms& terms,
             }
             double eta = margin(design);
             for (const auto& one : terms.formula.offsets) eta += product_in_row({one}, inputs, row);
+            if (terms.has_log_link) return number_row{eta > 0 ? std::nan("") : std::exp(eta)};
             if (terms.family == model_family::binomial) eta = 1 / (1 + std::exp(-eta));
             return number_row{terms.family == model_family::poisson ||
                                       terms.family == model_family::negative_binomial
@@ -279,9 +281,11 @@ predicted_rows predict_rows(const program_results& fitted, const optimizers::col
     throw std::invalid_argument(
         "--site: the model is the same at every site, and has no unit factors");
   optimizers::cohort_reading reading{site};
-  const auto rows = table.with_every_row();
+  std::vector<std::string> remarks;
+  const auto rows = with_stored_factors(fitted, table, site, remarks).with_every_row();
   const auto read = optimizers::read_cohort(cohort, rows, requests, reading);
   predicted_rows predicted{{"predictions", model.outputs}, read.remarks};
+  predicted.warnings.insert(predicted.warnings.end(), remarks.begin(), remarks.end());
   const auto finite = [](const number_row& row) {
     return std::ranges::all_of(row, [](double x) { return std::isfinite(x); });
   };
@@ -322,7 +326,8 @@ predicted_rows predict_rows(const program_results& fitted, const optimizers::col
 bool depends_on_site(const program_results& fitted) {
   auto cohort = cohort_texts(fitted.options).parsed;
   cohort.filter.reset();
-  return cohort.names_site() || fitted.options.contains("grid");
+  return cohort.names_site() || fitted.options.contains("grid") ||
+         std::ranges::count(fitted.tables, unit_factors_table, &result_table::name) > 0;
 }
 
 }  // namespace starling::programs

@@ -46,14 +46,16 @@ std::pair<value, value> order_statistics(const value& x, const value& group, con
 }  // namespace
 
 value record_quartiles(const value& lower, const value& upper, const value& group,
-                       const value& counts) {
+                       const value& counts, const std::vector<double>& percentiles) {
   const auto groups = counts.shape()[0], columns = counts.shape()[1];
   const auto steps = maximum(counts - 1, 0);
-  const auto position = concat({steps / 4, steps / 2, 3 * steps / 4}, 1);
+  values positions{steps / 4, steps / 2, 3 * steps / 4};
+  for (const double percent : percentiles) positions.push_back(steps * percent / 100);
+  const auto position = concat(positions, 1);
   const auto neighbours = concat({floor(position) + 1, 1 - floor(-position)}, 1);
   values copies;
   for (const auto& x : {lower, upper})
-    copies.insert(copies.end(), 6,
+    copies.insert(copies.end(), 2 * positions.size(),
                   where(x < -unbounded_value, -unbounded_value,
                         where(x > unbounded_value, unbounded_value, x)));
   const auto found =
@@ -63,7 +65,7 @@ value record_quartiles(const value& lower, const value& upper, const value& grou
     return parts[first] + (position - floor(position)) * (parts[first + 1] - parts[first]);
   };
   return reshape(concat({interpolated(found.first, 0), interpolated(found.second, 2)}, 1),
-                 {groups, 2, 3, columns});
+                 {groups, 2, std::ssize(positions), columns});
 }
 
 }  // namespace starling::programs

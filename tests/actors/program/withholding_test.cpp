@@ -39,6 +39,8 @@ TEST_CASE("merged intervals hold their values, and no total reveals a withheld c
     for (const auto& interval : intervals) REQUIRE(interval.second >= k);
     for (std::size_t i = 0; i < all.size(); ++i)
       REQUIRE((hidden[i] == 0 || hidden[i] >= std::min(k, all[i])));
+    const auto in_table = hidden[0] + hidden[1] + hidden[2];
+    REQUIRE((in_table == 0 || in_table >= k));
   }
 }
 

@@ -30,7 +30,8 @@ bool was_submittable(const deploy::key& one) {
        "local_epochs micro_batches clip trainable class_weights schedule step_size gamma t_max "
        "eta_min warmup_rounds alpha local_steps_max"},
       {"data",
-       "kind length vocabulary side colour label test_fraction regression scale columns given"},
+       "kind length vocabulary side colour label test_fraction regression scale columns given "
+       "variables shape"},
       {"aggregation",
        "rule byzantine chosen byzantine_ratio before bucket norm_max iterations smoothing radius "
        "coordinates filter trusted detect"},
@@ -93,7 +94,7 @@ bool took_effect_in_programs(const deploy::key& one) {
   return has_word("program swarm links links.emulate checkpoint", one.section) ||
          has_word(
              "topology.kind data.kind privacy.ledger rounds.deadline secure_aggregation.enabled "
-             "data.path data.columns "
+             "data.path data.columns data.mapping "
              "data.separator data.decimal data.header data.encoding data.sheet",
              one.path);
 }

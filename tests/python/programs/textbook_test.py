@@ -1,4 +1,4 @@
-"""Sixteen standard analyses of public data, each on ten random splits into 50, 30 and 20 %.
+"""Sixteen standard analyses of public data, each on random splits into three or six sites.
 
 The data come with lifelines, statsmodels and scikit-learn, which also give the pooled results.
 Each function checks one result, and returns False if its main estimate is withheld.
@@ -128,24 +128,35 @@ def analyses():
          dict(formula="target~`mean radius`+`mean texture`", family="binomial", trees=20))]
 
 
-@pytest.mark.filterwarnings("ignore")
-def test_at_least_140_of_160_give_the_pooled_result_under_standard():
+def passing(shares, seeds, **more):
     results = []
     for check, table, options in analyses():
-        program = sp.bundled(check.__name__, **options)
+        program = sp.bundled(check.__name__, **options, **more)
         table = table.assign(**{name: pd.Categorical(table[name], levels)
                                 for name, levels in options.get("levels", {}).items()})
-        for seed in range(1, 11):
+        for seed in range(1, seeds + 1):
             order = np.random.default_rng(seed).permutation(len(table))
-            table["site"] = np.searchsorted(np.array([0.5, 0.8]) * len(table), order, side="right")
+            table["site"] = np.searchsorted(np.cumsum(shares[:-1]) / 100 * len(table), order,
+                                            side="right")
             try:
                 found = program.run({f"s{i}": rows for i, rows in table.groupby("site")},
                                     policy="standard")
             except (sp.ProgramFailed, sp.ProgramRejected) as error:
-                assert error.kind == "policy"
+                assert error.kind == "policy" or "the policy of" in str(error)
                 results.append(False)
             else:
-                results.append(check(table, found, **options))
-        print(f"{sum(results[-10:])} of 10: {check.__name__}, {len(table)} rows")
+                rows = table[[f"s{i}" in found.facts["site_names"] for i in table.site]]
+                results.append(check(rows, found, **options) and len(rows) >= 0.8 * len(table))
+        print(f"{sum(results[-seeds:])} of {seeds}: {check.__name__}, {len(table)} rows")
     print(f"{sum(results)} of {len(results)}")
-    assert sum(results) >= 140
+    return sum(results)
+
+
+@pytest.mark.filterwarnings("ignore")
+def test_at_least_140_of_160_give_the_pooled_result_under_standard():
+    assert passing([50, 30, 20], seeds=10) >= 140
+
+
+@pytest.mark.filterwarnings("ignore")
+def test_at_least_40_of_48_do_on_six_unequal_sites_that_may_sit_out():
+    assert passing([30, 25, 20, 12, 8, 5], seeds=3, sit_out=True) >= 40

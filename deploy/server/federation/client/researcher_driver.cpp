@@ -29,8 +29,11 @@ T configured(messages::result<T, config_error> read) {
 fs::path read_submission(const submission& what, run_plan& plan) {
   const fs::path file = what.file;
   fs::path attached = file;
-  plan.label = fs::weakly_canonical(file).stem();
-  if (fs::exists(file / "pyproject.toml")) {
+  plan.label = file.empty() ? "check" : fs::weakly_canonical(file).stem();
+  if (!what.variables.empty()) {
+    plan.kind = "check";
+    plan.settings["data.variables"] = json::parse(what.variables);
+  } else if (fs::exists(file / "pyproject.toml")) {
     plan.kind = "flower";
   } else if (fs::is_directory(file) || file.extension() == ".safetensors") {
     plan.kind = "evaluation";

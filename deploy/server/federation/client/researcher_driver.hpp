@@ -15,6 +15,7 @@ struct submission {
   names config;             ///< KEY=NUMBER, for the code.
   names sites;              ///< Empty: all that offer the data set.
   std::size_t minimum = 0;  ///< 0: all of them.
+  std::string variables{};  ///< Instead of `file`: a dictionary, to check the sites' tables.
 
   NLOHMANN_DEFINE_TYPE_INTRUSIVE(submission, file, code, sets, over, config, sites, minimum)
 };

@@ -82,6 +82,9 @@ json hub::act_on_run(const caller& who, const std::string& id, const std::string
   answer.update({{"plan", run->order.plan}, {"log", run->log}, {"results", json::object()}});
   for (const auto& site : run->in_state({site_state::finished}))
     answer["results"][site] = run->statuses.at(site).result;
+  for (const auto& [site, status] : run->statuses) {
+    if (!status.reason.empty()) answer["site_reasons"][site] = status.reason;
+  }
   return answer;
 }
 

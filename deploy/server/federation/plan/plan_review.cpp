@@ -79,6 +79,7 @@ void review_data(const run_plan& plan, const swarm_options& options, const site_
   require_column(data, table.label);
   for (const auto& column : table.columns) require_column(data, column.name);
   for (const auto& column : options.privacy.columns) require_column(data, column.name);
+  for (const auto& one : table.variables) require_column(data, one.name);
   require(options.privacy.enabled() || std::ranges::count(table.columns, dataset::column::use::only,
                                                           &dataset::column::what) > 0,
           "data.columns must name the inputs (accepted: " + listed(data.columns) + ')');
@@ -163,6 +164,7 @@ std::map<std::string, std::string> columns_used(const run_plan& plan, const swar
       if (column.what == dataset::column::use::only && column.name != "*")
         used[column.name] = "data.columns";
     }
+    for (const auto& one : table->variables) used[one.name] = "data.variables";
     if (!table->label.empty()) used[table->label] = "data.label";
   }
   return used;
@@ -197,6 +199,32 @@ void review_members(const run_plan& plan, const site_view& site, plan_review& re
   }
 }
 
+/// A check needs no approval. What it may say is up to its host: see `prepare_host`.
+plan_review review_check(const run_plan& plan, const site_view& site) {
+  const auto& rules = site.file.policy;
+  require(lists(rules.allow, "statistics") || lists(rules.allow, "training"),
+          "neither statistics nor training is in policy.allow");
+  require(site.file.datasets.contains(plan.dataset), "it has no data set " + plan.dataset);
+  const auto& data = site.file.datasets.at(plan.dataset);
+  require(data.kind == "csv", "this data set is no table");
+  plan_review review{plan.researcher + " checks the variables of " + plan.dataset + ".\n", {}};
+  review.terms = {plan.kind, false, rules.smallest_cell, 1, {}, {}};
+  names forbidden;
+  const auto options = options_of(plan);
+  for (const auto& one : std::get<dataset::csv>(options.data).variables) {
+    review.terms.subjects.push_back(one.name);
+    if (!data.columns.empty() && !lists(data.columns, one.name)) forbidden.push_back(one.name);
+  }
+  require(!review.terms.subjects.empty(), "a check needs data.variables");
+  require(forbidden.empty(), "these columns may not be used: " + listed(forbidden));
+  // Only a key that the steward has accepted may ask, unless members are accepted automatically.
+  auto alone = plan;
+  alone.peers.clear();
+  review_members(alone, site, review);
+  review.disclosure += release_statement(review.terms);
+  return review;
+}
+
 }  // namespace
 
 plan_review review_plan(const run_plan& plan, const site_view& site,
@@ -207,6 +235,7 @@ plan_review review_plan(const run_plan& plan, const site_view& site,
   plan.require_members(site.members, {site.name});
   require(lists(rules.researchers, plan.researcher),
           plan.researcher + " is not in policy.researchers");
+  if (plan.kind == "check") return review_check(plan, site);
   const std::string use = plan.has_code()             ? "code"
                           : plan.kind == "statistics" ? "statistics"
                                                       : "training";
@@ -229,6 +258,7 @@ plan_review review_plan(const run_plan& plan, const site_view& site,
     text += statistics_disclosure(bytes, site, data);
     text += "For a dry run: starling program show runs/" + plan.id + "/files/program.onnx --as " +
             site.name + " --data " + data.path.string() +
+            (data.format.contains("data.mapping") ? " --set data.mapping=site.yaml" : "") +
             (rules.statistics == "standard" ? " --policy standard" : "") + " --smallest-cell " +
             std::to_string(rules.statistics_cell) + '\n';
     if (const double noise = program_noise(bytes, site.name); noise > 0)

@@ -19,6 +19,10 @@ void require_submittable(const std::string& path, const std::string& place) {
           shown +
               ": sites would send each other their final models and held-out figures, which "
               "their policies do not cover; a star or a mesh ends with one model without it");
+  require(path != "data.derive",
+          shown +
+              ": an expression can single out a row, and a training has no cell rule for its "
+              "inputs; let the sites add the column in their query or their table");
   throw std::invalid_argument(shown +
                               ": a plan cannot set this key; the sites decide on paths, commands, "
                               "addresses and file formats" +
@@ -125,7 +129,8 @@ swarm_options options_of(const run_plan& plan) {
   for (const auto& setting : plan.settings.items()) {
     const auto& path = setting.key();
     require_submittable(path, "");
-    const bool applies = plan.kind == "training" ? !path.starts_with("program.")
+    const bool applies = plan.kind == "check"      ? path == "data.variables"
+                         : plan.kind == "training" ? !path.starts_with("program.")
                          : plan.kind == "client"
                              ? !path.starts_with("program.") && !path.starts_with("data.")
                              : plan.kind == "statistics" && (path == "program.noise" ||

@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "actors/program/part/site_policy.hpp"
+#include "deploy/config/keys/table_dictionary.hpp"
 #include "deploy/config/value.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
+#include "optimizers/datasets/dictionary/mapping.hpp"
 
 namespace starling::deploy::federation {
 
@@ -78,12 +80,24 @@ site_dataset read_dataset(const node& map, const std::filesystem::path& file) {
     each.read(one.key, real<double>({0, 1e30, true}), factor);
     data.factors.push_back(json::object({{one.key, factor}}));
   }
+  const auto& variables = in.child("variables");
+  const map_reader mapped(variables, "datasets." + map.key + ".variables", file);
+  for (const auto& one : variables.children) {
+    try {
+      optimizers::parse_mapping('{' + quoted(one.key) + ": " + flow_text(one) + '}');
+    } catch (const std::invalid_argument& error) {
+      mapped.reject("", {one.key_line, one.key_column, "", error.what(), ""});
+    }
+    data.format["data.mapping"] = absolute(file).string();
+  }
+  data.variables = flow_text(variables);
   in.reject_other_keys();
   try {
     require_name(map.key);
     require(!data.path.empty(), "path is missing");
-    require(data.kind == "csv" || (data.columns.empty() && data.factors.empty()),
-            "only a table has columns and factors");
+    require(data.kind == "csv" ||
+                (data.columns.empty() && data.factors.empty() && variables.children.empty()),
+            "only a table has columns, factors and variables");
     auto settings = data.format;
     settings.update({{"data.kind", data.kind}, {"data.path", "{host}"}});
     options_in(settings);
@@ -111,6 +125,8 @@ site_rules read_rules(const node& map, const std::filesystem::path& file) {
   rules.statistics_cell = is_given || rules.statistics == "default"
                               ? rules.smallest_cell
                               : programs::site_policy::standard().smallest_cell;
+  in.read("total_cells", flag(), rules.total_cells);
+  in.read("checks", flag(), rules.checks);
   in.read("parallel_runs", whole<std::size_t>(1, 64), rules.parallel_runs);
   in.read("cores", whole<std::size_t>(0, 1024), rules.cores);
   in.read("memory_mb", whole<std::size_t>(0, 100'000'000), rules.memory_mb);
@@ -133,6 +149,9 @@ site_file site_file::read(const node& document, const std::filesystem::path& fil
         by_name.reject(
             one.key,
             complain(one, name + " is the same file, and a privacy budget needs one name", ""));
+      if (other.path == data.path && other.variables != data.variables)
+        by_name.reject(one.key,
+                       complain(one, name + " is the same file, and has other variables", ""));
     }
     site.datasets[one.key] = data;
   }

@@ -14,6 +14,7 @@ struct site_dataset {
   names columns;                 ///< Empty: all may be used.
   json format = json::object();  ///< Keys of `data` that say how the file is read.
   json factors = json::array();  ///< As in `data.columns`.
+  std::string variables;         ///< Its mapping, as text. Readers take it from the file.
 };
 
 /// The defaults deny every run.
@@ -29,6 +30,8 @@ struct site_rules {
   std::size_t smallest_cell = 5;
   std::string statistics = "default";  ///< The base of the policy for programs.
   std::size_t statistics_cell = 5;
+  bool total_cells = false;
+  bool checks = true;  ///< Whether a check, which needs no approval, may read cells.
   std::size_t parallel_runs = 2;
   std::size_t cores = 0;
   std::size_t memory_mb = 0;

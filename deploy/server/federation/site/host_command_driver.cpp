@@ -34,6 +34,7 @@ void approve_program(const run_task& task, json& settings) {
                    {"data.columns", task.data.factors}});
   json policy{{"base", task.rules.statistics}, {"smallest_cell", task.rules.statistics_cell}};
   if (program_noise(read_file(file), task.self.name) > 0) use_ledger(task, {}, settings);
+  if (task.rules.total_cells) policy["total_cells"] = true;
   if (!task.data.columns.empty()) policy["columns"] = task.data.columns;
   const auto text = as_text(policy);
   programs::approve_in_swarm({file, task.self.folder / "member.key", 1, text},
@@ -64,26 +65,46 @@ void write_swarm_file(const run_task& task) {
   write_file(task.folder() / "swarm.yaml", settings.dump(2));
 }
 
+/// Adds how the site's table is read.
+names with_table_format(names words, const site_dataset& data) {
+  for (const auto& one : data.format.items()) {
+    // `--set` takes a single value as it stands, without the quotes of JSON.
+    const auto& value = one.value();
+    words.push_back("--set=" + one.key() + '=' +
+                    (value.is_string() ? value.get<std::string>() : as_text(value)));
+  }
+  if (!data.factors.empty()) words.push_back("--set=data.columns=" + as_text(data.factors));
+  return words;
+}
+
+names check_words(const run_task& task) {
+  const auto& rules = task.rules;
+  write_file(task.folder() / checked_variables_file,
+             as_text({{"data", {{"variables", task.plan.settings.at("data.variables")}}}}));
+  const bool allows_statistics = std::ranges::count(rules.allow, "statistics") > 0;
+  names words{actors::this_program(),
+              "program",
+              "check",
+              std::string("../") + checked_variables_file,
+              "--data",
+              task.data.path,
+              "--events=3",
+              "--smallest-cell=" +
+                  std::to_string(allows_statistics ? rules.statistics_cell : rules.smallest_cell)};
+  // Such a site releases nothing of its own rows without noise or masks.
+  if (!rules.checks || task.data.epsilon > 0 || rules.epsilon_max > 0 || rules.secure_aggregation)
+    words.emplace_back("--header-only");
+  return with_table_format(std::move(words), task.data);
+}
+
 /// Paths are relative to the run's folder `out`.
 names host_words(const run_task& task) {
   const auto& data = task.data;
+  if (task.plan.kind == "check") return check_words(task);
   if (task.plan.kind == "evaluation") {
-    names words{actors::this_program(),
-                "evaluate",
-                "../files/model.safetensors",
-                data.path,
-                "--json",
-                "-o",
-                "../evaluation.json",
-                "--events=3"};
-    for (const auto& one : data.format.items()) {
-      // `--set` takes a single value as it stands, without the quotes of JSON.
-      const auto& value = one.value();
-      words.push_back("--set=" + one.key() + '=' +
-                      (value.is_string() ? value.get<std::string>() : as_text(value)));
-    }
-    if (!data.factors.empty()) words.push_back("--set=data.columns=" + as_text(data.factors));
-    return words;
+    return with_table_format({actors::this_program(), "evaluate", "../files/model.safetensors",
+                              data.path, "--json", "-o", "../evaluation.json", "--events=3"},
+                             data);
   }
   write_swarm_file(task);
   const std::string key = task.self.folder / "member.key";

@@ -7,6 +7,7 @@
 #include "deploy/library/earlier/earlier_run_driver.hpp"
 #include "deploy/library/process/run_process_driver.hpp"
 #include "deploy/programs/results/results_report.hpp"
+#include "optimizers/programs/statistics/stored_factors.hpp"
 #include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy::federation {
@@ -140,9 +141,14 @@ json store_result(const member& self, const site_effects::store_result& released
     const auto model = read_file(folder / "report/model.safetensors");
     write_file(out / "model.safetensors", terms.kind == "training" ? release_model(model) : model);
   } else if (is_first && may_leave(release::tables, terms)) {
-    for (const auto& [name, content] :
-         results_files(programs::read_results(read_file(folder / "report/results.json"))))
-      write_file(out / name, content);
+    auto tables = programs::read_results(read_file(folder / "report/results.json"));
+    // The first site knows only its own factors. Each site signs them with its result.
+    const auto is_factors = [](const auto& one) {
+      return one.name == programs::unit_factors_table;
+    };
+    std::erase_if(tables.tables, is_factors);
+    for (auto& analysis : tables.analyses) std::erase_if(analysis.tables, is_factors);
+    for (const auto& [name, content] : results_files(tables)) write_file(out / name, content);
   } else if (is_first && may_leave(release::files, terms)) {
     for (const auto& file : files_in(folder / "out"))
       write_file(out / file.first, read_file(folder / "out" / file.first));

@@ -20,6 +20,9 @@ struct run_task {
   [[nodiscard]] fs::path folder() const { return self.folder / "runs" / plan.id; }
 };
 
+/// In the folder of a check.
+inline constexpr const char* checked_variables_file = "variables.yaml";
+
 fs::path ledger_of(const member& self, const std::string& dataset);
 
 /// Writes the run's swarm file, and returns the command of its host.

@@ -1,9 +1,15 @@
 #include <unistd.h>
 
 #include "actors/system/bounded_child_driver.hpp"
+#include "deploy/programs/table_findings.hpp"
 #include "deploy/server/api/stamps_driver.hpp"
+#include "deploy/server/federation/site/run_task_driver.hpp"
 #include "deploy/server/federation/site/steward_driver.hpp"
+#include "messages/text/printable.hpp"
+#include "optimizers/core/data/member_paths.hpp"
 #include "optimizers/datasets/columns/column_table.hpp"
+#include "optimizers/datasets/dictionary/mapping.hpp"
+#include "optimizers/datasets/table/column_choice.hpp"
 #include "transports/channel/now_driver.hpp"
 #include "transports/http/tls_driver.hpp"
 
@@ -71,12 +77,19 @@ void check_hub(const member& self, check_list& list) {
 
 std::string check_data(const site_dataset& data) {
   require(::access(data.path.c_str(), R_OK) == 0, data.path.string() + " cannot be read");
-  if (data.kind != "csv" || fs::is_directory(data.path)) return data.path.string();
+  if (data.kind != "csv" || (fs::is_directory(data.path) && !optimizers::is_one_table(data.path)))
+    return data.path.string();
   const auto table = open_table(data);
   if (!table) throw std::invalid_argument(optimizers::to_string(table.error()));
   std::vector<optimizers::column_request> requests{{"1", {}, true}};
   for (const auto& name : data.columns) requests.push_back({name, {}, true});
   for (const auto& factor : data.factors) requests.push_back({factor.begin().key()});
+  if (data.format.contains("data.mapping")) {
+    for (const auto& one : optimizers::parse_mapping(data.variables)) {
+      require(static_cast<bool>(optimizers::find_column(table->names(), one.name)),
+              "it lacks the column '" + one.column + "' of the variable " + one.name);
+    }
+  }
   const auto cells = table->read(requests);
   if (!cells) throw std::invalid_argument(optimizers::to_string(cells.error()));
   return std::to_string(cells->rows) + " rows, " + std::to_string(table->names().size()) +
@@ -91,9 +104,42 @@ std::string check_python(const fs::path& python) {
   return python.string();
 }
 
+/// Empty if nobody has checked the data set.
+fs::path latest_variables(const member& self, const std::string& dataset) {
+  fs::path latest;
+  for (const auto& run : names_in(self.folder / "runs")) {
+    const auto file = self.folder / "runs" / run / checked_variables_file;
+    if (!fs::exists(file) ||
+        run_plan::read(read_json(file.parent_path() / "run.json").at("plan")).dataset != dataset)
+      continue;
+    if (latest.empty() || fs::last_write_time(file) > fs::last_write_time(latest)) latest = file;
+  }
+  return latest;
+}
+
+void check_variables(const std::string& name, const site_dataset& data,
+                     const optimizers::dictionary& variables, check_list& list) {
+  std::map<std::string, float> factors;
+  for (const auto& one : data.factors) factors[one.begin().key()] = one.begin().value();
+  const auto table = open_table(data).value().with_factors(factors);
+  const auto found = optimizers::check_table(table, variables);
+  if (!found) throw std::invalid_argument(optimizers::to_string(found.error()));
+  const auto subject = "variables " + name;
+  if (found->empty())
+    list.findings.push_back({subject, "all " + std::to_string(variables.size()) + " fit"});
+  for (const auto& one : *found) {
+    list.findings.push_back({subject, messages::printable(one.text),
+                             is_mere_note(one.why.cause) ? "" : "map it, or correct the table"});
+  }
+  if (const auto mapping = proposed_mapping(table, variables, *found); !mapping.empty()) {
+    list.findings.back().proposal =
+        "Check these entries, and add them to datasets." + name + " in site.yaml:\n" + mapping;
+  }
+}
+
 }  // namespace
 
-std::vector<site_finding> check_site(const member& self) {
+std::vector<site_finding> check_site(const member& self, const std::string& study) {
   check_list list;
   check_hub(self, list);
   site_file file;
@@ -105,9 +151,15 @@ std::vector<site_finding> check_site(const member& self) {
             "it denies every run: datasets, policy.researchers or policy.allow is empty");
     return file.policy.automatic ? "automatic approval" : "manual approval";
   });
-  for (const auto& entry : file.datasets)
-    list.add("data " + entry.first, "correct the file, or its path, kind and format in site.yaml",
-             [&] { return check_data(entry.second); });
+  for (const auto& entry : file.datasets) {
+    const auto& [name, data] = entry;
+    const bool is_readable =
+        list.add("data " + name, "correct the file, or its path, kind and format in site.yaml",
+                 [&] { return check_data(entry.second); });
+    const auto variables = study.empty() ? latest_variables(self, name).string() : study;
+    if (is_readable && !variables.empty() && data.kind == "csv" && open_table(data))
+      check_variables(name, data, read_variables(variables), list);
+  }
   list.add("ledgers", "restore the newest ledger, or run `starling site reconcile`", [&] {
     const spending_book signed_before(self.spending());
     for (const auto& entry : file.datasets) {

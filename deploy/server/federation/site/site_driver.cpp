@@ -186,7 +186,7 @@ std::optional<names> site::columns_of(const site_dataset& data) {
   // A query's answer may change without its file, so nothing is kept for longer than a minute.
   const auto version =
       as_text({changed.time_since_epoch().count(), fs::file_size(data.path, missing), data.format,
-               wall_now() / 60'000});
+               data.variables, wall_now() / 60'000});
   std::unique_lock lock(mutex_);
   if (columns_[data.path].first == version) return columns_[data.path].second;
   lock.unlock();

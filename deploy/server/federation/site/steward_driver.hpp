@@ -49,9 +49,11 @@ void scope_code_approvals(const member& self);
 struct site_finding {
   std::string subject;
   std::string text;
-  std::string remedy{};  ///< Empty: it is in order.
+  std::string remedy{};    ///< Empty: it is in order.
+  std::string proposal{};  ///< Lines for site.yaml.
 };
 
-std::vector<site_finding> check_site(const member& self);
+/// It compares each table with the variables of `study`, or else of the latest check of it.
+std::vector<site_finding> check_site(const member& self, const std::string& study = {});
 
 }  // namespace starling::deploy::federation

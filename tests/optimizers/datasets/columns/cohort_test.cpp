@@ -28,6 +28,8 @@ TEST_CASE("expressions have the precedence and the missing values of R") {
   CHECK(derived_cells("ifelse(x > 0, log2(x), NA)") == "1 nan nan ");
   CHECK(derived_cells("date(d, 'dmy') - date('2024-02-01')") == "29 0 nan ");
   CHECK(derived_cells("x %% 3 + x %in% 1:2") == "3 nan 2 ");
+  CHECK(derived_cells("round(x / 3, 1)") == "0.7 nan -1.3 ");
+  CHECK(derived_cells("round(0.15, 1) + 1 %/% 0.1 + x %/% 3") == "9.1 nan 7.1 ");
   CHECK(derived_cells("log2(x)", "g == 'a'") == "1 ");
 }
 

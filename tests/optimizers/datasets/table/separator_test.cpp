@@ -36,3 +36,9 @@ TEST_CASE("separator: a sample has the width of most records") {
   CHECK(sample.records[2].place.line == 3);
   CHECK(sample.records[3].filled() == 1);
 }
+
+TEST_CASE("separator: a tab in every line parts the columns, and empty cells count") {
+  CHECK(*find_separator("\tage\tdays\tnote\n0\t51\t7\t\n1\t62\t9\t\n", {}) == '\t');
+  CHECK(*find_separator("age\tdays\tnote\n51\t7\tmoved\n62\t9\t\n70\t\t\n", {}) == '\t');
+  CHECK(*find_separator("1 2\t3\n4 5\t6\n", {}) == ' ');
+}

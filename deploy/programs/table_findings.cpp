@@ -1,0 +1,179 @@
+#include "deploy/programs/table_findings.hpp"
+
+#include <algorithm>
+#include <stdexcept>
+
+#include "actors/program/site/approval_review_driver.hpp"
+#include "deploy/config/keys/table_dictionary.hpp"
+#include "deploy/programs/study_file.hpp"
+#include "messages/text/printable.hpp"
+#include "optimizers/core/data/text_encoding.hpp"
+#include "optimizers/core/data/typed_number.hpp"
+#include "optimizers/datasets/table/column_choice.hpp"
+#include "optimizers/programs/analysis/derived_part.hpp"
+#include "optimizers/programs/graph/data_calls.hpp"
+#include "optimizers/programs/graph/passport.hpp"
+#include "optimizers/programs/graph/setting_note.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+using declared_type = dataset::variable::kind;
+
+/// Adds a column as a call reads it, unless it is declared or is known better already.
+void add_implied(const dataset::variable& read, std::size_t declared,
+                 const optimizers::cohort& cohort, optimizers::dictionary& to) {
+  auto known = std::ranges::find(to, read.name, &dataset::variable::name);
+  if (known == to.end()) known = to.insert(known, {read.name});
+  const bool is_declared = static_cast<std::size_t>(known - to.begin()) < declared;
+  if (!is_declared && known->type == declared_type::text) {
+    known->type = read.type;
+    known->levels = read.levels;
+  }
+  const auto codes = cohort.missing_codes.find(read.name);
+  if (codes == cohort.missing_codes.end()) return;
+  for (const auto& code : codes->second) {
+    if (std::ranges::count(known->missing, code) == 0) known->missing.push_back(code);
+  }
+}
+
+/// The only one of `known` that begins with `word`, or with which it begins.
+std::string level_like(const std::string& word, const std::vector<std::string>& known) {
+  const auto small = optimizers::in_small_letters(word);
+  std::vector<std::string> alike;
+  std::ranges::copy_if(known, std::back_inserter(alike), [&](const std::string& level) {
+    const auto other = optimizers::in_small_letters(level);
+    return small.starts_with(other) || other.starts_with(small);
+  });
+  return alike.size() == 1 && !optimizers::read_float64(word, '.') ? alike[0] : "?";
+}
+
+std::string proposed_entry(const dataset::variable& declared, const optimizers::mismatch& found) {
+  constexpr std::size_t codes_max = 3;
+  std::string entries;
+  for (const auto& cell : found.values) {
+    entries.append(entries.empty() ? "" : ", ") += quoted(cell.first);
+    if (found.why.cause == run_cause::undeclared_level)
+      entries.append(": ") += quoted(level_like(cell.first, declared.levels));
+    if (found.why.cause == run_cause::wrong_type) entries += ": \"?\"";
+  }
+  const bool are_codes = found.values.size() <= codes_max;
+  const auto conversion =
+      "factor: \"?\"" + (declared.unit.empty() ? "" : ", unit: " + quoted(declared.unit));
+  switch (found.why.cause) {
+    case run_cause::undeclared_level:
+      return "values: {" + entries + '}';
+    case run_cause::wrong_type:
+      return are_codes ? "values: {" + entries + '}' : "";
+    case run_cause::not_a_date:
+      return are_codes ? "missing: [" + entries + ']' : "date: \"?\"";
+    case run_cause::not_a_number:
+    case run_cause::implausible_values:
+      return are_codes ? "missing: [" + entries + ']' : conversion;
+    case run_cause::other_unit:
+      return conversion;
+    default:
+      return "";
+  }
+}
+
+}  // namespace
+
+optimizers::dictionary variables_of(const programs::program_file& file) {
+  const auto note = file.notes.find(programs::variables_note);
+  auto all = optimizers::parse_dictionary(note == file.notes.end() ? "" : note->second);
+  const auto declared = all.size();
+  auto places = programs::places_of(file);
+  std::erase(places, programs::centre);
+  for (const auto& part : programs::derive_parts(file, places)) {
+    std::map<std::string, optimizers::cohort> cohorts;
+    programs::for_each_node(part.nodes, [&](const programs::node& call) {
+      if (programs::role_of(call) != programs::role::data) return;
+      auto& cohort = cohorts[programs::text_of(call, "slot")];
+      if (call.operation == "Cohort") {
+        cohort = programs::cohort_of(call);
+        for (const auto& name : cohort.sources()) add_implied({name}, declared, cohort, all);
+      }
+      const auto& names = programs::texts_of(call, "columns");
+      for (const auto& name : names) {
+        dataset::variable read{name, declared_type::number};
+        read.levels = programs::texts_of(call, &name == &names.back() ? "levels" : "groups");
+        if (!read.levels.empty()) read.type = declared_type::category;
+        if (cohort.find(name) == nullptr) add_implied(read, declared, cohort, all);
+      }
+    });
+  }
+  return all;
+}
+
+optimizers::dictionary read_variables(const std::string& file) {
+  if (!is_study_file(file))
+    return variables_of(programs::read_program(programs::read_program_bytes(file, "")));
+  const auto document = parse_document_file(file, "a study or a swarm file");
+  if (!document) throw std::invalid_argument(to_string(document.error()));
+  const auto child = [](const node& map, const char* key) {
+    const auto found = std::ranges::find(map.children, key, &node::key);
+    return found == map.children.end() ? node() : *found;
+  };
+  if (!child(*document, "analyses").key.empty())
+    return variables_of(programs::read_program(build_named_program(file, {})));
+  const auto given = child(child(*document, "data"), "variables");
+  if (given.children.empty())
+    throw std::invalid_argument(file + ": expected a study with analyses, or data.variables");
+  optimizers::dictionary variables;
+  if (const auto wrong = dictionary().read(given, {}, variables)) {
+    throw std::invalid_argument(to_string(config_error{
+        file, wrong->line, wrong->column, "data.variables", wrong->message, wrong->accepted}));
+  }
+  return variables;
+}
+
+std::string proposed_mapping(const optimizers::column_table& table,
+                             const optimizers::dictionary& variables,
+                             const std::vector<optimizers::mismatch>& found) {
+  auto unused = table.names();
+  std::erase_if(unused, [&](const auto& name) {
+    return std::ranges::any_of(variables, [&](const auto& one) {
+      return static_cast<bool>(optimizers::find_column({name}, one.name));
+    });
+  });
+  std::string text;
+  for (auto declared : variables) {
+    const auto name = declared.name;
+    std::vector<optimizers::mismatch> own;
+    std::ranges::copy_if(found, std::back_inserter(own),
+                         [&](const auto& one) { return one.why.subject == name; });
+    std::vector<std::string> entries;
+    if (!own.empty() && own[0].why.cause == run_cause::missing_column) {
+      declared.name = nearest(name, unused);
+      if (declared.name.empty()) {
+        text += "  " + quoted(name) + ": \"?\"  # its column, or absent\n";
+        continue;
+      }
+      entries.push_back("column: " + deploy::quoted(declared.name));
+      const auto there = optimizers::check_table(table, {declared});
+      if (there) own = *there;
+    }
+    for (const auto& one : own) {
+      const auto entry = proposed_entry(declared, one);
+      const auto key = entry.substr(0, entry.find(':'));
+      if (std::ranges::none_of(entries,
+                               [&](const auto& other) { return other.starts_with(key); }) &&
+          !entry.empty())
+        entries.push_back(entry);
+    }
+    if (entries.empty()) continue;
+    text += "  " + quoted(name) + ": {";
+    for (const auto& entry : entries)
+      text.append(entry) += &entry == &entries.back() ? "}\n" : ", ";
+  }
+  return text.empty() ? text : messages::printable_lines("variables:\n" + text);
+}
+
+bool is_mere_note(run_cause cause) {
+  return cause == run_cause::no_values || cause == run_cause::labels_as_numbers ||
+         cause == run_cause::zone_assumed;
+}
+
+}  // namespace starling::deploy

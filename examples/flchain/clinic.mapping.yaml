@@ -1,0 +1,3 @@
+variables:
+  sex: {values: {Female: F, Male: M}}
+  creatinine: {missing: [-9]}

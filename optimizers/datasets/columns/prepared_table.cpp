@@ -1,0 +1,134 @@
+#include "optimizers/datasets/columns/prepared_table.hpp"
+
+#include <cmath>
+#include <utility>
+
+#include "messages/types/attributed_error.hpp"
+#include "optimizers/datasets/columns/cohort.hpp"
+#include "optimizers/datasets/columns/table_check.hpp"
+#include "optimizers/datasets/columns/text_source.hpp"
+#include "optimizers/datasets/table/column_choice.hpp"
+
+namespace starling::optimizers {
+
+namespace {
+
+template <class Value>
+Value without_fault(messages::result<Value, data_error> read) {
+  if (read) return *std::move(read);
+  const auto& error = read.error();
+  throw text_fault({error.offset, error.expected, error.found, error.why});
+}
+
+class table_preparer {
+ public:
+  explicit table_preparer(column_table table)
+      : table_(std::move(table)),
+        names_(table_.names()),
+        all_(without_fault(table_.typed(first_positions(names_.size())))) {
+    out_.remarks = table_.origin().remarks;
+    out_.remarks.insert(out_.remarks.end(), all_.rows.remarks.begin(), all_.rows.remarks.end());
+  }
+
+  table_text run(const starling::dataset::csv& options) && {
+    out_.options = options;
+    declare(options.variables);
+    derive(options);
+    auto text = as_text(names_, all_, table_.origin().decimal);
+    out_.options.separator = ',';
+    out_.options.decimal = table_.origin().decimal;
+    out_.text = std::move(text.text);
+    out_.format = table_.origin().format;
+    out_.names = std::move(text.names);
+    out_.is_typed = true;
+    out_.remarks.insert(out_.remarks.end(), text.remarks.begin(), text.remarks.end());
+    return std::move(out_);
+  }
+
+ private:
+  void declare(const dictionary& variables) {
+    using kind = starling::dataset::variable::kind;
+    for (const auto& one : without_fault(check_table(table_, variables))) {
+      if (!one.is_warning())
+        throw text_fault({0, "the variables of data.variables", "that " + one.text, one.why});
+      // A few rows are a small cell, which stays at the site.
+      const bool may_leave = one.rows >= out_.options.smallest_cell;
+      out_.remarks.push_back(may_leave ? attributed(out_.causes, one.why, one.text) : one.text);
+    }
+    for (const auto& one : variables) {
+      if (one.type == kind::text || (one.type == kind::date && one.missing.empty())) continue;
+      auto request = request_for(one);
+      request.lenient = true;  // only for the rows that are no data
+      replace(one.name, without_fault(table_.with_every_row().view({request})).cells(0), one.levels,
+              one.type == kind::date);
+      if (one.type == kind::category) out_.categories.push_back(one.name);
+    }
+  }
+
+  void derive(const starling::dataset::csv& options) {
+    std::vector<std::string> definitions, codes;
+    std::vector<column_request> requests;
+    for (const auto& one : options.derive) {
+      definitions.insert(definitions.end(), {one.name, one.expression});
+      requests.push_back({one.name, parse_row_expression(one.expression).texts()});
+    }
+    if (requests.empty()) return;
+    for (const auto& one : options.variables) {
+      for (const auto& code : one.missing) codes.insert(codes.end(), {one.name, code});
+    }
+    cohort_reading reading;
+    const auto read = read_cohort(cohort::parse("", definitions, codes), table_, requests, reading);
+    for (std::size_t i = 0; i < requests.size(); ++i) {
+      auto cells = read.columns[i];
+      for (const auto row : all_.rows.not_data)
+        cells.insert(cells.begin() + static_cast<std::ptrdiff_t>(row), NAN);
+      replace(requests[i].name, cells, requests[i].levels, false);
+    }
+    for (const auto& [text, why] : read.causes)
+      out_.remarks.push_back(attributed(out_.causes, why, text));
+  }
+
+  /// `cells` are numbers, or positions in `levels`.
+  void replace(const std::string& name, std::span<const double> cells,
+               const std::vector<std::string>& levels, bool are_dates) {
+    typed_column column;
+    if (are_dates) column.what = typed_column::kind::date;
+    for (const double x : cells)
+      levels.empty() || std::isnan(x) ? column.add(x)
+                                      : column.add_text(levels[static_cast<std::size_t>(x)]);
+    const auto found = find_column(names_, name);
+    if (!found) {
+      names_.push_back(name);
+      all_.columns.emplace_back();
+    }
+    all_.columns[found ? *found : names_.size() - 1] =
+        std::make_shared<const typed_column>(std::move(column));
+  }
+
+  column_table table_;
+  std::vector<std::string> names_;
+  source_columns all_;
+  table_text out_{"", "utf-8", {}};
+};
+
+}  // namespace
+
+messages::result<table_text, table_fault> prepare_table(table_text stored,
+                                                        const table_dialect* dialect) try {
+  const auto options = stored.options;
+  auto unscaled = options;  // the readers of training apply `columns` themselves
+  unscaled.columns.clear();
+  auto table = without_fault(
+      dialect != nullptr
+          ? column_table::from_source(source_of_text(std::move(stored), *dialect, false), unscaled)
+          : column_table::parse(std::move(stored.text), unscaled));
+  return table_preparer(std::move(table)).run(options);
+} catch (const text_fault& error) {
+  return messages::failure{error.fault};
+} catch (const std::exception& error) {
+  return messages::failure{table_fault{0, "a table with the columns of data.derive",
+                                       std::string("an error: ") + error.what(),
+                                       attribution_of(error, run_cause::bad_data)}};
+}
+
+}  // namespace starling::optimizers

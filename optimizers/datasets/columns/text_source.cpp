@@ -1,0 +1,101 @@
+#include "optimizers/datasets/columns/text_source.hpp"
+
+#include <numeric>
+#include <optional>
+#include <utility>
+
+#include "optimizers/datasets/table/column_roles.hpp"
+#include "optimizers/datasets/table/left_out_rows.hpp"
+#include "optimizers/datasets/table/table_examples.hpp"
+
+namespace starling::optimizers {
+
+namespace {
+
+/// The number of rows before a final row of totals, by the test that training applies.
+std::optional<std::size_t> rows_before_total(std::string_view text, const table_dialect& dialect) {
+  column_choice all;
+  all.columns.assign(dialect.names.size(), {.chosen = true});
+  const auto values = read_values(text, dialect, all);
+  if (!values || values->columns.empty()) return std::nullopt;
+  column_roles roles;
+  roles.inputs.resize(values->columns.size() - 1);
+  std::iota(roles.inputs.begin(), roles.inputs.end(), 1);
+  roles.label = 0;
+  return has_total_row(*values, roles, {}) ? std::optional(values->rows - 1) : std::nullopt;
+}
+
+/// A separator at the end of a line makes no column.
+bool has_table_width(const table_records& record, const std::vector<std::string>& names) {
+  for (std::size_t i = names.size(); i < record.columns(); ++i) {
+    if (!record.field(i).empty()) return false;
+  }
+  for (std::size_t i = record.columns(); i < names.size(); ++i) {
+    if (!names[i].empty()) return false;
+  }
+  return true;
+}
+
+class text_source final : public typed_source {
+ public:
+  text_source(table_text table, table_dialect dialect, bool may_have_total)
+      : text_(std::move(table.text)), dialect_(std::move(dialect)) {
+    if (may_have_total) rows_before_total_ = rows_before_total(text_, dialect_);
+    format = table.format.empty() ? "a text" : table.format;
+    names = dialect_.names;
+    units = dialect_.units;
+    decimal = dialect_.decimal;
+    remarks = std::move(table.remarks);
+    remarks.insert(remarks.end(), dialect_.remarks.begin(), dialect_.remarks.end());
+  }
+
+  [[nodiscard]] source_columns read(const std::vector<std::size_t>& positions) const override {
+    table_records record(std::string_view(text_).substr(0, dialect_.rows_end), dialect_.separator,
+                         dialect_.rows, names.size());
+    std::vector<typed_column> columns(positions.size());
+    for (auto& column : columns) column.decimal = decimal;
+    source_rows rows;
+    std::vector<std::uint64_t> empty;
+    for (;; ++rows.count) {
+      const auto more = record.next();
+      if (!more) throw text_fault(more.error());
+      if (!*more) break;
+      std::size_t blanks = 0;
+      while (blanks < record.columns() && record.field(blanks).empty()) ++blanks;
+      const bool is_empty = blanks == record.columns();
+      if (!is_empty && !has_table_width(record, names)) {
+        throw text_fault({record.line(), std::to_string(names.size()) + " columns",
+                          std::to_string(record.columns())});
+      }
+      if (rows.count * positions.size() > elements_max) {
+        throw text_fault(
+            {record.line(), "at most " + std::to_string(elements_max) + " numbers", "more"});
+      }
+      const bool is_total = !is_empty && rows.count - empty.size() == rows_before_total_;
+      if (is_total) rows.remarks.emplace_back("left out: the last row, which adds up the others");
+      if (is_empty) empty.push_back(record.line());
+      if (is_empty || is_total) rows.not_data.push_back(rows.count);
+      rows.lines.push_back(record.line());
+      for (std::size_t i = 0; i < positions.size(); ++i)
+        columns[i].add_text(positions[i] < record.columns() ? record.field(positions[i]) : "");
+    }
+    if (!empty.empty())
+      rows.remarks.push_back("left out: " + lines_text(empty) + ", without any value");
+    auto out = finished_columns(std::move(columns), rows.count);
+    out.rows = std::move(rows);
+    return out;
+  }
+
+ private:
+  std::string text_;
+  table_dialect dialect_;
+  std::optional<std::size_t> rows_before_total_;
+};
+
+}  // namespace
+
+shared_source source_of_text(table_text table, table_dialect dialect, bool may_have_total) {
+  return std::make_shared<text_source>(std::move(table), std::move(dialect), may_have_total);
+}
+
+}  // namespace starling::optimizers

@@ -1,0 +1,103 @@
+#include "optimizers/datasets/dictionary/mapping.hpp"
+
+#include "optimizers/core/data/whole_file.hpp"
+#include "optimizers/datasets/dictionary/yaml_entry.hpp"
+
+namespace starling::optimizers {
+
+namespace {
+
+mapped_variable read_mapped(const yaml_entry& given) {
+  if (given.value.IsScalar()) return {given.name, given.text() == "absent" ? "" : given.text()};
+  mapped_variable made{given.name, given.name};
+  const auto add = [&](const yaml_entry& at, const std::string& from, const std::string& to) {
+    if (std::ranges::count(made.from, from) > 0) at.reject("'" + from + "' is given twice");
+    made.from.push_back(from);
+    made.to.push_back(to);
+  };
+  for (const auto& key :
+       given.entries({"column", "values", "missing", "factor", "offset", "unit", "date"})) {
+    if (key.name == "column") made.column = key.text();
+    if (key.name == "factor") made.factor = key.number();
+    if (key.name == "offset") made.offset = key.number();
+    if (key.name == "unit") made.unit = key.text();
+    if (key.name == "date") made.date = key.text();
+    if (key.name == "date" && made.date != "dmy" && made.date != "mdy")
+      key.reject("expected dmy or mdy");
+    if (made.factor == 0) key.reject("expected a number other than 0");
+    for (const auto& code : key.name == "missing" ? key.texts() : std::vector<std::string>())
+      add(key, code, "");
+    for (const auto& one : key.name == "values" ? key.entries() : std::vector<yaml_entry>())
+      add(one, one.name, one.text());
+  }
+  if (!made.date.empty() && (made.factor != 1 || made.offset != 0))
+    given.reject("a date has no factor or offset");
+  return made;
+}
+
+table_mapping mapping_in(const yaml_entry& variables) {
+  table_mapping all;
+  for (const auto& one : variables.entries()) all.push_back(read_mapped(one));
+  return all;
+}
+
+table_mapping mapping_of_site(const yaml_entry& datasets, const std::filesystem::path& folder,
+                              const std::filesystem::path& table) {
+  std::vector<table_mapping> found;
+  for (const auto& data : datasets.entries()) {
+    std::optional<table_mapping> own;
+    bool is_table = false;
+    for (const auto& key : data.entries()) {
+      std::error_code absent;
+      if (key.name == "variables") own = mapping_in(key);
+      if (key.name == "path") is_table = equivalent(folder / key.value.Scalar(), table, absent);
+    }
+    if (own && is_table) return *own;
+    if (own) found.push_back(*own);
+  }
+  if (found.size() != 1)
+    datasets.reject("expected one data set with variables, or one whose path is the table's");
+  return found[0];
+}
+
+}  // namespace
+
+table_mapping parse_mapping(const std::string& text) {
+  return mapping_in(yaml_entry::parse(text));
+}
+
+std::filesystem::path mapping_file_of(const starling::dataset::csv& options) {
+  std::error_code absent;
+  if (!options.mapping.empty() || !exists(options.path, absent)) return options.mapping;
+  auto own = options.path.has_filename() ? options.path : options.path.parent_path();
+  if (own.extension() == ".gz") own.replace_extension();
+  own.replace_extension(".mapping.yaml");
+  for (const auto& file : {own, own.parent_path() / "mapping.yaml"}) {
+    if (exists(symlink_status(file, absent))) return file;
+  }
+  return {};
+}
+
+table_mapping read_mapping_file(const std::filesystem::path& file,
+                                const std::filesystem::path& table) try {
+  std::error_code problem;
+  const auto size = file_size(file, problem);
+  if (problem || size > dictionary_bytes_max)
+    throw dictionary_error(0, "", problem ? problem.message() : "it has more than 1 MiB");
+  auto bytes = read_whole(file);
+  if (!bytes) throw std::invalid_argument(bytes.error());
+  const auto text = decode_text(*std::move(bytes), "");
+  if (!text) throw dictionary_error(0, "", "it is not text");
+  const auto document = yaml_entry::parse(text->text);
+  for (const auto& key : document.entries()) {
+    if (key.name == "datasets") return mapping_of_site(key, file.parent_path(), table);
+  }
+  const auto keys = document.entries({"variables"});
+  if (keys.empty()) document.reject("expected the key variables");
+  return mapping_in(keys[0]);
+} catch (const dictionary_error& error) {
+  const auto line = error.line > 0 ? ':' + std::to_string(error.line) : "";
+  throw std::invalid_argument(file.string() + line + ": " + error.what());
+}
+
+}  // namespace starling::optimizers

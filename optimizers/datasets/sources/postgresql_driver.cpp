@@ -1,0 +1,158 @@
+#include <array>
+#include <charconv>
+#include <cmath>
+#include <cstdlib>
+#include <cstring>
+#include <mutex>
+#include <utility>
+#include <vector>
+
+#include "optimizers/core/machine/shared_library_driver.hpp"
+#include "optimizers/datasets/sources/table_sources.hpp"
+
+namespace starling::optimizers {
+
+namespace {
+
+/// As in pg_type.
+enum postgresql_type : unsigned {
+  pg_boolean = 16,
+  pg_float4 = 700,
+  pg_float8 = 701,
+  pg_timestamptz = 1184,
+  pg_interval = 1186
+};
+
+const shared_library& libpq() {
+  static const shared_library library({"libpq.so.5"}, "run `sudo apt install libpq5`");
+  return library;
+}
+
+/// The library's own message could quote the address.
+void require_no_password(const std::string& address) {
+  struct option {
+    const char *keyword, *variable, *compiled, *value, *label, *display;
+    int display_size;
+  };
+  auto* const options = libpq().ask<option*>("PQconninfoParse", address.c_str(), nullptr);
+  const auto owner = libpq().own(options, "PQconninfoFree");
+  if (options == nullptr) throw std::runtime_error("its address is no connection string of libpq");
+  bool has_password = false;
+  for (const auto* one = options; one->keyword != nullptr; ++one) {
+    const std::string_view key = one->keyword, value = one->value == nullptr ? "" : one->value;
+    // A password with a slash or an @ in it ends up in the port or the host.
+    has_password = has_password || (key.ends_with("password") && !value.empty()) ||
+                   (key == "port" && value.find_first_not_of("0123456789,") != value.npos) ||
+                   (key == "dbname" && value.find('@') != value.npos &&
+                    address.find(':', address.find("://") + 1) < address.find('@'));
+  }
+  if (has_password)
+    throw std::runtime_error("its address has a password; put that in ~/.pgpass or PGPASSWORD");
+}
+
+/// The session gets the zone of the database, and not that in PGTZ of whoever runs the query.
+void* connect_in_own_zone(const std::string& address) {
+  static std::mutex changing;
+  const std::scoped_lock lock(changing);
+  const char* const given = std::getenv("PGTZ");
+  const std::string zone = given == nullptr ? "" : given;
+  if (given != nullptr) ::setenv("PGTZ", "default", 1);
+  const std::array<const char*, 4> keys{"connect_timeout", "dbname", "client_encoding", nullptr};
+  const std::array<const char*, 4> settings{"30", address.c_str(), "UTF8", nullptr};
+  void* const server = libpq().ask<void*>("PQconnectdbParams", keys.data(), settings.data(), 1);
+  if (given != nullptr) ::setenv("PGTZ", zone.c_str(), 1);
+  return server;
+}
+
+/// Of an interval such as P148DT12H. None if it has months or years, whose length varies.
+std::optional<double> interval_days(std::string_view text) {
+  double days = 0;
+  bool in_time = false;
+  for (const char *at = text.data() + 1, *end = text.data() + text.size(); at < end; ++at) {
+    if (*at == 'T') {
+      in_time = true;
+      continue;
+    }
+    double amount = 0;
+    at = std::from_chars(at, end, amount).ptr;
+    if (at == end || (!in_time && *at != 'D')) return std::nullopt;
+    days += amount / (*at == 'D' ? 1 : *at == 'H' ? 24 : *at == 'M' ? 1440 : 86'400);
+  }
+  return days;
+}
+
+/// The server writes numbers and dates in one exact form, which every reader of a column knows.
+void add_postgresql_cell(std::string_view text, unsigned type, typed_column& to) {
+  double number = NAN;
+  if (text.empty()) return to.add(number);
+  if (type == pg_boolean) return to.add(text == "t" ? 1 : 0);
+  if (type == pg_float4 || type == pg_float8) {
+    std::from_chars(text.data(), text.data() + text.size(), number);
+    return to.add(number);
+  }
+  const auto days = type == pg_interval ? interval_days(text) : std::nullopt;
+  days ? to.add(*days) : to.add_text(text);
+}
+
+typed_column postgresql_column(unsigned type, void* server) {
+  typed_column column;
+  if (type == pg_boolean) column.what = typed_column::kind::truth;
+  if (type == pg_interval) column.what = typed_column::kind::duration;
+  if (type != pg_timestamptz) return column;
+  const auto* zone = libpq().ask<const char*>("PQparameterStatus", server, "TimeZone");
+  column.assumes_zone = true;
+  column.remark = std::string("its dates are those of the database's time zone, ") +
+                  (zone == nullptr ? "which is unknown" : zone) + "; AT TIME ZONE chooses another";
+  return column;
+}
+
+}  // namespace
+
+std::shared_ptr<typed_source> open_postgresql(const std::string& address,
+                                              const std::string& query) {
+  constexpr int command_done = 1, rows_done = 2, has_row = 9;
+  const auto& pq = libpq();
+  require_no_password(address);
+  void* const server = connect_in_own_zone(address);
+  const auto connection = pq.own(server, "PQfinish");
+  const auto require = [&](bool succeeded) {
+    if (succeeded) return;
+    const std::string message = pq.ask<const char*>("PQerrorMessage", server);
+    throw std::runtime_error(message.empty() ? "it must be one read-only SELECT"
+                                             : message.substr(0, message.find('\n')));
+  };
+  require(pq.ask<int>("PQstatus", server) == 0);
+  const auto begun = pq.own(pq.ask<void*>("PQexec", server,
+                                          "BEGIN READ ONLY; SET DateStyle = ISO; SET IntervalStyle "
+                                          "= iso_8601; SET extra_float_digits = 3"),
+                            "PQclear");
+  require(pq.ask<int>("PQresultStatus", begun.get()) == command_done);
+  // This form takes one statement, so the query cannot end the transaction and go on.
+  require(pq.ask<int>("PQsendQueryParams", server, query.c_str(), 0, nullptr, nullptr, nullptr,
+                      nullptr, 0) == 1);
+  require(pq.ask<int>("PQsetSingleRowMode", server) == 1);
+  auto* const cell_of = pq.function<const char*(void*, int, int)>("PQgetvalue");
+  auto* const type_of = pq.function<unsigned(void*, int)>("PQftype");
+  const auto table = std::make_shared<stored_source>();
+  std::vector<typed_column> columns;
+  for (std::size_t rows = 0;; ++rows) {
+    void* const row = pq.ask<void*>("PQgetResult", server);
+    const auto result = pq.own(row, "PQclear");
+    const int status = pq.ask<int>("PQresultStatus", row);
+    require(status == has_row || status == rows_done);
+    for (int i = 0; rows == 0 && i < pq.ask<int>("PQnfields", row); ++i) {
+      table->names.emplace_back(pq.ask<const char*>("PQfname", row, i));
+      columns.push_back(postgresql_column(type_of(row, i), server));
+    }
+    if (status == rows_done) {
+      table->all = finished_columns(std::move(columns), rows);
+      return table;
+    }
+    if (rows * (columns.size() + 1) > elements_max)
+      throw std::runtime_error("it gives too many rows");
+    for (int i = 0; i < std::ssize(columns); ++i)
+      add_postgresql_cell(cell_of(row, 0, i), type_of(row, i), columns.begin()[i]);
+  }
+}
+
+}  // namespace starling::optimizers
