@@ -6,9 +6,11 @@
 #include "actors/program/site/approval_review_driver.hpp"
 #include "deploy/config/keys/table_dictionary.hpp"
 #include "deploy/programs/study_file.hpp"
+#include "messages/text/listed.hpp"
 #include "messages/text/printable.hpp"
 #include "optimizers/core/data/text_encoding.hpp"
 #include "optimizers/core/data/typed_number.hpp"
+#include "optimizers/datasets/sources/typed_source.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/programs/analysis/derived_part.hpp"
 #include "optimizers/programs/graph/data_calls.hpp"
@@ -49,7 +51,29 @@ std::string level_like(const std::string& word, const std::vector<std::string>& 
   return alike.size() == 1 && !optimizers::read_float64(word, '.') ? alike[0] : "?";
 }
 
-std::string proposed_entry(const dataset::variable& declared, const optimizers::mismatch& found) {
+/// The columns that could be a variable: the one with a similar name, and those whose cells fit.
+std::vector<std::string> likely_columns(const optimizers::column_table& table,
+                                        const std::vector<std::string>& unused,
+                                        dataset::variable declared, std::size_t rows) {
+  constexpr std::size_t tried_max = 50, likely_max = 4;
+  std::vector<std::string> likely;
+  if (const auto similar = nearest(declared.name, unused); !similar.empty())
+    likely.push_back(similar);
+  if (declared.type == declared_type::text || unused.size() > tried_max) return likely;
+  table.prefetch(unused);
+  for (const auto& name : unused) {
+    declared.name = name;
+    const auto found = optimizers::check_table(table, {declared});
+    const auto is_rare = [&](const auto& one) { return one.rows > 0 && 2 * one.rows < rows; };
+    if (found && std::ranges::all_of(*found, is_rare) && likely.size() < likely_max &&
+        std::ranges::count(likely, name) == 0)
+      likely.push_back(name);
+  }
+  return likely;
+}
+
+std::string proposed_entry(const dataset::variable& declared, const optimizers::mismatch& found,
+                           std::size_t rows) {
   constexpr std::size_t codes_max = 3;
   std::string entries;
   for (const auto& cell : found.values) {
@@ -58,14 +82,15 @@ std::string proposed_entry(const dataset::variable& declared, const optimizers::
       entries.append(": ") += quoted(level_like(cell.first, declared.levels));
     if (found.why.cause == run_cause::wrong_type) entries += ": \"?\"";
   }
-  const bool are_codes = found.values.size() <= codes_max;
+  const bool are_few = found.values.size() <= codes_max;
+  const bool are_codes = are_few && 2 * found.rows < rows;
   const auto conversion =
       "factor: \"?\"" + (declared.unit.empty() ? "" : ", unit: " + quoted(declared.unit));
   switch (found.why.cause) {
     case run_cause::undeclared_level:
       return "values: {" + entries + '}';
     case run_cause::wrong_type:
-      return are_codes ? "values: {" + entries + '}' : "";
+      return are_few ? "values: {" + entries + '}' : "";
     case run_cause::not_a_date:
       return are_codes ? "missing: [" + entries + ']' : "date: \"?\"";
     case run_cause::not_a_number:
@@ -138,25 +163,20 @@ std::string proposed_mapping(const optimizers::column_table& table,
       return static_cast<bool>(optimizers::find_column({name}, one.name));
     });
   });
+  const auto all = table.typed({});
+  const auto rows = all ? all->rows.count : 0;
   std::string text;
-  for (auto declared : variables) {
-    const auto name = declared.name;
-    std::vector<optimizers::mismatch> own;
-    std::ranges::copy_if(found, std::back_inserter(own),
-                         [&](const auto& one) { return one.why.subject == name; });
+  for (const auto& declared : variables) {
+    const auto& name = declared.name;
     std::vector<std::string> entries;
-    if (!own.empty() && own[0].why.cause == run_cause::missing_column) {
-      declared.name = nearest(name, unused);
-      if (declared.name.empty()) {
-        text += "  " + quoted(name) + ": \"?\"  # its column, or absent\n";
-        continue;
+    for (const auto& one : found) {
+      if (one.why.subject != name) continue;
+      if (one.why.cause == run_cause::missing_column) {
+        const auto likely = likely_columns(table, unused, declared, rows);
+        text.append("  ").append(quoted(name)) += ": \"?\"  # absent, or its column";
+        text += likely.empty() ? "\n" : ", perhaps: " + messages::listed(likely) + '\n';
       }
-      entries.push_back("column: " + deploy::quoted(declared.name));
-      const auto there = optimizers::check_table(table, {declared});
-      if (there) own = *there;
-    }
-    for (const auto& one : own) {
-      const auto entry = proposed_entry(declared, one);
+      const auto entry = proposed_entry(declared, one, rows);
       const auto key = entry.substr(0, entry.find(':'));
       if (std::ranges::none_of(entries,
                                [&](const auto& other) { return other.starts_with(key); }) &&

@@ -149,7 +149,6 @@ struct part_state {
   /// The prefix of the analysis that a value's or a slot's name belongs to; null: none.
   [[nodiscard]] const std::string* analysis_of(const std::string& name) const;
   [[nodiscard]] bool has_withdrawn(const std::string& name) const;
-  [[nodiscard]] bool has_sent(const std::string& analysis) const;
   /// At the centre. False if it is invalid.
   bool accept_withdrawal(const part_message& message);
   [[nodiscard]] std::vector<named_value> take_cells(const node& exchange);

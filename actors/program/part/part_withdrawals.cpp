@@ -43,16 +43,6 @@ bool part_state::has_withdrawn(const std::string& name) const {
   return analysis != nullptr && scope.counts.contains(withdrawal_key(*analysis));
 }
 
-bool part_state::has_sent(const std::string& analysis) const {
-  for (std::size_t i = 0; i < steps.size(); ++i) {
-    if (plan.steps[i].kind != part_plan::action::transmit || steps[i].counter == 0) continue;
-    for (const auto& name : texts_of(*plan.steps[i].source, "names")) {
-      if (analysis_of(name) == &analysis) return true;
-    }
-  }
-  return false;
-}
-
 bool part_state::withdraw(const std::function<bool(const disclosed_value&)>& is_affected,
                           const std::string& why) {
   if (!may_withdraw || analyses.empty()) return false;
@@ -64,11 +54,10 @@ bool part_state::withdraw(const std::function<bool(const disclosed_value&)>& is_
   }
   if (affected.empty() || affected.contains(nullptr)) return false;
   for (const auto* analysis : affected) {
-    const auto how = has_sent(*analysis) ? withdrawal::midway : withdrawal::from_start;
     if (!scope.counts.emplace(withdrawal_key(*analysis), 1).second) continue;
     dispatch({.to = directory.peers.centre,
               .kind = message_kind::withdrawal,
-              .iteration = static_cast<std::uint64_t>(how),
+
               .slot = *analysis});
     const bool is_inner = std::ranges::any_of(analyses, [&](const std::string& outer) {
       return &outer != analysis && analysis->starts_with(outer);
@@ -88,15 +77,14 @@ bool part_state::withdraw_table(const std::string& slot, const std::string& why)
 
 bool part_state::accept_withdrawal(const part_message& message) {
   const auto site = directory.peers.site_of(message.from);
-  if (!site || directory.me != directory.peers.centre || message.iteration == 0 ||
-      message.iteration > static_cast<std::uint64_t>(withdrawal::midway) ||
+  if (!site || directory.me != directory.peers.centre ||
       std::ranges::count(analyses, message.slot) == 0)
     return false;
   auto& known = outputs[message.slot + withdrawals_output];
   const auto count = directory.peers.sites.size();
   if (known.doubles.size() != count)
     known = make_tensor(element::float64, {sites()}, std::vector<double>(count));
-  known.doubles[*site] = std::max(known.doubles[*site], static_cast<double>(message.iteration));
+  known.doubles[*site] = 1;
   return true;
 }
 

@@ -39,7 +39,8 @@ int check_tables(const program_arguments& a) {
         std::ranges::all_of(*found, [](const auto& one) { return is_mere_note(one.why.cause); });
     auto text = messages::printable(site.name) + (fits ? ": fits\n" : ": DOES NOT FIT\n");
     for (const auto& one : *found) text += "  " + messages::printable(one.text) + '\n';
-    if (const auto mapping = proposed_mapping(table, variables, *found); !mapping.empty())
+    const auto mapping = fits || a.header_only ? "" : proposed_mapping(table, variables, *found);
+    if (!mapping.empty())
       text += "Check these entries, and add them to the mapping of this table:\n" + mapping;
     write_program_output("-", text);
     passes = passes && fits;

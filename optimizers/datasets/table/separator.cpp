@@ -15,6 +15,7 @@ struct fit {
   char separator;
   double numbers;   ///< Their share.
   double measured;  ///< The same, those with a unit among them.
+  bool parts_all;   ///< Every record has that width, also the first.
 };
 
 bool is_number(std::string_view field) {
@@ -50,7 +51,8 @@ std::optional<fit> try_separator(std::string_view text, table_place from, char s
   if (sample.width < 2 || alike * 2 < sample.records.size()) return std::nullopt;
   if (unparted * 2 > alike) return std::nullopt;
   const auto all = static_cast<double>(judged * sample.width);
-  return fit{separator, static_cast<double>(numbers) / all, static_cast<double>(measured) / all};
+  return fit{separator, static_cast<double>(numbers) / all, static_cast<double>(measured) / all,
+             alike == sample.records.size()};
 }
 
 /// Whether each line has the same number of tabs, and no field between them has several numbers.
@@ -100,6 +102,10 @@ messages::result<char, table_fault> find_separator(std::string_view text, table_
   for (const char separator : {',', ';', '\t', '|'}) {
     if (const auto one = try_separator(text, from, separator)) fits.push_back(*one);
   }
+  // Decimal commas leave more numbers than a sign that has empty cells or words between it.
+  if (fits.size() > 1 && fits[0].separator == ',' && !fits[0].parts_all &&
+      std::ranges::any_of(fits, &fit::parts_all))
+    fits.erase(fits.begin());
   const auto better = [](const fit& a, const fit& b) {
     return std::pair(a.measured, a.numbers) > std::pair(b.measured, b.numbers);
   };

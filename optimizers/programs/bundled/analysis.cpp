@@ -139,9 +139,9 @@ void record_analysis(const bundled_program& program, graph& g, const bundled_opt
   if (sits_out && program.record_inexactness != nullptr) {
     g.only_at_sites(
         sites_taking_part(g, options, [&] { return program.record_inexactness(g, options); }),
-        record);
+        [&] { record_until_sites_stay(g, record); });
   } else {
-    record();
+    sits_out ? record_until_sites_stay(g, record) : record();
   }
   if (by_site) g.at_each_site("site.", record);
 }

@@ -160,11 +160,16 @@ std::array<double, 3> append_survival_curve(const std::string& group,
     const auto exactly = [&](const cumulative_count& of) {
       return of.is_known(point) && of.is_known(point + 1) ? of.within(point) : none;
     };
+    const auto remaining = [&](const auto& died, const auto& left) {
+      return counts.rows() - (point > 0 ? died[point - 1] + left[point - 1] : 0);
+    };
     table.rows.push_back(
         {group, grid[point],
          counts.events.is_known(point) && counts.censored.is_known(point) ? at_risk : none,
          exactly(counts.events), exactly(counts.censored), survival, survival * std::sqrt(variance),
-         survival / factor, std::min(survival * factor, 1.0), low, high});
+         survival / factor, std::min(survival * factor, 1.0), low, high,
+         remaining(counts.events.most, counts.censored.most),
+         remaining(counts.events.least, counts.censored.least)});
     if (std::isnan(median[0]) && survival <= 0.5 + 1e-12) median[0] = grid[point];
   }
   return median;
@@ -206,9 +211,10 @@ void interpret_kaplan_meier(const program_outputs& outputs, program_results& res
                              : std::vector<double>(layout.groups.size());
   };
   std::vector<survival_counts> counts;
-  result_table curves{"survival",
-                      {"group", "time", "at_risk", "events", "censored", "survival",
-                       "standard_error", "lower", "upper", "survival_min", "survival_max"}};
+  result_table curves{
+      "survival",
+      {"group", "time", "at_risk", "events", "censored", "survival", "standard_error", "lower",
+       "upper", "survival_min", "survival_max", "at_risk_min", "at_risk_max"}};
   result_table groups{"groups",
                       {"group", "rows", "events", "expected", "median", "median_min", "median_max",
                        "sites_left_out"}};

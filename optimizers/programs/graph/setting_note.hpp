@@ -13,9 +13,8 @@ inline constexpr const char* labels_note_prefix = "starling.labels.";
 inline constexpr const char* analysis_note_prefix = "starling.analysis ";
 inline constexpr const char* sits_out_note = "sites may sit out";
 
-/// After an analysis's prefix, an output of the centre: a `withdrawal` for each site.
+/// After an analysis's prefix, an output of the centre: 1 for each site that has withdrawn.
 inline constexpr const char* withdrawals_output = "withdrawals";
-enum class withdrawal : unsigned char { none, from_start, midway };
 
 /// The data dictionary of a study.
 inline constexpr const char* variables_note = "starling.option.variables";

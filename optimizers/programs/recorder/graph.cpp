@@ -125,6 +125,7 @@ void graph::output(const std::string& name, const value& result, line at) {
   const auto whole_name = state_->name_prefix + name;
   const auto& kept = state_->outputs[whole_name] =
       state_->at_each_site ? collect(name, result, at) : result;
+  if (state_->attempted) return state_->attempted->push_back(whole_name);
   record(starling_domain, "Output", {kept}, {{"name", text_attribute(whole_name)}}, 0, at);
 }
 
@@ -146,7 +147,8 @@ void graph::with_name_prefix(const std::string& prefix, const std::function<void
 }
 
 void graph::only_at_sites(const value& takes_part, const std::function<void()>& records) {
-  const auto outer = std::exchange(state_->takes_part, takes_part);
+  const auto outer = state_->takes_part;
+  state_->takes_part = outer ? *outer & takes_part : takes_part;
   records();
   state_->takes_part = outer;
 }

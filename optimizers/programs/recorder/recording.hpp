@@ -32,6 +32,8 @@ struct graph::recording {
   bool at_each_site = false;
   std::optional<value> takes_part{};
   std::map<std::string, value> outputs{};
+  /// Within `attempt`: the names of the outputs, which are recorded after its loop.
+  std::optional<std::vector<std::string>> attempted{};
 
   [[nodiscard]] std::string source_of(source_line at) const;
   /// Makes a value of the innermost scope.

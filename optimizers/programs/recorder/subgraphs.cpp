@@ -1,6 +1,9 @@
 // What the recorder writes as a graph of its own: loops, branches and modules.
 
+#include <utility>
+
 #include "messages/text/printable.hpp"
+#include "optimizers/programs/recorder/operators.hpp"
 #include "optimizers/programs/recorder/recording.hpp"
 
 namespace starling::programs {
@@ -53,6 +56,39 @@ values graph::repeat(std::int64_t count, const values& start,
   auto last = state_->append_like(*this, std::move(loop), carried);
   last.resize(start.size());
   return last;
+}
+
+void graph::attempt(std::int64_t count, const value& by_site, const std::function<void()>& records,
+                    const std::function<value(const values& outputs)>& is_done, line at) {
+  values inputs{constant(tensor{.wholes = {count}, .whole = true}, at),
+                scalar(1, element::boolean, at)};
+  state_->open_scope("loop", true);
+  for (const auto& one : inputs) state_->add_input(*this, type_of(one));
+  state_->attempted.emplace();
+  records();
+  const auto names = *std::exchange(state_->attempted, std::nullopt);
+  values results;
+  for (const auto& name : names) results.push_back(state_->outputs.at(name));
+  results.insert(results.begin(), !is_done(results));
+  for (const auto& name : names) state_->add_input(*this, type_of(state_->outputs.at(name)));
+  node loop{.operation = "Loop", .source = state_->source_of(at)};
+  loop.attributes["body"] = graph_attribute(state_->close_scope(*this, results, at));
+
+  // No iteration reads the values that the loop starts with, so any of the right types do.
+  for (const auto& name : names) {
+    auto [elements, shape] = type_of(state_->outputs.at(name));
+    const bool has_sites = !shape.empty() && shape[0] == sites_axis;
+    auto start = has_sites ? by_site : scalar(0);
+    for (std::size_t axis = 1; has_sites && axis < shape.size(); ++axis)
+      start = unsqueeze(start, 1);
+    if (has_sites) shape[0] = 1;
+    inputs.push_back(cast(start + zeros(shape), elements));
+  }
+  loop.inputs = state_->names_of(inputs, *this, at);
+  const std::vector<std::string> carried(loop.inputs.begin() + 2, loop.inputs.end());
+  const auto last = state_->append_like(*this, std::move(loop), carried);
+  for (std::size_t i = 0; i < names.size(); ++i)
+    output(names[i].substr(state_->name_prefix.size()), last[i], at);
 }
 
 values graph::branch(const value& condition, const std::function<values()>& then,

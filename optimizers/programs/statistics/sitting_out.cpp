@@ -43,17 +43,36 @@ value sites_taking_part(graph& g, const bundled_options& options,
   return takes_part;
 }
 
+void record_until_sites_stay(graph& g, const std::function<void()>& records) {
+  constexpr std::int64_t attempts_max = 4;
+  const auto one = total(g.data(complete_rows_slot).ones()) * 0 + 1;  // 0 once it has withdrawn
+  value before;
+  g.attempt(
+      attempts_max, g.collect("joins", one),
+      [&] {
+        before = g.collect("present", one);
+        g.output("present", before);
+        g.only_at_sites(g.broadcast(total(before) >= 0), records);  // so no sum leaves earlier
+      },
+      [&](const values& outputs) {
+        auto after_all = g.scalar(0);
+        for (const auto& each : outputs) after_all = after_all + total(cast(is_nan(cast(each))));
+        const auto after = g.collect("stayed", one * g.broadcast(cast(after_all >= 0)));
+        return total(abs(after - before)) <= 0;
+      });
+}
+
 std::vector<std::string> report_sites(const program_outputs& outputs, program_results& results) {
   const auto by_site = [&](const char* name) {
     const auto size = outputs.sites.size();
     return outputs.has(name) ? outputs.numbers(name, size) : std::vector<double>(size);
   };
   const auto withdrawals = by_site(withdrawals_output), chosen = by_site("choice.sits_out");
+  const auto counted = by_site("present");
   const bool may_sit_out = option_flag(results.options, "sit-out");
   std::vector<std::string> present, absent, stopping;
   for (std::size_t i = 0; i < outputs.sites.size(); ++i) {
-    const bool is_midway = withdrawals[i] == static_cast<int>(withdrawal::midway);
-    const bool stops = chosen[i] == 0 && withdrawals[i] > 0 && (is_midway || !may_sit_out);
+    const bool stops = chosen[i] == 0 && withdrawals[i] > 0 && (counted[i] > 0 || !may_sit_out);
     (stops                            ? stopping
      : withdrawals[i] + chosen[i] > 0 ? absent
                                       : present)
@@ -61,8 +80,7 @@ std::vector<std::string> report_sites(const program_outputs& outputs, program_re
   }
   if (!stopping.empty()) {
     results.failure = "the policy of " + messages::listed(stopping) + " has stopped it" +
-                      (may_sit_out ? " after its first round; merge rare categories, or run it "
-                                     "without that site"
+                      (may_sit_out ? " too late to begin again; run it without that site"
                                    : "; with `sit_out: true` it can go on without such a site");
   } else if (present.empty() && !absent.empty()) {
     results.failure = "every site sits it out, for too few rows";

@@ -18,6 +18,9 @@ value inexactness(const value& withholds, const value& merges);
 value sites_taking_part(graph& g, const bundled_options& options,
                         const std::function<value()>& record_inexactness);
 
+/// Records an analysis that begins again without a site that withdraws after its first sums.
+void record_until_sites_stay(graph& g, const std::function<void()>& records);
+
 /// Adds the facts and warnings on the sites behind the results, and returns those that sat out. It
 /// sets the failure if a site has withdrawn that the analysis needs.
 std::vector<std::string> report_sites(const program_outputs& outputs, program_results& results);

@@ -58,7 +58,7 @@ class Mappings(Case):
         said = self.call("program", "check", "study.yaml", "--data", "sites", status=1).stdout
         for text in ("north: fits", "south: DOES NOT FIT", "'age': the table has no such column",
                      "none of F, M: 'w'", "outside 30 to 150", "no date", "neither 0 nor 1: '2'",
-                     '"sex": {values: {"w": "?"}}'):
+                     'sex: {values: {w: "?"}}', "perhaps: stage, Alter"):
             self.assertIn(text, said)
         self.assertIn("does not fit", self.call("program", "run", "study.yaml", "--data", "sites",
                                                 status=2).stderr)
@@ -88,10 +88,12 @@ class Mappings(Case):
                          "derive": {"year": "year(date(seen))"}, "columns": ["-seen"]}})
             words = "run", "swarm.yaml", "--virtual-time", "--report", f"{folder}.out"
             if folder == "sites":
-                self.call(*words, "--set", "rounds.max=2", "--set", "checkpoint.path=state")
+                self.call(*words, "--set=rounds.max=2", "--set=checkpoint.path=state",
+                          "--set=checkpoint.every=1")
                 words += "--resume", "state"
             self.call(*words)
-            self.assertIn("year", self.call("describe", f"{folder}.out").stdout)
+            self.assertIn(b"year(date(seen))",
+                          (self.folder / f"{folder}.out/model.safetensors").read_bytes())
             found.append([self.call(verb, f"{folder}.out", f"{folder}/south.csv").stdout
                           .replace(folder, "") for verb in ("predict", "evaluate")])
         self.assertEqual(*found)
@@ -159,6 +161,18 @@ class SmallSites(Case):
             self.assertEqual(found[name][table], without[name][table])
             self.assertEqual((found[name]["site_names"], found[name]["sites_sitting_out"]),
                              ("north, south", "west"))
+
+    def test_an_analysis_begins_again_without_a_site_that_meets_a_small_cell_later(self):
+        for name, rows in self.rows.items():
+            for row in rows[:2] if name == "west" else rows[::5]:
+                row["weight"] += 500
+            self.write_table(f"sites/{name}.csv", rows)
+        words = "kmeans", "--columns", "weight", "--clusters", "2", "--scale"
+        found = self.fit(*words, "--sit-out")
+        (self.folder / "sites/west.csv").unlink()
+        without = self.fit(*words)
+        self.assertEqual((found["rows"], found["sites_sitting_out"]), (950, "west"))
+        self.assertEqual(found["centres"], without["centres"])
 
     def test_no_more_than_the_share_sits_out_for_a_table(self):
         found = self.study({"test": self.ANALYSES["test"]}, sit_out=True, sit_out_share=0.05,

@@ -1,7 +1,7 @@
 """Sixteen standard analyses of public data, each on random splits into three or six sites.
 
 The data come with lifelines, statsmodels and scikit-learn, which also give the pooled results.
-Each function checks one result, and returns False if its main estimate is withheld.
+Each function checks one result, and returns False if its main estimate is withheld or too coarse.
 """
 import pathlib
 
@@ -68,6 +68,7 @@ def kaplan_meier(table, found, **_):
         own = table[table.sex == int(row.group)]
         exact, on_grid = (lifelines.KaplanMeierFitter().fit(times, own.status).predict(row.time)
                           for times in (own.time, np.ceil(own.time / 180) * 180))
+        assert row.at_risk_min <= (own.time > row.time - 180).sum() <= row.at_risk_max
         assert row.survival_min - 1e-9 <= exact <= row.survival_max + 1e-9
         errors.append(abs(row.survival - on_grid) / row.standard_error)
     return max(errors) < 1
@@ -90,9 +91,8 @@ def boosted_trees(table, found, **_):
     x = table[["mean radius", "mean texture"]]
     peer = ensemble.HistGradientBoostingClassifier(
         max_iter=20, max_depth=4, learning_rate=0.3, l2_regularization=1).fit(x, table.target)
-    assert (metrics.roc_auc_score(table.target, found.predict(x)["probability"])
+    return (metrics.roc_auc_score(table.target, found.predict(x)["probability"])
             > metrics.roc_auc_score(table.target, peer.decision_function(x)) - 0.01)
-    return True
 
 
 def analyses():
@@ -128,7 +128,7 @@ def analyses():
          dict(formula="target~`mean radius`+`mean texture`", family="binomial", trees=20))]
 
 
-def passing(shares, seeds, **more):
+def outcomes(shares, seeds, **more):
     results = []
     for check, table, options in analyses():
         program = sp.bundled(check.__name__, **options, **more)
@@ -149,14 +149,15 @@ def passing(shares, seeds, **more):
                 results.append(check(rows, found, **options) and len(rows) >= 0.8 * len(table))
         print(f"{sum(results[-seeds:])} of {seeds}: {check.__name__}, {len(table)} rows")
     print(f"{sum(results)} of {len(results)}")
-    return sum(results)
+    return results
 
 
 @pytest.mark.filterwarnings("ignore")
 def test_at_least_140_of_160_give_the_pooled_result_under_standard():
-    assert passing([50, 30, 20], seeds=10) >= 140
+    results = outcomes([50, 30, 20], seeds=10)
+    assert sum(results) >= 140 and all(results[-10:])  # the trees are always near their peer
 
 
 @pytest.mark.filterwarnings("ignore")
 def test_at_least_40_of_48_do_on_six_unequal_sites_that_may_sit_out():
-    assert passing([30, 25, 20, 12, 8, 5], seeds=3, sit_out=True) >= 40
+    assert sum(outcomes([30, 25, 20, 12, 8, 5], seeds=3, sit_out=True)) >= 40

@@ -6,7 +6,7 @@ using namespace starling::optimizers;
 
 namespace {
 
-/// What stands for the codes 1, 2 and 9, and the causes of the warnings.
+/// What stands for the codes 1, 2 and 9, and what a warning says of that.
 std::string reading_of(decltype(typed_column::labels) labels, const column_request& request = {}) {
   typed_column column;
   column.labels = std::move(labels);
@@ -15,21 +15,22 @@ std::string reading_of(decltype(typed_column::labels) labels, const column_reque
   for (const auto* code : {"1", "2", "9"}) all.append(reading.text_of(code)) += '|';
   column_values remarks;
   reading.add_remarks(remarks);
-  for (const auto& one : remarks.causes) all += to_string(one.second.cause);
+  for (const auto& one : remarks.causes)
+    all += one.second.cause == starling::run_cause::codes_as_numbers ? "by codes" : "by labels";
   return all;
 }
 
 }  // namespace
 
 TEST_CASE("labels that mean yes and no win over their codes") {
-  CHECK(reading_of({{"1", "Yes"}, {"2", "No"}}) == "yes|no|9|labels_as_numbers");
+  CHECK(reading_of({{"1", "Yes"}, {"2", "No"}}) == "yes|no|9|by labels");
   CHECK(reading_of({{"1", "1. Nein"}, {"2", "2. Ja"}, {"9", "unknown"}}) ==
-        "no|yes||labels_as_numbers");
+        "no|yes||by labels");
 }
 
 TEST_CASE("codes are numbers only with a warning, and declared levels choose the labels") {
   const decltype(typed_column::labels) sexes{{"1", "male"}, {"2", "female"}};
-  CHECK(reading_of(sexes) == "1|2|9|codes_as_numbers");
+  CHECK(reading_of(sexes) == "1|2|9|by codes");
   CHECK(reading_of(sexes, {"sex", {"female", "male"}}) == "male|female|9|");
   CHECK(reading_of(sexes, {"sex", {"1", "2"}}) == "1|2|9|");
   CHECK(reading_of({{"1", "low"}, {"2", "low"}}, {"grade", {"low", "high"}}) == "low|low|9|");

@@ -15,9 +15,9 @@ TEST_CASE("a dictionary keeps its declarations through its text") {
 }
 
 TEST_CASE("a mistake in a dictionary or a mapping is rejected with its key") {
-  for (const std::string text : {"a: real", "a: {levels: [x]}", "a: {levels: [x, x]}",
-                                 "a: {range: [2, 1]}", "a: {type: date, unit: d}", "a: {units: d}",
-                                 "a: text\na: text"}) {
+  for (const std::string text :
+       {"a: real", "a: {levels: [x]}", "a: {levels: [x, x]}", "a: {range: [2, 1]}",
+        "a: {type: date, unit: d}", "a: {units: d}", "a: text\na: text"}) {
     CAPTURE(text);
     CHECK_THROWS_WITH_AS(parse_dictionary(text), doctest::Contains("a"), dictionary_error);
   }

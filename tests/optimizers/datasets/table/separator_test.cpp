@@ -40,5 +40,6 @@ TEST_CASE("separator: a sample has the width of most records") {
 TEST_CASE("separator: a tab in every line parts the columns, and empty cells count") {
   CHECK(*find_separator("\tage\tdays\tnote\n0\t51\t7\t\n1\t62\t9\t\n", {}) == '\t');
   CHECK(*find_separator("age\tdays\tnote\n51\t7\tmoved\n62\t9\t\n70\t\t\n", {}) == '\t');
+  CHECK(*find_separator("a;b;c;d;e;f\n2,5;;x;;y;1,3\n1,5;;x;;y;0,9\n", {}) == ';');
   CHECK(*find_separator("1 2\t3\n4 5\t6\n", {}) == ' ');
 }
