@@ -29,14 +29,14 @@ class study_reader {
       } else if (entry.key == "variables") {
         options_[entry.key] = {variables_text(entry)};
       } else if (entry.key == "sit_out" || entry.key == "sit_out_share" ||
-                 entry.key == "total_cell") {
+                 entry.key == "total_cell" || entry.key == "together") {
         auto option = entry.key;
         std::ranges::replace(option, '_', '-');
         options_[option] = {optimizers::in_small_letters(text(entry))};
       } else {
         reject(entry, "unknown key",
                "where, derive, missing, levels, variables, sit_out, sit_out_share, total_cell, "
-               "analyses");
+               "together, analyses");
       }
     }
     return std::move(options_);

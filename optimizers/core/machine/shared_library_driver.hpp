@@ -1,8 +1,11 @@
 #pragma once
 
 #include <dlfcn.h>
+#include <pthread.h>
+#include <array>
 #include <initializer_list>
 #include <memory>
+#include <optional>
 #include <stdexcept>
 #include <string>
 
@@ -17,9 +20,7 @@ class shared_library {
       if (handle_ == nullptr) handle_ = ::dlopen(name, RTLD_NOW | RTLD_LOCAL);
     }
     // A library from conda needs a newer C++ runtime than the one that is loaded already.
-    for (const char* name : names) {
-      if (handle_ == nullptr) handle_ = ::dlmopen(LM_ID_NEWLM, name, RTLD_NOW | RTLD_LOCAL);
-    }
+    if (handle_ == nullptr) open_apart(names);
     if (handle_ != nullptr) return;
     throw std::runtime_error(std::string(*names.begin()) + " was not found: " + remedy);
   }
@@ -28,6 +29,8 @@ class shared_library {
   /// For a function that is called often. Throws: std::runtime_error.
   template <class Function>
   [[nodiscard]] Function* function(const char* name) const {
+    // So the first C library, which frees a thread's table of keys, is the one that allocates it.
+    if (last_key_) ::pthread_setspecific(*last_key_, handle_);
     void* const found = ::dlsym(handle_, name);
     if (found == nullptr) throw std::runtime_error(std::string(name) + " was not found");
     return reinterpret_cast<Function*>(found);
@@ -51,7 +54,31 @@ class shared_library {
   }
 
  private:
+  /// Loads it with a second C library. Both would number their thread-specific keys from 0 in one
+  /// table, and overwrite each other's values. So the second gets keys that the first has set
+  /// aside.
+  void open_apart(std::initializer_list<const char*> names) {
+    void* const libc = ::dlmopen(LM_ID_NEWLM, "libc.so.6", RTLD_NOW | RTLD_LOCAL);
+    Lmid_t space = 0;
+    if (libc == nullptr || ::dlinfo(libc, RTLD_DI_LMID, &space) != 0) return;
+    std::array<pthread_key_t, 9> keys{};
+    for (auto& key : keys) check("pthread_key_create", ::pthread_key_create(&key, nullptr));
+    handle_ = libc;
+    for (pthread_key_t key = 0; ask<int>("pthread_key_create", &key, nullptr) == 0;) continue;
+    for (std::size_t i = 0; i + 1 < keys.size(); ++i) call("pthread_key_delete", keys.at(i));
+    ::pthread_setspecific(keys.back(), libc);
+    handle_ = nullptr;
+    for (const char* name : names) {
+      if (handle_ == nullptr) handle_ = ::dlmopen(space, name, RTLD_NOW | RTLD_LOCAL);
+    }
+    last_key_ = keys.back();
+    if (handle_ != nullptr) return;
+    for (const auto key : keys) ::pthread_key_delete(key);
+    ::dlclose(libc);
+  }
+
   void* handle_ = nullptr;
+  std::optional<pthread_key_t> last_key_;
 };
 
 }  // namespace starling::optimizers

@@ -1,5 +1,6 @@
 #include "optimizers/datasets/columns/text_source.hpp"
 
+#include <cmath>
 #include <numeric>
 #include <optional>
 #include <utility>
@@ -25,6 +26,18 @@ std::optional<std::size_t> rows_before_total(std::string_view text, const table_
   return has_total_row(*values, roles, {}) ? std::optional(values->rows - 1) : std::nullopt;
 }
 
+/// Saves that test, which reads all columns, where one of numbers shows that it would fail.
+bool may_end_in_total(const typed_column& column, std::size_t last) {
+  const auto cells = column.numbers();
+  if (cells.empty() || std::isnan(cells[last])) return true;
+  double sum = 0, sizes = 0;
+  for (const double x : cells.first(last)) {
+    sum += std::isnan(x) ? 0 : x;
+    sizes += std::isnan(x) ? 0 : std::abs(x);
+  }
+  return std::abs(cells[last] - sum) <= 2e-3 * std::abs(cells[last]) + 1e-6 * sizes;
+}
+
 /// A separator at the end of a line makes no column.
 bool has_table_width(const table_records& record, const std::vector<std::string>& names) {
   for (std::size_t i = names.size(); i < record.columns(); ++i) {
@@ -39,8 +52,9 @@ bool has_table_width(const table_records& record, const std::vector<std::string>
 class text_source final : public typed_source {
  public:
   text_source(table_text table, table_dialect dialect, bool may_have_total)
-      : text_(std::move(table.text)), dialect_(std::move(dialect)) {
-    if (may_have_total) rows_before_total_ = rows_before_total(text_, dialect_);
+      : text_(std::move(table.text)),
+        dialect_(std::move(dialect)),
+        may_have_total_(may_have_total) {
     format = table.format.empty() ? "a text" : table.format;
     names = dialect_.names;
     units = dialect_.units;
@@ -56,6 +70,7 @@ class text_source final : public typed_source {
     for (auto& column : columns) column.decimal = decimal;
     source_rows rows;
     std::vector<std::uint64_t> empty;
+    std::size_t last = 0;  // of the rows that are not empty
     for (;; ++rows.count) {
       const auto more = record.next();
       if (!more) throw text_fault(more.error());
@@ -71,17 +86,21 @@ class text_source final : public typed_source {
         throw text_fault(
             {record.line(), "at most " + std::to_string(elements_max) + " numbers", "more"});
       }
-      const bool is_total = !is_empty && rows.count - empty.size() == rows_before_total_;
-      if (is_total) rows.remarks.emplace_back("left out: the last row, which adds up the others");
       if (is_empty) empty.push_back(record.line());
-      if (is_empty || is_total) rows.not_data.push_back(rows.count);
+      is_empty ? rows.not_data.push_back(rows.count) : void(last = rows.count);
       rows.lines.push_back(record.line());
       for (std::size_t i = 0; i < positions.size(); ++i)
         columns[i].add_text(positions[i] < record.columns() ? record.field(positions[i]) : "");
     }
+    auto out = finished_columns(std::move(columns), rows.count);
+    const auto fits = [last](const auto& column) { return may_end_in_total(*column, last); };
+    if (may_have_total_ && std::ranges::all_of(out.columns, fits) &&
+        rows_before_total(text_, dialect_) == rows.count - empty.size() - 1) {
+      rows.remarks.emplace_back("left out: the last row, which adds up the others");
+      rows.not_data.insert(std::ranges::lower_bound(rows.not_data, last), last);
+    }
     if (!empty.empty())
       rows.remarks.push_back("left out: " + lines_text(empty) + ", without any value");
-    auto out = finished_columns(std::move(columns), rows.count);
     out.rows = std::move(rows);
     return out;
   }
@@ -89,7 +108,7 @@ class text_source final : public typed_source {
  private:
   std::string text_;
   table_dialect dialect_;
-  std::optional<std::size_t> rows_before_total_;
+  bool may_have_total_;
 };
 
 }  // namespace

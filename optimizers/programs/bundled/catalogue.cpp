@@ -7,6 +7,7 @@
 #include "optimizers/programs/bundled/analysis.hpp"
 #include "optimizers/programs/graph/passport.hpp"
 #include "optimizers/programs/graph/program_error.hpp"
+#include "optimizers/programs/graph/setting_note.hpp"
 
 namespace starling::programs {
 namespace {
@@ -81,7 +82,10 @@ bundled_origin origin_of(const optimizers::onnx_file& file) {
 
 bool matches_origin(const optimizers::onnx_file& file) {
   try {
-    const auto origin = origin_of(file);
+    auto origin = origin_of(file);
+    const bool marks_analyses = std::ranges::any_of(
+        file.notes, [](const auto& note) { return note.first.starts_with(analysis_note_prefix); });
+    if (origin.name == "study" && !marks_analyses) origin.options["together"] = {"true"};  // 0.3.0
     const auto rebuilt = build_bundled(origin.name, origin.options);
     return graph_hash(rebuilt) == graph_hash(file) &&
            read_passport(rebuilt).bindings == read_passport(file).bindings;

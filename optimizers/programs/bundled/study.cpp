@@ -96,14 +96,23 @@ std::vector<study_analysis> analyses_of(const bundled_options& options) {
   return all;
 }
 
+/// One analysis runs after the other, so that a site holds the working values of only one.
 program_file build_study(const bundled_options& options) {
   return compile_for_tables(module("study", [&](graph& g) {
+    std::optional<value> earlier;  // an output of the last analysis
     for (const auto& one : analyses_of(options)) {
       const auto record = [&] {
         g.mark_analysis(false);
         record_analysis(find_bundled(one.own.name), g, one.options);
       };
-      within_analysis(one.name, [&] { g.with_prefix(one.name + '.', record); });
+      const auto record_in_turn = [&] {
+        // A private analysis has no values for each row.
+        if (option_flag(options, "together") || one.options.contains("epsilon")) return record();
+        if (!earlier) return void(earlier = g.attempt(1, record).at(0));
+        const auto may_begin = g.broadcast(total(cast(is_nan(cast(*earlier)))) >= 0);
+        earlier = g.attempt(1, [&] { g.only_at_sites(may_begin, record); }).at(0);
+      };
+      within_analysis(one.name, [&] { g.with_prefix(one.name + '.', record_in_turn); });
     }
   }));
 }
@@ -129,13 +138,16 @@ void interpret_study(const program_outputs& outputs, program_results& results) {
 
 bundled_program study_program() {
   constexpr auto repeated = option_description::use::repeated;
-  return {"study", "Several analyses under one approval, usually from a study file (`.yaml`)",
-          with_small_site_options(with_cohort_options(
-              {{"analysis", "NAME=PROGRAM", "An analysis", "", repeated},
-               {"option", "NAME.OPTION=VALUE", "An option of an analysis", "", repeated},
-               {"variables", "MAP", "The data dictionary, in JSON"},
-               levels_option()})),
-          build_study, interpret_study};
+  return {
+      "study", "Several analyses under one approval, usually from a study file (`.yaml`)",
+      with_small_site_options(with_cohort_options(
+          {{"analysis", "NAME=PROGRAM", "An analysis", "", repeated},
+           {"option", "NAME.OPTION=VALUE", "An option of an analysis", "", repeated},
+           {"variables", "MAP", "The data dictionary, in JSON"},
+           {"together", "", "Run the analyses at once, in fewer rounds and with the memory of all",
+            "", option_description::use::flag},
+           levels_option()})),
+      build_study, interpret_study};
 }
 
 }  // namespace starling::programs

@@ -90,10 +90,10 @@ class graph {
                 const std::function<iteration(const values& carried, value index)>& step,
                 line at = line::here());
   /// Runs `records` at most `count` times, until `is_done` of its outputs is true at the centre.
-  /// Its outputs, which must be the centre's, are those of the last time. `by_site` is any value of
-  /// the centre that has only the sites axis.
-  void attempt(std::int64_t count, const value& by_site, const std::function<void()>& records,
-               const std::function<value(const values& outputs)>& is_done, line at = line::here());
+  /// Returns those of the last time, which must be the centre's. Its other values are then freed.
+  values attempt(std::int64_t count, const std::function<void()>& records,
+                 const std::function<value(const values& outputs)>& is_done = {},
+                 line at = line::here());
   /// Computes one of two branches of pure operators at one place. `condition` must be public.
   values branch(const value& condition, const std::function<values()>& then,
                 const std::function<values()>& otherwise, line at = line::here());

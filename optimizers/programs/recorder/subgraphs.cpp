@@ -58,27 +58,30 @@ values graph::repeat(std::int64_t count, const values& start,
   return last;
 }
 
-void graph::attempt(std::int64_t count, const value& by_site, const std::function<void()>& records,
-                    const std::function<value(const values& outputs)>& is_done, line at) {
+values graph::attempt(std::int64_t count, const std::function<void()>& records,
+                      const std::function<value(const values& outputs)>& is_done, line at) {
   values inputs{constant(tensor{.wholes = {count}, .whole = true}, at),
                 scalar(1, element::boolean, at)};
   state_->open_scope("loop", true);
-  for (const auto& one : inputs) state_->add_input(*this, type_of(one));
-  state_->attempted.emplace();
+  state_->add_input(*this, type_of(inputs[0]));
+  const auto goes_on = state_->add_input(*this, type_of(inputs[1]));
+  const auto outer = std::exchange(state_->attempted, std::vector<std::string>());
   records();
-  const auto names = *std::exchange(state_->attempted, std::nullopt);
+  const auto names = *std::exchange(state_->attempted, outer);
   values results;
   for (const auto& name : names) results.push_back(state_->outputs.at(name));
-  results.insert(results.begin(), !is_done(results));
+  results.insert(results.begin(), is_done ? !is_done(results) : goes_on);
   for (const auto& name : names) state_->add_input(*this, type_of(state_->outputs.at(name)));
   node loop{.operation = "Loop", .source = state_->source_of(at)};
   loop.attributes["body"] = graph_attribute(state_->close_scope(*this, results, at));
 
   // No iteration reads the values that the loop starts with, so any of the right types do.
+  std::optional<value> by_site;
   for (const auto& name : names) {
     auto [elements, shape] = type_of(state_->outputs.at(name));
     const bool has_sites = !shape.empty() && shape[0] == sites_axis;
-    auto start = has_sites ? by_site : scalar(0);
+    if (has_sites && !by_site) by_site = collect(outer ? "inner_start" : "start", scalar(0), at);
+    auto start = has_sites ? *by_site : scalar(0);
     for (std::size_t axis = 1; has_sites && axis < shape.size(); ++axis)
       start = unsqueeze(start, 1);
     if (has_sites) shape[0] = 1;
@@ -86,9 +89,10 @@ void graph::attempt(std::int64_t count, const value& by_site, const std::functio
   }
   loop.inputs = state_->names_of(inputs, *this, at);
   const std::vector<std::string> carried(loop.inputs.begin() + 2, loop.inputs.end());
-  const auto last = state_->append_like(*this, std::move(loop), carried);
+  auto last = state_->append_like(*this, std::move(loop), carried);
   for (std::size_t i = 0; i < names.size(); ++i)
     output(names[i].substr(state_->name_prefix.size()), last[i], at);
+  return last;
 }
 
 values graph::branch(const value& condition, const std::function<values()>& then,

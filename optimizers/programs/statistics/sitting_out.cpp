@@ -48,7 +48,7 @@ void record_until_sites_stay(graph& g, const std::function<void()>& records) {
   const auto one = total(g.data(complete_rows_slot).ones()) * 0 + 1;  // 0 once it has withdrawn
   value before;
   g.attempt(
-      attempts_max, g.collect("joins", one),
+      attempts_max,
       [&] {
         before = g.collect("present", one);
         g.output("present", before);

@@ -9,6 +9,7 @@ import tempfile
 
 import numpy as np
 import pytest
+from federation.consortium import Consortium
 from hosts import free_ports
 
 
@@ -43,6 +44,15 @@ def duckdb(monkeypatch):
         subprocess.run([conda, "create", "-qy", "-p", prefix, "-c", "conda-forge", "libduckdb"],
                        check=True)
     monkeypatch.setenv("CONDA_PREFIX", str(prefix))
+
+
+@pytest.fixture
+def sites(postgresql, duckdb):
+    Consortium.starling = pathlib.Path(os.environ["STARLING_PROGRAM"])
+    made = Consortium()
+    made.setUp()
+    yield made
+    made.doCleanups()
 
 
 @pytest.fixture

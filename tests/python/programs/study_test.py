@@ -1,26 +1,15 @@
 """The guide's study, through a federation of Parquet, Stata and PostgreSQL, against R."""
 import json
 import os
-import pathlib
 import re
 import sys
 
 import pandas as pd
-import pytest
-from federation.consortium import ROOT, THREE, Consortium, until
+from federation.consortium import ROOT, THREE, until
 from numpy.testing import assert_allclose
 
 STUDY = ROOT / "examples/study/study.yaml"
 COHORT = "d <- subset(d, nodes > 0); d$years <- d$dtime / 365.25;"
-
-
-@pytest.fixture
-def sites(postgresql, duckdb):
-    Consortium.starling = pathlib.Path(os.environ["STARLING_PROGRAM"])
-    made = Consortium()
-    made.setUp()
-    yield made
-    made.doCleanups()
 
 
 def test_one_approval_at_each_site_gives_the_results_of_r(sites, postgresql, r):
