@@ -1,5 +1,6 @@
 #include "optimizers/datasets/columns/text_source.hpp"
 
+#include <algorithm>
 #include <cmath>
 #include <numeric>
 #include <optional>
@@ -67,8 +68,17 @@ class text_source final : public typed_source {
     table_records record(std::string_view(text_).substr(0, dialect_.rows_end), dialect_.separator,
                          dialect_.rows, names.size());
     std::vector<typed_column> columns(positions.size());
-    for (auto& column : columns) column.decimal = decimal;
+    // Growing would leave freed blocks behind, which stay resident. A line has a byte for each
+    // column.
+    const auto share = text_.size() / std::max<std::size_t>(names.size(), 1);
+    const auto lines =
+        std::min(static_cast<std::size_t>(std::ranges::count(text_, '\n')) + 1, share);
+    for (auto& column : columns) {
+      column.decimal = decimal;
+      column.reserve_texts(lines, share);
+    }
     source_rows rows;
+    rows.lines.reserve(lines);
     std::vector<std::uint64_t> empty;
     std::size_t last = 0;  // of the rows that are not empty
     for (;; ++rows.count) {

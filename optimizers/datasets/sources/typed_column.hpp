@@ -36,6 +36,10 @@ class typed_column {
   void add_integer(std::int64_t number);
   /// The column becomes one of texts. Blanks around a text are no part of it.
   void add_text(std::string_view text);
+  void reserve_texts(std::size_t rows, std::size_t bytes) {
+    ends_.reserve(rows);
+    letters_.reserve(bytes);
+  }
   /// Call it after the last cell.
   void finish();
 
