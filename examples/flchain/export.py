@@ -38,5 +38,5 @@ subprocess.run(["psql", sys.argv[1], "-v", "ON_ERROR_STOP=1",
                 "-c", f"CREATE TABLE flchain ({columns})", "-c", "COPY flchain FROM STDIN CSV"],
                input=west.to_csv(header=False, index=False), text=True, check=True)
 (folder / "west.sql").write_text(f"-- database: {sys.argv[1]}\nSELECT * FROM flchain;\n")
-clinic.assign(sex=clinic.sex.map({"F": "Female", "M": "Male"}), creatinine=clinic.creatinine.fillna(-9)
-              ).to_csv(folder / "clinic.csv", sep=";", decimal=",", index=False)
+clinic.assign(sex=clinic.sex.map({"F": "Female", "M": "Male"})).fillna(-9).to_csv(
+    folder / "clinic.csv", sep=";", decimal=",", index=False)

@@ -212,6 +212,43 @@ TEST_CASE("program: a study has the same results on faulty links, with masks, an
   }
 }
 
+TEST_CASE("program: a site that sits out stays out on faulty links and after every resume") {
+  auto inputs = study();
+  inputs.file = deploy::build_named_program(
+      "kmeans", {{"columns", {"x"}}, {"clusters", {"2"}}, {"sit-out", {"true"}}});
+  for (auto& site : inputs.sites) site.settings.policy.smallest_cell = 2;
+  inputs.sites[2].settings.policy.smallest_cell = 30;  // its rows pass, and its clusters do not
+  const auto bare = fixtures::must_run(inputs.file, inputs.sites);
+  CHECK(fixtures::output_of(bare, "rows") == std::vector{40.0 + 41 + 43});
+  const support::scratch_folder folder;
+  const auto file = folder.path() / "checkpoint";
+  std::vector<std::filesystem::path> copies;
+  const auto keep = [&](const round_report& closed) {
+    if (closed.round == 1) return;
+    std::filesystem::copy_file(file, copies.emplace_back(folder.path() / std::to_string(closed.round)));
+  };
+  std::vector results{in_swarm(inputs, faulty_links).checkpoint(file, 1).on_round(keep).run()};
+  for (const auto& copy : copies) results.push_back(in_swarm(inputs, faulty_links).resume(copy).run());
+  for (const auto& result : results) {
+    REQUIRE_MESSAGE(result.succeeded(), result.detail);
+    CHECK(result.program->outputs.at("centres").doubles == bare.outputs.at("centres").doubles);
+    CHECK(result.program->outputs.at("withdrawals").doubles == std::vector{0.0, 0.0, 1.0, 0.0});
+  }
+  CHECK(mentions(rejection_of(inputs, "secure_aggregation.enabled=true"), "--total-cell"));
+}
+
+TEST_CASE("program: on faulty links, the cell rule of a masked total passes or stops all") {
+  const auto with_cell = [](const std::string& rows) {
+    auto inputs = study();
+    inputs.file = deploy::build_named_program(
+        "glm", {{"formula", {"x ~ y"}}, {"total-cell", {rows}}});
+    for (auto& site : inputs.sites) site.settings.policy.total_cells = true;
+    return in_swarm(inputs, faulty_links + "; secure_aggregation.enabled=true").run();
+  };
+  CHECK(beta_of(with_cell("50")) == beta_of(with_cell("5")));  // no site has 50 rows
+  CHECK(mentions(with_cell("100").detail, "in the total of all sites"));
+}
+
 TEST_CASE("program: a swarm waits for the events of its application") {
   auto inputs = study();
   inputs.file = fixtures::compiled(

@@ -37,7 +37,8 @@ def in_own_terms(row):
 
 class Case(ProgramCase):
     def write(self, name, content):
-        (self.folder / name).write_text(content if isinstance(content, str) else json.dumps(content))
+        text = content if isinstance(content, str) else json.dumps(content)
+        (self.folder / name).write_text(text)
 
     def study(self, analyses, *flags, status=0, **keys):
         self.write("study.yaml", {**keys, "analyses": analyses})
@@ -109,7 +110,8 @@ class Mappings(Case):
         self.assertEqual(found["model"]["sites_sitting_out"], "south")
 
     def test_codes_that_may_differ_warn_without_a_dictionary(self):
-        self.write_table("clean/south.csv", [{**row, "died": 2 - row["died"]} for row in self.south])
+        self.write_table("clean/south.csv",
+                         [{**row, "died": 2 - row["died"]} for row in self.south])
         said = self.call("program", "run", "glm", "--formula", "weight ~ died", "--data", "clean")
         self.assertIn("declare its levels", said.stderr)
 
@@ -124,8 +126,9 @@ class Mappings(Case):
         draw = random.Random(1)
         self.write_table("t.csv", [{**{f"x{j}": draw.random() for j in range(16)}, "label": i % 2}
                                    for i in range(60)])
-        self.write("swarm.yaml", "swarm: {nodes: 2}\nrounds: {max: 1}\ndata: {kind: csv, path: t.csv}"
-                   "\nmodel: {kind: network, stack: [conv 2 3, relu, dense auto]}")
+        self.write("swarm.yaml", "swarm: {nodes: 2}\nrounds: {max: 1}\n"
+                   "data: {kind: csv, path: t.csv}\n"
+                   "model: {kind: network, stack: [conv 2 3, relu, dense auto]}")
         self.assertIn("data.shape", self.call("run", "swarm.yaml", status=2).stderr)
         self.call("run", "swarm.yaml", "--set", "data.shape=[2, 8]")
 

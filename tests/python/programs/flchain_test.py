@@ -73,8 +73,8 @@ def test_one_check_and_one_submission_give_the_results_of_r(sites, postgresql, r
         assert all(low - 1e-12 <= truth) and all(truth <= high + 1e-12) and all(high < 1.05 * low)
     estimates = "c(coef(f), sqrt(diag(vcov(f))))"
     same("hazards", "coefficients", ["estimate", "standard_error"],
-         "f <- coxph(Surv(years, death) ~ age + sex + log(flc) + log(creatinine) + strata(site), d);"
-         + estimates)
+         "f <- coxph(Surv(years, death) ~ age + sex + log(flc) + log(creatinine) + strata(site),"
+         "d);" + estimates)
     model = ("f <- glm(death ~ age + sex + log(flc), binomial, all, subset = sample.yr == 1996,"
              "epsilon = 1e-14);")
     same("risk", "coefficients", ["estimate", "standard_error"], model + estimates)

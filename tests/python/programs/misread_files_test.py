@@ -1,4 +1,4 @@
-"""Files that a library misreads, or that lose their meaning as text, are read rightly or rejected."""
+"""Files that a library misreads are read rightly or rejected."""
 import os
 import pathlib
 import sqlite3

@@ -34,7 +34,8 @@ def random_table(seed):
         return pd.Categorical(draw.choice(levels, n), draw.permutation(levels))
 
     days = pd.to_datetime(draw.integers(-9000, 19000, n), unit="D")
-    instants = pd.to_datetime(draw.integers(10**9, 17 * 10**8, n) // 1800 * 1800, unit="s", utc=True)
+    instants = pd.to_datetime(draw.integers(10**9, 17 * 10**8, n) // 1800 * 1800, unit="s",
+                              utc=True)
     table = pd.DataFrame({
         "x": (draw.normal(size=n) * 10.0 ** draw.integers(-3, 7)).round(9),
         "single": (draw.integers(8, 16, n) / 10).astype("float32"),
