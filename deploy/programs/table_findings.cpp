@@ -1,6 +1,7 @@
 #include "deploy/programs/table_findings.hpp"
 
 #include <algorithm>
+#include <set>
 #include <stdexcept>
 
 #include "actors/program/site/approval_review_driver.hpp"
@@ -72,6 +73,18 @@ std::vector<std::string> likely_columns(const optimizers::column_table& table,
   return likely;
 }
 
+/// All values of a column that must become 0 and 1, since those that look right may not be.
+std::string proposed_binary(const optimizers::column_table& table, const std::string& name) {
+  constexpr std::size_t values_max = 5;
+  const auto cells = table.texts(name).value();
+  std::set<std::string> values(cells.begin(), cells.end());
+  values.erase("");
+  std::string entries;
+  for (const auto& value : values)
+    entries.append(entries.empty() ? "" : ", ").append(quoted(value)) += ": \"?\"";
+  return values.size() > values_max ? "" : "values: {" + entries + '}';
+}
+
 std::string proposed_entry(const dataset::variable& declared, const optimizers::mismatch& found,
                            std::size_t rows) {
   constexpr std::size_t codes_max = 3;
@@ -80,17 +93,14 @@ std::string proposed_entry(const dataset::variable& declared, const optimizers::
     entries.append(entries.empty() ? "" : ", ") += quoted(cell.first);
     if (found.why.cause == run_cause::undeclared_level)
       entries.append(": ") += quoted(level_like(cell.first, declared.levels));
-    if (found.why.cause == run_cause::wrong_type) entries += ": \"?\"";
   }
-  const bool are_few = found.values.size() <= codes_max;
-  const bool are_codes = are_few && 2 * found.rows < rows;
+  const bool are_codes = found.values.size() <= codes_max && 2 * found.rows < rows;
   const auto conversion =
       "factor: \"?\"" + (declared.unit.empty() ? "" : ", unit: " + quoted(declared.unit));
   switch (found.why.cause) {
     case run_cause::undeclared_level:
       return "values: {" + entries + '}';
-    case run_cause::wrong_type:
-      return are_few ? "values: {" + entries + '}' : "";
+
     case run_cause::not_a_date:
       return are_codes ? "missing: [" + entries + ']' : "date: \"?\"";
     case run_cause::not_a_number:
@@ -176,7 +186,9 @@ std::string proposed_mapping(const optimizers::column_table& table,
         text.append("  ").append(quoted(name)) += ": \"?\"  # absent, or its column";
         text += likely.empty() ? "\n" : ", perhaps: " + messages::listed(likely) + '\n';
       }
-      const auto entry = proposed_entry(declared, one, rows);
+      const bool is_binary = declared.type == declared_type::binary && !one.values.empty();
+      const auto entry =
+          is_binary ? proposed_binary(table, name) : proposed_entry(declared, one, rows);
       const auto key = entry.substr(0, entry.find(':'));
       if (std::ranges::none_of(entries,
                                [&](const auto& other) { return other.starts_with(key); }) &&

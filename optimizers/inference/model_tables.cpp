@@ -110,6 +110,7 @@ result<model_examples, data_error> read_model_table(const trained_model& model,
   auto source = from;
   source.written.path = from.file == "-" ? "standard input" : from.file;
   source.written.derive = model.table_format.derive;
+  source.written.variables = model.table_format.variables;
   const auto reject = [&](const std::string& expected, const std::string& found) {
     return failure{data_error{.file = source.written.path.string(),
                               .expected = expected,
@@ -120,7 +121,7 @@ result<model_examples, data_error> read_model_table(const trained_model& model,
                           : read_table_bytes(from.file);
   if (!bytes) return reject(bytes.error().expected, bytes.error().found);
   if (const char* other = other_than_table(*bytes)) return reject("a table", other);
-  const auto read = [&](std::string text) {
+  const auto read_once = [&](std::string text) {
     if (model.reads_sentences) return read_sentence_rows(std::move(text), model, source);
     auto unlabelled = source;  // new rows need not have the sources of a derived label
     if (std::erase_if(unlabelled.written.derive,
@@ -128,6 +129,18 @@ result<model_examples, data_error> read_model_table(const trained_model& model,
       if (auto rows = read_number_rows(text, model, source, factors, splits)) return rows;
     }
     return read_number_rows(std::move(text), model, unlabelled, factors, splits);
+  };
+  // New rows may lack the label, and other variables that the model does not read.
+  const auto read = [&](std::string text) {
+    auto& declared = source.written.variables;
+    while (!declared.empty()) {
+      auto rows = read_once(text);
+      if (rows || std::erase_if(declared, [&](const auto& one) {
+                    return rows.error().why == attribution{run_cause::missing_column, one.name};
+                  }) == 0)
+        return rows;
+    }
+    return read_once(std::move(text));
   };
   const auto as_in_training = with_training_format(source.written, model.table_format);
   if (!as_in_training) return read(*std::move(bytes));

@@ -214,7 +214,8 @@ std::string release_model(const std::string& bytes) {
                                        "positive_class",  "decision_threshold",
                                        "privacy",         "privacy_epsilon",
                                        "privacy_delta",   "privacy_unit",
-                                       "privacy_history", "privacy_omits_start"});
+                                       "privacy_history", "privacy_omits_start",
+                                       "table_variables"});
   auto model = optimizers::from_safetensors(bytes);
   if (!model) throw std::runtime_error(model.error());
   std::erase_if(model->metadata, [&](const auto& entry) {

@@ -6,6 +6,7 @@
 #include "deploy/cli/programs/program_arguments.hpp"
 #include "deploy/programs/table_findings.hpp"
 #include "messages/text/printable.hpp"
+#include "optimizers/datasets/sources/typed_source.hpp"
 
 namespace starling::deploy {
 
@@ -39,6 +40,8 @@ int check_tables(const program_arguments& a) {
         std::ranges::all_of(*found, [](const auto& one) { return is_mere_note(one.why.cause); });
     auto text = messages::printable(site.name) + (fits ? ": fits\n" : ": DOES NOT FIT\n");
     for (const auto& one : *found) text += "  " + messages::printable(one.text) + '\n';
+    for (const auto& remark : table.origin().remarks)
+      text += "  " + messages::printable(remark) + '\n';
     const auto mapping = fits || a.header_only ? "" : proposed_mapping(table, variables, *found);
     if (!mapping.empty())
       text += "Check these entries, and add them to the mapping of this table:\n" + mapping;

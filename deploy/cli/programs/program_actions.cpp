@@ -111,6 +111,19 @@ int present_results(const program_arguments& a, const programs::program_results&
 }
 
 int run_in_federation(const program_arguments& a, const std::string& bytes) {
+  const auto options = programs::origin_of(parsed_program(bytes)).options;
+  const auto is_set = [&](const char* start) {  // the sites find what this misses
+    return std::ranges::any_of(a.sets, [&](const auto& one) { return one.starts_with(start); });
+  };
+  if (is_set("secure_aggregation.enabled=true") && programs::option_flag(options, "sit-out"))
+    throw std::invalid_argument("--sit-out does not work with masked sums; use --total-cell");
+  if (options.contains("total-cell")) {
+    if (!is_set("secure_aggregation"))
+      throw std::invalid_argument("--total-cell needs --set secure_aggregation.enabled=true");
+    print_warnings(
+        {"with --total-cell, each site's policy needs total_cells and no larger smallest cell, and "
+         "the site that reports a small cell may mean that of the total"});
+  }
   if (a.data.size() != 1) throw std::invalid_argument("with --as, --data names one data set");
   auto sets = a.sets;
   sets.insert(sets.begin(), {"data.name=" + a.data[0], "swarm.name=program"});
@@ -167,6 +180,10 @@ int run_program_locally(const program_arguments& a) {
     reject_local_run(run.error());
   }
   auto results = local_results(file, *run);
+  if (results.options.contains("total-cell"))
+    results.warnings.emplace_back(
+        "a local run has no masks, so each site has applied its own cell rule, and --total-cell "
+        "has had no effect");
   if (results.program != a.program && !results.program.empty() && !programs::matches_origin(file)) {
     results.warnings.push_back("the file is not the " + results.program +
                                " that this release builds");

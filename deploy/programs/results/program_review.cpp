@@ -209,6 +209,7 @@ programs::program_results evaluate_results(programs::program_results fitted,
   programs::bundled_options options;
   std::vector<std::string> remarks;
   table = programs::with_stored_factors(fitted, table, site, remarks);
+  programs::compare_with_variables(fitted, table, remarks);
   if (fitted.program == "boosted_trees") {  // their predictions are a model of one column
     const programs::model_terms terms(fitted.options, programs::option_family(fitted.options),
                                       false);

@@ -23,6 +23,11 @@ std::vector<fs::path> parquet_files_in(const fs::path& folder) {
   return files;
 }
 
+bool is_mapping_file(const fs::path& file) {
+  return (file.extension() == ".yaml" || file.extension() == ".yml") &&
+         (file.stem() == "mapping" || file.stem().extension() == ".mapping");
+}
+
 bool is_one_table(const fs::path& folder) {
   std::error_code error;
   if (!fs::is_directory(folder, error)) return false;
@@ -45,8 +50,8 @@ std::vector<member_table> member_tables(const fs::path& path, std::size_t member
   if (fs::is_directory(path, error)) {
     for (const auto& entry : fs::directory_iterator(path, error)) {
       const auto name = entry.path().filename().string();
-      const bool is_beside_table = name.starts_with('.') || name.ends_with(".sas7bcat") ||
-                                   name == "mapping.yaml" || name.ends_with(".mapping.yaml");
+      const bool is_beside_table =
+          name.starts_with('.') || name.ends_with(".sas7bcat") || is_mapping_file(entry.path());
       // A folder that was written in parts is a site, even if they cannot be read.
       const bool is_table = entry.is_regular_file(error) || is_one_table(entry.path()) ||
                             !parquet_files_in(entry.path()).empty();

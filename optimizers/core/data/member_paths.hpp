@@ -31,4 +31,7 @@ bool is_one_table(const std::filesystem::path& folder);
 /// At any depth, in the order of their paths; none whose name or folder begins with . or _.
 std::vector<std::filesystem::path> parquet_files_in(const std::filesystem::path& folder);
 
+/// Whether its name is that of a mapping: mapping.yaml or NAME.mapping.yaml, also with .yml.
+bool is_mapping_file(const std::filesystem::path& file);
+
 }  // namespace starling::optimizers

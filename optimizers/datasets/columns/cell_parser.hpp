@@ -116,7 +116,9 @@ class cell_parser {
     if (levels_.empty()) {
       const auto unit = has_unit() ? " of " + quoted_cell(*unit_) : std::string();
       return {line,
-              "a number" + unit + column + " (for categories, declare its levels)",
+              "a number" + unit + column +
+                  (read_date(cell, form::date) ? " (date() makes one of a date)"
+                                               : " (for categories, declare its levels)"),
               quoted_cell(cell),
               {run_cause::not_a_number, request_.name}};
     }

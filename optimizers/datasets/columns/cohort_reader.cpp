@@ -199,10 +199,13 @@ class cohort_evaluator {
       if (const auto position = find_column(table_.names(), request.name))
         request.missing_codes = codes_[*position];
       for (const auto& code : request.missing_codes) {
-        if (reading_.inspect && !is_usual_missing_code(code))
-          reading_.inspect(
-              "the missing-value code " + code,
-              readable(table_.read({{request.name, {code}, false, cell_form::match}})).columns[0]);
+        if (!reading_.inspect || is_usual_missing_code(code)) continue;
+        auto filled = readable(table_.read({{request.name, {}, true},
+                                            {request.name, {}, true, cell_form::plain, {code}}}))
+                          .columns;
+        for (std::size_t row = 0; row < filled[0].size(); ++row)
+          filled[0][row] *= std::isnan(filled[1][row]) ? 0 : 1;
+        reading_.inspect("the missing-value code " + code, filled[0]);
       }
     }
     auto values = readable(table_.read(requests));

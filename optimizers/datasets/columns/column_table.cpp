@@ -64,7 +64,10 @@ bool takes_numbers(const typed_column& column, const column_request& request) {
 std::optional<table_fault> read_column(const typed_column& column, const column_request& request,
                                        const column_choice::column& choice, const chosen_rows& rows,
                                        std::size_t into, column_values& out) {
-  cell_parser parser(request, column.decimal, choice);
+  const auto* const coded = request.missing_codes.empty() ? nullptr : column.unconverted.get();
+  auto of_cells = request;
+  if (coded != nullptr) of_cells.missing_codes.clear();
+  cell_parser parser(of_cells, column.decimal, choice);
   auto& cells = out.columns[into];
   if (!column.remark.empty()) {
     out.remarks.push_back(attributed(
@@ -87,7 +90,12 @@ std::optional<table_fault> read_column(const typed_column& column, const column_
   std::string buffer;
   cells.reserve(rows.count);
   for (std::size_t i = 0; i < rows.count; ++i) {
-    const auto cell = labels.text_of(column.stored(rows[i], buffer));
+    const auto is_code = [&](std::string_view cell) {
+      return position_in(request.missing_codes, cell, coded->decimal).has_value();
+    };
+    const bool is_coded = coded != nullptr && (is_code(coded->stored(rows[i], buffer)) ||
+                                               is_code(coded->shown(rows[i], buffer)));
+    const auto cell = is_coded ? "" : labels.text_of(column.stored(rows[i], buffer));
     const auto value = parser.parse(cell);
     if (!value) return parser.fault(out.line(i), cell);
     cells.push_back(*value);
@@ -183,8 +191,8 @@ result<column_table, data_error> column_table::from_source(shared_source from,
     if (const auto mapping = mapping_file_of(options); !mapping.empty())
       from = mapped(std::move(from), read_mapping_file(mapping, options.path));
   } catch (const std::invalid_argument& error) {
-    return failure{table_error(
-        file, table_fault{0, "a mapping that fits it", std::string("an error: ") + error.what()})};
+    return failure{
+        table_error(file, table_fault{0, "a valid mapping", std::string("that ") + error.what()})};
   }
   auto choice = choose_columns(from->names, {.columns = options.columns});
   if (!choice) return failure{table_error(file, choice.error())};

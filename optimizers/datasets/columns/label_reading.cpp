@@ -35,8 +35,12 @@ label_reading::label_reading(const typed_column& column, const column_request& r
                int{position_in(request.levels, label).has_value()};
   }
   const bool wants_numbers = request.read_as == column_request::form::plain;
+  const auto& levels = request.levels;
+  const bool wants_truths =
+      levels.size() == 2 && position_in(levels, "yes") && position_in(levels, "no");
   uses_labels_ = !request.presence_only &&
-                 (!request.levels.empty() ? balance <= 0 : !wants_numbers || labels_are_numbers());
+                 (!levels.empty() ? (wants_truths && labels_are_numbers()) || balance <= 0
+                                  : !wants_numbers || labels_are_numbers());
   for (auto& [code, one] : meanings_) {
     const bool is_absent = means_missing(one.label) && !position_in(request.levels, code);
     one.text = uses_labels_ || one.label.empty() ? one.label : is_absent ? "" : code;
@@ -87,7 +91,7 @@ void label_reading::add_remarks(column_values& to) const {
     if (!one.text.empty() && !says_code && words.size() < 6)
       words.push_back(code + " = " + quoted_cell(one.label));
   }
-  if (uses_truth_ && !words.empty())
+  if (uses_truth_ && request_.levels.empty() && !words.empty())
     add(run_cause::labels_as_numbers,
         "yes counts as 1 and no as 0, although it stores " + messages::listed(words));
   if (uses_labels_ || !request_.levels.empty() || request_.presence_only || words.empty()) return;

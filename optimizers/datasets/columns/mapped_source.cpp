@@ -13,13 +13,14 @@ namespace {
 /// Converts one column. A cell that does not fit stays a text, which its reader then rejects.
 class column_mapper {
  public:
-  column_mapper(const mapped_variable& how, const typed_column& from) : how_(how), from_(from) {
+  column_mapper(const mapped_variable& how, const shared_column& from) : how_(how), from_(*from) {
+    if (converts()) to_.unconverted = from;
     const bool recodes = std::ranges::count(how.to, "") < std::ssize(how.to);
     keeps_cells_ = !recodes && !converts() && how.date.empty();
-    if (keeps_cells_) to_.labels = from.labels;
-    if (keeps_cells_ || from.what == kind::date) to_.what = from.what;
-    to_.remark = from.remark;
-    to_.assumes_zone = from.assumes_zone;
+    if (keeps_cells_) to_.labels = from_.labels;
+    if (keeps_cells_ || from_.what == kind::date) to_.what = from_.what;
+    to_.remark = from_.remark;
+    to_.assumes_zone = from_.assumes_zone;
   }
 
   typed_column run() && {
@@ -129,7 +130,7 @@ class mapped_source final : public typed_source {
                          : std::make_shared<const typed_column>(std::move(absent));
       if (from && how != nullptr &&
           (!how->from.empty() || how->factor != 1 || how->offset != 0 || !how->date.empty()))
-        column = std::make_shared<const typed_column>(column_mapper(*how, *column).run());
+        column = std::make_shared<const typed_column>(column_mapper(*how, column).run());
       out.columns.push_back(std::move(column));
     }
     return out;

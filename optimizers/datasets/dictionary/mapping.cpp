@@ -1,5 +1,8 @@
 #include "optimizers/datasets/dictionary/mapping.hpp"
 
+#include <map>
+
+#include "optimizers/core/data/member_paths.hpp"
 #include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/datasets/dictionary/yaml_entry.hpp"
 
@@ -69,11 +72,18 @@ table_mapping parse_mapping(const std::string& text) {
 std::filesystem::path mapping_file_of(const starling::dataset::csv& options) {
   std::error_code absent;
   if (!options.mapping.empty() || !exists(options.path, absent)) return options.mapping;
-  auto own = options.path.has_filename() ? options.path : options.path.parent_path();
-  if (own.extension() == ".gz") own.replace_extension();
-  own.replace_extension(".mapping.yaml");
-  for (const auto& file : {own, own.parent_path() / "mapping.yaml"}) {
-    if (exists(symlink_status(file, absent))) return file;
+  const auto table =
+      absolute(options.path.has_filename() ? options.path : options.path.parent_path());
+  const auto unpacked = table.extension() == ".gz" ? table.stem() : table.filename();
+  std::map<std::string, std::filesystem::path> beside;  // by the name of their table
+  for (const auto& entry : std::filesystem::directory_iterator(table.parent_path(), absent)) {
+    if (is_mapping_file(entry.path()))
+      beside[in_small_letters(entry.path().stem().stem().string())] = entry.path();
+  }
+  for (const auto& name :
+       {table.filename(), unpacked, unpacked.stem(), std::filesystem::path("mapping")}) {
+    if (const auto own = beside.find(in_small_letters(name.string())); own != beside.end())
+      return own->second;
   }
   return {};
 }
@@ -97,7 +107,7 @@ table_mapping read_mapping_file(const std::filesystem::path& file,
   return mapping_in(keys[0]);
 } catch (const dictionary_error& error) {
   const auto line = error.line > 0 ? ':' + std::to_string(error.line) : "";
-  throw std::invalid_argument(file.string() + line + ": " + error.what());
+  throw std::invalid_argument(file.string() + line + " has a mistake: " + error.what());
 }
 
 }  // namespace starling::optimizers

@@ -28,6 +28,8 @@ class typed_column {
   char decimal = '.';    ///< Of the numbers among its texts.
   std::string remark{};  ///< What its source has assumed.
   bool assumes_zone = false;
+  /// Before a mapping has changed its unit. Codes for missing values are those of these cells.
+  std::shared_ptr<const typed_column> unconverted{};
 
   /// The caller's own numbers, which `owner` keeps alive.
   void borrow(std::span<const double> numbers, std::shared_ptr<const void> owner);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "messages/text/printable.hpp"
+#include "optimizers/datasets/dictionary/dictionary.hpp"
 #include "optimizers/datasets/text/tokenizer_files.hpp"
 
 namespace starling::optimizers {
@@ -202,6 +203,13 @@ void read_table_format(notes_reader& read, starling::dataset::csv& out) {
   if (derived.size() % 2 != 0) read.complain("table_derive", "names and expressions, in turn");
   for (std::size_t i = 0; i + 1 < derived.size(); i += 2)
     out.derive.push_back({derived[i], derived[i + 1]});
+  std::string variables;
+  read.text("table_variables", variables);
+  try {
+    out.variables = parse_dictionary(variables);
+  } catch (const dictionary_error&) {
+    read.complain("table_variables", "a data dictionary");
+  }
 }
 
 }  // namespace
@@ -238,6 +246,7 @@ model_metadata notes_on_table_format(const starling::dataset::options& data) {
   }
   note("table_encoding", table.encoding);
   note("table_sheet", table.sheet);
+  if (!table.variables.empty()) note("table_variables", to_text(table.variables));
   auto derived = json::array();
   for (const auto& one : table.derive) derived.insert(derived.end(), {one.name, one.expression});
   if (!derived.empty())

@@ -35,8 +35,16 @@ std::string as_items(const std::vector<std::string>& texts) {
 }
 
 /// The levels and the missing-value codes of the study's variables.
-void add_dictionary(const bundled_options& study, bundled_options& to) {
-  for (const auto& one : optimizers::parse_dictionary(option_text(study, "variables"))) {
+void add_dictionary(const bundled_options& study, const bundled_program& program,
+                    bundled_options& to) {
+  const bool counts =
+      program.name == "summary" || program.name == "crosstab" || program.name == "kaplan_meier";
+  for (auto& one : optimizers::parse_dictionary(option_text(study, "variables"))) {
+    const bool has_levels =
+        std::ranges::any_of(option_values(study, "levels"),
+                            [&](const auto& given) { return given.starts_with(one.name + '='); });
+    if (one.type == dataset::variable::kind::binary && counts && !has_levels)
+      one.levels = {"0", "1"};
     if (!one.missing.empty())
       to["missing"].push_back('`' + one.name + "`=" + as_items(one.missing));
     if (!one.levels.empty()) to[study_levels].push_back(one.name + '=' + as_items(one.levels));
@@ -68,7 +76,7 @@ void complete_analysis(study_analysis& one, std::span<const study_analysis> earl
     if (study.contains(name) && !has_chosen) one.options.emplace(name, study.at(name));
   }
   one.options[study_levels] = option_values(study, "levels");
-  add_dictionary(study, one.options);
+  add_dictionary(study, program, one.options);
   one.options = complete_options(program.options, one.options);
 }
 
@@ -127,6 +135,8 @@ void interpret_study(const program_outputs& outputs, program_results& results) {
     } else {
       interpret_analysis(find_bundled(own.program), outputs.below(one.name + '.'), own);
     }
+    if (results.options.contains("variables"))
+      own.options["variables"] = results.options["variables"];  // for `predict`
     for (const auto& warning : own.warnings) results.warnings.push_back(one.name + ": " + warning);
     if (!own.failure.empty())
       results.warnings.push_back(one.name + " has no result: " + own.failure);

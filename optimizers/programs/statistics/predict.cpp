@@ -283,6 +283,7 @@ predicted_rows predict_rows(const program_results& fitted, const optimizers::col
   optimizers::cohort_reading reading{site};
   std::vector<std::string> remarks;
   const auto rows = with_stored_factors(fitted, table, site, remarks).with_every_row();
+  compare_with_variables(fitted, rows, remarks);
   const auto read = optimizers::read_cohort(cohort, rows, requests, reading);
   predicted_rows predicted{{"predictions", model.outputs}, read.remarks};
   predicted.warnings.insert(predicted.warnings.end(), remarks.begin(), remarks.end());

@@ -86,9 +86,17 @@ std::vector<std::string> report_sites(const program_outputs& outputs, program_re
     results.failure = "every site sits it out, for too few rows";
   }
   if (!results.failure.empty() || outputs.sites.empty()) return absent;
-  if (!absent.empty()) {
-    results.warnings.push_back("it is WITHOUT " + messages::listed(absent) +
-                               ", for too few rows in a cell, or none with all values");
+  for (const bool is_chosen : {false, true}) {
+    std::vector<std::string> names;
+    for (std::size_t i = 0; i < outputs.sites.size(); ++i) {
+      if (is_chosen ? chosen[i] > 0 : chosen[i] == 0 && withdrawals[i] > 0)
+        names.push_back(outputs.sites[i]);
+    }
+    if (names.empty()) continue;
+    results.warnings.push_back("it is WITHOUT " + messages::listed(names) +
+                               (is_chosen
+                                    ? ", which would withhold or merge cells of its tables"
+                                    : ", for too few rows in a cell, or none with all values"));
   }
   results.facts.emplace_back("site_names", messages::listed(present));
   if (!absent.empty()) results.facts.emplace_back("sites_sitting_out", messages::listed(absent));

@@ -5,6 +5,7 @@
 #include <stdexcept>
 
 #include "messages/text/listed.hpp"
+#include "optimizers/datasets/columns/table_check.hpp"
 #include "optimizers/datasets/sources/typed_column.hpp"
 
 namespace starling::programs {
@@ -53,6 +54,16 @@ optimizers::column_table with_stored_factors(const program_results& fitted,
                         number_text(optimizers::widened(factor)) + ", as it was for the model");
   }
   return table.with_factors(chosen);
+}
+
+void compare_with_variables(const program_results& fitted, const optimizers::column_table& table,
+                            std::vector<std::string>& remarks) {
+  const auto found = optimizers::check_table(
+      table, optimizers::parse_dictionary(option_text(fitted.options, "variables")));
+  for (const auto& one : found ? *found : std::vector<optimizers::mismatch>()) {
+    if (one.why.cause == run_cause::implausible_values || one.why.cause == run_cause::other_unit)
+      remarks.push_back(one.text);
+  }
 }
 
 }  // namespace starling::programs

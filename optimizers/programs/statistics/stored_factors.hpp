@@ -19,4 +19,9 @@ optimizers::column_table with_stored_factors(const program_results& fitted,
                                              const std::string& site,
                                              std::vector<std::string>& remarks);
 
+/// Adds a remark for each variable of a study that has another unit or implausible values in
+/// `table`.
+void compare_with_variables(const program_results& fitted, const optimizers::column_table& table,
+                            std::vector<std::string>& remarks);
+
 }  // namespace starling::programs

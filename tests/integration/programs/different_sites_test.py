@@ -59,12 +59,13 @@ class Mappings(Case):
         said = self.call("program", "check", "study.yaml", "--data", "sites", status=1).stdout
         for text in ("north: fits", "south: DOES NOT FIT", "'age': the table has no such column",
                      "none of F, M: 'w'", "outside 30 to 150", "no date", "neither 0 nor 1: '2'",
-                     'sex: {values: {w: "?"}}', "perhaps: stage, Alter"):
+                     'sex: {values: {w: "?"}}', "perhaps: stage, Alter",
+                     'died: {values: {"1": "?", "2": "?"}}'):
             self.assertIn(text, said)
         self.assertIn("does not fit", self.call("program", "run", "study.yaml", "--data", "sites",
                                                 status=2).stderr)
         self.write("sites/south.mapping.yaml", said[said.index("variables:"):])
-        self.assertIn("south.mapping.yaml:2: variables.age: replace the ?", self.call(
+        self.assertIn("mapping.yaml:2 has a mistake: variables.age: replace the ?", self.call(
             "program", "check", "study.yaml", "--data", "sites", status=2).stderr)
 
     def test_one_mapping_serves_statistics_and_their_predictions(self):
@@ -100,6 +101,28 @@ class Mappings(Case):
         self.assertEqual(*found)
         (self.folder / "sites/south.mapping.yaml").unlink()
         self.assertIn("data.variables", self.call("run", "swarm.yaml", status=2).stderr)
+
+    def test_declared_missing_codes_count_before_a_factor_and_in_predictions(self):
+        self.write_table("one/a.csv", [{"x": 999 if i < 10 else 500 + i, "y": i % 2}
+                                       for i in range(90)])
+        self.write("one/A.csv.mapping.yml", "variables: {x: {factor: 0.1}}")
+        declared = {"x": {"range": [30, 120], "missing": [999]}, "y": "binary"}
+        self.write("study.yaml", {"variables": declared, "analyses": {
+            "mean": {"program": "summary", "columns": ["x"], "by": "y"},
+            "model": {"program": "glm", "formula": "y ~ x"}}})
+        self.call("program", "run", "study.yaml", "--data", "one", "--report", "fit")
+        found = json.loads((self.folder / "fit/mean.results.json").read_text())["summary"]
+        self.assertEqual([(row["count"], round(row["mean"], 9)) for row in found],
+                         [(40, 54.9), (40, 55)])
+        self.write("swarm.yaml", {
+            "swarm": {"nodes": 2}, "rounds": {"max": 2}, "model": {"layers": ["auto", "auto"]},
+            "data": {"kind": "csv", "path": "one/a.csv", "label": "y", "variables": declared}})
+        self.call("run", "swarm.yaml", "--virtual-time", "--report", "net")
+        self.write("new.csv", "id,x\na,999\nb,\nc,500\n")
+        for model in "net", "fit/model.results.json":
+            said = self.call("predict", model, "new.csv")
+            self.assertEqual(*said.stdout.splitlines()[1:3])
+            self.assertIn("outside 30 to 120", said.stderr)
 
     def test_a_site_that_lacks_a_variable_gives_the_others(self):
         self.write("sites/south.mapping.yaml", MAPPING.replace("{factor: 0.5, unit: kg}", "absent"))

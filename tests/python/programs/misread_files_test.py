@@ -10,6 +10,7 @@ import pyarrow as pa
 import pyarrow.parquet as pq
 import pyreadstat
 import pytest
+import starling.programs as sp
 
 
 @pytest.fixture
@@ -87,6 +88,14 @@ def test_parquet_with_the_older_lz4_codec(summary, duckdb):
     file.write_bytes(file.read_bytes().replace(raw, old))
     assert pq.read_table(file)["x"].to_pylist() == list(x)
     assert summary(file, "x") == (5000, x.mean())
+
+
+def test_each_data_frame_has_its_own_mapping(command):
+    pathlib.Path("b.yaml").write_text("variables: {x: {column: pounds, factor: 0.5}}")
+    frames = {"a": pd.DataFrame({"x": range(10)}), "b": pd.DataFrame({"pounds": range(0, 20, 2)})}
+    found = sp.bundled("summary", columns="x").run(
+        frames, table_format={"mapping": {"b": "b.yaml"}})
+    assert found.tables["summary"]["mean"] == 4.5
 
 
 def test_queries_mean_what_they_say(summary, postgresql):

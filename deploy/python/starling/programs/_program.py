@@ -16,7 +16,7 @@ from starling._members.settings import plain
 from starling.client import Array
 from starling.programs._errors import ProgramRejected
 from starling.programs._results import Results
-from starling.programs._tables import check_format, is_path, native_table
+from starling.programs._tables import check_format, format_of_site, is_path, native_table
 from starling.programs._values import pack, unpack
 
 _FILE_BYTES_MAX = 64 << 20
@@ -81,7 +81,7 @@ class Program:
                 `{"smallest_cell": 3}`.
             table_format: For files whose format is ambiguous, the keys separator, decimal, header,
                 encoding, sheet, columns and mapping of a swarm file's section `data`. A table in
-                memory takes only the mapping.
+                memory takes only the mapping, which is a file, or a file for each site's name.
             slot_tables: Further tables as `{PLACE: {SLOT: TABLE}}`. A place is a site or "centre".
             settings: Settings of components as `{PLACE: {SLOT: {NAME: VALUE}}}`.
             seed: Of the program's random numbers.
@@ -210,9 +210,10 @@ def _peers(sites: Any, policy: Any, table_format: Mapping[str, Any] | None,
     shared = {"policy": _policy_text(policy), "seed": int(seed)}
 
     def peer(place: str, table: Any) -> dict[str, Any]:
+        own = format_of_site(table_format, place, tables)
         return {**shared,
-                "table": None if table is None else native_table(place, table, table_format),
-                "tables": [(slot, native_table(f"{place}, {slot}", one, table_format))
+                "table": None if table is None else native_table(place, table, own),
+                "tables": [(slot, native_table(f"{place}, {slot}", one, own))
                            for slot, one in slot_tables.get(place, {}).items()],
                 "settings": [(slot, name, setting_text(value))
                              for slot, values in settings.get(place, {}).items()

@@ -28,6 +28,18 @@ def check_format(table_format: Mapping[str, Any] | None, tables: list[Any]) -> N
         raise ValueError("table_format describes files, but a table is in memory")
 
 
+def format_of_site(table_format: Mapping[str, Any] | None, site: str,
+                   sites: Mapping[str, Any]) -> dict[str, Any]:
+    own = dict(table_format or {})
+    if isinstance(own.get("mapping"), Mapping):
+        by_site = own.pop("mapping")
+        if unknown := [name for name in by_site if name not in sites]:
+            raise ValueError(f"table_format: the mapping of {unknown[0]!r} belongs to no site")
+        if site in by_site:
+            own["mapping"] = by_site[site]
+    return own
+
+
 def native_table(name: str, table: Any,
                  table_format: Mapping[str, Any] | None) -> tuple[str, Any, str | None]:
     """A path or a name, the columns unless it is a file, and a swarm file with its format."""
