@@ -95,7 +95,7 @@ std::string proposed_entry(const dataset::variable& declared, const optimizers::
       entries.append(": ") += quoted(level_like(cell.first, declared.levels));
   }
   const bool are_codes = found.values.size() <= codes_max && 2 * found.rows < rows;
-  const auto conversion =
+  auto conversion =
       "factor: \"?\"" + (declared.unit.empty() ? "" : ", unit: " + quoted(declared.unit));
   switch (found.why.cause) {
     case run_cause::undeclared_level:

@@ -284,5 +284,6 @@ nav:
           - docs/decisions/0046-runs-report-events.md
           - docs/decisions/0047-nodes-delegate-their-work.md
           - docs/decisions/0048-peers-agree-on-the-swarms-model.md
+          - docs/decisions/0049-sources-are-typed.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

@@ -225,10 +225,12 @@ TEST_CASE("program: a site that sits out stays out on faulty links and after eve
   std::vector<std::filesystem::path> copies;
   const auto keep = [&](const round_report& closed) {
     if (closed.round == 1) return;
-    std::filesystem::copy_file(file, copies.emplace_back(folder.path() / std::to_string(closed.round)));
+    std::filesystem::copy_file(file,
+                               copies.emplace_back(folder.path() / std::to_string(closed.round)));
   };
   std::vector results{in_swarm(inputs, faulty_links).checkpoint(file, 1).on_round(keep).run()};
-  for (const auto& copy : copies) results.push_back(in_swarm(inputs, faulty_links).resume(copy).run());
+  for (const auto& copy : copies)
+    results.push_back(in_swarm(inputs, faulty_links).resume(copy).run());
   for (const auto& result : results) {
     REQUIRE_MESSAGE(result.succeeded(), result.detail);
     CHECK(result.program->outputs.at("centres").doubles == bare.outputs.at("centres").doubles);
@@ -240,8 +242,8 @@ TEST_CASE("program: a site that sits out stays out on faulty links and after eve
 TEST_CASE("program: on faulty links, the cell rule of a masked total passes or stops all") {
   const auto with_cell = [](const std::string& rows) {
     auto inputs = study();
-    inputs.file = deploy::build_named_program(
-        "glm", {{"formula", {"x ~ y"}}, {"total-cell", {rows}}});
+    inputs.file =
+        deploy::build_named_program("glm", {{"formula", {"x ~ y"}}, {"total-cell", {rows}}});
     for (auto& site : inputs.sites) site.settings.policy.total_cells = true;
     return in_swarm(inputs, faulty_links + "; secure_aggregation.enabled=true").run();
   };

@@ -7,6 +7,7 @@
 
 #include "optimizers/core/model_files/model_hashes.hpp"
 #include "optimizers/datasets/array/idx_folder.hpp"
+#include "optimizers/datasets/dictionary/mapping.hpp"
 #include "optimizers/inference/inputs/held_out_rows.hpp"
 #include "optimizers/networks/pretrained/transformers_folder.hpp"
 #include "optimizers/registry.hpp"
@@ -72,6 +73,8 @@ class input_file_list {
     std::error_code absent;
     if (is_regular_file(place, absent)) add_file(place, state::present);
     if (is_directory(place, absent)) add_directory(place, {});
+    if (const auto mapping = optimizers::mapping_file_of({.path = place}); !mapping.empty())
+      add_file((place / "..").lexically_normal() / mapping.filename(), state::present);
   }
 
   /// Leaves out what the readers of data sets skip: hidden files, and hidden directories at the

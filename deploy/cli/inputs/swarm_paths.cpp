@@ -175,6 +175,7 @@ std::optional<path_use> use_of_path_key(std::string_view name) {
       {"compliance.passphrase", secret},
       {"data.inputs", required},
       {"data.labels", required},
+      {"data.mapping", required},
       {"data.path", required},
       {"data.tokenizer", parameters},
       {"hosts.bans", not_read},  // only `starling node` reads it

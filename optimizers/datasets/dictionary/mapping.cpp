@@ -2,7 +2,6 @@
 
 #include <map>
 
-#include "optimizers/core/data/member_paths.hpp"
 #include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/datasets/dictionary/yaml_entry.hpp"
 
@@ -75,15 +74,19 @@ std::filesystem::path mapping_file_of(const starling::dataset::csv& options) {
   const auto table =
       absolute(options.path.has_filename() ? options.path : options.path.parent_path());
   const auto unpacked = table.extension() == ".gz" ? table.stem() : table.filename();
-  std::map<std::string, std::filesystem::path> beside;  // by the name of their table
-  for (const auto& entry : std::filesystem::directory_iterator(table.parent_path(), absent)) {
-    if (is_mapping_file(entry.path()))
-      beside[in_small_letters(entry.path().stem().stem().string())] = entry.path();
-  }
-  for (const auto& name :
-       {table.filename(), unpacked, unpacked.stem(), std::filesystem::path("mapping")}) {
-    if (const auto own = beside.find(in_small_letters(name.string())); own != beside.end())
-      return own->second;
+  // Only a small folder is searched for names in another case, since each table would list it.
+  constexpr std::size_t listed_max = 64;
+  std::map<std::string, std::filesystem::path> beside;
+  for (std::filesystem::directory_iterator at(table.parent_path(), absent), end;
+       at != end && beside.size() < listed_max; at.increment(absent))
+    beside.emplace(in_small_letters(at->path().filename().string()), at->path());
+  for (const auto& start : {table.filename().string() + '.', unpacked.string() + '.',
+                            unpacked.stem().string() + '.', std::string()}) {
+    for (const auto& name : {start + "mapping.yaml", start + "mapping.yml"}) {
+      if (exists(symlink_status(table.parent_path() / name, absent)))
+        return table.parent_path() / name;
+      if (beside.contains(in_small_letters(name))) return beside.at(in_small_letters(name));
+    }
   }
   return {};
 }

@@ -138,7 +138,7 @@ std::string local_seconds(const std::string& column, const std::string& zone, ty
     into.assumes_zone = true;
     into.remark = "its time stamps have no zone, so their dates are those of UTC";
   }
-  const auto seconds = "epoch_us(" + column + ") / 1e6";
+  auto seconds = "epoch_us(" + column + ") / 1e6";
   if (zone.empty() || zone == "UTC") return seconds;
   constexpr std::string_view digits = "0123456789";
   if (zone.size() == 6 && (zone[0] == '+' || zone[0] == '-') && zone[3] == ':' &&

@@ -156,7 +156,7 @@ messages::result<shared_source, data_error> open_typed_source(const std::filesys
                      [&] { return open_query_file(*table_file::open(path), path.parent_path()); });
   }
   try {
-    const auto file = table_file::open(path);
+    auto file = table_file::open(path);
     return open_by_format(
         file->part(0, head_bytes), file->part(std::max<std::uint64_t>(file->size(), 5) - 5, 5),
         [&] { return file; }, path, encoding);

@@ -74,7 +74,7 @@ converted_table as_text(const std::vector<std::string>& names, const source_colu
       fields[i] = !is_data || column == nullptr ? std::string_view()
                   : labelled[i]                 ? column->shown(row, buffer)
                                                 : column->stored(row, buffer);
-      if (!fields[i].empty() && column->decimal != decimal && read_float64(fields[i], '.'))
+      if (column != nullptr && column->decimal != decimal && read_float64(fields[i], '.'))
         std::ranges::replace(fields[i], '.', decimal);
     }
     append_record(out.text, fields);

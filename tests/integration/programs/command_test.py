@@ -130,7 +130,8 @@ class Results(Patients):
         self.fit("summary", "--columns", "age", "--report", "report")
         self.fit(*LOGISTIC, "died ~ age", "--report", "report")
         self.assertEqual(sorted(os.listdir(self.folder / "report")),
-                         ["coefficients.csv", "covariance.csv", "report.html", "results.json"])
+                         ["coefficients.csv", "covariance.csv", "manifest.dsse.json", "report.html",
+                          "results.json"])
         self.assertEqual(self.call("predict", "report", "-", stdin="age\n40\n70\n").stdout.count(
             "\n0."), 2)
         self.assertIn("auc", self.call("evaluate", "report", "sites/s0.csv").stdout)

@@ -17,7 +17,7 @@ PLACES = """d <- flchain; d$years <- d$futime / 365.25; d$flc <- d$kappa + d$lam
 
 
 def test_one_check_and_one_submission_give_the_results_of_r(sites, postgresql, r):
-    sites.run_program(sys.executable, EXAMPLE / "export.py", postgresql)
+    sites.run_program(sys.executable, EXAMPLE / "make_sites.py", postgresql)
     sites.found(())
     tables = {path.stem: {"path": str(path), "factors": {}}
               for path in sorted((sites.folder / "sites").iterdir())}

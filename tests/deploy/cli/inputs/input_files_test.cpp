@@ -33,6 +33,11 @@ struct input_folder : support::scratch_folder {
 
 }  // namespace
 
+TEST_CASE("the mapping beside a table goes with it") {
+  const input_folder folder({"t/a.csv", "t/a.mapping.yaml", "t/b.mapping.yaml"});
+  CHECK(folder.list({{"t/a.csv", path_use::required, ""}}) == "t/a.csv t/a.mapping.yaml");
+}
+
 TEST_CASE("a file is listed once, as present, missing or secret") {
   const input_folder folder({"a", "data/key", "out"});
   CHECK(folder.list({{"a", path_use::required, ""},

@@ -24,7 +24,8 @@ std::string reading_of(decltype(typed_column::labels) labels, const column_reque
 
 TEST_CASE("labels that mean yes and no win over their codes") {
   CHECK(reading_of({{"1", "Yes"}, {"2", "No"}}) == "yes|no|9|by labels");
-  CHECK(reading_of({{"1", "1. Nein"}, {"2", "2. Ja"}, {"9", "unknown"}}) == "no|yes||by labels");
+  CHECK(reading_of({{"1", "1. Nein"}, {"2", "2. Ja"}, {"9", "unknown"}}) ==
+        "no|yes|unknown|by labels");
   CHECK(reading_of({{"1", "ja"}, {"2", "nein"}}, {"died", {"0", "1"}}) == "yes|no|9|");
 }
 

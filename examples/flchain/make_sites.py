@@ -1,6 +1,6 @@
 """Deals R's flchain to five sites, each with its own format, names, codes and units.
 
-Usage: export.py postgresql://USER@HOST/DATABASE
+Usage: make_sites.py postgresql://USER@HOST/DATABASE
 
 It needs R's survival, pandas, pyarrow, pyreadstat and psql.
 """
