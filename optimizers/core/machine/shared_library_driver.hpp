@@ -2,12 +2,14 @@
 
 #include <dlfcn.h>
 #include <pthread.h>
+#include <unistd.h>
 #include <array>
 #include <initializer_list>
 #include <memory>
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <vector>
 
 namespace starling::optimizers {
 
@@ -64,6 +66,16 @@ class shared_library {
     std::array<pthread_key_t, 9> keys{};
     for (auto& key : keys) check("pthread_key_create", ::pthread_key_create(&key, nullptr));
     handle_ = libc;
+    // It would keep a pointer to the first one's environment, which `setenv` frees.
+    std::vector<std::string> variables;
+    for (char** one = environ; one != nullptr && *one != nullptr; ++one)
+      variables.emplace_back(*one);
+    call("clearenv");
+    for (const auto& one : variables) {
+      const auto equals = one.find('=');
+      if (equals != one.npos)
+        ask<int>("setenv", one.substr(0, equals).c_str(), &one[equals + 1], 1);
+    }
     for (pthread_key_t key = 0; ask<int>("pthread_key_create", &key, nullptr) == 0;) continue;
     for (std::size_t i = 0; i + 1 < keys.size(); ++i) call("pthread_key_delete", keys.at(i));
     ::pthread_setspecific(keys.back(), libc);
