@@ -233,7 +233,8 @@ std::string result_histograms(const result_table& table) {
       labels.push_back(bins[i]);
       values.push_back(counts[i]);
     }
-    figures += result_bars(columns[rows.front()], "Rows at all sites.", labels, values);
+    figures +=
+        result_bars(columns[rows.front()], "Rows at the sites that took part.", labels, values);
   }
   return figures;
 }

@@ -108,6 +108,7 @@ std::string results_header_html(const programs::program_results& results) {
                      escaped(results_title(results)) + R"(</h1><ul class="facts">)";
   for (const auto& [name, values] : results.options) {
     if (name == "option" || name == programs::study_levels) continue;
+    if (name == "variables" && !results.analysis.empty()) continue;  // the study has them
     for (const auto& value : values) {
       html.append("<li>").append(escaped(printable(name))).append(" <b>");
       html.append(escaped(printable(value))).append("</b></li>");
