@@ -14,7 +14,7 @@ FILES = sorted(str(path.relative_to(ROOT)) for path in ROOT.glob("examples/**/*.
 # These are not for `starling run` alone. The group `firmware` runs c_agent, and consumer_test.py
 # builds the programs of the last two.
 ELSEWHERE = tuple(f"examples/{name}/" for name in (
-    "attacks", "c_agent", "federation", "flower", "study", "module", "own_program"))
+    "attacks", "c_agent", "federation", "flchain", "flower", "study", "module", "own_program"))
 FLAGS = {
     **{f"examples/{name}.yaml": SMALLER_MODEL
        for name in ("distributed", "large", "local", "medium", "small")},
@@ -62,11 +62,13 @@ class Examples(Installed):
                 self.wait_for(grid, r"^cell 1/\d+ .* accuracy ")
                 self.end(grid)
 
-    def test_the_flower_swarm_trains_and_the_study_compiles(self):
+    def test_the_flower_swarm_trains_and_the_studies_compile(self):
         self.assertIn("accuracy", self.call(NEWEST_PYTHON, "-m", "starling.flower",
                                             "examples/flower", "--swarm",
                                             "examples/flower/swarm.yaml"))
-        self.call("starling", "program", "build", "examples/study/study.yaml", "-o", "study.onnx")
+        for name in "study", "flchain":
+            self.call("starling", "program", "build", f"examples/{name}/study.yaml", "-o",
+                      f"{name}.onnx")
 
 
 class Federation(consortium.Consortium):
