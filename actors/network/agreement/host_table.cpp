@@ -115,7 +115,6 @@ std::optional<agreement_message> host_table::hear(const host_event& event) {
       from.withdrawn = from.overdue = false;
       from.report.reset();
       from.signature.reset();
-      from.figures.reset();
       introduce(event.host);
     } else if (entries_[here_].report && !from.signature && !from.withdrawn) {
       introduce(std::nullopt);  // others may still reach it

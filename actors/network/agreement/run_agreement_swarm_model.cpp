@@ -122,14 +122,18 @@ void run_agreement::share_figures(const figures& measured, time_point now) {
 
 bool run_agreement::owes_figures(std::size_t host) const {
   const auto& other = hosts_[host];
-  return !other.figures && wants_swarm_model(host) && other.signature &&
-         other.signature->record.model_hash == record_.model_hash &&
-         (hosts_.weight(host) > 0 || root_ == host);
+  if (other.figures || (hosts_.weight(host) == 0 && root_ != host)) return false;
+  // A host that has just connected is about to repeat its report and its signature.
+  if (!other.signature) return !other.overdue && record_.sites[host].state == "finished";
+  return wants_swarm_model(host) && other.signature->record.model_hash == record_.model_hash;
 }
 
 void run_agreement::await_figures(time_point now) {
   for (std::size_t i = 0; i < hosts_.size() && now < due_ && !aborted_; ++i) {
-    if (owes_figures(i) && hosts_.is_reachable(i)) return;
+    // In a short run, two leaves may only ever hear each other through the root.
+    const bool is_there =
+        hosts_.is_reachable(i) || (hosts_.is_awaited(i) && !plan_->presence->gone(i));
+    if (is_there && owes_figures(i)) return;
   }
   phase_ = phase::done;
 }
