@@ -10,6 +10,7 @@
 
 #include "optimizers/core/layers/parameter_block.hpp"
 #include "optimizers/strategy.hpp"
+#include "optimizers/summed_arrays.hpp"
 
 namespace starling::optimizers {
 
@@ -19,6 +20,7 @@ class private_steps;
 struct measurement {
   messages::sample_count examples;        ///< The weight of its metrics; 0: they do not count.
   std::map<std::string, double> metrics;  ///< "loss" and "accuracy" are among them, where known.
+  summed_arrays sums{};  ///< Only those of the final model are reported, so none is saved.
 
   /// NaN where the metric is missing.
   [[nodiscard]] double value_of(const std::string& name) const {

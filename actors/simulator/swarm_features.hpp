@@ -53,6 +53,8 @@ inline const std::vector<swarm_feature> swarm_features{
     {"sample", "rounds.sample=0.85"},
     {"vote", "coordination.mode=vote", "", feature_effect::report},
     {"patience", "rounds.patience=4", "rounds.min_delta=1e9", feature_effect::report},
+    {"monitor", "rounds.monitor=accuracy; rounds.monitor_mode=min", "rounds.patience=2",
+     feature_effect::report},
     {"rare_evaluation", "evaluation.every=2", "", feature_effect::report},
 
     // Defences.

@@ -78,9 +78,10 @@ void add_node(CLI::App& program, int& status) {
           "This host's private key file, created by `starling keygen`. Default: `NAME.key`")
       ->type_name("FILE");
   command
-      ->add_option("--data", host.data,
-                   "This host's local data table, for a federated program or where `data.path` "
-                   "contains `{host}`. It is not shared with other hosts")
+      ->add_option(
+          "--data", host.data,
+          "This host's local data, for a script, a federated program, or where `data.path` "
+          "contains `{host}`. It is not shared with other hosts")
       ->envname("STARLING_DATA")
       ->type_name("FILE");
   command

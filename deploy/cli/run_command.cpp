@@ -151,7 +151,8 @@ void add_supervision_flags(CLI::App& command, run_arguments& a) {
 
 int run(const run_arguments& a) {
   if (a.host) set_log_context("", a.host->name, 0);
-  const auto overrides = collect_overrides(a.overrides);
+  auto overrides = collect_overrides(a.overrides);
+  if (overrides) overrides = with_script_flags(a.script, a.file, *overrides);
   if (!overrides) return refuse(overrides.error());
   auto file = read_swarm_file(a.file, *overrides);
   if (!file) return refuse(file.error());
@@ -206,6 +207,7 @@ void add_run_flags(CLI::App& command, run_arguments& a) {
       ->required()
       ->type_name("");
   add_more_run_flags(command, a);
+  add_script_flags(command, a.script);
 }
 
 void add_more_run_flags(CLI::App& command, run_arguments& a) {
@@ -236,6 +238,7 @@ void add_more_run_flags(CLI::App& command, run_arguments& a) {
       .add_option("--start-from", a.start_from,
                   "Initialise the model from an earlier run, given as its run directory or its "
                   "`model.safetensors`, or from a Hugging Face folder of GPT-2 with its tokenizer. "
+                  "A script also takes a folder that Transformers or PEFT has saved. "
                   "A search starts from the best point in the run directory")
       ->type_name("MODEL");
   command
@@ -270,6 +273,7 @@ void add_run(CLI::App& program, int& status) {
   auto* command = program.add_subcommand("run", "Run a swarm in a single process");
   auto a = std::make_shared<run_arguments>();
   add_run_flags(*command, *a);
+  add_rehearsal_flag(*command, a->script);
   command
       ->add_option("--key", a->signing_key,
                    "Sign the `--report` directory with this private key file, created by `starling "

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "deploy/cli/flags/flags.hpp"
+#include "deploy/cli/flags/script_flags.hpp"
 #include "deploy/library/run_wishes.hpp"
 #include "deploy/library/service/server_options.hpp"
 
@@ -31,6 +32,7 @@ struct run_arguments {
   bool exit_zero_on_stop = false;
   std::optional<std::string> signing_key{};
   checkpoint_pace checkpoints = checkpoint_pace::blocking;
+  script_flags script{};
 };
 
 /// The flags that running a swarm and running one host of it have in common.

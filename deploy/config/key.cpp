@@ -84,7 +84,7 @@ std::vector<key> library_keys() {
         learning_keys(), belief_keys(), suspicion_keys(), by_loss_keys(), server_keys(),
         exchange_keys(), if_present(added.privacy), if_present(added.secure_aggregation),
         adversary_keys(), link_keys(), operation_keys(), if_present(added.radio),
-        if_present(added.hosts), program_keys()}) {
+        if_present(added.hosts), program_keys(), script_keys()}) {
     std::ranges::move(more, std::back_inserter(all));
   }
   return all;
@@ -139,7 +139,8 @@ std::vector<section> library_sections() {
       section{"radio", "Firmware agents, and their radio links."},
       section{"radio.mqtt", "How a gateway logs in to the MQTT broker of its agents."},
       section{"hosts", "The processes of a distributed swarm. `starling node` starts one host."},
-      section{"program", "A federated program, which runs instead of a training."}};
+      section{"program", "A federated program, which runs instead of a training."},
+      section{"script", "A training script in Python, which runs once for each node."}};
 }
 
 /// As `tables`.

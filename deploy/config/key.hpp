@@ -142,6 +142,7 @@ std::vector<key> operation_keys();
 std::vector<key> radio_keys();
 std::vector<key> host_keys();
 std::vector<key> program_keys();
+std::vector<key> script_keys();
 
 // How the table is written.
 

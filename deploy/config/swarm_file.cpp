@@ -77,6 +77,7 @@ class collector {
   problem take(node& child, const std::string& path) {
     into_.positions[path] = {into_.name, child.key_line, child.key_column};
     if (path == "program" && child.what == node::kind::scalar) return take(child, "program.file");
+    if (path == "script" && child.what == node::kind::scalar) return take(child, "script.file");
     if (find_section(path) != nullptr) return walk(child, path);
     const key* known = find_key(path);
     if (known == nullptr) return unknown_key(into_.name, child, path);
@@ -264,6 +265,7 @@ messages::result<swarm_file, config_error> read_swarm_document(
   file.options.privacy.mentioned = privacy_mention(file);
   file.options.rounds.quorum_given = file.positions.contains("rounds.quorum");
   file.options.rounds.deadline_given = file.positions.contains("rounds.deadline");
+  file.options.script.steps_given = file.positions.contains("strategy.local_steps");
   return file;
 }
 
@@ -294,12 +296,15 @@ namespace {
 std::vector<const key*> keys_to_write(const swarm_options& options) {
   std::vector<const key*> all;
   // Written out, the default deadline would no longer wait for a program that is working.
-  const bool waits = (std::holds_alternative<strategy::process>(options.strategy) ||
-                      strategy::as<strategy::reinforcement>(options.strategy)) &&
-                     !options.rounds.deadline_given &&
-                     options.rounds.deadline == round_options{}.deadline;
+  const bool waits =
+      (std::holds_alternative<strategy::process>(options.strategy) || options.script.enabled() ||
+       strategy::as<strategy::reinforcement>(options.strategy)) &&
+      !options.rounds.deadline_given && options.rounds.deadline == round_options{}.deadline;
   for (const key& one : keys()) {
-    if (!waits || one.path != "rounds.deadline") all.push_back(&one);
+    const bool is_unused = one.section == "script"   ? !options.script.enabled()
+                           : one.path == "data.name" ? options.data_name.empty()
+                                                     : waits && one.path == "rounds.deadline";
+    if (!is_unused) all.push_back(&one);
   }
   return all;
 }
@@ -309,6 +314,8 @@ bool is_better_unset(const key& one, const swarm_options& options) {
   const auto& rounds = options.rounds;
   if (one.path == "rounds.deadline")
     return !rounds.deadline_given && rounds.deadline == round_options{}.deadline;
+  if (one.path == "strategy.local_steps")
+    return options.script.enabled() && !options.script.steps_given && holds_default(one, options);
   if (one.path != "rounds.quorum" || !rounds.spares_silent_senders()) return false;
   const auto& how = options.aggregation;
   return aggregation::byzantine_max(how, options.nodes) > 0 || !how.changes.empty();

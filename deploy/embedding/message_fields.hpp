@@ -24,7 +24,7 @@ namespace starling::deploy {
 STARLING_FIELDS(round_model, round, parameters)
 STARLING_FIELDS(added_nodes, first, round)
 STARLING_FIELDS(fit_result, parameters, measured)
-STARLING_FIELDS(optimizers::measurement, examples, metrics)
+STARLING_FIELDS(optimizers::measurement, examples, metrics, sums)
 STARLING_FIELDS(trainer_request::fit, node, model)
 STARLING_FIELDS(trainer_request::evaluate, node, model)
 STARLING_FIELDS(swarm_request::add_nodes, count)
@@ -44,7 +44,8 @@ STARLING_FIELDS(run_result, name, seed, nodes, rounds, stopped_by, detail, best_
                 audit_left_out, guarantee_lost_in, reputation, model, between_hosts, claims_checked,
                 personal, agents, host, groups, bytes_encoded, privacy, secure_aggregation, program,
                 reinforcement, replay, run_id, warnings, rule, model_scope, agreed, sites,
-                diagnosis, verdicts_by_peer, examples, causes, failure, swarm_model)
+                diagnosis, verdicts_by_peer, examples, causes, failure, swarm_model, sums)
+STARLING_FIELDS(summed_array, shape, values)
 STARLING_FIELDS(agreed_model, parameters, hash, loss, accuracy, hosts)
 STARLING_FIELDS(attribution, cause, subject)
 STARLING_FIELDS(audit_record, what, round, by, peer, why, rule, measured, limit, detail)
@@ -52,7 +53,7 @@ STARLING_FIELDS(counted_node, share, equal, weighted)
 STARLING_FIELDS(counted_run, mean, rounds_each, over_rounds)
 STARLING_FIELDS(node_group, name, first, count)
 STARLING_FIELDS(personal_result, name, node, examples, loss, accuracy, joint_loss, joint_accuracy,
-                model)
+                model, metrics, sums)
 STARLING_FIELDS(privacy_summary, epsilon, delta, budget, unit, noise_multiplier, sample_rate, clip,
                 steps, shared_noise, seeded, public_test_set, history, omits_start)
 STARLING_FIELDS(secure_aggregation_summary, protection, buckets, sums, missing, dropouts,

@@ -114,7 +114,7 @@ bool searches(const swarm_options& options, const actors::plug_ins& own) {
 /// The options with what `--start-from` brings along.
 swarm_options with_start(swarm_options options, const actors::plug_ins& own,
                          const run_wishes& wishes) {
-  if (!wishes.start_from) return options;
+  if (!wishes.start_from || options.script.enabled()) return options;
   if (!searches(options, own))
     return modules().with_start_model(std::move(options), wishes.start_from);
   if (!options.start_point.empty())
@@ -164,6 +164,8 @@ whole_run::whole_run(swarm_options options, actors::plug_ins own, run_wishes wis
 }
 
 void whole_run::prepare_training(actors::plug_ins own) {
+  if (options_.script.enabled())
+    services_.push_back(modules().start_scripts(options_, wishes_, own));
   own = plug_ins_for(options_, std::move(own));
   modules().before_preparing(options_, wishes_, own);
   const auto& with_warning = actors::modules().warning_of_unsaved_state;
@@ -351,6 +353,7 @@ const report_input& whole_run::run(actors::run_settings settings) {
     complete(std::move(result), external != nullptr);
   };
   actors::run_in_process(std::move(ready_.run), settings);
+  for (const auto& service : services_) service->after_run(input_.result);
   return input_;
 }
 
@@ -381,7 +384,8 @@ void whole_run::complete(run_result outcome, bool external) {
     if (!result.agreed) agreed->hash = result.model_hash;
   }
   if (result.privacy) record_privacy(*result.privacy, input_);
-  tell(run_news::kind::warning, clipping_warning(result), {run_cause::sums_clipped});
+  if (auto text = clipping_warning(result); !text.empty())
+    result.warn(run_cause::sums_clipped, std::move(text));
   tell(run_news::kind::warning, success_rate_warning(result, options_));
   tell(run_news::kind::warning, idle_agents_warning(result));
   for (auto i = warned_before_; i < result.warnings.size(); ++i)

@@ -15,7 +15,10 @@ json act_as_researcher(const std::string& folder, const std::string& action, con
   if (action == "sites" || action == "runs") return self.hub().ask("GET", action).at(action);
   if (action != "fetch") return self.run(given.at("run"), action);
   const auto results = self.fetch(given.at("run"), given.value("folder", ""));
-  return {{"figures", results.figures}, {"warnings", results.warnings}, {"sites", results.by_site}};
+  return {{"figures", results.figures},
+          {"warnings", results.warnings},
+          {"sites", results.by_site},
+          {"sums", results.sums}};
 }
 
 object federation_call(const object& arguments) try {

@@ -89,7 +89,8 @@ object dict_of(const run_result& r) {
   if (r.program) {  // as run.json has it
     out.set("program", object::import("json").attribute("loads")(deploy::to_json(r)).at("program"));
   }
-  for (const auto& member : {deploy::sites_member(r.sites), deploy::personal_member(r.personal)}) {
+  for (const auto& member : {deploy::sites_member(r.sites), deploy::personal_member(r.personal),
+                             deploy::sums_member(r.sums)}) {
     if (!member.empty())
       out.attribute("update")(
           object::import("json").attribute("loads")('{' + member.substr(1) + '}'));

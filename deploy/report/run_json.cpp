@@ -357,7 +357,7 @@ std::string to_json(const run_result& result, std::string_view diagnosis) {
   if (!result.verdicts_by_peer.empty())
     by_peer(",\n  \"verdicts_by_peer\": {", result.verdicts_by_peer, any_refused, by_reason);
   text += counted_members(result.counted) + held_out_member(result.held_out.get()) +
-          personal_member(result.personal) + sites_member(result.sites) +
+          personal_member(result.personal) + sites_member(result.sites) + sums_member(result.sums) +
           reinforcement_member(result);
   if (!result.reputation.empty()) {
     append_lines(text, ",\n  \"reputation\": {", result.reputation, "}", [&](const auto& entry) {
@@ -408,6 +408,7 @@ messages::result<run_result, std::string> from_json(std::string_view text, std::
   if (root.is_object() && !complaint) complaint = read_held_out(root, out.held_out);
   if (root.is_object() && !complaint) complaint = read_personal(root, out.personal);
   if (root.is_object() && !complaint) complaint = read_sites(root, out.sites);
+  if (root.is_object() && !complaint) complaint = read_sums(root, out.sums);
   if (root.is_object() && !complaint) complaint = read_privacy(root, out.privacy);
   if (root.is_object() && !complaint) complaint = read_reinforcement(root, out);
   if (root.is_object() && !complaint) complaint = read_record(root, out);

@@ -76,6 +76,7 @@ nav:
           - docs/guides/optimizing.md
           - docs/guides/reinforcement.md
       - Your own code:
+          - docs/guides/scripts.md
           - docs/guides/python.md
           - docs/guides/pytorch.md
           - docs/guides/python-integrations.md
@@ -224,6 +225,7 @@ nav:
       - docs/protocols/buckets.md
       - docs/protocols/ranges.md
       - docs/protocols/calls.md
+      - docs/protocols/scripts.md
       - docs/protocols/programs.md
       - docs/protocols/peers.md
       - docs/protocols/knowledge.md
@@ -285,5 +287,6 @@ nav:
           - docs/decisions/0047-nodes-delegate-their-work.md
           - docs/decisions/0048-peers-agree-on-the-swarms-model.md
           - docs/decisions/0049-sources-are-typed.md
+          - docs/decisions/0050-scripts-keep-their-loop.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

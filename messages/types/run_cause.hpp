@@ -81,6 +81,7 @@ enum class run_cause : unsigned char {
   other_unit,
   implausible_values,
   zone_assumed,
+  array_withheld,
 };
 
 /// What a program needs to know of a message, so that it need not read its text.

@@ -240,6 +240,39 @@ TEST_CASE("personal models do better on their members' examples than the joint o
   }
 }
 
+TEST_CASE("with personal layers, the figures and the result are of the best round's own models") {
+  const std::string method =
+      "strategy.personal=[layers.1] data.partition.kind=labels_per_node evaluation.every=1 ";
+  const auto first = ran(method + "rounds.max=1");
+  double right = 0, examples = 0;
+  for (const auto& one : first.personal) {
+    right += one.accuracy * static_cast<double>(one.examples);
+    examples += static_cast<double>(one.examples);
+  }
+  CHECK(first.accuracy == doctest::Approx(right / examples));
+  CHECK(first.per_round[0].accuracy == doctest::Approx(first.accuracy).epsilon(0.1));  // a sample
+
+  const support::scratch_folder folder;
+  const auto file = folder.write("saved", "");
+  const auto patient = method + "rounds.patience=5 rounds.min_delta=1e9 ";
+  of(with(patient + "rounds.max=3")).checkpoint(file, 1).run();
+  for (const auto& stopped : {ran(patient), of(with(patient)).resume(file).run()}) {
+    CHECK(stopped.rounds == 6);
+    CHECK(stopped.loss == first.loss);
+    CHECK(stopped.personal.at(3).model == first.personal.at(3).model);
+  }
+}
+
+TEST_CASE("patience can follow the accuracy, in either direction") {
+  const std::string patient = "evaluation.every=1 rounds.patience=2 rounds.monitor=accuracy ";
+  const auto highest = ran(patient);
+  CHECK(highest.accuracy ==
+        std::ranges::max(highest.per_round, {}, &round_report::accuracy).accuracy);
+  const auto lowest = ran(patient + "rounds.monitor_mode=min");
+  CHECK(lowest.best_round == 1);
+  CHECK(lowest.rounds == 3);
+}
+
 TEST_CASE("of a population only those who are drawn hear of a round") {
   const auto result =
       ran("swarm.nodes=20000 rounds.sample=0.0005 data.partition.kind=resampled strategy.batch=15");

@@ -188,6 +188,11 @@ inline const std::vector<other_keys> keys_not_tried{
      "privacy.shared_noise"},
     {"a federated program replaces the training; program_test.cpp pairs it with every feature",
      "program.file program.hash program.policy program.approvals program.log program.noise"},
+    {"they need a script; tests/python pairs scripts with the other features",
+     "script.file script.python script.ranks script.data script.config script.answer_within "
+     "script.adapters_only script.train data.name"},
+    {"it needs large running statistics; bucket_words_test.cpp tries it",
+     "secure_aggregation.wide_statistics"},
     {"they describe radios", "radio.region radio.megahertz radio.key radio.images"},
     {"they log in to a broker",
      "radio.mqtt.user radio.mqtt.password_file radio.mqtt.ca_file radio.mqtt.cert_file "

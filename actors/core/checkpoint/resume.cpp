@@ -164,6 +164,7 @@ std::optional<saved_progress> progress_of(const checkpoint& from) {
   if (from.progress.empty()) return read;
   archive a(from.progress);
   a(read);
+  if (a.has_more()) a(read.best.personal_models);
   return a.complete() ? std::optional(read) : std::nullopt;
 }
 

@@ -20,6 +20,8 @@ struct evaluated_round {
   std::map<std::string, double> metrics{};
   /// What `model` is the mean of, where hosts will combine them. Not saved.
   std::vector<messages::tensor> node_models{};
+  /// By node. Those of the best round follow the other fields of a checkpoint, if there are any.
+  std::vector<messages::tensor> personal_models{};
 
   static auto saved_fields(auto& self) {
     return std::tie(self.round, self.loss, self.accuracy, self.accuracy_min, self.model,

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "actors/core/compatibility/features.hpp"
+#include "actors/core/plan/monitored_figure.hpp"
 
 namespace starling::actors::features {
 
@@ -14,7 +15,7 @@ constexpr feature python_clients{"Python clients", [](facts f) { return f.own.ex
 /// Leaves out the keys that apply to clients.
 bool keep_unread_keys(facts f, conflict& found) {
   const bool fedprox = f.strategy_is<strategy::fedprox>() && f.own.clients_apply_fedprox;
-  const bool counts_steps = f.options.privacy.protects_rows();
+  const bool counts_steps = f.options.privacy.protects_rows() || f.options.script.enabled();
   found.setting.clear();
   for (const auto& key : f.context.keys_set("strategy.*")) {
     const bool applies =
@@ -82,6 +83,25 @@ void reject_with_clients(std::vector<incompatibility>& rows) {
                   "remove objective.kind, or run the swarm without clients"});
   rows.push_back({trainable, python_clients, "all parameters that a client returns travel",
                   "remove it, and freeze parameters in the client"});
+  constexpr feature own_metric{"rounds.monitor with a metric of your own",
+                               [](facts f) { return monitors_own_metric(f.options.rounds); }};
+  rows.push_back(
+      {own_metric,
+       {"rounds.monitor_mode: auto",
+        [](facts f) { return f.options.rounds.monitor_mode == monitor_mode::automatic; }},
+       "nobody knows whether higher values are better",
+       "set rounds.monitor_mode to min or max"});
+  rows.push_back({own_metric,
+                  {"rounds.until_accuracy between hosts",
+                   [](facts f) {
+                     return f.options.rounds.until_accuracy > 0 && !f.options.hosts.list.empty();
+                   }},
+                  "the hosts pool that metric in place of the accuracy",
+                  "remove rounds.until_accuracy"});
+  rows.push_back({{"rounds.monitor", [](facts f) { return f.options.rounds.monitor != "loss"; }},
+                  searching,
+                  "a search always follows its objective",
+                  "remove rounds.monitor"});
 }
 
 void warn_with_clients(std::vector<incompatibility>& rows) {

@@ -43,7 +43,7 @@ bool root_has_no_metrics(facts f) {
   if (f.context.host.empty()) return !f.nodes_evaluate_for_root();
   const auto& hosts = f.options.hosts.list;
   const auto here = std::ranges::find(hosts, f.context.host, &host_options::name);
-  return here != hosts.end() && here->nodes == 0;
+  return !f.external && here != hosts.end() && here->nodes == 0;  // hosts pool their clients
 }
 
 bool adversaries_answer_late(facts f) {
@@ -123,9 +123,12 @@ void warn_of_rounds(warning_rows& rows) {
 }
 
 void warn_of_evaluation(warning_rows& rows) {
+  rows.push_back({{"script.*"},
+                  {"no script.file", [](facts f) { return !f.options.script.enabled(); }},
+                  "no script runs"});
   constexpr feature stopping{
       "rounds.until_loss_below, rounds.until_accuracy, rounds.until_return, rounds.patience"};
-  rows.push_back({{"rounds.min_delta"},
+  rows.push_back({{"rounds.min_delta, rounds.monitor, rounds.monitor_mode"},
                   {"rounds.patience: 0", [](facts f) { return f.options.rounds.patience == 0; }},
                   "the run does not stop early"});
   rows.push_back({stopping,

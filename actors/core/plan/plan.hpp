@@ -228,6 +228,12 @@ struct plan {
   bool marks_changes = false;      ///< See messages/types/change_mark.hpp.
   /// Completes or corrects the figures of a successful run's model; empty: they stay.
   std::function<void(run_result&)> assess{};
+  std::shared_ptr<class personal_history> personal_models{};  ///< Null where nobody needs them.
+  /// With native personal layers: as `personal`, for these models and on fewer examples.
+  std::function<std::vector<personal_result>(const messages::tensor& joint,
+                                             const std::vector<messages::tensor>& by_node)>
+      personal_in_round{};
+  bool wide_statistics = false;  ///< In a secure sum, each running statistic has a second word.
 
   /// How many nodes of the swarm may lie in round `r`; 0 without a defence.
   [[nodiscard]] std::size_t liars_tolerated(messages::round_number r) const {

@@ -23,6 +23,9 @@ namespace starling {
 
 enum class round_mode : unsigned char { synchronous, semi_synchronous, asynchronous };
 
+/// Which values of a metric are better. `automatic` knows only the loss and the accuracy.
+enum class monitor_mode : unsigned char { automatic, min, max };
+
 struct round_options {
   std::uint64_t max = 100;
   round_mode mode = round_mode::synchronous;
@@ -51,6 +54,8 @@ struct round_options {
   /// The swarm file sets `quorum`, if only to its default. Otherwise a round goes on without up to
   /// `aggregation.byzantine` silent senders.
   bool quorum_given = false;
+  std::string monitor = "loss";  ///< The figure that `patience` follows.
+  starling::monitor_mode monitor_mode = starling::monitor_mode::automatic;
 
   [[nodiscard]] bool spares_silent_senders() const {
     return !quorum_given && quorum >= 1 && mode != round_mode::asynchronous;
@@ -101,6 +106,8 @@ struct secure_aggregation_options {
   std::optional<std::size_t> colluders{};
   /// Each element of an update is clipped to plus or minus this; none: 64.
   std::optional<double> range{};
+  /// Running statistics are not clipped; none: unless a host may be of an older release.
+  std::optional<bool> wide_statistics{};
 };
 
 /// What a simulated adversary does to the secure sum of its bucket.
@@ -314,6 +321,23 @@ struct own_choice {
   std::any settings;
 };
 
+/// A Python script that calls `starling.attach`, and runs once for each node.
+struct script_options {
+  std::filesystem::path file{};  ///< Empty: there is none.
+  std::string python{};          ///< Empty: that of the package, or else python3.
+  std::size_t ranks = 1;
+  /// One for all nodes of this process, or one for each equal group of them.
+  std::vector<std::filesystem::path> data{};
+  std::vector<std::string> config{};                                ///< KEY=VALUE.
+  std::chrono::microseconds answer_within = std::chrono::hours(1);  ///< 0: no limit.
+  bool adapters_only = false;
+  bool train = true;
+  bool steps_given =
+      false;  ///< The swarm file sets `strategy.local_steps`, if only to its default.
+
+  [[nodiscard]] bool enabled() const { return !file.empty(); }
+};
+
 struct swarm_options {
   std::string name = "swarm";
   std::size_t nodes = 10;
@@ -353,6 +377,8 @@ struct swarm_options {
   std::filesystem::path source_file{};
   /// `objective.start`: a point of the search space to begin with; empty: all are drawn.
   std::vector<double> start_point{};
+  script_options script{};
+  std::string data_name{};  ///< `data.name`: the sites' data set, in a file for a federation.
 };
 
 }  // namespace starling

@@ -124,6 +124,8 @@ constexpr auto cause_texts = std::to_array<cause_text>({
      "a variable has values outside its declared range"},
     {run_cause::zone_assumed, "zone_assumed",
      "a column's time stamps have no zone of their own, so a date may be a day off"},
+    {run_cause::array_withheld, "array_withheld",
+     "an array of its figures is withheld, because it has a value below the smallest cell"},
 });
 
 constexpr auto causes_in_order = [] {
@@ -132,7 +134,7 @@ constexpr auto causes_in_order = [] {
   return all;
 }();
 static_assert(std::ranges::is_sorted(causes_in_order) &&
-              causes_in_order.size() == static_cast<std::size_t>(run_cause::zone_assumed) + 1);
+              causes_in_order.size() == static_cast<std::size_t>(run_cause::array_withheld) + 1);
 
 run_cause cause_of(stop_reason reason) {
   switch (reason) {
@@ -212,7 +214,8 @@ run_event ending_event(const run_result& result) {
           .loss = result.loss,
           .accuracy = result.accuracy,
           .examples = result.examples,
-          .metrics = result.metrics};
+          .metrics = result.metrics,
+          .sums = result.sums};
 }
 
 run_event ending_event(const std::exception& error) {

@@ -38,6 +38,7 @@ struct run_event {
   std::map<std::string, double> metrics{};  ///< Of `ended`: the program's own.
   std::map<std::string, double> phases{};   ///< Seconds so far: training, aggregation, waiting.
   std::string slowest{};                    ///< The host whose update came last.
+  summed_arrays sums{};                     ///< Of `ended`.
 };
 
 std::string_view to_string(run_event::kind what);

@@ -318,6 +318,7 @@ struct run_result {
   attributions causes{};       ///< Of `warnings`.
   attribution failure{};       ///< Where more is known than `stopped_by` says.
   std::optional<agreed_model> swarm_model{};  ///< Only with `hosts.agree_on_model`.
+  summed_arrays sums{};                       ///< Of `sites`.
 
   void warn(run_cause cause, std::string text) {
     warnings.push_back(attributed(causes, {cause}, std::move(text)));

@@ -13,6 +13,7 @@
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/jury/defence.hpp"
 #include "actors/core/jury/suspicion.hpp"
+#include "actors/core/plan/plan.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/plan/round_roster.hpp"
 #include "actors/core/task/client_exchange.hpp"
@@ -229,6 +230,17 @@ void add_adversaries(plan& run, const plug_ins& own) {
   };
 }
 
+/// A checkpoint may hold a sum that is under way, so a resumed run goes on as it began.
+void choose_wide_statistics(plan& run, const plug_ins& own) {
+  const auto& o = run.options;
+  if (!o.secure_aggregation.enabled || run.running_statistics.empty()) return;
+  constexpr auto note = "wide statistics";
+  run.wide_statistics = o.secure_aggregation.wide_statistics.value_or(
+      o.script.enabled() ||
+      (o.hosts.list.empty() && (!own.resumed || !own.resumed->note(note).empty())));
+  if (run.wide_statistics) run.checkpoint_notes[note] = "yes";
+}
+
 /// A change during the run passes the same checks as a swarm file that has it.
 auto check_of_changes(swarm_options options, plug_ins own) {
   own.resumed.reset();
@@ -333,6 +345,7 @@ prepared prepare(swarm_options options, plug_ins own) {
   add_server_step(out, own);
   add_shard_owners(run, own);
   if (!run.objective) run.running_statistics = positions_in(running_statistics_of(out, own));
+  choose_wide_statistics(run, own);
   if (run.options.privacy.protects_members() && !run.running_statistics.empty()) {
     throw invalid_swarm("privacy.unit",
                         "noise would make the variances of batch normalisation negative: use group "

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cmath>
 #include <functional>
 #include <optional>
 
@@ -17,6 +18,7 @@
 #include "actors/core/jury/thread_workers_driver.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/plan/run_clock_actor.hpp"
+#include "actors/core/reports/personal_figures.hpp"
 #include "actors/core/reports/program_run.hpp"
 #include "actors/core/supervisor/crash_log.hpp"
 #include "actors/core/supervisor/supervisor_actor.hpp"
@@ -140,6 +142,7 @@ void conclude(run_result& result, const plan& shared, const run_settings& settin
   try {
     // Nobody writes to the books now.
     if (shared.personal && !result.model.empty()) result.personal = shared.personal(result.model);
+    if (shared.personal_in_round && !std::isnan(result.loss)) take_personal_figures(result);
     if (shared.train_alone && succeeded && !result.model.empty())
       shared.train_alone(shared, result, settings.interrupt);
     if (shared.books) result.reputation = mean_reputations(*shared.books, result.adversaries);

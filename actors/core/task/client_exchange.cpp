@@ -8,6 +8,7 @@
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/task/federated.hpp"
+#include "actors/core/task/personal_models.hpp"
 #include "actors/core/task/server_plan.hpp"
 #include "optimizers/core/federated/corrected_learner.hpp"
 #include "optimizers/core/federated/personal_learner.hpp"
@@ -81,8 +82,12 @@ std::shared_ptr<const optimizers::partial_model> add_personal_layers(plan& run, 
                         "to \"begin\", or remove the key");
   auto shared = keep_at_home(run, std::make_shared<named_parameters>(own.layout), names);
   own.running_statistics = statistics_among(shared->layout());
-  wrap_clients(run.strategies, [shared, start = run.initial](client_pointer client, auto) {
-    return optimizers::with_personal_layers(std::move(client), shared, start, [](const auto&) {});
+  if (run.options.rounds.patience > 0) run.personal_models = std::make_shared<personal_history>();
+  wrap_clients(run.strategies, [shared, start = run.initial, history = run.personal_models](
+                                   client_pointer client, messages::node_id node) {
+    return with_personal_history(history, node, [&](optimizers::personal_sink show) {
+      return optimizers::with_personal_layers(std::move(client), shared, start, std::move(show));
+    });
   });
   return shared;
 }

@@ -98,15 +98,29 @@ learner_factory library_learner(prepared& out, const strategy::gradient& how,
                       std::vector<messages::tensor>(run.options.nodes)});
   if (!work.personal.empty())
     out.learned = kept->shared = keep_at_home(run, out.learned, work.personal);
-  run.personal = [kept](const messages::tensor& model) { return kept->beside(model); };
-  return
-      [joint, how, kept, start = run.initial](const learning_task& task, const learner_options& o) {
-        const auto show = [kept, node = o.node.value](const messages::tensor& model) {
-          if (node < kept->models.size()) kept->models[node] = model;
-        };
-        if (!kept->shared) return optimizers::with_ditto(joint(task, o), how, task, o, show);
-        return optimizers::with_personal_layers(joint(task, o), kept->shared, start, show);
+  const auto history = run.personal_models = std::make_shared<personal_history>();
+  run.personal = [kept, history](const messages::tensor& model) {
+    auto models = kept->models;
+    for (std::uint32_t i = 0; i < models.size(); ++i)
+      models[i] = history->final_model({i}).value_or(models[i]);
+    return kept->beside(model, models, false);
+  };
+  if (kept->shared) {
+    run.personal_in_round = [kept](const messages::tensor& model, const auto& by_node) {
+      return kept->beside(model, by_node, true);
+    };
+  }
+  return [joint, how, kept, history, start = run.initial](const learning_task& task,
+                                                          const learner_options& o) {
+    return with_personal_history(history, o.node, [&](const optimizers::personal_sink& record) {
+      const auto show = [kept, record, node = o.node.value](const messages::tensor& model) {
+        if (node < kept->models.size()) kept->models[node] = model;
+        record(model);
       };
+      if (!kept->shared) return optimizers::with_ditto(joint(task, o), how, task, o, show);
+      return optimizers::with_personal_layers(joint(task, o), kept->shared, start, show);
+    });
+  };
 }
 
 exchange_wrapper plan_exchange(plan& run, bool of_clients) {

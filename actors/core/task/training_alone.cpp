@@ -40,7 +40,8 @@ void plan_training_alone(plan& run, personal_models nodes, const strategy::gradi
           how, {nodes.whole, {nodes.data.train, own}, nullptr, start}, {{i}, ended.options.seed});
       alone.models[i] = trained_alone(*learner, result, interrupt);
     }
-    result.sites = alone.beside(nodes.shared ? nodes.shared->whole_of(result.model) : result.model);
+    result.sites = alone.beside(nodes.shared ? nodes.shared->whole_of(result.model) : result.model,
+                                alone.models, false);
     for (auto& site : result.sites) {
       site.model = {};
       const auto own = std::ranges::find(result.personal, site.node, &personal_result::node);

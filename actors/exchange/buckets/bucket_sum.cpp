@@ -140,7 +140,7 @@ void bucket_sum::take_sum() {
   if (!sum) return give_up();
   const auto members = plan_->buckets->members(bucket_);
   for (const auto position : sum->survivors) survivors_.push_back(members[position]);
-  auto mean = mean_model(base_, sum->sum, survivors_.size(), word_unit(*plan_, round_));
+  auto mean = mean_model(*plan_, base_, sum->sum, survivors_.size(), round_);
   row_ = bucket_row(*plan_, bucket_, std::move(mean), survivors_.size());
   auto& counters = *plan_->counters;
   counters.buckets_summed.fetch_add(1, std::memory_order_relaxed);

@@ -8,6 +8,7 @@
 
 #include "actors/core/checkpoint/archive.hpp"
 #include "actors/core/plan/bucket_layout.hpp"
+#include "aggregation/secure/bucket_terms.hpp"
 #include "aggregation/secure/fixed_point_scale.hpp"
 #include "messages/types/random.hpp"
 #include "optimizers/core/gradient/integer_update.hpp"
@@ -55,13 +56,30 @@ bool is_coarse(std::span<const float> change, std::span<const std::int32_t> word
   return 100 * error > length;
 }
 
+std::span<const std::size_t> wide_positions(const plan& run) {
+  return run.wide_statistics ? run.running_statistics : std::span<const std::size_t>();
+}
+
+/// The change that 1 in a statistic's second word stands for.
+double wide_unit(const swarm_options& options) {
+  return options.secure_aggregation.range.value_or(bucket_range_default);
+}
+
 std::vector<std::int32_t> clipped_words(const plan& run, const local_update& update) {
   const auto from = update.base.values();
   const auto to = update.parameters.values();
   std::vector<float> change(from.size());
   for (std::size_t i = 0; i < change.size(); ++i) change[i] = to[i] - from[i];
   std::vector<std::int32_t> words(change.size());
-  const auto clipped = bucket_scale(run.options).quantise(change, words);
+  const double unit = wide_unit(run.options);
+  const double most = aggregation::summand_max(bucket_terms_of(run.options).size);
+  for (const auto i : wide_positions(run)) {
+    const double steps = std::clamp(std::trunc(change.at(i) / unit), -most, most);
+    words.push_back(static_cast<std::int32_t>(steps));
+    change[i] = static_cast<float>(change[i] - steps * unit);
+  }
+  const auto clipped =
+      bucket_scale(run.options).quantise(change, std::span(words).first(change.size()));
   ++run.counters->bucket_updates;
   if (clipped == 0 && is_coarse(change, words, bucket_scale(run.options).factor()))
     ++run.counters->bucket_updates_coarse;
@@ -76,6 +94,10 @@ double word_unit(const plan& run, messages::round_number round) {
   return 1 / bucket_scale(run.options).factor();
 }
 
+std::size_t word_count(const plan& run, const messages::tensor& base) {
+  return base.size() + wide_positions(run).size();
+}
+
 std::vector<std::int32_t> update_words(const plan& run, messages::node_id node,
                                        const local_update& update) {
   const auto& options = run.options;
@@ -85,10 +107,14 @@ std::vector<std::int32_t> update_words(const plan& run, messages::node_id node,
   if (!fits) return {};
   const bool attacks = run.lies(node) && update.round >= options.adversaries.from_round;
   if (attacks && options.adversaries.in_bucket == bucket_attack::random_words) {
-    return random_words(update.base.size(),
+    return random_words(word_count(run, update.base),
                         messages::substream(options.seed, "words", node.value, update.round.value));
   }
-  if (attacks) return unclipped_words(update, word_unit(run, update.round));
+  if (attacks) {
+    auto words = unclipped_words(update, word_unit(run, update.round));
+    words.resize(word_count(run, update.base));
+    return words;
+  }
   if (!update.parameters.all_finite()) {
     ++run.counters->bucket_updates_non_finite;
     return {};
@@ -110,6 +136,18 @@ messages::tensor mean_model(const messages::tensor& base, std::span<const std::i
   for (std::size_t i = 0; i < to.size(); ++i) {
     to[i] = static_cast<float>(static_cast<double>(from[i]) + step * sum[i]);
   }
+  return model;
+}
+
+messages::tensor mean_model(const plan& run, const messages::tensor& base,
+                            std::span<const std::int32_t> sum, std::size_t count,
+                            messages::round_number round) {
+  auto model = mean_model(base, sum, count, word_unit(run, round));
+  const double step = wide_unit(run.options) / static_cast<double>(count);
+  const auto to = model.mutate();
+  auto second_word = sum.begin() + static_cast<std::ptrdiff_t>(base.size());
+  for (const auto i : wide_positions(run))
+    to[i] = static_cast<float>(to[i] + step * *second_word++);
   return model;
 }
 

@@ -19,9 +19,12 @@ inline constexpr double bucket_range_default = 64;
 /// Returns the change of a parameter that the integer 1 stands for.
 [[nodiscard]] double word_unit(const plan& run, messages::round_number round);
 
+/// One for each parameter, and with `plan::wide_statistics` another for each running statistic.
+[[nodiscard]] std::size_t word_count(const plan& run, const messages::tensor& base);
+
 /// Returns the integers that `node` masks. A simulated adversary ignores the range.
 ///
-/// Shape:  d; empty if the update is not float32 or has another size than its base.
+/// Shape:  `word_count`; empty if the update is not float32 or has another size than its base.
 /// Throws: logic_error if an honest update with shared noise lacks its exact integers.
 [[nodiscard]] std::vector<std::int32_t> update_words(const plan& run, messages::node_id node,
                                                      const local_update& update);
@@ -30,5 +33,9 @@ inline constexpr double bucket_range_default = 64;
 [[nodiscard]] messages::tensor mean_model(const messages::tensor& base,
                                           std::span<const std::int32_t> sum, std::size_t count,
                                           double unit);
+/// The same for the `word_count` integers of a round.
+[[nodiscard]] messages::tensor mean_model(const plan& run, const messages::tensor& base,
+                                          std::span<const std::int32_t> sum, std::size_t count,
+                                          messages::round_number round);
 
 }  // namespace starling::actors

@@ -51,18 +51,22 @@ run_plan run_plan::read(const json& document) {
           "the minimum of sites must be 1 to " + std::to_string(plan.sites.size()));
   require(plan.settings.is_object() && plan.config.is_object(), "settings and config must be maps");
   for (const auto& value : plan.config)
-    require(plan.has_code() && (value.is_number() || value.is_boolean()),
-            "only Python code has a config, of numbers and booleans; put any text into the code");
+    require(plan.has_code() && (value.is_number() || value.is_boolean() || value.is_string()),
+            "only Python code has a config, of numbers, booleans and texts");
   require_files(plan.files);
   const auto has_only = [&](const char* file) {
     return plan.files.size() == 1 && plan.files.contains(file);
   };
+  const auto entry = plan.settings.value("script.file", json("client.py"));
+  require(entry.is_string() &&
+              (!plan.has_script() || (plan.kind == "client" && plan.files.contains(entry))),
+          "the script must be one of the plan's files");
   require(((plan.kind == "training" || plan.kind == "check") && plan.files.empty()) ||
               (plan.kind == "statistics" && has_only("program.onnx")) ||
               (plan.kind == "evaluation" && has_only("model.safetensors")) ||
               (plan.has_code() && plan.files.contains("pyproject.toml")) ||
-              (plan.kind == "client" && plan.files.contains("client.py")),
-          "the plan's files do not fit its kind (code needs client.py, or a Flower app's "
+              (plan.kind == "client" && plan.files.contains(entry)),
+          "the plan's files do not fit its kind (code needs --script, client.py, or a Flower app's "
           "pyproject.toml)");
   return plan;
 }

@@ -15,6 +15,9 @@ inline constexpr std::size_t piece_bytes = 4 << 20;
 inline constexpr std::size_t plan_bytes_max = 128 << 10;
 inline constexpr std::size_t active_runs_max = 1000;
 
+/// Among the files of a plan with a script: the model that it starts from.
+inline constexpr const char* start_model_file = "starling-start/model.safetensors";
+
 /// At most 1,024 pieces, and no path that leaves its folder.
 void require_files(const file_list& files);
 
@@ -31,7 +34,7 @@ struct run_plan {
   std::map<std::string, std::string> peers;
   std::size_t minimum = 0;
   json settings = json::object();  ///< Keys of the swarm file, by their dotted path.
-  json config = json::object();    ///< Numbers and booleans for Python code.
+  json config = json::object();    ///< Numbers, booleans and texts for Python code.
   file_list files;
 
   NLOHMANN_DEFINE_TYPE_INTRUSIVE(run_plan, federation, roster_version, researcher, nonce, label,
@@ -44,6 +47,8 @@ struct run_plan {
   static run_plan read(const json& document);
 
   [[nodiscard]] bool has_code() const { return kind == "client" || kind == "flower"; }
+  /// Its `script.file` is then one of `files`.
+  [[nodiscard]] bool has_script() const { return settings.contains("script.file"); }
   [[nodiscard]] bool runs_at_each_site() const { return kind == "evaluation" || kind == "check"; }
   [[nodiscard]] bool trains_in_swarm() const { return kind == "training" || kind == "client"; }
 

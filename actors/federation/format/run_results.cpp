@@ -35,8 +35,10 @@ void choose_models(checked_results& into, std::size_t sites) {
   for (const auto& [site, result] : into.by_site) {
     if (agreed && result.files != into.files)
       into.warnings.push_back(site + " has signed another model");
-    if (!agreed && result.files.contains("model.safetensors"))
-      into.files[site + "/model.safetensors"] = result.files.at("model.safetensors");
+    if (agreed) continue;
+    for (const auto* name : model_files) {
+      if (result.files.contains(name)) into.files[site + '/' + name] = result.files.at(name);
+    }
   }
 }
 
@@ -66,6 +68,16 @@ void pool_figures(checked_results& into, bool has_code) {
     }
   }
   if (into.figures.contains("rmse")) into.figures["rmse"] = std::sqrt(into.figures["rmse"]);
+}
+
+void pool_sums(checked_results& into) {
+  std::vector<summed_arrays> parts;
+  for (const auto& entry : into.by_site) parts.push_back(entry.second.sums);
+  names left_out;
+  into.sums = sum_of(parts, left_out);
+  for (const auto& name : left_out)
+    into.warnings.push_back("the array '" + name +
+                            "' has no sum, because some sites have not sent it");
 }
 
 void add_warnings(const run_plan& plan, const names& taking_part, checked_results& found) {
@@ -108,6 +120,7 @@ checked_results check_results(const run_plan& plan, const std::map<std::string, 
     const auto& result = found.by_site[site] = plan.signed_by_site("site result 1", site, document);
     plan.require_selection(result.sites);
     require_files(result.files);
+    require(problem_of(result.sums).empty(), site + " has signed malformed arrays");
     if (std::ranges::count(result.sites, site) > 0) signers[result.sites].push_back(site);
   }
   auto chosen = std::ranges::find_if(
@@ -138,6 +151,12 @@ checked_results check_results(const run_plan& plan, const std::map<std::string, 
     found.files = found.by_site.at(chosen->first.front()).files;
   }
   pool_figures(found, plan.has_code());
+  pool_sums(found);
+  if (!plan.settings.value("strategy.personal", json()).empty())
+    found.warnings.emplace_back(
+        "the personal layers stay at the sites, and are untrained in this model; the figures are "
+        "of "
+        "the sites' own models");
   return found;
 }
 

@@ -3,8 +3,13 @@
 #include <functional>
 
 #include "actors/federation/format/run_messages.hpp"
+#include "optimizers/summed_arrays.hpp"
 
 namespace starling::actors::federation {
+
+/// The files of a trained model. Only Python code writes others than the first.
+inline constexpr std::array model_files{"model.safetensors", "config.json", "adapter_config.json",
+                                        "adapter_model.safetensors"};
 
 /// A warning of a site.
 struct site_warning {
@@ -26,9 +31,10 @@ struct site_result {
   std::vector<site_warning> warnings;     ///< The causes of `notes`.
   std::map<std::string, double> factors;  ///< The site's unit factors, by column.
   names left;                             ///< The sites that took part in earlier rounds only.
+  summed_arrays sums;
 
   NLOHMANN_DEFINE_TYPE_INTRUSIVE_WITH_DEFAULT(site_result, plan, sites, files, figures, curve,
-                                              notes, record, warnings, factors, left)
+                                              notes, record, warnings, factors, left, sums)
 };
 
 /// Whether the results of these sites make a result of the run.
@@ -42,6 +48,7 @@ struct checked_results {
   std::map<std::string, double> figures;  ///< Over all sites.
   /// Set where only the hosts' result record has enough signatures: the hash that it names.
   std::string cosigned_model;
+  summed_arrays sums;  ///< Over all sites.
 };
 
 /// The plan's sites whose signatures of a result record are valid.

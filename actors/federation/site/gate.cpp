@@ -38,7 +38,7 @@ constexpr std::array<release_rule, 13> release_rules{{
     {release::curve, [](terms_ref t) { return is_measured(t) && trains(t); },
      "that loss and accuracy after each round"},
     {release::metrics, [](terms_ref t) { return is_measured(t) && t.kind == "client"; },
-     "the code's own metrics on those rows"},
+     "the code's own metrics on those rows, and its arrays that have no value between 0 and CELL"},
     {release::factors, [](terms_ref t) { return !t.factors.empty(); }, "this site's unit factors"},
     {release::spending, [](terms_ref t) { return t.is_private; },
      "the privacy that the data set has spent, which other sites keep too"},
@@ -114,6 +114,18 @@ void release_metrics(const std::map<std::string, double>& metrics, site_result& 
   }
 }
 
+/// An array is withheld whole, because its total would reveal a single withheld cell.
+bool release_sums(const summed_arrays& sums, const release_terms& terms, site_result& into) {
+  const auto is_small = [&terms](double value) {
+    return value != 0 && std::abs(value) < static_cast<double>(terms.smallest_cell);
+  };
+  for (const auto& [name, one] : sums) {
+    if (terms.smallest_cell <= 1 || std::ranges::none_of(one.values, is_small))
+      into.sums.emplace(name, one);
+  }
+  return into.sums.size() == sums.size();
+}
+
 }  // namespace
 
 bool may_leave(release what, const release_terms& terms) {
@@ -177,7 +189,10 @@ messages::result<site_result, run_cause> release_result(const run_observer& seen
     figures["examples"] = static_cast<double>(seen.ending->examples);
   const auto metrics = seen.ending && may_leave(release::metrics, terms) ? seen.ending->metrics
                                                                          : decltype(figures)();
-  const bool has_figures = figures.size() > figures.count("examples") || !metrics.empty();
+  const auto sums =
+      seen.ending && may_leave(release::metrics, terms) ? seen.ending->sums : summed_arrays();
+  const bool has_figures =
+      figures.size() > figures.count("examples") || !metrics.empty() || !sums.empty();
   if (may_leave(release::figures, terms) && has_figures) {
     if (figures.contains("examples") &&
         figures["examples"] < static_cast<double>(terms.smallest_cell)) {
@@ -186,6 +201,7 @@ messages::result<site_result, run_cause> release_result(const run_observer& seen
       if (report.left_rows_out) warnings.push_back({run_cause::rows_left_out});
       result.figures.merge(figures);
       release_metrics(metrics, result);
+      if (!release_sums(sums, terms, result)) warnings.push_back({run_cause::array_withheld});
     }
   }
   result.curve = released_curve(seen, terms);

@@ -12,6 +12,8 @@
 
 namespace starling::actors {
 
+class process_link;
+
 /// One node's share in a swarm, as its program is told.
 struct process_place {
   messages::node_id node{};
@@ -48,9 +50,7 @@ class process_member final : public optimizers::external_member {
   [[nodiscard]] bool saves() const { return saves_; }
 
  private:
-  class talk;
-
-  std::unique_ptr<talk> with_;
+  std::unique_ptr<process_link> with_;
   messages::tensor adopted_;
   messages::sample_count worked_;
   optimizers::measurement last_fit_;

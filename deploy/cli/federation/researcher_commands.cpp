@@ -36,6 +36,11 @@ checked_results fetch_with_warnings(researcher& self, const std::string& id,
   return results;
 }
 
+void print_results(const checked_results& results) {
+  print(text_table(results_table(results)));
+  if (!results.sums.empty()) print('\n' + text_table(sums_table(results)));
+}
+
 void compare_runs(researcher& self, const names& ids) {
   std::vector<std::pair<std::string, std::map<std::string, double>>> rows;
   for (const auto& id : ids) {
@@ -61,7 +66,7 @@ void submit_runs(const researcher_arguments& a) {
   const auto ids = self.submit(what);
   for (const auto& id : ids) print(short_id(id) + '\n');
   if (!a.waits && a.report.empty()) return;
-  if (a.over.empty()) return print(text_table(results_table(await_result(self, ids[0], a.report))));
+  if (a.over.empty()) return print_results(await_result(self, ids[0], a.report));
   std::size_t unfinished = 0;
   for (const auto& id : ids) {
     if (follow(self, id).at("state") != "finished") {
@@ -85,9 +90,17 @@ void add_submit_options(subcommand<researcher_arguments>& submit) {
   submit.option("--set", &arguments::sets, "Override a key of the swarm file", "KEY=VALUE");
   submit.option("--over", &arguments::over,
                 "Submit a run for each value, or each combination of values", "KEY=A,B");
-  submit.option("--code", &arguments::code, "Train with this folder's `client.py` or Flower app",
-                "DIR");
-  submit.option("--config", &arguments::config, "A number or boolean for the code", "KEY=VALUE");
+  submit.option("--script", &arguments::script,
+                "Train with this Python script, which calls `starling.attach`", "FILE");
+  submit.option(
+      "--code", &arguments::code,
+      "The folder of the script and all that it imports, or of a `client.py` or Flower app", "DIR");
+  submit.option("--start-from", &arguments::start_from,
+                "The model that the script starts from: a file, or a folder of a run, of "
+                "Transformers or of PEFT",
+                "MODEL");
+  submit.option("--config", &arguments::config, "A number, boolean or text for the code",
+                "KEY=VALUE");
   submit
       .option("--sites", &arguments::sites,
               "The sites, of which the first aggregates. Default: all that offer the data set",
@@ -182,7 +195,7 @@ void add_researcher_commands(CLI::App& group) {
   command fetch(group, "fetch", "Verify a run's result, and write it to a folder",
                 [](const arguments& a) {
                   researcher self(a.folder);
-                  print(text_table(results_table(fetch_with_warnings(self, a.run, a.report))));
+                  print_results(fetch_with_warnings(self, a.run, a.report));
                 });
   command compare(group, "compare", "Print the verified figures of several runs",
                   [](const arguments& a) {

@@ -36,8 +36,8 @@ void collect_written_values(const node& section, const std::string& prefix,
                             const std::filesystem::path& folder, written_values& all) {
   for (const node& child : section.children) {
     const auto name = prefix + child.key;
-    if (name == "program" && child.what == node::kind::scalar) {
-      all["program.file"] = {child, folder};
+    if ((name == "program" || name == "script") && child.what == node::kind::scalar) {
+      all[name + ".file"] = {child, folder};
     } else if (find_section(name) != nullptr) {
       collect_written_values(child, name + '.', folder, all);
     } else {
@@ -196,6 +196,8 @@ std::optional<path_use> use_of_path_key(std::string_view name) {
       {"radio.mqtt.cert_file", required},
       {"radio.mqtt.key_file", secret},
       {"radio.mqtt.password_file", secret},
+      {"script.data", required},
+      {"script.file", required},
       {"strategy.command", if_present},
       {"strategy.episodes", required},
       {"topology.file", required}};

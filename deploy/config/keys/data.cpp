@@ -232,6 +232,11 @@ void add_partition(std::vector<key>& all) {
 std::vector<key> data_keys() {
   std::vector<key> all;
   add_data(all);
+  all.push_back(make_key({"data.name", set_by::request, hold::free, scope::training},
+                         text(64, true),
+                         "The sites' data set, in a file for a federation. To rehearse the file, "
+                         "`starling run --data NAME=FOLDER` gives its place.",
+                         [](auto& o) { return &o.data_name; }));
   add_partition(all);
   return all;
 }

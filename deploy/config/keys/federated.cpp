@@ -39,10 +39,11 @@ std::vector<key> federated_strategy_keys() {
               "grows while updates agree and shrinks when they diverge.",
               member,
               [](auto& s) -> decltype(&s.work.local_steps_max) { return &s.work.local_steps_max; }),
-          held_key({"strategy.personal", set_by::request, hold::all_hosts, scope::training},
+          held_key({"strategy.personal", set_by::anybody, hold::all_hosts, scope::training},
                    list(text(256, false), 0, 1'000),
                    "Substrings of parameter names. Each node trains the matching parameters "
-                   "locally and never sends them (FedPer, FedBN).",
+                   "locally and never sends them (FedPer, FedBN). For PyTorch, `type:BatchNorm` "
+                   "names layers by their class.",
                    member, personal_names()),
           held_key({"strategy.ditto", set_by::request, hold::on_resume, scope::training},
                    real<float>({0, float_max}),

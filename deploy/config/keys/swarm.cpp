@@ -140,6 +140,18 @@ void add_round_closing(std::vector<key>& all) {
                real<double>({0, std::numeric_limits<double>::max()}),
                "Early stopping: the loss must fall by more than this to count as an improvement.",
                [](auto& o) { return &o.rounds.min_delta; }));
+  all.push_back(make_key({"rounds.monitor", set_by::anybody, hold::all_hosts, scope::training},
+                         text(128, false),
+                         "Early stopping: the figure to follow in place of the loss. It is "
+                         "`accuracy`, or a metric of the script's or the clients' evaluation.",
+                         [](auto& o) { return &o.rounds.monitor; }));
+  all.push_back(make_key({"rounds.monitor_mode", set_by::anybody, hold::all_hosts, scope::training},
+                         one_of<monitor_mode>({{"auto", monitor_mode::automatic},
+                                               {"min", monitor_mode::min},
+                                               {"max", monitor_mode::max}}),
+                         "Whether lower or higher values of `monitor` are better. `auto` knows "
+                         "only `loss` and `accuracy`.",
+                         [](auto& o) { return &o.rounds.monitor_mode; }));
 }
 
 void add_round_modes(std::vector<key>& all) {

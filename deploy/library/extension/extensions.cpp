@@ -85,6 +85,18 @@ std::shared_ptr<optimizers::matrix_device> device_for(const strategy::options& o
 }  // namespace
 
 actors::plug_ins plug_ins_for(const swarm_options& options, actors::plug_ins own) {
+  if (options.script.enabled() && !own.strategies) {
+    throw invalid_swarm("script.file",
+                        "only a run starts scripts (accepted: `starling run`, `node` and `sweep`, "
+                        "and `train` in Python or C++)");
+  }
+  if (!options.data_name.empty() && !own.strategies && !own.data &&
+      std::holds_alternative<dataset::digits>(options.data)) {
+    throw invalid_swarm("data.name",
+                        "this names the data set of a federation's sites\nhint: to "
+                        "rehearse the file, add --data " +
+                            options.data_name + "=FOLDER");
+  }
   const auto* program = std::get_if<strategy::process>(&options.strategy);
   if (program != nullptr && !options.own.contains("strategy") && !own.strategies) {
     own.strategies = actors::modules().process_members(options);

@@ -108,7 +108,11 @@ std::string start_fingerprint(const swarm_options& options, const actors::plug_i
 std::map<std::string, std::string> notes_of_model(std::filesystem::path path) {
   constexpr std::uint64_t header_bytes_max = 100'000'000;  // of the format
   std::error_code unknown;
-  if (std::filesystem::is_directory(path, unknown)) path /= "model.safetensors";
+  if (std::filesystem::is_directory(path, unknown)) {
+    path /= std::filesystem::exists(path / "model.safetensors", unknown)
+                ? "model.safetensors"
+                : "adapter_model.safetensors";
+  }
   if (!std::filesystem::is_regular_file(path, unknown)) return {};
   std::ifstream file(path, std::ios::binary);
   std::uint64_t size = 0;

@@ -20,7 +20,7 @@ std::map<std::string, double> finite_members(const nlohmann::json& line, const c
 }
 
 std::optional<run_event> event_in(const std::string& text) try {
-  constexpr int depth_max = 2;
+  constexpr int depth_max = 4;
   const auto line =
       nlohmann::json::parse(text, [](int depth, auto, const auto&) { return depth <= depth_max; });
   run_event event;
@@ -43,6 +43,8 @@ std::optional<run_event> event_in(const std::string& text) try {
   event.metrics = finite_members(line, "metrics");
   event.phases = finite_members(line, "phases");
   event.slowest = line.value("slowest", "");
+  event.sums = line.value("sums", summed_arrays());
+  if (!problem_of(event.sums).empty()) return std::nullopt;
   return event;
 } catch (const nlohmann::json::exception&) {
   return std::nullopt;
@@ -68,6 +70,7 @@ std::string to_line(const run_event& event) {
   add("metrics", event.metrics);
   add("phases", event.phases);
   add("slowest", event.slowest);
+  add("sums", event.sums);
   return line.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + '\n';
 }
 

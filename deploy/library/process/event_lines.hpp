@@ -8,7 +8,7 @@
 
 namespace starling::deploy {
 
-inline constexpr std::size_t event_line_bytes_max = 64 << 10;
+inline constexpr std::size_t event_line_bytes_max = 256 << 10;
 
 /// One JSON object and a line end. The text is cut after 2,000 bytes.
 std::string to_line(const run_event& event);

@@ -37,6 +37,8 @@ class run_service {
   virtual void start(actors::run_settings& /*settings*/) {}
   virtual void checkpoint_tried(bool /*written*/) {}
   virtual void finish(run_result& /*result*/) {}
+  /// Once the other hosts no longer wait for this one.
+  virtual void after_run(const run_result& /*result*/) {}
 };
 
 template <class Service>
@@ -56,6 +58,9 @@ struct registry {
   service forecast_privacy{"privacy"};
   service keep_secure_sums{"secure"};
 
+  /// Makes the scripts the run's clients, and takes over `run_wishes::start_from`.
+  module_hook<std::unique_ptr<run_service>(const swarm_options&, run_wishes&, actors::plug_ins&)>
+      start_scripts{"scripts"};
   module_steps<const swarm_options&, const run_wishes&, actors::plug_ins&> before_preparing;
   /// Prepares these options; hosts that have their own data first agree on how to read them.
   module_hook<void(run_state&, swarm_options, actors::plug_ins)> prepare_host{"network"};

@@ -25,7 +25,8 @@ void prepare_host(run_state& state, swarm_options to_run, actors::plug_ins own) 
   if (!wishes.host->data.empty() && strategy::as<strategy::reinforcement>(state.options.strategy)) {
     throw invalid_swarm("--data", "a reinforcement learner reads no training data");
   }
-  if (wishes.host->data.empty() && !actors::hosts_have_own_data(state.options)) {
+  if (state.options.script.enabled() ||
+      (wishes.host->data.empty() && !actors::hosts_have_own_data(state.options))) {
     state.ready = actors::prepare(std::move(to_run), std::move(own));
     return;
   }

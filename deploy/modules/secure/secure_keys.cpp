@@ -34,7 +34,14 @@ std::vector<key> secure_aggregation_keys() {
                or_word(real<double>({1e-9, 1e9}), "auto", "auto, or a positive number"),
                "The change of each parameter in a round is clipped to plus or minus this "
                "value. A smaller range is rounded more finely. `auto` is 64.",
-               [](auto& o) { return &o.secure_aggregation.range; })};
+               [](auto& o) { return &o.secure_aggregation.range; }),
+      make_key(
+          {"secure_aggregation.wide_statistics", set_by::anybody, hold::all_hosts, scope::training},
+          or_word(flag(), "auto", "auto, true or false"),
+          "Running statistics, such as batch normalisation's, are not clipped to `range`. "
+          "`auto` is true, except between hosts without a script, which may be of release "
+          "0.3.0.",
+          [](auto& o) { return &o.secure_aggregation.wide_statistics; })};
 }
 
 void register_secure(key_registry& into) {

@@ -101,6 +101,7 @@ object description_of(const deploy::swarm_file& file, const std::string& host) {
   out.set("topology", value_of_key(options, "topology.kind"));
   out.set("byzantine", aggregation::byzantine_max(options.aggregation.rule));
   out.set("weighs_examples", options.aggregation.weights.samples);
+  out.set("script", options.script.enabled());
   out.set("alone", options.evaluation.alone);
   const auto how = optimizers::local_optimizer(options.strategy);
   out.set("personal", how ? optimizers::work_of(*how).personal : std::vector<std::string>());

@@ -6,6 +6,8 @@
 #include <string>
 #include <utility>
 
+#include <nlohmann/json.hpp>
+
 #include "deploy/python/arrays_driver.hpp"
 #include "deploy/python/privacy_driver.hpp"
 
@@ -100,6 +102,7 @@ optimizers::measurement python_member::measure(const messages::tensor& model,
   with_object([&](const object& member) {
     const auto returned = member.attribute("evaluate")(view_of(model), round.value);
     measured = measurement_of(returned[0], returned[1]);
+    measured.sums = nlohmann::json::parse(returned[2].as_text()).get<summed_arrays>();
   });
   return measured;
 }

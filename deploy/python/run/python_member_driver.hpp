@@ -23,8 +23,9 @@ struct member_context {
 
 /// A member whose training is done by a Python object with these methods:
 ///
-///     fit(parameters, round, steps) -> (parameters, examples, metrics); None: no update; (): no
-///     change evaluate(parameters, round) -> (examples, metrics) save_state() -> bytes
+///     fit(parameters, round, steps) -> (parameters, examples, metrics); None: no update; (): same
+///     evaluate(parameters, round) -> (examples, metrics, arrays as JSON)
+///     save_state() -> bytes
 ///     load_state(bytes)
 ///
 /// `steps` is None, or with row privacy what `private_step_begin` takes.

@@ -187,7 +187,10 @@ struct run_arguments {
                  : nullptr),
         file(read_options(arguments[0].as_text(),
                           seat ? seat->swarm_file().string() : arguments[1].as_text())),
-        host(seat ? seat->host(host_flags_of(options)) : host_flags_of(options)) {}
+        host(seat ? seat->host(host_flags_of(options)) : host_flags_of(options)) {
+    if (auto& script = file.options.script; script.enabled() && script.python.empty())
+      script.python = object::import("sys").attribute("executable").as_text();
+  }
 
   [[noreturn]] void reject(const invalid_swarm& error) const {
     throw attributed_error<std::invalid_argument>(

@@ -18,6 +18,7 @@ from starling.peers import Peer, PeerEvent, PeerHost
 from starling.policy import Policy
 from starling.result import Result, RunFailed
 from starling.running import RunningSwarm
+from starling.script import attach, this_node
 from starling.swarm import Swarm, join
 from starling.verification import Verification, verify
 
@@ -25,5 +26,5 @@ __version__: str = _native.version
 
 __all__ = ["Agent", "Client", "Examples", "JobClient", "JobFailed", "Link", "Model", "NumPyClient",
            "Peer", "PeerEvent", "PeerHost", "Policy", "Result", "RunFailed", "RunningSwarm",
-           "Swarm", "Verification", "aggregate", "join", "load", "load_data", "sea_decrypt",
-           "sea_encrypt", "verify"]
+           "Swarm", "Verification", "aggregate", "attach", "join", "load", "load_data",
+           "sea_decrypt", "sea_encrypt", "this_node", "verify"]

@@ -37,6 +37,7 @@ def main() -> None:
     # Python ignores these, and the program would inherit that.
     for number in (signal.SIGPIPE, signal.SIGXFSZ):
         signal.signal(number, signal.SIG_DFL)
+    os.environ["STARLING_INTERPRETER"] = sys.executable  # for --script
     try:
         os.execv(program, [str(program), *sys.argv[1:]])
     except OSError as error:

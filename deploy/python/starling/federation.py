@@ -6,10 +6,12 @@ import math
 import os
 import time
 import warnings
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Mapping, Sequence, Union
 
 from starling import _native
+from starling.client import Array
+from starling.result import arrays_of
 
 __all__ = ["Federation", "RunEnded", "RunResult", "verify"]
 
@@ -27,11 +29,14 @@ class RunResult:
     figures: dict[str, float]  #: Over all sites: rounds, loss, accuracy, rmse, examples, epsilon.
     sites: dict[str, dict[str, Any]]  #: Each site's `figures`, `curve`, `notes` and `record`.
     warnings: list[str]  #: For example, that a site took no part.
+    sums: dict[str, Array] = field(default_factory=dict)  #: The code's arrays, over all sites.
 
 
 def _text(value: Any) -> str:
-    if isinstance(value, str):
-        return value
+    return value if isinstance(value, str) else _json(value)
+
+
+def _json(value: Any) -> str:
     return json.dumps(value, ensure_ascii=False, default=lambda array: array.tolist())
 
 
@@ -65,7 +70,8 @@ class Federation:
     def sweep(self, file: Path, over: Mapping[str, Sequence[Any]], *, data: str | None = None,
               settings: Mapping[str, Any] | None = None, sites: Sequence[str] = (),
               minimum: int = 0, code: Path = "",
-              config: Mapping[str, float] | None = None) -> list[str]:
+              config: Mapping[str, float | str] | None = None, script: Path = "",
+              start_from: Path = "") -> list[str]:
         """Submits a run for each combination of values, and returns their ids.
 
         Args:
@@ -75,15 +81,18 @@ class Federation:
             settings: Overrides of the swarm file, by dotted key.
             sites: The first one aggregates. Default: all that offer the data set.
             minimum: It starts once so many sites are ready. Default: all.
-            code: A folder with client.py or a Flower app, which trains in the swarm.
-            config: Numbers and booleans for the code.
+            code: The script's folder, or one with client.py or a Flower app.
+            config: Numbers, booleans and texts for the code.
+            script: A training script that calls `starling.attach`.
+            start_from: The model that the script starts from, or its folder.
         """
         overrides = {**(settings or {}), **({"data.name": data} if data else {})}
         return list(self._call(
             "submit", file=os.fspath(file), code=os.fspath(code), minimum=minimum,
+            script=os.fspath(script), start_from=os.fspath(start_from),
             sites=sites.split(",") if isinstance(sites, str) else list(sites),
             sets=[f"{key}={_text(value)}" for key, value in overrides.items()],
-            config=[f"{key}={_text(value)}" for key, value in (config or {}).items()],
+            config=[f"{key}={_json(value)}" for key, value in (config or {}).items()],
             over=[f"{key}={','.join(map(_text, values))}" for key, values in over.items()]))
 
     def status(self, run: str) -> dict[str, Any]:
@@ -118,7 +127,10 @@ class Federation:
 
     def fetch(self, run: str, folder: Path = "") -> RunResult:
         """Verifies a run's result. With a new folder, also writes its files there."""
-        result = RunResult(**self._call("fetch", run=run, folder=os.fspath(folder)))
+        found = self._call("fetch", run=run, folder=os.fspath(folder))
+        for owner in found, *found["sites"].values():
+            owner["sums"] = arrays_of(owner["sums"])
+        result = RunResult(**found)
         for text in result.warnings:
             warnings.warn(text, stacklevel=2)
         return result

@@ -8,13 +8,13 @@ from typing import Any, Callable, Iterable, Mapping, Sequence, Union
 
 import torch
 
+from starling._members import state_tree
 from starling._members.devices import device_for
 from starling._members.plan import Plan
 from starling._members.returns import named_tensors, require_names, shortened
-from starling._members.tensors import to_tensor
-from starling._torch import lightning, own_opacus, randomness, state_tree
+from starling._torch import lightning, own_opacus, randomness
 from starling._torch.accuracy import LossWatcher
-from starling._torch.batches import moved, require_reusable
+from starling._torch.batches import counting, moved, require_reusable, with_rows
 from starling._torch.hugging_face import TrainerRounds
 from starling._torch.means import Evaluation
 from starling._torch.module_state import ModuleState
@@ -53,6 +53,9 @@ class Member(NumPyClient):
     Trainable parameters and finite floating-point buffers are sent. Frozen parameters, integer and
     boolean buffers and masks with infinities are not: all nodes start from the first client's.
     Tied parameters are sent once. Batches are moved to the module's device.
+
+    For any other loop, such as with gradient clipping, accumulation or mixed precision, use
+    `starling.attach`.
 
     It applies row privacy, FedProx, SCAFFOLD and, without `step`, label flipping. Checkpoints hold
     the state of the optimizer, the scheduler and the loader's generator.
@@ -122,6 +125,10 @@ class Member(NumPyClient):
         self._begin_round: Callable[[Config], None] = lambda config: None
         self._epochs, self._rows = epochs, 0
         self._trainer.frozen_layers = _frozen_batch_norm(module, freeze_batch_norm)
+        self._has_dropout = any(isinstance(one, torch.nn.modules.dropout._DropoutNd) and one.p > 0
+                                for one in module.modules())
+        if hasattr(optimizer, "noise_multiplier") and not own_opacus.is_private(optimizer):
+            self.members_at_once = 1  # it may draw from the global generator, which gets a secret
         if step is not None:
             self.supports = self.supports - {"label_flip"}
 
@@ -140,8 +147,14 @@ class Member(NumPyClient):
         Raises:
             ValueError: The module optimizes manually, or has several optimizers.
         """
-        return cls(module, loader=loader, test=test, step=lightning.LightningStep(),
-                   **lightning.optimizer_arguments(module), **options)
+        if any(hasattr(one, "train_dataloader") for one in (loader, test)):
+            raise TypeError("Member takes loaders, and no LightningDataModule: "
+                            "starling.attach(trainer) in a script runs Lightning's own Trainer")
+        member = cls(module, loader=loader, test=test, step=lightning.LightningStep(),
+                     **lightning.optimizer_arguments(module), **options)
+        if module.training:  # Lightning keeps the mode of each layer
+            member._trainer.modes = [(one, one.training) for one in module.modules()]
+        return member
 
     @classmethod
     def from_trainer(cls, trainer: Any, **options: Any) -> Member:
@@ -174,7 +187,7 @@ class Member(NumPyClient):
                           "share_all=True, or derive the client from Member", stacklevel=2)
         self._load(parameters)
         key = self._seed and (*self._seed, "fit", config.get("round"))
-        if own_opacus.is_private(self._trainer.optimizer):
+        if hasattr(self._trainer.optimizer, "noise_multiplier"):
             key = (secrets.randbits(64),)
         self._begin_round(config)
         with randomness.seeded(key if self._alone() else None):
@@ -191,27 +204,22 @@ class Member(NumPyClient):
         key = self._seed and (*self._seed, "evaluate")
         with torch.no_grad(), randomness.generators_kept(self._test), randomness.seeded(
                 key if self._alone() else None):
-            batches = randomness.one_pass(self._test, key and (*key, "loader"))
-            for index, batch in enumerate(batches):
+            batches = randomness.one_pass(counting(self._test), key and (*key, "loader"))
+            for index, (batch, rows) in enumerate(map(with_rows, batches)):
                 self._task.begin_batch(index)
                 watcher = LossWatcher()
-                outcome = self._task.run(moved(batch, device), watcher=watcher)
+                outcome = self._task.run(moved(batch, device), watcher=watcher, rows=rows)
                 if outcome is not None:
                     evaluation.add(outcome, watcher.tally(outcome.scores, outcome.targets))
-            metrics = evaluation.result()
+            metrics = {**evaluation.result(), **self._task.figures_of_pass()}
         return metrics.pop("loss", math.nan), evaluation.means.examples, metrics
 
     def save_state(self) -> bytes:
         """Returns the training state, and the entries that are not sent.
 
-        If the frozen parameters exceed 4 MiB, only their hash is stored.
+        If the frozen parameters exceed 4 MiB, the larger ones are stored only as hashes.
         """
-        state = self._module_state()
-        small, entries = state.frozen_are_small(), state.entries()
-        kept = state.local + (state.frozen if small else [])
-        return state_tree.encode({**self._trainer.state(),
-                                  "entries": {name: entries[name] for name in kept},
-                                  "frozen_hash": "" if small else state.frozen_hash()})
+        return state_tree.encode({**self._trainer.state(), **self._module_state().saved()})
 
     def load_state(self, data: bytes) -> None:
         """Restores what `save_state` returned.
@@ -222,11 +230,8 @@ class Member(NumPyClient):
         state = self._module_state()
         try:
             saved = state_tree.decode(data)
-            if saved["frozen_hash"] and saved["frozen_hash"] != state.frozen_hash():
-                raise ValueError("it was saved with other frozen parameters: load the same file, "
-                                 "or call torch.manual_seed as before")
+            state.restore(saved)
             self._trainer.restore(saved)
-            state.write({name: to_tensor(one) for name, one in saved["entries"].items()})
         except (ValueError, KeyError, TypeError, AttributeError, RuntimeError) as error:
             raise ValueError(f"the saved state does not fit this member: {error}") from error
 
@@ -292,6 +297,8 @@ def _check_model(module: Any, optimizer: Any, scheduler: Any) -> None:
                          "not learn: make it from this module's parameters()")
     if scheduler is not None and getattr(scheduler, "optimizer", optimizer) is not optimizer:
         raise ValueError("the scheduler belongs to another optimizer")
+    if hasattr(scheduler, "step_update"):
+        raise TypeError("Member cannot step timm's schedulers: use starling.attach and your loop")
 
 
 def _check_functions(loss: Any, step: Any, metrics: Any) -> None:

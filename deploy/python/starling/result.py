@@ -2,18 +2,28 @@
 from __future__ import annotations
 
 import dataclasses
+import html
 import importlib
 import os
 import pathlib
 import warnings
-from typing import Any, Iterable
+from typing import Any, Iterable, Mapping
+
+import numpy as np
 
 from starling._members import tensor_file, tensor_format
 from starling._members.tensors import Tensor, to_state_dict, to_tensor
 from starling.client import Array
 
+__all__ = ["Result", "RunFailed"]
 
-@dataclasses.dataclass(frozen=True)
+
+def arrays_of(sums: Mapping[str, Any]) -> dict[str, Array]:
+    """From the form that summed arrays have in JSON."""
+    return {name: np.reshape(one["values"], one["shape"]) for name, one in sums.items()}
+
+
+@dataclasses.dataclass(frozen=True, repr=False)
 class Result:
     """The model and the metrics of a run.
 
@@ -31,7 +41,8 @@ class Result:
             "program", with the centre's "results". "run_id", "rule", "model_scope", "warnings" and
             a host's "result_record" are those of run.json. "site_figures" lists the final
             model's "loss" and "accuracy" at each node of this process, and with
-            `evaluation.alone` the "alone_loss" and "alone_accuracy" of its own training.
+            `evaluation.alone` the "alone_loss" and "alone_accuracy" of its own training, and the
+            clients' own "metrics" and "sums". "sums" has their arrays, summed over those nodes.
         personal: With `strategy.personal`, the result of each node of this process, by number.
         swarm_model: With `hosts.agree_on_model`, the model that all hosts have agreed on, with
             their pooled loss and accuracy.
@@ -45,6 +56,26 @@ class Result:
     _dtypes: dict[str, str] = dataclasses.field(default_factory=dict, repr=False)  # by name
     personal: dict[int, Result] = dataclasses.field(default_factory=dict, repr=False)
     swarm_model: Result | None = dataclasses.field(default=None, repr=False)
+
+    def __repr__(self) -> str:
+        return f"Result({', '.join(f'{name}={text}' for name, text in self._summary().items())})"
+
+    def _repr_html_(self) -> str:
+        rows = "".join(f'<tr><th style="text-align:left">{html.escape(name)}</th>'
+                       f"<td>{html.escape(text)}</td></tr>"
+                       for name, text in self._summary().items())
+        return f"<table>{rows}</table>"
+
+    def _summary(self) -> dict[str, str]:
+        figures = self.figures
+        numbers = {"loss": self.loss, "accuracy": self.accuracy,
+                   "epsilon": figures.get("privacy", {}).get("epsilon", np.nan),
+                   **dict(list(figures.get("metrics", {}).items())[:8])}
+        return {**{name[:40]: f"{value:.4g}" for name, value in numbers.items() if value == value},
+                **{name: str(figures[name]) for name in ("rounds", "nodes", "stopped_by")
+                   if name in figures},
+                "parameters": str(sum(one.size for one in self.parameters)),
+                **({"warnings": str(len(figures["warnings"]))} if figures.get("warnings") else {})}
 
     def arrays(self) -> dict[str, Array]:
         """Returns `parameters` by name. The arrays of a list are named "0", "1" and so on."""

@@ -3,7 +3,7 @@ from __future__ import annotations
 
 import json
 import os
-from typing import Any, Callable, Mapping, Sequence, Union
+from typing import TYPE_CHECKING, Any, Callable, Mapping, Sequence, Union
 
 from starling import _native
 from starling import callbacks as _callbacks
@@ -15,6 +15,11 @@ from starling._members.run import Run, Warner
 from starling.client import Array, Config, NumPyClient, Parameters
 from starling.result import Result
 from starling.running import RunningSwarm
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+    from starling._members.keyword_types import HostKeywords, Sections
 
 __all__ = ["Result", "Swarm", "join"]
 
@@ -48,13 +53,13 @@ class Swarm:
         TypeError: A keyword is not a section. The message suggests one.
     """
 
-    def __init__(self, file: Path | None = None, **sections: Any) -> None:
+    def __init__(self, file: Path | None = None, **sections: Unpack[Sections]) -> None:
         reject_unknown("Swarm", sections, _SWARM, dict.fromkeys(_TRAIN, "train"))
         if not isinstance(file, (str, bytes, os.PathLike, type(None))):
             raise TypeError(f"file: expected the path of a swarm file, found {file!r:.60}; "
                             "everything else is a keyword, as in Swarm(nodes=10)")
         self._file = None if file is None else os.path.expanduser(os.fsdecode(file))
-        self._sections = sections
+        self._sections: Mapping[str, Any] = sections
         self._rule: Callable[..., Any] | None = None
         aggregation = sections.get("aggregation")
         if isinstance(aggregation, Mapping) and callable(aggregation.get("rule")):
@@ -78,7 +83,7 @@ class Swarm:
               run_config: Config | None = None, signing_key: Path | None = None,
               devices: Sequence[Any] | str | None = None, adapters_only: bool = False,
               events: int | None = None, background_checkpoints: str | None = None,
-              joint_model: bool = False, **as_host: Path) -> Result:
+              joint_model: bool = False, **as_host: Unpack[HostKeywords]) -> Result:
         """Trains until the rounds are done.
 
         An exception in a client or a callback ends the run and is raised here; so is Ctrl-C. Where
@@ -90,8 +95,9 @@ class Swarm:
                 node, or the client itself if this process has one node.
                 The function is called for the nodes of this process, as `client(node)` or
                 as Flower's `client_fn(context)`. Without it, the nodes train what the sections
-                `model`, `strategy` and `data` specify. If the swarm file names a model, clients
-                train it together with any C++ nodes: the same parameters, in the same order.
+                `script`, or `model`, `strategy` and `data` specify. If the swarm file names a
+                model, clients train it together with any C++ nodes: the same parameters, in the
+                same order.
             rounds: Overrides `rounds.max`.
             on_round: Called with each round's entry of the history.
             on_news: Called with each line that the `starling` command would print as a notice.

@@ -226,6 +226,9 @@ std::string nodes_member(const std::string& key, const auto& figures,
   for (const auto& one : all) {
     ordered line = {{"name", printable(one.name)}, {"node", one.node}, {"examples", one.examples}};
     for (const auto& [name, figure] : figures) line[name] = json_number<ordered>(one.*figure);
+    for (const auto& [name, value] : one.metrics)
+      line["metrics"][name] = json_number<ordered>(value);
+    if (!one.sums.empty()) line["sums"] = one.sums;
     lines += (lines.empty() ? "\n    " : ",\n    ") + line.dump();
   }
   return all.empty() ? "" : ",\n  \"" + key + "\": [" + lines + "\n  ]";
@@ -245,6 +248,11 @@ std::optional<std::string> read_nodes(const std::string& key, const auto& figure
     for (const auto& [name, figure] : figures) {
       if (!read_number(line, name, one.*figure)) one.*figure = std::nan("");
     }
+    const json& metrics = json_member(line, "metrics");
+    for (const auto& metric : metrics.items()) {
+      if (metric.value().is_number()) one.metrics[metric.key()] = metric.value().get<double>();
+    }
+    if (auto complaint = read_sums(line, one.sums)) return complaint;
     out.push_back(std::move(one));
   }
   return std::nullopt;
@@ -258,6 +266,18 @@ std::string personal_member(const std::vector<personal_result>& all) {
 
 std::optional<std::string> read_personal(const json& object, std::vector<personal_result>& out) {
   return read_nodes("personal", personal_figures, object, out);
+}
+
+std::string sums_member(const summed_arrays& all) {
+  return all.empty() ? "" : ",\n  \"sums\": " + ordered(all).dump();
+}
+
+std::optional<std::string> read_sums(const json& object, summed_arrays& out) try {
+  out = object.value("sums", summed_arrays());
+  const auto problem = problem_of(out);
+  return problem.empty() ? std::nullopt : std::optional(problem);
+} catch (const json::exception&) {
+  return "\"sums\" must hold arrays by name, each with a shape and values";
 }
 
 std::string sites_member(const std::vector<personal_result>& all) {

@@ -22,6 +22,10 @@ std::string personal_member(const std::vector<personal_result>& all);
 std::optional<std::string> read_personal(const nlohmann::json& object,
                                          std::vector<personal_result>& out);
 
+/// The same two for "sums".
+std::string sums_member(const summed_arrays& all);
+std::optional<std::string> read_sums(const nlohmann::json& object, summed_arrays& out);
+
 /// The same two for "site_figures", which holds `run_result::sites`.
 std::string sites_member(const std::vector<personal_result>& all);
 std::optional<std::string> read_sites(const nlohmann::json& object,

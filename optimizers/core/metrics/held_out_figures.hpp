@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "messages/types/tensor.hpp"
+#include "optimizers/summed_arrays.hpp"
 
 namespace starling {
 
@@ -72,6 +73,9 @@ struct personal_result {
   double joint_loss = 0;
   double joint_accuracy = 0;
   messages::tensor model{};  ///< Shape: all parameters.
+  /// Of a client or a script, in `run_result::sites`: its other figures of the swarm's result.
+  std::map<std::string, double> metrics{};
+  summed_arrays sums{};
 };
 
 }  // namespace starling

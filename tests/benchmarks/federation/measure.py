@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 """A federation beside Flower's deployment runtime and FLARE: measure.py STARLING [CASE]…
 
-The cases are starling, direct, flower, flare and endurance. STARLING's build needs the Python
-package. Everything runs in a network namespace that has only loopback.
+The cases are starling, direct, flower, flare, scripts and endurance. STARLING's build needs the
+Python package. Everything runs in a network namespace that has only loopback.
 """
 import json
 import os
@@ -123,7 +123,26 @@ class Cases(Consortium):
         self.measure(lambda size, rounds: self.run_program(
             "flwr", "run", "apps/flower", "own", "--stream", "-c", f"size={size} rounds={rounds}"))
 
+    def case_scripts(self):
+        self.found(SITES)
+
+        def submit(size, rounds, *flags):
+            return self.submit("--script=apps/script/add_one.py", f"--config=size={size}", *flags,
+                               f"--set=rounds.max={rounds + 1}", "--set=topology.kind=star",
+                               file="code.yaml")
+
+        self.approve(first := submit(1, 1), *SITES)
+        self.ends(first)
+        self.large_rounds(lambda *shape: submit(*shape, "--wait"))
+        for name in list(self.processes):
+            self.kill(name)
+        print("  FLARE's Client API:")
+        self.large_rounds(self.start_flare("apps/flare/client_api.py"))
+
     def case_flare(self):
+        self.measure(self.start_flare())
+
+    def start_flare(self, *script):
         self.environment["PATH"] = f"{FLARE}:{os.environ['PATH']}"
         builders = ("workspace.Workspace", "static_file.StaticFile", "cert.Cert",
                     "signature.Signature")
@@ -141,8 +160,8 @@ class Cases(Consortium):
                        "-m", kits / name, "-s", f"fed_{kind}.json", "--set", "secure_train=true",
                        f"uid={name}", "org=a", "config_folder=config")
             self.logged(name, "Server started|Successfully registered")
-        self.measure(lambda size, rounds: self.run_program(
-            "python", "apps/flare/submit.py", kits / "lab@example.org", size, rounds))
+        return lambda size, rounds: self.run_program(
+            "python", "apps/flare/submit.py", kits / "lab@example.org", size, rounds, *script)
 
     def case_endurance(self):
         def report(when):

@@ -15,6 +15,15 @@ bool has_word(const std::string& words, const std::string& word) {
   return (' ' + words + ' ').find(' ' + word + ' ') != std::string::npos;
 }
 
+/// A plan can set `strategy.personal` since then.
+bool is_later(const deploy::key& one) {
+  return one.section == "script" ||
+         has_word(
+             "data.name rounds.monitor rounds.monitor_mode strategy.personal "
+             "secure_aggregation.wide_statistics",
+             one.path);
+}
+
 bool was_submittable(const deploy::key& one) {
   static const std::map<std::string, std::string> by_section{
       {"swarm", "nodes seed"},
@@ -103,6 +112,7 @@ bool took_effect_in_programs(const deploy::key& one) {
 
 TEST_CASE("key traits: every key has the answers of release 0.3.0") {
   for (const auto& one : deploy::library_keys()) {
+    if (is_later(one)) continue;
     CAPTURE(one.path);
     CHECK(one.is_set_by(deploy::set_by::plan) == was_submittable(one));
     CHECK(one.is_set_by(deploy::set_by::request) == was_harmless(one));

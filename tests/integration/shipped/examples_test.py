@@ -14,7 +14,8 @@ FILES = sorted(str(path.relative_to(ROOT)) for path in ROOT.glob("examples/**/*.
 # These are not for `starling run` alone. The group `firmware` runs c_agent, and consumer_test.py
 # builds the programs of the last two.
 ELSEWHERE = tuple(f"examples/{name}/" for name in (
-    "attacks", "c_agent", "federation", "flchain", "flower", "study", "module", "own_program"))
+    "attacks", "c_agent", "federation", "flchain", "flower", "study", "module", "own_program",
+    "scripts"))
 FLAGS = {
     **{f"examples/{name}.yaml": SMALLER_MODEL
        for name in ("distributed", "large", "local", "medium", "small")},

@@ -62,7 +62,7 @@ class Readme(Installed):
 
     def test_the_metrics_are_scraped(self):
         port, = free_ports(1)
-        run = self.start(*(word.replace(":9464", f":{port}") for word in command("starling run")))
+        run = self.start(*(word.replace(":9464", f":{port}") for word in command("starling run examples/quickstart")))
         self.wait_for(run, "^round 1/")
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         with opener.open(f"http://127.0.0.1:{port}/metrics", timeout=30) as answer:
@@ -82,6 +82,9 @@ class Readme(Installed):
     def test_the_python_example_learns(self):
         for code in readme_blocks("python"):
             self.assertGreater(float(self.call("python3", "-c", code).split()[-1]), 0.7)
+            (self.folder / "train.py").write_text(code, encoding="utf-8")
+            said = self.call(*command("starling run examples/scripts"), "--quiet")
+            self.assertEqual([float(one) > 0.7 for one in said.split()], [True] * 3, said)
 
     def test_a_flower_app_runs(self):
         words = [word.replace("APP_DIR", "examples/flower")

@@ -165,6 +165,7 @@ class progress {
   void close_front(messages::time_point now, std::vector<round_report>& closed);
   void judge(round_report& report, open_round& r);
   void judge_models(round_report& report, open_round& r);
+  void judge_personal_models(round_report& report, bool is_evaluated);
   /// Takes over what Python clients or programs have measured.
   void add_external_metrics(round_report& report, const open_round& r);
   void note_positions(round_report& report, const open_round& r);
@@ -231,7 +232,8 @@ class progress {
   std::shared_ptr<result_agreement> agreement_;  ///< Null in one process.
   std::deque<judged_round> undecided_;
   std::shared_ptr<const root_term> term_;
-  std::vector<messages::tensor> node_models_;  ///< See `evaluated_round::node_models`.
+  std::vector<messages::tensor> node_models_;      ///< See `evaluated_round::node_models`.
+  std::vector<messages::tensor> personal_models_;  ///< Of the round in `result_`, by node.
 
   static auto saved_fields(auto& self) {
     return std::tie(self.last_closed_, self.first_open_, self.open_, self.committed_until_,

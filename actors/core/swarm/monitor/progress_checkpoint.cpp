@@ -29,6 +29,7 @@ void progress::assemble_checkpoint(messages::round_number number) {
   if (so_far.best.round != 0 || !so_far.best.model.empty() || so_far.best_point.round != 0) {
     archive a;
     a(so_far);
+    if (!best_.personal_models.empty()) a(so_far.best.personal_models);
     next.progress = a.take();
   }
   due_.push_back(std::make_shared<const checkpoint>(std::move(next)));
@@ -116,13 +117,15 @@ void progress::resume_snapshot(const checkpoint& from, archive& a, messages::tim
 void progress::exchange(archive& a) {
   // The top bit of the last field says that more follows than earlier snapshots have.
   constexpr auto more = std::uint64_t{1} << 63U;
-  in_vain_ |= more;
+  constexpr auto personal = more >> 1U;
+  in_vain_ |= best_.personal_models.empty() ? more : more | personal;
   a(saved_fields(*this));
   if ((in_vain_ & more) != 0) {
     a(verdicts_since_);
     for (auto& r : open_) a(r.used, r.silent);
   }
-  in_vain_ &= ~more;
+  if ((in_vain_ & personal) != 0) a(best_.personal_models);
+  in_vain_ &= ~(more | personal);
 }
 
 }  // namespace starling::actors

@@ -4,6 +4,7 @@
 
 #include "actors/core/external/external_members_driver.hpp"
 #include "actors/core/external/metric_names.hpp"
+#include "actors/core/plan/monitored_figure.hpp"
 #include "actors/core/swarm/monitor/progress.hpp"
 
 namespace starling::actors {
@@ -19,9 +20,10 @@ void warn_of_missing_figures(const plan& run, const round_report& report) {
   if (rounds.until_accuracy > 0 && std::isnan(report.accuracy)) {
     warn("rounds.until_accuracy", "accuracy");
   }
-  if (!std::isnan(report.loss)) return;
-  if (rounds.until_loss_below > 0) warn("rounds.until_loss_below", "loss");
-  if (rounds.patience > 0) warn("rounds.patience", "loss");
+  if (rounds.until_loss_below > 0 && std::isnan(report.loss))
+    warn("rounds.until_loss_below", "loss");
+  if (rounds.patience > 0 && std::isnan(monitored_figure(rounds, report)))
+    warn("rounds.patience", rounds.monitor);
 }
 
 void take_evaluation(const round_metrics& measured, round_report& report) {

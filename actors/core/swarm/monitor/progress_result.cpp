@@ -7,6 +7,8 @@
 #include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/identity/run_identity.hpp"
 #include "actors/core/jury/defence.hpp"
+#include "actors/core/plan/monitored_figure.hpp"
+#include "actors/core/plan/personal_history_driver.hpp"
 #include "actors/core/plan/registry.hpp"
 #include "actors/core/swarm/monitor/progress.hpp"
 #include "messages/types/timer_table.hpp"
@@ -29,13 +31,14 @@ void take_figures(const evaluated_round& from, run_result& into) {
 
 evaluated_round progress::latest_figures() const {
   return {last_evaluated_, result_.loss,    result_.accuracy, result_.accuracy_min,
-          result_.model,   result_.metrics, node_models_};
+          result_.model,   result_.metrics, node_models_,     personal_models_};
 }
 
 void progress::take_round(const evaluated_round& figures) {
   take_figures(figures, result_);
   last_evaluated_ = figures.round;
   node_models_ = figures.node_models;
+  personal_models_ = figures.personal_models;
 }
 
 std::uint64_t progress::examples_to_share(double loss, double accuracy) const {
@@ -82,8 +85,10 @@ void progress::begin(time_point now) {
   auto start = evaluate_model(plan_->model_in(plan_->initial), 0);
   report.loss = start.loss;
   report.accuracy = report.accuracy_min = start.accuracy;
+  report.metrics = start.metrics;
+  if (plan_->personal_models) start.personal_models.resize(1);  // nobody has trained
   if (pools_evaluations()) return share_evaluation({report, {}, std::move(start)}, now);
-  if (!std::isnan(start.loss)) best_ = std::move(start);
+  if (!std::isnan(monitored_figure(plan_->options.rounds, start))) best_ = std::move(start);
 }
 
 void progress::conclude(judged_round judged, std::vector<round_report>& closed) {
@@ -118,8 +123,11 @@ void progress::share_evaluation(judged_round judged, time_point now) {
   const auto& report = judged.report;
   judged.due = now;
   if (report.round == 0 || plan_->evaluated({report.round})) {
-    const auto examples = examples_to_share(report.loss, report.accuracy);
-    agreement_->share_evaluation(report.round, {report.loss, report.accuracy, examples});
+    const auto& rounds = plan_->options.rounds;
+    const double second =
+        monitors_own_metric(rounds) ? monitored_figure(rounds, report) : report.accuracy;
+    agreement_->share_evaluation(report.round,
+                                 {report.loss, second, examples_to_share(report.loss, second)});
     if (!agreement_->follows_root()) judged.due += plan_->options.hosts.silence_max / 2;
   }
   undecided_.push_back(std::move(judged));
@@ -127,17 +135,22 @@ void progress::share_evaluation(judged_round judged, time_point now) {
 
 void progress::decide_on_pooled(round_report& report) {
   if (agreement_->follows_root()) return;
+  const auto& rounds = plan_->options.rounds;
+  const std::string second =
+      "pooled_" + (monitors_own_metric(rounds) ? rounds.monitor : "accuracy");
   const auto present = agreement_->pooled(report.round, false);
   for (const auto& [name, value] :
-       {std::pair("pooled_loss", present.loss), std::pair("pooled_accuracy", present.accuracy)}) {
+       {std::pair(std::string("pooled_loss"), present.loss), std::pair(second, present.accuracy)}) {
     if (!std::isnan(value)) result_.metrics[name] = report.metrics[name] = value;
   }
   auto pooled = report;
   pooled.loss = present.loss;
-  pooled.accuracy = present.accuracy;
+  if (!monitors_own_metric(rounds)) pooled.accuracy = present.accuracy;
   if (report.round > 0) check_goal(pooled);
-  pooled.loss = agreement_->pooled(report.round, true).loss;
-  if (!std::isnan(pooled.loss)) check_patience(pooled);
+  const auto with_absent = agreement_->pooled(report.round, true);
+  pooled.loss = with_absent.loss;
+  if (rounds.monitor != "loss") pooled.metrics[second] = with_absent.accuracy;
+  if (!std::isnan(monitored_figure(rounds, pooled))) check_patience(pooled);
 }
 
 void progress::hear(const host_event& event, time_point now) {
@@ -248,7 +261,8 @@ void progress::describe_model(run_result& into) const {
   const auto& measured = best_.model.empty() ? result_.model : best_.model;
   const bool replaced = !into.model.same_storage(measured);
   const bool claimed = models_differed_ && !plan_->evaluate;
-  const bool can_evaluate = plan_->evaluate || plan_->external;
+  // Clients would evaluate the best shared layers with their latest personal ones.
+  const bool can_evaluate = plan_->evaluate || (plan_->external && !plan_->personal_models);
   if (replaced || (can_evaluate && into.succeeded() && (claimed || pools_evaluations()))) {
     auto figures = evaluate_model(into.model, into.best_round > 0 ? into.best_round : into.rounds);
     if (replaced && plan_->metrics) figures.metrics.merge(plan_->metrics(into.model));
@@ -259,6 +273,10 @@ void progress::describe_model(run_result& into) const {
       into.best_round == 0 && into.model == plan_->model_in(plan_->initial)) {
     into.warn(run_cause::learned_nothing,
               "no round improved on the starting model, so that is the result");
+  }
+  if (plan_->personal_in_round) {
+    into.model_scope = "the shared layers; the loss and accuracy are of the personal models";
+    return;
   }
   if (plan_->external && plan_->external->shared_part()) {
     into.model_scope = "the shared layers; the figures are of each node's personal model";
@@ -309,12 +327,19 @@ run_result progress::result(time_point now) const {
     r.warn(run_cause::weak_defence,
            "some rounds had too few updates to withstand aggregation.byzantine_ratio of the swarm");
   }
+  if (plan_->personal_models) plan_->personal_models->choose(best_.personal_models);
   describe_model(r);
   if (r.model.empty()) return r;
   messages::content_hash hash;
   hash.add(r.model.bytes());
   r.model_hash = hash.hex();
   if (plan_->external) plan_->external->describe_sites(*plan_, r);
+  if (plan_->options.rounds.patience > 0 && plan_->options.rounds.monitor != "loss" &&
+      r.succeeded() && best_.model.empty() && r.best_round == 0 && !plan_->root_elsewhere()) {
+    r.warn(run_cause::ignored_setting, "rounds.monitor: no evaluation has reported '" +
+                                           plan_->options.rounds.monitor +
+                                           "', so the result is the last model");
+  }
   if (plan_->assess && r.succeeded()) plan_->assess(r);
   if (plan_->options.hosts.agree_on_model && !agreement_ && r.succeeded())
     r.swarm_model = {r.model, r.model_hash, r.loss, r.accuracy};

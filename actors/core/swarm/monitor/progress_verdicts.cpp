@@ -8,6 +8,9 @@
 #include <string>
 #include <utility>
 
+#include "actors/core/plan/monitored_figure.hpp"
+#include "actors/core/plan/personal_history_driver.hpp"
+#include "actors/core/reports/personal_figures.hpp"
 #include "actors/core/swarm/monitor/progress.hpp"
 #include "actors/core/task/crowd.hpp"
 #include "aggregation/robust/claim_bounds.hpp"
@@ -36,11 +39,24 @@ void fill_in_missing(std::vector<tensor> models, std::size_t liars, const tensor
 
 /// The swarm's model, and the spread over the honest nodes.
 void progress::judge(round_report& report, open_round& r) {
+  if (!r.verdicts.empty()) judge_models(report, r);
+  if (plan_->personal_models) judge_personal_models(report, !r.verdicts.empty());
   if (r.verdicts.empty()) return;
-  judge_models(report, r);
   const bool evaluated = plan_->evaluated(messages::round_number{report.round});
   if (!plan_->metrics || !evaluated || result_.model.empty()) return;
   result_.metrics = report.metrics = plan_->metrics(result_.model);
+}
+
+/// With personal layers, the joint model has these untrained, so its figures would mean nothing.
+void progress::judge_personal_models(round_report& report, bool is_evaluated) {
+  auto models = plan_->personal_models->take(report.round);
+  if (!is_evaluated) return;
+  personal_models_ = std::move(models);
+  if (!plan_->personal_in_round || std::isnan(report.loss) || result_.model.empty()) return;
+  take_personal_figures(plan_->personal_in_round(result_.model, personal_models_), report);
+  result_.loss = report.loss;
+  result_.accuracy = report.accuracy;
+  result_.accuracy_min = report.accuracy_min;
 }
 
 void progress::drop_unusable(std::vector<verdict>& verdicts) {
@@ -181,10 +197,11 @@ void progress::check_patience(const round_report& report) {
   const auto& rounds = plan_->options.rounds;
   if (rounds.patience == 0) return;
   const bool first = best_.round == 0 && best_.model.empty();
-  const bool better = first || report.loss < best_.loss - rounds.min_delta;
-  if (better && !std::isnan(report.loss)) {
+  const double cost = monitored_cost(rounds, report);
+  const bool better = first || cost < monitored_cost(rounds, best_) - rounds.min_delta;
+  if (better && !std::isnan(cost)) {
     best_ = {report.round,  report.loss,    report.accuracy, report.accuracy_min,
-             result_.model, report.metrics, node_models_};
+             result_.model, report.metrics, node_models_,    personal_models_};
     in_vain_ = 0;
     return;
   }

@@ -4,11 +4,11 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import json
-from typing import Any, Callable, ContextManager
+from typing import Any, Callable, ContextManager, NamedTuple
 
 import numpy as np
 
-from starling._members import returns, tensor_format
+from starling._members import returns, state_tree, tensor_format
 from starling._members.factory import defines
 from starling._members.failures import Failures
 from starling._members.layout import Layout, Memory
@@ -35,6 +35,16 @@ class Shared:
     floats_since: dict[str, int] = dataclasses.field(default_factory=dict)
 
 
+class OpenFit(NamedTuple):
+    """A round that a client is training."""
+
+    number: int
+    vector: Array
+    gradient: Array  # the client fills it in, for SCAFFOLD
+    config: dict[str, Any]
+    private_steps: dict[str, Any] | None
+
+
 _FAILED = object()
 
 
@@ -55,8 +65,16 @@ class FlatMember:
 
     def _fit(self, vector: Array, number: int, private_steps: dict[str, Any] | None
              ) -> tuple[Array, int, dict[str, float]] | tuple[()] | None:
-        shared, source = self._shared, f"fit of node {self.node}"
-        layout, config = shared.layout, shared.config(self.node, number, True)
+        fit, parameters = self.begin_fit(vector, number, private_steps)
+        returned = self._call("fit", parameters, fit.config)
+        if returned is _FAILED:
+            return () if self._shared.failures.passes_model_on else None
+        return self.finish_fit(fit, returned)
+
+    def begin_fit(self, vector: Array, number: int, private_steps: dict[str, Any] | None
+                  ) -> tuple[OpenFit, Any]:
+        """Also returns the parameters to train from."""
+        layout, config = self._shared.layout, self._shared.config(self.node, number, True)
         vector, correction = vector[:layout.size], vector[layout.size:]
         gradient = np.zeros_like(correction)
         if correction.size:
@@ -64,9 +82,12 @@ class FlatMember:
                           mean_gradient=layout.views(gradient))
         if private_steps:
             config["private_steps"] = private_steps
-        returned = self._call("fit", self._decode(vector, number - 1), config)
-        if returned is _FAILED:
-            return () if shared.failures.passes_model_on else None
+        return OpenFit(number, vector, gradient, config, private_steps), self.decode(vector,
+                                                                                     number - 1)
+
+    def finish_fit(self, fit: OpenFit, returned: Any) -> tuple[Array, int, dict[str, float]]:
+        shared, source, layout = self._shared, f"fit of node {self.node}", self._shared.layout
+        number, vector, gradient, _, private_steps = fit
         if private_steps and not private_steps.get("taken"):
             raise ValueError(f"{source} has not passed its config to Member.fit, so its update "
                              "would not be private")
@@ -78,20 +99,27 @@ class FlatMember:
         self._warn_of_losses(update)
         if examples == 0:
             shared.warn(f"{source} has trained on 0 examples")
-        if correction.size:
+        if gradient.size:
             update = np.concatenate([update, gradient])
         return update, examples, returns.numeric_metrics(metrics, "fit", shared.warn)
 
-    def evaluate(self, vector: Array, number: int) -> tuple[int, dict[str, float]]:
+    def evaluate(self, vector: Array, number: int) -> tuple[int, dict[str, float], str]:
+        examples, numbers, arrays = self.measure(vector, number)
+        return examples, numbers, json.dumps(arrays)
+
+    def measure(self, vector: Array, number: int) -> tuple[int, dict[str, float], dict[str, Any]]:
         shared, source = self._shared, f"evaluate of node {self.node}"
         if not defines(self.client, "evaluate"):
-            return 0, {}
-        returned = self._call("evaluate", self._decode(vector, number),
+            return 0, {}, {}
+        returned = self._call("evaluate", self.decode(vector, number),
                               shared.config(self.node, number, False))
         if returned is _FAILED:
-            return 0, {}
+            return 0, {}, {}
         loss, examples, metrics = returns.triple(returned, "loss", source)
-        numbers = returns.numeric_metrics(metrics, "evaluate", shared.warn)
+        arrays = returns.summed_arrays(metrics)
+        numbers = returns.numeric_metrics(
+            {name: one for name, one in metrics.items() if str(name) not in arrays}, "evaluate",
+            shared.warn)
         if loss is not None:
             value = returns.as_number(loss)
             if value is None:
@@ -99,7 +127,7 @@ class FlatMember:
             if examples and np.isnan(value):
                 shared.warn(f"{source} returned a loss of NaN; the model may have diverged")
             numbers["loss"] = value
-        return examples, numbers
+        return examples, numbers, arrays
 
     def save_state(self) -> bytes:
         self._shared.threads.apply()
@@ -110,6 +138,8 @@ class FlatMember:
         arrays = {"client": np.frombuffer(bytes(own), np.uint8),
                   **{f"kept/{name}": one for name, one in self.memory.kept.items()},
                   **{f"origin/{name}": one for name, one in self._shared.layout.origins().items()}}
+        if random := self._shared.states.saved(self.node):
+            arrays["random"] = np.frombuffer(state_tree.encode(random), np.uint8)
         notes = {"layout": self._shared.layout.digest, "changed": sorted(self.memory.changed),
                  "floats": sorted(self.memory.floats)}
         return tensor_format.encode({name: to_tensor(one) for name, one in arrays.items()},
@@ -124,6 +154,9 @@ class FlatMember:
             self.memory = Memory(_group(tensors, "kept/"), set(notes["changed"]),
                                  set(notes["floats"]))
             own = tensors["client"].array.tobytes()
+            if "random" in tensors:
+                self._shared.states.restore(self.node,
+                                            state_tree.decode(tensors["random"].array.tobytes()))
         except (ValueError, KeyError, TypeError) as error:
             raise ValueError(f"resume: the state of node {self.node} cannot be used: {error}"
                              ) from None
@@ -148,7 +181,7 @@ class FlatMember:
         shared.failures.clear(self.node, method)
         return returned
 
-    def _decode(self, vector: Array, rounds_in_it: int) -> Any:
+    def decode(self, vector: Array, rounds_in_it: int) -> Any:
         since = self._shared.floats_since.copy()
         self.memory.floats.update(name for name in since if since[name] <= rounds_in_it)
         tensors = self._shared.layout.decode(vector, self.memory)
@@ -164,7 +197,8 @@ class FlatMember:
         changed = self.hooks.changed_frozen() if self.hooks else []
         if changed:
             self._shared.warn(f"{returns.shortened(changed)} were frozen at the start and do not "
-                              "travel, but they have changed since; pass share_all=True to Member")
+                              "travel, but they have changed since; pass share_all=True to Member "
+                              "or attach")
 
 
 def _group(tensors: dict[str, Tensor], prefix: str) -> dict[str, Array]:

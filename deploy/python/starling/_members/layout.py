@@ -159,11 +159,11 @@ class Layout:
         """Returns each array's part of `vector`, in its shape."""
         return dict(zip(self.names, self._parts(vector)))
 
-    def completed(self, shared: Array, personal: list[str]) -> Array:
+    def completed(self, shared: Array, is_personal: Callable[[str], bool]) -> Array:
         """Returns the first vector with `shared` in the places of all but the personal arrays."""
         vector, travels = self.first_vector(), np.ones(self.size, bool)
         for name, part in self.views(travels).items():
-            part[...] = not any(one in name for one in personal)
+            part[...] = not is_personal(name)
         vector[travels] = shared
         return vector
 

@@ -50,13 +50,14 @@ class LocalMembers:
         plain = [one for one in self._clients.values() if not hasattr(one, "_join_run")]
         # Private steps seed the global generator in secret, for dropout.
         self._take_turns = self._at_once > 1 and (plan.info["private_rows"]
-                                                  or share_a_module(plain))
+                                                  or share_a_module(plain) or self._must_repeat())
         if self._take_turns:
             self._at_once = 1
         if self._at_once <= 1:
             self._alone.set()
         self._states = RandomStates(with_torch=bool(plain))
         self._states.follow_caller()
+        self._states.are_saved = not plan.info["private_rows"]
         self.threads = ThreadLimit(self._at_once, cores)
         self._first = min(self._clients, default=-1)
         self._members: dict[int, FlatMember] = {}
@@ -77,9 +78,8 @@ class LocalMembers:
         agreed = exchange(payload) if exchange else None
         if agreed and agreed != payload:
             start = self._adopt(start, starts.from_payload(agreed), source)
-        elif agreed is None and hooks and hooks.frozen and self._plan.info["host"]:
-            warn("this host's frozen parameters cannot be compared with those of the others, "
-                 "which are running already: make sure that they are the same")
+        elif agreed is None:
+            self.warn_of_late_start()
         # A host without nodes that has heard no start still needs the names and shapes.
         self._start = start or self._own_start(0, source)
         for node, other in self._hooks.items():
@@ -97,6 +97,12 @@ class LocalMembers:
         for node, (_, lone) in self._lone.items():
             self._align(lone, node)
 
+    def warn_of_late_start(self) -> None:
+        hooks = self._hooks.get(self._first)
+        if hooks and hooks.frozen and self._plan.info["host"]:
+            self._plan.warn("this host's frozen parameters cannot be compared with those of the "
+                            "others, which are running already: make sure that they are the same")
+
     def options(self) -> dict[str, Any]:
         """Returns the members' options for `_native.run`."""
         layout, start = self._shared.layout, self._start
@@ -106,7 +112,8 @@ class LocalMembers:
         return {"member": self._member, "lone_member": self._lone_member,
                 "start": layout.first_vector(),
                 "rows": lambda node: getattr(self._clients.get(node), "_rows", 0),
-                "layout": [(*block, block[0] in statistics) for block in layout.blocks()],
+                "layout": [(start.labels.get(name, name), begin, size, name in statistics)
+                           for name, begin, size in layout.blocks()],
                 "shares_model": self.shares_model, "supports": start.supports}
 
     def prepare_to_resume(self) -> None:
@@ -150,6 +157,15 @@ class LocalMembers:
         for hooks in filter(None, self._hooks.values()):
             hooks.release()
 
+    def reset_local_buffers(self) -> None:
+        """Gives them the values that they have in a joint model."""
+        for hooks in filter(None, self._hooks.values()):
+            hooks.write(self._public_local)
+
+    def config_files(self) -> dict[str, bytes]:
+        hooks = self._hooks.get(self._first)
+        return hooks.config_files() if hooks else {}
+
     def trained_names(self) -> list[str]:
         return self._shared.layout.names
 
@@ -161,14 +177,16 @@ class LocalMembers:
         return hooks.adapter_files(model, metadata) if hooks else {}
 
     def final_model(self, vector: Array, node: int | None = None,
-                    joint: Mapping[str, Tensor] | None = None) -> dict[str, Tensor]:
+                    joint: Mapping[str, Tensor] | None = None, with_frozen: bool = True
+                    ) -> dict[str, Tensor]:
         """Returns the whole model. What does not travel is that of `node`, or of the first member.
 
         In a private run that has no noise, so it keeps its initial value instead. Frozen
         parameters are those of `joint`, if it is given.
         """
         if vector.size < self._shared.layout.size:
-            vector = self._shared.layout.completed(vector, self._plan.info["personal"])
+            vector = self._shared.layout.completed(vector, lambda name: any(
+                one in self._start.labels.get(name, name) for one in self._plan.info["personal"]))
         # Only members that the runtime has used have loaded their state from a checkpoint.
         node = min(self._members, default=self._first) if node is None else node
         start, hooks = self._start, self._hooks.get(node)
@@ -178,15 +196,21 @@ class LocalMembers:
             tensors.update({name: one.copy() for name, one in start.unshared.items()})
         else:
             tensors.update({name: joint[name] for name in hooks.frozen if joint})
-            rest = [name for name in hooks.frozen + hooks.local if name not in tensors]
+            rest = [name for name in hooks.frozen * with_frozen + hooks.local
+                    if name not in tensors]
             tensors.update({name: one.copy() for name, one in hooks.read(rest).items()})
         tensors.update(self._public_local)
         sources = {name: start.aliases.get(name, name) for name in start.names or tensors}
         missing = [name for name, source in sources.items() if source not in tensors]
-        if missing:
+        if missing and with_frozen:
             self._plan.warn(f"this host has no member, so its model lacks the frozen parameters "
                             f"{shortened(missing)}: load it with strict=False")
         return {name: tensors[source] for name, source in sources.items() if source in tensors}
+
+    def _must_repeat(self) -> bool:
+        """Dropout draws from one global generator, so with a seed its members take turns."""
+        return "swarm.seed" in self._plan.info["keys_set"] and not self._plan.threads and any(
+            getattr(one, "_has_dropout", False) for one in self._clients.values())
 
     def _warn_if_frozen_differ(self) -> None:
         used = [one.hooks for one in self._members.values() if one.hooks and self._resumes]
@@ -247,6 +271,8 @@ class LocalMembers:
         hooks = self._hooks[node] if self._clients else self._hooks_of(clients[0], node)
         start = starts.first_start(clients[0], node, hooks, {"round": 0, "node": node}, source,
                                    self._plan.warn)
+        if hooks:
+            starts.label_personal(start, hooks, self._plan.info["personal"], self._plan.warn)
         start.supports = [name for name in SUPPORTED
                           if all(name in getattr(one, "supports", ()) for one in clients)]
         if not all(self._hooks.values() if self._clients else [hooks]):  # Member's own loop

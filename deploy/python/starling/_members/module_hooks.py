@@ -4,10 +4,11 @@ from __future__ import annotations
 import abc
 from typing import Any, Mapping
 
+from starling._members.returns import shortened
 from starling._members.tensors import Tensor
 
 # Frozen parameters up to this size are sent to other hosts once, and are kept in checkpoints.
-# Larger ones are compared by their hash.
+# Of more, only the smallest are, and the others are compared by their hashes.
 FROZEN_BYTES_MAX = 4 << 20
 
 
@@ -18,6 +19,7 @@ class ModuleHooks(abc.ABC):
     shared: list[str]  # what get_parameters returns
     buffers: list[str]  # those of `shared` that are not parameters
     frozen: list[str]  # parameters that are not trained
+    small_frozen: list[str]  # those of `frozen` that are sent and saved
     local: list[str]  # buffers that cannot be averaged
     aliases: dict[str, str]  # a tied entry, and the first entry with the same memory
     has_adapter: bool  # it is a PEFT model with one adapter
@@ -54,6 +56,31 @@ class ModuleHooks(abc.ABC):
     @abc.abstractmethod
     def frozen_hash(self) -> str:
         """Computed at most once while the frozen entries stay as they are."""
+
+    @abc.abstractmethod
+    def frozen_hashes(self) -> dict[str, str]:
+        """Of the frozen entries that are not in `small_frozen`, by name."""
+
+    def other_frozen(self, hashes: Mapping[str, str] | None, whole_hash: str) -> str:
+        """Names those that differ. Earlier releases have only `whole_hash`."""
+        if hashes is None:
+            own_hash = "" if self.frozen_are_small() else self.frozen_hash()
+            return "" if whole_hash == own_hash else "other frozen parameters"
+        own = self.frozen_hashes()
+        names = [name for name in {**own, **hashes} if own.get(name) != hashes.get(name)]
+        return f"other frozen parameters, {shortened(names, 3)}" if names else ""
+
+    @abc.abstractmethod
+    def layer_types(self) -> dict[str, list[str]]:
+        """For each shared entry, the names of its layer's class and of the bases of that."""
+
+    @abc.abstractmethod
+    def config_files(self) -> dict[str, bytes]:
+        """What the model's library needs beside model.safetensors."""
+
+    @abc.abstractmethod
+    def with_own_names(self, tensors: Mapping[str, Tensor]) -> Mapping[str, Tensor]:
+        """Renames the entries of a file that PEFT has saved."""
 
     @abc.abstractmethod
     def changed_frozen(self) -> list[str]:

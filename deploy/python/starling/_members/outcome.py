@@ -3,14 +3,14 @@ from __future__ import annotations
 
 import dataclasses
 import math
-from typing import Any
+from typing import Any, Mapping
 
 import numpy as np
 
 from starling._members import tensor_file
 from starling._members.local_members import LocalMembers
 from starling._members.tensors import Tensor
-from starling.result import Result
+from starling.result import Result, arrays_of
 
 
 class Outcome:
@@ -22,6 +22,9 @@ class Outcome:
 
     def result(self, figures: dict[str, Any]) -> Result:
         vector, history = figures.pop("model"), figures.pop("history")
+        for owner in figures, *figures.get("site_figures", ()):
+            if "sums" in owner:
+                owner["sums"] = arrays_of(owner["sums"])
 
         def of(owner: int | str | None, vector: Any, measured: dict[str, Any]) -> Result:
             loss, accuracy = (math.nan if measured[name] is None else float(measured[name])
@@ -54,10 +57,32 @@ class Outcome:
         if result.swarm_model:
             models["swarm_model"] = result.swarm_model
         for name, one in models.items():
-            tensors, metadata = one._file_content()
-            if self._adapters_only:
-                if one is result:
-                    files.update(self._members.adapter_files(tensors, metadata))
-                tensors = {key: tensors[key] for key in self._members.trained_names()}
-            files[f"{name}.safetensors"] = b"".join(tensor_file.pieces(tensors, metadata))
+            files |= model_files(self._members, name, *one._file_content(), self._adapters_only)
         return files
+
+
+def model_files(members: LocalMembers, name: str, tensors: Mapping[str, Tensor],
+                metadata: Mapping[str, str], adapters_only: bool) -> dict[str, bytes]:
+    """Returns NAME.safetensors, and for the name "model" what its library needs to load it."""
+    files = {}
+    if name == "model":
+        files = (members.adapter_files(tensors, metadata) if adapters_only
+                 else members.config_files())
+    if adapters_only:
+        tensors = {key: tensors[key] for key in members.trained_names()}
+    return {**files, f"{name}.safetensors": b"".join(tensor_file.pieces(tensors, metadata))}
+
+
+def with_saved_models(result: Result, folder: str, name: str = "model") -> Result:
+    """Replaces the flat parameters by those of the report's files, unless these are encrypted."""
+    try:
+        tensors = tensor_file.read(f"{folder}/{name}.safetensors").tensors
+    except ValueError:
+        return result
+    return dataclasses.replace(
+        result, parameters=[one.array.copy() for one in tensors.values()],
+        _dtypes={key: one.dtype for key, one in tensors.items()},
+        swarm_model=result.swarm_model and with_saved_models(result.swarm_model, folder,
+                                                             "swarm_model"),
+        personal={node: with_saved_models(own, folder, f"personal-{node}")
+                  for node, own in result.personal.items()})

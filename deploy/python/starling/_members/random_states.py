@@ -7,7 +7,7 @@ import random
 import secrets
 import sys
 import threading
-from typing import Any, Callable, Iterator, NamedTuple
+from typing import Any, Callable, Iterator, Mapping, NamedTuple
 
 import numpy as np
 
@@ -34,6 +34,22 @@ def _generators(with_torch: bool) -> dict[str, _Generator]:
     return found
 
 
+def _are_equal(one: Any, other: Any) -> bool:
+    if isinstance(one, tuple) and isinstance(one[0], str):  # NumPy's
+        return all(map(np.array_equal, one, other))
+    return bool(one == other if isinstance(one, tuple) else one.equal(other))
+
+
+def generator_states() -> dict[str, Any]:
+    return {name: one.get() for name, one in _generators(True).items()}
+
+
+def restore_generators(states: Mapping[str, Any]) -> None:
+    for name, one in _generators(True).items():
+        if name in states:
+            one.set(states[name])
+
+
 @contextlib.contextmanager
 def generators_kept() -> Iterator[None]:
     """Undoes the block's draws."""
@@ -54,10 +70,13 @@ class RandomStates:
 
     def __init__(self, with_torch: bool = True) -> None:
         self.secret = False
+        self.are_saved = True
         self._with_torch = with_torch
         self._roots: dict[str, bytes] = {}
         self._states: dict[tuple[int, str], Any] = {}
         self._outer: dict[str, Any] = {}
+        self._drawn: set[tuple[int, str]] = set()
+        self._first: dict[tuple[int, str], Any] = {}  # as it was seeded, until it is drawn from
         self._lock = threading.Lock()
         self._active = self._holder = 0
         for generator in _generators(with_torch).values():
@@ -70,6 +89,18 @@ class RandomStates:
                 state = generator.get()
                 self._roots[name] = generator.draw()
                 generator.set(state)
+
+    def saved(self, node: int) -> dict[str, Any]:
+        """The states that the node has drawn from. Secret ones would repeat their noise."""
+        with self._lock:
+            hides = self.secret or "opacus" in sys.modules or not self.are_saved
+            return {} if hides else {name: self._states[node, name] for name in sorted(self._roots)
+                                     if (node, name) in self._drawn}
+
+    def restore(self, node: int, states: Mapping[str, Any]) -> None:
+        with self._lock:
+            self._states.update({(node, name): state for name, state in states.items()})
+            self._drawn.update((node, name) for name in states)
 
     @contextlib.contextmanager
     def of(self, node: int) -> Iterator[None]:
@@ -96,10 +127,15 @@ class RandomStates:
             else:
                 digest = hashlib.blake2b(b"%d" % node, key=self._roots[name], digest_size=8)
                 generator.seed(int.from_bytes(digest.digest(), "little"))
+                self._first[node, name] = generator.get()
 
     def _leave(self) -> None:
         for name, generator in _generators(self._with_torch).items():
-            self._states[self._holder, name] = generator.get()
+            key = self._holder, name
+            self._states[key] = generator.get()
+            if key in self._first and not _are_equal(self._first[key], self._states[key]):
+                self._drawn.add(key)
+                del self._first[key]
             if name in self._outer:
                 generator.set(self._outer[name])
             else:  # the client has imported it

@@ -91,6 +91,21 @@ def as_number(value: Any) -> float | None:
         return None
 
 
+def summed_arrays(metrics: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
+    """Returns the metrics that are arrays of 2 to 4,096 finite numbers, in their JSON form."""
+    found = {}
+    for name, value in metrics.items():
+        if isinstance(value, (list, tuple)) or getattr(value, "ndim", 0) > 0:
+            try:
+                array = to_tensor(value).array
+            except (TypeError, ValueError, RuntimeError):
+                continue
+            if array.dtype.kind in "fiub" and 1 < array.size <= 4096 and np.isfinite(array).all():
+                found[str(name)] = {"shape": array.shape,
+                                    "values": array.astype(float).ravel().tolist()}
+    return found
+
+
 def numeric_metrics(metrics: Mapping[str, Any], method: str, warn: Callable[[str], None]
                     ) -> dict[str, float]:
     """Leaves out what cannot be averaged. None and NaN mean that a member has no value."""
@@ -99,7 +114,8 @@ def numeric_metrics(metrics: Mapping[str, Any], method: str, warn: Callable[[str
         number = as_number(value)
         if number is None and value is not None:
             warn(f"the metric {name!r} of {method} is left out: it is a {type(value).__name__}, "
-                 "and only numbers can be averaged")
+                 "and only numbers can be averaged; evaluate may also return arrays of up to 4,096 "
+                 "finite numbers, which are summed")
         elif number is not None and not math.isnan(number):
             found[str(name)] = number
     return found

@@ -5,6 +5,7 @@ import contextlib
 import dataclasses
 import os
 import sys
+import tempfile
 import warnings
 from typing import Any, Callable, Mapping
 
@@ -13,7 +14,7 @@ from starling._gymnasium import adapters_for
 from starling._members.factory import Factory
 from starling._members.local_members import LocalMembers
 from starling._members.options import Options
-from starling._members.outcome import Outcome
+from starling._members.outcome import Outcome, with_saved_models
 from starling._members.plan import Plan
 from starling._members.rule import Rule
 from starling._members.start import source_of
@@ -103,7 +104,8 @@ class Run:
                 stack.callback(end, callback)
                 callback.on_start(info)
             with members.threads if members else contextlib.nullcontext():
-                result = self._checked(self._run_or_migrate(native, members), members)
+                result = self._checked(self._run_scripts(native) if info["script"] and not members
+                                       else self._run_or_migrate(native, members), members)
         return result
 
     def _make_members(self, client: Any, info: Mapping[str, Any]) -> LocalMembers:
@@ -148,6 +150,12 @@ class Run:
         if "ticket" in self.options.native:
             return info["names_model"] or any(key.startswith("data.") for key in info["keys_set"])
         return bool(self.file and info["names_model"])
+
+    def _run_scripts(self, native: Mapping[str, Any]) -> Result:
+        """Only the scripts know the model's names and shapes, which they write into its files."""
+        with tempfile.TemporaryDirectory() as unused:
+            folder = native.get("report", unused)
+            return with_saved_models(self._run({**native, "report": folder}, None), folder)
 
     def _run_or_migrate(self, native: dict[str, Any], members: LocalMembers | None) -> Result:
         """Checkpoints up to version 2 have frozen and tied parameters in their vector, too."""

@@ -12,7 +12,7 @@ SHORTCUTS = ("nodes", "seed", "name")  # keys of the section `swarm`
 SECTIONS = ("swarm", "topology", "rounds", "coordination", "objective", "environment", "model",
             "strategy", "data", "aggregation", "server", "exchange", "secure_aggregation",
             "privacy", "adversaries", "links", "population", "checkpoint", "compliance", "faults",
-            "evaluation", "supervision", "heartbeat", "radio", "hosts", "program")
+            "evaluation", "supervision", "heartbeat", "radio", "hosts", "program", "script")
 
 
 def plain(value: Any, key: str = "a setting") -> Any:
@@ -50,7 +50,7 @@ def to_text(sections: Mapping[str, Any], beside_file: bool,
             continue
         if name in SHORTCUTS:
             described.setdefault("swarm", {})[name] = plain(value, name)
-        elif name == "program" and isinstance(value, (str, os.PathLike)):
+        elif name in ("program", "script") and isinstance(value, (str, os.PathLike)):
             described.setdefault(name, {})["file"] = plain(value, name)
         elif isinstance(value, Mapping):
             described.setdefault(name, {}).update(plain(value, name))
@@ -59,6 +59,8 @@ def to_text(sections: Mapping[str, Any], beside_file: bool,
             hint = f", for example {name}={{{example!r}: {value!r}}}" if example else ""
             raise ValueError(f"{name}: expected a section's keys, as in {name}={{...}}, "
                              f"not {value!r}{hint}")
+    if isinstance(config := described.get("script", {}).get("config"), Mapping):
+        described["script"]["config"] = [f"{key}={_json(one)}" for key, one in config.items()]
     if not beside_file:
         return _json(described)
     return json.dumps([f"{key}={value if isinstance(value, str) else _json(value)}"

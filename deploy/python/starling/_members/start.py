@@ -30,6 +30,8 @@ class Start:
     unshared: dict[str, Tensor] = dataclasses.field(default_factory=dict)  # as a host sent them
     frozen_hash: str = ""  # of frozen parameters that are too large to send
     buffers: list[str] = dataclasses.field(default_factory=list)  # shared, but not trained
+    frozen_hashes: dict[str, str] | None = None  # by name; earlier releases send none
+    labels: dict[str, str] = dataclasses.field(default_factory=dict)  # see `label_personal`
 
 
 def source_of(initial_parameters: Any, start_from: str | None, warn: Warn) -> Source | None:
@@ -84,13 +86,13 @@ def to_payload(start: Start, hooks: ModuleHooks | None) -> bytes:
     unshared: dict[str, Tensor] = {}
     frozen_hash = ""
     if hooks is not None:
-        small = hooks.frozen_are_small()
-        unshared = hooks.read(hooks.local + (hooks.frozen if small else []))
-        frozen_hash = "" if small else hooks.frozen_hash()
+        unshared = hooks.read(hooks.local + hooks.small_frozen)
+        frozen_hash = "" if hooks.frozen_are_small() else hooks.frozen_hash()
     unshared = {name: one for name, one in unshared.items() if one.dtype in tensor_format.CODES}
     notes = {"shared": list(start.shared), "by_name": start.by_name, "supports": start.supports,
              "names": start.names, "aliases": start.aliases, "frozen_hash": frozen_hash,
-             "buffers": start.buffers}
+             "buffers": start.buffers, "labels": start.labels,
+             "frozen_hashes": hooks.frozen_hashes() if hooks else None}
     return tensor_format.encode({**start.shared, **unshared}, {"start": json.dumps(notes)})
 
 
@@ -100,10 +102,13 @@ def from_payload(payload: bytes) -> Start:
         tensors, metadata = tensor_format.decode(payload)
         notes = tensor_format.parse_json(metadata["start"], "its description")
         shared = named_tensors({name: tensors.pop(name) for name in notes["shared"]}, "a tensor")
+        hashes = notes.get("frozen_hashes")
         return Start(shared, bool(notes["by_name"]), [str(one) for one in notes["supports"]],
                      [str(one) for one in notes["names"]],
                      {str(a): str(b) for a, b in notes["aliases"].items()},
-                     tensors, str(notes["frozen_hash"]), [str(one) for one in notes["buffers"]])
+                     tensors, str(notes["frozen_hash"]), [str(one) for one in notes["buffers"]],
+                     None if hashes is None else {name: str(one) for name, one in hashes.items()},
+                     {name: str(one) for name, one in notes.get("labels", {}).items()})
     except (ValueError, KeyError, TypeError, AttributeError) as error:
         raise ValueError(f"the first host's initial parameters cannot be read: {error}") from None
 
@@ -120,17 +125,34 @@ def adopt(start: Start, hooks: ModuleHooks | None, first: Start, warn: Warn) -> 
         differing = sorted(set(first.shared) ^ set(hooks.shared)) or "their order"
         raise ValueError(f"{label} trains other parameters than this host's; they differ in "
                          f"{differing if isinstance(differing, str) else shortened(differing)}")
-    own_hash = "" if hooks.frozen_are_small() else hooks.frozen_hash()
-    if first.frozen_hash != own_hash:
-        raise ValueError(f"{label} has other frozen parameters than this host's, and they are too "
-                         "large to be sent: load the same file on every host, or call "
-                         "torch.manual_seed before making the module")
+    if other := hooks.other_frozen(first.frozen_hashes, first.frozen_hash):
+        raise ValueError(f"{label} has {other}, and they are too large to be sent: load the same "
+                         "file on every host, or call torch.manual_seed before making the module")
     _overwrite(start, hooks, Source(label, {**first.shared, **first.unshared}, True),
-               warn if not own_hash else lambda _text: None)
+               warn if hooks.frozen_are_small() else lambda _text: None)
+
+
+def label_personal(start: Start, hooks: ModuleHooks, parts: list[str], warn: Warn) -> None:
+    """The runtime chooses by parts of names, so a label has the `type:` that it matches."""
+    types = hooks.layer_types() if parts else {}
+    for name, classes in types.items():
+        matched = [part for part in parts if part.startswith("type:")
+                   and any(part.removeprefix("type:") in one for one in classes)]
+        start.labels[name] = " ".join([name, *matched])
+    norms = {name: any(part in start.labels[name] for part in parts)
+             for name, classes in types.items() if "_BatchNorm" in classes}
+    shared = sorted({name.rpartition(".")[0] for name, is_own in norms.items() if not is_own})
+    if shared and 2 * sum(norms.values()) > len(norms):
+        warn(f"strategy.personal has most BatchNorm layers, but {shortened(shared)} are shared: "
+             "`type:BatchNorm` names all of them")
 
 
 def _overwrite(start: Start, hooks: ModuleHooks | None, source: Source, warn: Warn) -> None:
     whole = start.shared if hooks is None else hooks.read(hooks.names)
+    if hooks is not None:
+        source = source._replace(tensors=hooks.with_own_names(source.tensors))
+        if hooks.has_adapter and set(source.tensors) <= set(start.shared):  # all that PEFT saves
+            whole = start.shared
     found = match(source, Target(whole, list(start.shared), start.aliases), warn)
     start.shared = {name: found[name] for name in start.shared}
     if hooks is not None:

@@ -63,7 +63,8 @@ def read(path: str | os.PathLike[str]) -> TensorFile:
     file = pathlib.Path(path).expanduser()
     try:
         if file.is_dir():
-            file /= MODEL_NAME
+            file /= next((one for one in (MODEL_NAME, "adapter_model.safetensors")
+                          if (file / one).exists()), MODEL_NAME)
         tensors, metadata = tensor_format.decode(_read_bytes(file))
         ordered = _in_recorded_order(tensors, metadata)
         warnings = _check_hashes(ordered or tensors, metadata)

@@ -1,6 +1,7 @@
 """From a loader to the arguments of a module's `forward`."""
 from __future__ import annotations
 
+import copy
 import inspect
 from typing import Any, Iterable, Iterator, Mapping, NamedTuple
 
@@ -56,6 +57,39 @@ def examples_in(batch: Any) -> int | None:
     if isinstance(batch, (Mapping, tuple, list)):
         return next((count for count in map(examples_in, parts) if count is not None), None)
     return None
+
+
+class Counted(NamedTuple):
+    """A batch, and the number of rows that it was made of."""
+
+    batch: Any
+    rows: int | None
+
+
+class _CountingCollate(NamedTuple):
+    collate: Any
+
+    def __call__(self, rows: list[Any]) -> Counted:
+        return Counted(self.collate(rows), len(rows))
+
+
+def counting(loader: Any) -> Any:
+    """Only the default `collate_fn` is known to put the rows on the first axis of a tensor."""
+    data = torch.utils.data
+    if callable(loader) and not hasattr(loader, "__iter__"):
+        return lambda: counting(loader())
+    if (type(loader) is not data.DataLoader or loader.batch_sampler is None
+            or loader.collate_fn is data.default_collate):
+        return loader
+    if "_counting_copy" not in vars(loader):  # one copy, so that persistent workers stay
+        counted = copy.copy(loader)
+        vars(counted).update(collate_fn=_CountingCollate(loader.collate_fn), _iterator=None)
+        vars(loader)["_counting_copy"] = counted
+    return vars(loader)["_counting_copy"]
+
+
+def with_rows(batch: Any) -> Counted:
+    return batch if isinstance(batch, Counted) else Counted(batch, None)
 
 
 class Splitter:

@@ -5,6 +5,8 @@ from typing import Any, Mapping
 
 import torch
 
+from starling._torch import shards
+
 
 class Corrections:
     """They use no examples, so in private training they follow the noise."""
@@ -16,14 +18,15 @@ class Corrections:
             raise ValueError(f"strategy.kind: {'scaffold' if given else 'fedprox'} does not work "
                              "with SparseAdam, because its term has a dense gradient: use Adam, "
                              "without sparse=True")
-        self._anchors = [(one, one.detach().clone()) for one in module.parameters()
-                         if self._mu and one.requires_grad]
         optimized = {id(one) for group in optimizer.param_groups for one in group["params"]}
+        self._anchors = [(one, one.detach().clone()) for one in module.parameters()
+                         if self._mu and one.requires_grad and id(one) in optimized]
         names = {id(one): name for name, one in module.state_dict(keep_vars=True).items()
                  if name in given} if given else {}
         self._variates = [
-            (one, torch.tensor(given[name]).to(one), torch.zeros_like(one, dtype=torch.float32),
-             config["mean_gradient"][name]) for one in module.parameters()
+            (one, shards.sharded_like(torch.tensor(given[name]).to(one.device, one.dtype), one),
+             torch.zeros_like(one, dtype=torch.float32), config["mean_gradient"][name])
+            for one in module.parameters()
             if (name := names.get(id(one))) and one.requires_grad and id(one) in optimized]
         self._steps = 0
 
@@ -45,7 +48,7 @@ class Corrections:
     def finish(self) -> None:
         """Writes the mean of the uncorrected gradients into the config's arrays."""
         for _, _, total, mean in self._variates:
-            mean[...] = total.cpu().numpy() / max(1, self._steps)
+            mean[...] = shards.whole(total).cpu().numpy() / max(1, self._steps)
 
 
 def _add(parameter: torch.Tensor, term: torch.Tensor) -> None:

@@ -8,7 +8,9 @@ from typing import Any, Mapping
 import torch
 
 from starling._torch.batches import examples_in
-from starling._torch.losses import IGNORED
+from starling._torch.trainer_loss import TrainerLoss, follows_a_metric, has_own_steps
+
+_USE_ATTACH = "starling.attach(trainer) in a script runs the Trainer itself"
 
 
 class TrainerRounds:
@@ -20,6 +22,7 @@ class TrainerRounds:
             raise TypeError(f"trainer: expected a transformers.Trainer, found {trainer!r:.60}")
         self._trainer, self._args = trainer, trainer.args
         self._check()
+        self._warns_of_warm_up = True
         if self._args.gradient_checkpointing:
             trainer.model.gradient_checkpointing_enable(
                 self._args.gradient_checkpointing_kwargs or {"use_reentrant": False})
@@ -42,12 +45,16 @@ class TrainerRounds:
         test = None if trainer.eval_dataset is None else _plain_loader(
             trainer.get_eval_dataloader(), self._args.per_device_eval_batch_size)
         return {"module": trainer.model, "optimizer": self._optimizer, "loader": self._loader,
-                "test": test, "epochs": self._epochs, "step": self._step}
+                "test": test, "epochs": self._epochs, "step": _AccumulatedLoss(trainer)}
 
     def begin_round(self, config: Mapping[str, Any]) -> None:
         args, self._private, self._taken = self._args, "private_steps" in config, 0
         steps = (config["private_steps"]["count"] if self._private
                  else len(self._loader) * self._epochs)
+        if self._warns_of_warm_up and args.get_warmup_steps(steps) >= steps > 1:
+            warnings.warn(f"the schedule restarts in each round, whose {steps} steps never get "
+                          f"past the warm-up; {_USE_ATTACH}", stacklevel=2)
+        self._warns_of_warm_up = False
         self._optimizer.state.clear()
         for group, rate in zip(self._optimizer.param_groups, self._rates):
             group["lr"] = group["initial_lr"] = rate
@@ -63,26 +70,6 @@ class TrainerRounds:
             torch.nn.utils.clip_grad_norm_(self._trainer.model.parameters(),
                                            self._args.max_grad_norm)
 
-    def _step(self, module: Any, batch: Any) -> Any:
-        """Accumulates the gradients of all parts of the batch but the last."""
-        rows, size = examples_in(batch) or 1, self._args.per_device_train_batch_size
-        if rows <= size or not torch.is_grad_enabled():
-            return self._loss(module, dict(batch))
-        parts = [{key: value[first:first + size] for key, value in batch.items()}
-                 for first in range(0, rows, size)]
-        counts = [_labels_in(module, part) for part in parts]
-        total: Any = torch.zeros((), requires_grad=True)
-        for part, count in zip(parts, counts):
-            if count:
-                total.backward()
-                total = total.item() + self._loss(module, part) * count / sum(counts)
-        return total
-
-    def _loss(self, module: Any, inputs: dict[str, Any]) -> Any:
-        device = next(module.parameters()).device
-        with torch.autocast(device.type, torch.bfloat16, enabled=bool(self._args.bf16)):
-            return self._trainer.compute_loss(module, inputs)
-
     def _check(self) -> None:
         trainer, args = self._trainer, self._args
         found = {name: getattr(args, name, None)
@@ -90,20 +77,26 @@ class TrainerRounds:
         found.update({
             "a fraction of an epoch": args.max_steps <= 0 and args.num_train_epochs % 1,
             "a data set without a length": not hasattr(trainer.train_dataset, "__len__"),
-            "a scheduler of your own": trainer.lr_scheduler is not None,
-            "a schedule that follows a metric": "plateau" in str(args.lr_scheduler_type).lower(),
+            "a scheduler of your own": trainer.lr_scheduler is not None or any(
+                getattr(type(trainer), name) is not getattr(self._library.Trainer, name)
+                for name in ("create_scheduler", "create_optimizer_and_scheduler")),
+            "several evaluation sets": isinstance(trainer.eval_dataset, dict),
+            "a schedule that follows a metric": follows_a_metric(args),
             "a training_step of your own":
                 type(trainer).training_step is not self._library.Trainer.training_step})
+        found["a sampler of your own"] = not any(found.values()) and has_own_steps(
+            trainer, trainer.get_train_dataloader())
         if any(found.values()):
             raise ValueError(f"Member cannot follow a Trainer with "
-                             f"{', '.join(name for name in found if found[name])}: remove that, "
-                             "or call trainer.train() in a NumPyClient")
+                             f"{', '.join(name for name in found if found[name])}: "
+                             f"{_USE_ATTACH}")
         usual = ("DefaultFlow", "Progress", "NotebookProgress", "Printer")
         unused = [name for one in trainer.callback_handler.callbacks
                   if not (name := type(one).__name__).startswith(usual)]
         unused += ["compute_metrics"] if trainer.compute_metrics else []
         if unused:
-            warnings.warn(f"Member does not call the Trainer's {', '.join(unused)}", stacklevel=4)
+            warnings.warn(f"Member does not call the Trainer's {', '.join(unused)}; "
+                          f"{_USE_ATTACH}", stacklevel=4)
 
 
 def _plain_loader(prepared: Any, rows: int, **options: Any) -> Any:
@@ -112,10 +105,18 @@ def _plain_loader(prepared: Any, rows: int, **options: Any) -> Any:
                                        **options)
 
 
-def _labels_in(module: Any, part: Mapping[str, Any]) -> int:
-    labels = part.get("labels")
-    if labels is None:
-        return examples_in(part) or 0
-    is_causal = (labels.ndim == 2 and getattr(module, "can_generate", bool)()
-                 and not module.config.is_encoder_decoder)
-    return int(((labels[:, 1:] if is_causal else labels) != IGNORED).sum())
+class _AccumulatedLoss(TrainerLoss):
+    def __call__(self, module: Any, batch: Mapping[str, Any]) -> Any:
+        """Accumulates the gradients of all parts of the batch but the last."""
+        rows, size = examples_in(batch) or 1, self._trainer.args.per_device_train_batch_size
+        if rows <= size or not torch.is_grad_enabled():
+            return self.of_batch(module, batch)
+        parts = [{key: value[first:first + size] for key, value in batch.items()}
+                 for first in range(0, rows, size)]
+        counts = [int(self.labels_by_row(part).sum()) for part in parts]
+        total: Any = torch.zeros((), requires_grad=True)
+        for part, count in zip(parts, counts):
+            if count:
+                total.backward()
+                total = total.item() + self.of_batch(module, part) * count / sum(counts)
+        return total

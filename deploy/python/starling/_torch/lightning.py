@@ -12,6 +12,7 @@ from starling._members.returns import as_number
 _HOOKS = ("setup", "backward", "optimizer_step", "optimizer_zero_grad", "lr_scheduler_step",
           "configure_gradient_clipping", "configure_callbacks", "configure_model",
           "transfer_batch_to_device")
+_USE_ATTACH = "starling.attach(trainer) in a script runs Lightning's own Trainer"
 
 
 def overrides(module: Any, name: str) -> bool:
@@ -27,7 +28,8 @@ def optimizer_arguments(module: Any) -> dict[str, Any]:
     hooks = [name for name in dir(type(module))
              if (name in _HOOKS or name.startswith("on_")) and overrides(module, name)]
     if hooks:
-        warnings.warn(f"Member does not call Lightning's hooks {', '.join(hooks)}", stacklevel=3)
+        warnings.warn(f"Member does not call Lightning's hooks {', '.join(hooks)}; {_USE_ATTACH}",
+                      stacklevel=3)
     attached, module._trainer = module._trainer, module._trainer or _Progress()
     try:
         optimizers, schedules, pending = [], [], [module.configure_optimizers()]
@@ -46,7 +48,7 @@ def optimizer_arguments(module: Any) -> dict[str, Any]:
     if (not module.automatic_optimization or len(optimizers) != 1 or len(schedules) > 1
             or schedule.get("frequency", 1) != 1):
         raise ValueError("Member takes automatic optimization with one optimizer and at most one "
-                         "scheduler of frequency 1: call Lightning's Trainer in a NumPyClient")
+                         f"scheduler of frequency 1: {_USE_ATTACH}")
     if isinstance(schedule.get("scheduler"), torch.optim.lr_scheduler.ReduceLROnPlateau):
         warnings.warn("ReduceLROnPlateau gets the training loss, not its monitor", stacklevel=3)
     return {"optimizer": optimizers[0], "scheduler": schedule.get("scheduler"),
@@ -64,8 +66,7 @@ class _Progress:
         if name.startswith("_"):
             raise AttributeError(name)
         raise ValueError(f"the module uses trainer.{name}, but in a Member the trainer has only "
-                         "current_epoch and global_step: remove that, or call Lightning's Trainer "
-                         "in a NumPyClient")
+                         f"current_epoch and global_step: {_USE_ATTACH}")
 
 
 class LightningStep:
@@ -74,14 +75,34 @@ class LightningStep:
     def __init__(self) -> None:
         self.index = 0  # of the batch
         self.progress = _Progress()
+        self._metrics: dict[str, Any] = {}  # of TorchMetrics, which keep their own totals
+        self._reduced: dict[str, tuple[Any, list[float]]] = {}
+
+    def take_totals(self) -> dict[str, Any]:
+        totals = {name: one.compute() for name, one in self._metrics.items()}
+        totals.update({name: reduce(values) for name, (reduce, values) in self._reduced.items()})
+        for one in self._metrics.values():
+            one.reset()
+        self._metrics, self._reduced = {}, {}
+        return totals
 
     def __call__(self, module: Any, batch: Any) -> tuple[Any, dict[str, Any]]:
         names = () if module.training else ("validation_step", "test_step")
         name = next((one for one in names if overrides(module, one)), "training_step")
         step, logged = getattr(module, name), {}
 
-        def log(name: str, value: Any, *_: Any, **__: Any) -> None:
-            logged[name] = getattr(value, "_forward_cache", value)  # of TorchMetrics
+        def log(name: str, value: Any, *_: Any, reduce_fx: Any = "mean", **__: Any) -> None:
+            how = getattr(reduce_fx, "__name__", reduce_fx)
+            if hasattr(value, "compute"):
+                self._metrics[name] = value
+                value = value._forward_cache
+            elif how in ("sum", "max", "min"):
+                reduce = {"sum": sum, "max": max, "min": min}[how]
+                self._reduced.setdefault(name, (reduce, []))[1].append(float(value))
+            elif how not in ("mean", "avg"):
+                raise ValueError(f"Member cannot follow reduce_fx={how}: {_USE_ATTACH}")
+            if value is not None:
+                logged[name] = value
 
         attached, module._trainer, module.log = module._trainer, self.progress, log
         try:
@@ -90,10 +111,13 @@ class LightningStep:
             module._trainer = attached
             del module.log
         loss = returned.get("loss") if isinstance(returned, Mapping) else returned
+        if name == "training_step" and loss is None:
+            raise ValueError(f"Member cannot skip a batch: {_USE_ATTACH}")
         if name != "training_step":  # it may return anything, such as predictions
             losses = [one for key, one in logged.items() if key.endswith("loss")]
             loss = logged.get("val_loss", losses[0] if len(losses) == 1 else loss)
             if as_number(loss) is None:
-                raise ValueError(f'{name} must return its loss, or log it as "val_loss"')
+                raise ValueError(f'{name} must return its loss, or log it as "val_loss"; '
+                                 + _USE_ATTACH)
             loss = torch.as_tensor(loss)
         return loss, logged

@@ -30,6 +30,12 @@ class Means:
                 total, count = self._sums.get(name, (0.0, 0))
                 self._sums[name] = total + number * examples, count + examples
 
+    def set(self, figures: Mapping[str, Any]) -> None:
+        """For figures of all batches together."""
+        for name, value in figures.items():
+            self._sums.pop(name, None)
+            self._other[name] = value
+
     def result(self) -> dict[str, Any]:
         return {**self._other,
                 **{name: total / count for name, (total, count) in self._sums.items() if count}}

@@ -14,8 +14,11 @@ from starling._members.module_hooks import FROZEN_BYTES_MAX, ModuleHooks
 from starling._members.returns import require_names, shortened
 from starling._members.tensor_file import hash_of_tensors, pieces
 from starling._members.tensors import Tensor, to_tensor, to_torch
+from starling._torch import shards
 
 _SAMPLES = 61  # entries of each frozen tensor that are watched for changes
+_SMALL_TENSOR_BYTES_MAX = 256 << 10
+_UNUSED_COPY = ".original_module."  # PEFT keeps it of each module that it trains whole
 
 
 class ModuleState(ModuleHooks):
@@ -45,7 +48,10 @@ class ModuleState(ModuleHooks):
                 (self.shared if _can_be_averaged(tensor) else self.local).append(name)
         self.buffers = [name for name in self.shared
                         if not isinstance(entries[name], torch.nn.Parameter)]
-        self._hash: list[str] = []  # members with the same frozen parameters share this list
+        self._shapes = {name: entries[name].shape for name in self.buffers}
+        self.small_frozen = self.frozen if self.frozen_are_small() else _smallest(
+            {name: entries[name].numel() * entries[name].element_size() for name in self.frozen})
+        self._hashes: dict[str, str] = {}  # members with the same frozen parameters share it
         self._samples = self._sample_frozen()
 
     def entries(self) -> dict[str, torch.Tensor]:
@@ -54,7 +60,13 @@ class ModuleState(ModuleHooks):
 
     def read(self, names: list[str]) -> dict[str, Tensor]:
         entries = self.entries()
-        return {name: to_tensor(entries[name]) for name in names}
+        resized = [name for name, shape in self._shapes.items() if entries[name].shape != shape]
+        if resized:
+            raise ValueError(f"{shortened(resized, 3)} have changed their shape, as the observers "
+                             "of quantization do: run one batch through the module before the run")
+        # Once NumPy has seen a tensor's memory, the module could no longer resize it.
+        return {name: to_tensor(shards.whole(one) if isinstance(one, torch.nn.Parameter)
+                                else one.clone()) for name in names for one in [entries[name]]}
 
     def write(self, tensors: Mapping[str, Tensor]) -> None:
         entries = self.entries()
@@ -63,9 +75,24 @@ class ModuleState(ModuleHooks):
                 if entries[name].shape != tensor.array.shape:
                     raise ValueError(f"{name!r} has the shape {tuple(entries[name].shape)}, but "
                                      f"was given {tensor.array.shape}")
-                entries[name].copy_(_as_torch(tensor))
+                entries[name].copy_(shards.sharded_like(_as_torch(tensor), entries[name]))
         if any(name in tensors for name in self.frozen):
-            self._hash, self._samples = [], self._sample_frozen()
+            self._hashes = {name: one for name, one in self._hashes.items() if name not in tensors}
+            self._samples = self._sample_frozen()
+
+    def saved(self) -> dict[str, Any]:
+        """What a checkpoint holds of the entries that do not travel."""
+        entries = self.entries()
+        return {"entries": {name: shards.whole(entries[name])
+                            for name in self.local + self.small_frozen},
+                "frozen_hash": "" if self.frozen_are_small() else self.frozen_hash(),
+                "frozen_hashes": self.frozen_hashes()}
+
+    def restore(self, saved: Mapping[str, Any]) -> None:
+        if other := self.other_frozen(saved.get("frozen_hashes"), saved["frozen_hash"]):
+            raise ValueError(f"it was saved with {other}: load the same file, or call "
+                             "torch.manual_seed as before")
+        self.write({name: to_tensor(one) for name, one in saved["entries"].items()})
 
     def copy_unshared_from(self, first: ModuleState) -> None:
         own, theirs = self.entries(), first.entries()
@@ -81,13 +108,13 @@ class ModuleState(ModuleHooks):
             for name in self.frozen + self.local:
                 if _identity(own[name]) != _identity(theirs[name]):
                     own[name].copy_(theirs[name])
-        self._hash, self._samples = first._hash, self._sample_frozen()
+        self._hashes, self._samples = first._hashes, self._sample_frozen()
 
     def share_frozen_with(self, first: ModuleState) -> bool:
         if self.frozen_are_small() or self.frozen != first.frozen:
             return False
         own, theirs = self.entries(), first.entries()
-        frozen = set(self.frozen)
+        frozen = set(self.frozen) - set(self.small_frozen)
         for name, tensor in own.items():
             other = theirs.get(name, tensor)
             if (self.aliases.get(name, name) in frozen and type(tensor) is torch.nn.Parameter
@@ -113,10 +140,8 @@ class ModuleState(ModuleHooks):
     def adapter_files(self, model: Mapping[str, Tensor], metadata: Mapping[str, str]
                       ) -> dict[str, bytes]:
         module: Any = self._module
-        (adapter, config), = module.peft_config.items()
-        saved = importlib.import_module("peft").get_peft_model_state_dict(
-            module, {name: _as_torch(one) for name, one in model.items()}, adapter,
-            save_embedding_layers=False)
+        config, = module.peft_config.values()
+        saved = self._as_adapter({name: _as_torch(one) for name, one in model.items()})
         if sum(one.numel() for one in saved.values()) < sum(
                 model[name].array.size for name in self.shared if name not in self.buffers):
             warnings.warn("PEFT's adapter file lacks some trained parameters, which are only in "
@@ -132,11 +157,48 @@ class ModuleState(ModuleHooks):
                    for name in self.frozen) <= FROZEN_BYTES_MAX
 
     def frozen_hash(self) -> str:
-        if not self._hash:
+        each = map(self._hash_of, self.frozen)
+        return hashlib.blake2b("".join(each).encode(), digest_size=32).hexdigest()
+
+    def frozen_hashes(self) -> dict[str, str]:
+        small = set(self.small_frozen)
+        return {name: self._hash_of(name) for name in self.frozen if name not in small}
+
+    def _hash_of(self, name: str) -> str:
+        if name not in self._hashes:
             entries = self.entries()
-            each = [hash_of_tensors({name: to_tensor(entries[name])}) for name in self.frozen]
-            self._hash.append(hashlib.blake2b("".join(each).encode(), digest_size=32).hexdigest())
-        return self._hash[0]
+            self._hashes.update({one: hash_of_tensors({one: to_tensor(shards.whole(entries[one]))})
+                                 for one in self.frozen if one not in self._hashes})
+        return self._hashes[name]
+
+    def layer_types(self) -> dict[str, list[str]]:
+        layers = dict(self._module.named_modules(remove_duplicate=False))
+        return {name: [one.__name__ for one in type(layers.get(name.rpartition(".")[0])).__mro__]
+                for name in self.shared}
+
+    def config_files(self) -> dict[str, bytes]:
+        module: Any = self._module
+        if not hasattr(type(module), "save_pretrained") or hasattr(module, "peft_config") \
+                or not hasattr(getattr(module, "config", None), "to_json_string"):
+            return {}
+        settings = {**json.loads(module.config.to_json_string()),
+                    "architectures": [type(module).__name__.removeprefix("FSDP")]}
+        settings.pop("_name_or_path", None)
+        return {"config.json": json.dumps(settings, indent=2).encode()}
+
+    def with_own_names(self, tensors: Mapping[str, Tensor]) -> Mapping[str, Tensor]:
+        if not self.has_adapter or set(self.shared) <= set(tensors):
+            return tensors
+        markers = {name: torch.empty(one.shape, device="meta")
+                   for name, one in self.entries().items()}
+        own = {id(one): name for name, one in markers.items()}
+        names = {saved: own.get(id(one), saved) for saved, one in self._as_adapter(markers).items()}
+        return {names.get(name, name): one for name, one in tensors.items()}
+
+    def _as_adapter(self, model: Mapping[str, torch.Tensor]) -> dict[str, torch.Tensor]:
+        module: Any = self._module
+        return dict(importlib.import_module("peft").get_peft_model_state_dict(
+            module, model, next(iter(module.peft_config)), save_embedding_layers=False))
 
     def changed_frozen(self) -> list[str]:
         changed = [name for name, sample in self._sample_frozen().items()
@@ -157,7 +219,7 @@ class ModuleState(ModuleHooks):
         entries = self.entries() if self.frozen else {}
         samples = {}
         for name in self.frozen:
-            tensor = entries[name].detach()
+            tensor = shards.local_parts(entries[name].detach())
             count = min(_SAMPLES, tensor.numel())
             places = torch.arange(count, device=tensor.device) * tensor.numel() // max(1, count)
             picked = tensor.reshape(-1)[places] if tensor.is_contiguous() else tensor.take(places)
@@ -174,8 +236,20 @@ def _as_torch(tensor: Tensor) -> torch.Tensor:
     return copy
 
 
+def _smallest(sizes: Mapping[str, int]) -> list[str]:
+    """Of these bytes by name, those that are likely to be drawn anew by each process."""
+    chosen = []
+    for is_copy, room in (True, 4 * FROZEN_BYTES_MAX), (False, FROZEN_BYTES_MAX):
+        for name in sorted(sizes, key=sizes.__getitem__):
+            fits = sizes[name] <= (room if is_copy else min(room, _SMALL_TENSOR_BYTES_MAX))
+            if fits and (_UNUSED_COPY in name) == is_copy:
+                chosen.append(name)
+                room -= sizes[name]
+    return chosen
+
+
 def _identity(tensor: torch.Tensor) -> Any:
-    if tensor.numel() == 0:
+    if tensor.numel() == 0 or shards.is_sharded(tensor):
         return id(tensor)
     return tensor.device, tensor.data_ptr(), tensor.dtype, tensor.shape, tensor.stride()
 

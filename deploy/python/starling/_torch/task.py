@@ -10,6 +10,7 @@ import torch
 from starling._torch.batches import TARGET_KEYS, USE_STEP, Call, Splitter, examples_in
 from starling._torch.lightning import LightningStep
 from starling._torch.losses import IGNORED, DefaultLoss, flipped, loss_of, scores_of
+from starling._torch.trainer_loss import TrainerLoss
 
 _UNWATCHED = contextlib.nullcontext()
 _MEANS_OF_ROWS = (torch.nn.CrossEntropyLoss, torch.nn.NLLLoss, torch.nn.BCEWithLogitsLoss)
@@ -37,17 +38,18 @@ class Task:
         self._output_axes: int | None = None  # of a bare tensor, for more than one example
         self._ignored = self._option_of_loss("ignore_index", IGNORED)
 
-    def run(self, batch: Any, flip: bool = False, watcher: ContextManager[Any] = _UNWATCHED
-            ) -> Outcome | None:
+    def run(self, batch: Any, flip: bool = False, watcher: ContextManager[Any] = _UNWATCHED,
+            rows: int | None = None) -> Outcome | None:
         """Returns None for a batch without examples, or whose targets are all ignored.
 
-        `watcher` is entered around whatever computes the loss.
+        `watcher` is entered around whatever computes the loss. `rows`: how many the loader has put
+        into the batch, where its tensors need not show that.
         """
         if examples_in(batch) == 0:
             return None
         if self._step is not None:
             with watcher:
-                return _from_step(self._step(self._module, batch), batch)
+                return _from_step(self._step(self._module, batch), batch, rows)
         call = self._splitter.split(batch)
         if isinstance(call.targets, torch.Tensor) and call.targets.dtype == torch.int64 and bool(
                 (call.targets == self._ignored).all()):
@@ -63,7 +65,7 @@ class Task:
                              "targets. A loss function gets both, and the targets")
         with watcher:
             loss = _as_loss(self._compute_loss(outputs, scores, targets), "the loss function")
-        examples = _count(targets, examples_in(batch))
+        examples = rows or _count(targets, examples_in(batch))
         summed = self._option_of_loss("reduction", "mean") == "sum"
         mean = loss.item() / examples if summed else loss.item()
         return Outcome(loss, examples, {"loss": mean}, scores, targets, summed)
@@ -87,6 +89,14 @@ class Task:
             return _as_loss(self._compute_loss(scores, scores, targets), "loss") * len(targets)
         return torch.stack([_as_loss(self._compute_loss(one, one, target), "loss")
                             for one, target in zip(scores[:, None], targets[:, None])]).sum()
+
+    def labelled_loss(self) -> Any:
+        """The step, if it is a Trainer's loss; else None."""
+        return self._step if isinstance(self._step, TrainerLoss) else None
+
+    def figures_of_pass(self) -> dict[str, Any]:
+        """Those that are no mean over the batches. They begin anew with each call."""
+        return self._step.take_totals() if isinstance(self._step, LightningStep) else {}
 
     def begin_batch(self, index: int, **progress: int) -> None:
         """Lightning's steps take the batch's index, and may read the trainer's counters."""
@@ -145,7 +155,7 @@ class Task:
         return getattr(self._loss, "keywords", {}).get(name, getattr(self._loss, name, default))
 
 
-def _from_step(returned: Any, batch: Any) -> Outcome:
+def _from_step(returned: Any, batch: Any, rows: int | None) -> Outcome:
     metrics: Mapping[str, Any] = {}
     if isinstance(returned, Mapping) and "loss" in returned:
         metrics = {name: one for name, one in returned.items() if getattr(one, "ndim", 0) == 0
@@ -156,8 +166,8 @@ def _from_step(returned: Any, batch: Any) -> Outcome:
             raise TypeError("step must return the loss, or (loss, dict of metrics)")
         returned, metrics = returned
     loss = _as_loss(returned, "step")
-    examples = int(metrics["examples"]) if "examples" in metrics else _count(None,
-                                                                             examples_in(batch))
+    examples = (int(metrics["examples"]) if "examples" in metrics
+                else rows or _count(None, examples_in(batch)))
     others = {name: one for name, one in metrics.items() if name != "examples"}
     return Outcome(loss, examples, {**others, "loss": loss.item()})
 

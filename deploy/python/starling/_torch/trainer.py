@@ -8,7 +8,7 @@ from typing import Any, Mapping, Sized
 import torch
 
 from starling._torch import own_opacus, randomness
-from starling._torch.batches import moved
+from starling._torch.batches import counting, moved, with_rows
 from starling._torch.corrections import Corrections
 from starling._torch.means import Means
 from starling._torch.private import PrivateSteps
@@ -34,10 +34,12 @@ class Trainer:
         self._module, self._task, self._loader, self._epochs = module, task, loader, epochs
         self.optimizer, self._scheduler, self._interval = optimizer, scheduler, interval
         self._had_batches = False
+        self._rows: int | None = None  # of the present batch
         self._flip, self._steps = False, 0
         self._round: int | None = 0  # the last one that it has trained in; None: unknown
         self._private: PrivateSteps | None = None
         self.frozen_layers: list[torch.nn.Module] = []  # they stay in evaluation mode
+        self.modes: list[tuple[torch.nn.Module, bool]] = []  # that layers have in training
 
     def protect_rows(self) -> int:
         """Prepares for `config["private_steps"]`, and returns the number of rows."""
@@ -65,6 +67,8 @@ class Trainer:
         self._flip = bool(config.get("flip_labels"))
         self._corrections = Corrections(self._module, self.optimizer, config)
         self._module.train()
+        for layer, mode in self.modes:
+            layer.training = mode
         for layer in self.frozen_layers:
             layer.eval()
         self._catch_up(config)
@@ -161,7 +165,8 @@ class Trainer:
 
     def _train_epoch(self, key: tuple[Any, ...] | None) -> Means:
         means, device, is_empty = Means(), device_of(self._module), True
-        for index, batch in enumerate(randomness.one_pass(self._loader, key)):
+        batches = map(with_rows, randomness.one_pass(counting(self._loader), key))
+        for index, (batch, self._rows) in enumerate(batches):
             self._task.begin_batch(index, global_step=self._steps)
             self._steps += 1
             is_empty = False
@@ -173,6 +178,7 @@ class Trainer:
             raise ValueError("the loader had batches in its first pass and has none now: it must "
                              "begin anew each time that it is iterated")
         self._had_batches = not is_empty
+        means.set(self._task.figures_of_pass())
         return means
 
     def _train_batch(self, batch: Any) -> Outcome | None:
@@ -198,7 +204,7 @@ class Trainer:
 
     def _gradients(self, batch: Any) -> Outcome | None:
         self.optimizer.zero_grad(set_to_none=True)
-        outcome = self._task.run(batch, self._flip)
+        outcome = self._task.run(batch, self._flip, rows=self._rows)
         if outcome is None:
             return None
         loss: Any = outcome.loss

@@ -5,7 +5,9 @@
 #include "actors/core/compatibility/swarm_facts.hpp"
 #include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/swarm/prepare.hpp"
+#include "actors/workloads/script/script_plug_ins.hpp"
 #include "deploy/experiments/sweep/variations.hpp"
+#include "deploy/library/extension/start_model.hpp"
 #include "deploy/report/members/record_json.hpp"
 #include "deploy/server/api/stamps_driver.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
@@ -25,6 +27,35 @@ T configured(messages::result<T, config_error> read) {
   return *std::move(read);
 }
 
+/// A name is looked for in the code's folder first.
+std::string script_among_code(const submission& what) {
+  if (what.code.empty()) return fs::path(what.script).filename();
+  const auto inside = fs::path(what.code) / what.script;
+  const auto file = fs::is_regular_file(inside) ? inside : fs::path(what.script);
+  const std::string name = fs::relative(file, what.code);
+  require(fs::is_regular_file(file) && !name.starts_with(".."),
+          "--script: " + what.script + " is not a file in " + what.code);
+  return name;
+}
+
+fs::path start_model_in(const fs::path& given) {
+  auto file = given;
+  if (fs::is_directory(given))
+    file /= fs::exists(given / actors::federation::model_files.front())
+                ? actors::federation::model_files.front()
+                : actors::federation::model_files.back();
+  require(fs::is_regular_file(file), "--start-from: " + file.string() + ": no such file");
+  return file;
+}
+
+void require_native_model(const fs::path& file) {
+  const auto notes = notes_of_model(file);
+  require(!notes.contains("members") || notes.at("members") != "python",
+          file.string() +
+              ": only its own code can evaluate a model from Python\nhint: submit the swarm file "
+              "with --script, --start-from, --set script.train=false and --set rounds.max=1");
+}
+
 /// Sets the kind and the settings. Returns the file or folder that goes with the plan, if any.
 fs::path read_submission(const submission& what, run_plan& plan) {
   const fs::path file = what.file;
@@ -42,18 +73,17 @@ fs::path read_submission(const submission& what, run_plan& plan) {
     plan.kind = "statistics";
   } else {
     add_settings(plan, configured(parse_document_file(file, "a swarm file")), what.file);
-    attached = what.code;
+    attached = what.code.empty() ? what.script : what.code;
     if (!attached.empty()) plan.kind = "client";
   }
   require(what.code.empty() || (plan.kind == "client" && fs::is_directory(attached)),
           "--code names a folder, and goes with a swarm file");
+  require(what.script.empty() || plan.kind == "client", "--script goes with a swarm file");
+  require(what.start_from.empty() || !what.script.empty(),
+          "--start-from needs --script; other code loads its starting model from its own folder");
   require(attached.empty() || fs::exists(attached), attached.string() + ": no such file");
   for (const auto& set : what.sets) add_setting(plan, configured(parse_set(set)));
-  for (const auto& set : what.config) {
-    const auto value = configured(parse_set(set));
-    plan.config[value.key] =
-        json::accept(value.value) ? json::parse(value.value) : json(value.value);
-  }
+  for (const auto& set : what.config) add_config(plan, set);
   require(!plan.dataset.empty(),
           what.file + ": name the sites' data set, with data.name or --data");
   return attached;
@@ -83,6 +113,7 @@ void check_plan(const run_plan& plan) try {
   if (options.checkpoint.every > 0) options.checkpoint.key = "key";
   if (plan.kind == "training")
     actors::plan_swarm(options, {}, {.known = actors::run_context::stage::task, .site_data = true});
+  if (plan.has_script()) actors::plan_swarm(options, actors::plug_ins_of_scripts(), {});
 } catch (const invalid_swarm& error) {
   const std::string text = error.what();
   throw std::invalid_argument(text.starts_with(error.key()) ? text : error.key() + ": " + text);
@@ -138,11 +169,20 @@ json researcher::sign(const submission& what) {
   base.researcher = self_.name;
   const auto attached = read_submission(what, base);
   file_list local;
-  if (base.has_code()) {
+  const bool has_folder = base.has_code() && fs::is_directory(attached);
+  if (!what.script.empty()) base.settings["script.file"] = script_among_code(what);
+  if (base.kind == "evaluation") require_native_model(attached);
+  if (has_folder) {
     base.files = local = files_in(attached);
   } else if (!attached.empty()) {
-    base.files[base.kind == "statistics" ? "program.onnx" : "model.safetensors"] =
-        local[attached.filename()] = hashes_of(attached);
+    const std::string name = base.has_code()             ? attached.filename()
+                             : base.kind == "statistics" ? "program.onnx"
+                                                         : "model.safetensors";
+    base.files[name] = local[attached.filename()] = hashes_of(attached);
+  }
+  if (!what.start_from.empty()) {
+    const auto start = fs::absolute(start_model_in(what.start_from));
+    base.files[actors::federation::start_model_file] = local[start] = hashes_of(start);
   }
   std::vector<varied_key> varied;
   for (const auto& one : what.over) varied.push_back(configured(parse_over(one)));
@@ -158,7 +198,7 @@ json researcher::sign(const submission& what) {
     plans.push_back(signed_json("plan 1", plan, *self_.key));
     check_plan(run_plan::read(plans.back()));
   }
-  hub_.upload(base.has_code() ? attached : attached.parent_path(), local);
+  hub_.upload(has_folder ? attached : attached.parent_path(), local);
   return {{"plans", plans}};
 }
 

@@ -9,15 +9,18 @@ namespace starling::deploy::federation {
 struct submission {
   /// A swarm file, a program (.onnx), a model (.safetensors or its folder), or a Flower app.
   std::string file;
-  std::string code;         ///< With a swarm file: a folder with client.py or a Flower app.
-  names sets;               ///< KEY=VALUE.
-  names over;               ///< KEY=A,B,C: a run for each combination.
-  names config;             ///< KEY=NUMBER, for the code.
-  names sites;              ///< Empty: all that offer the data set.
-  std::size_t minimum = 0;  ///< 0: all of them.
-  std::string variables{};  ///< Instead of `file`: a dictionary, to check the sites' tables.
+  std::string code;          ///< With a swarm file: a folder with client.py or a Flower app.
+  names sets;                ///< KEY=VALUE.
+  names over;                ///< KEY=A,B,C: a run for each combination.
+  names config;              ///< KEY=VALUE, for the code.
+  names sites;               ///< Empty: all that offer the data set.
+  std::size_t minimum = 0;   ///< 0: all of them.
+  std::string variables{};   ///< Instead of `file`: a dictionary, to check the sites' tables.
+  std::string script{};      ///< With a swarm file: a script, in `code` or by itself.
+  std::string start_from{};  ///< For a script: a model, or its folder.
 
-  NLOHMANN_DEFINE_TYPE_INTRUSIVE(submission, file, code, sets, over, config, sites, minimum)
+  NLOHMANN_DEFINE_TYPE_INTRUSIVE(submission, file, code, sets, over, config, sites, minimum, script,
+                                 start_from)
 };
 
 /// A researcher's side of a federation, for one thread. A run is named by the start of its id.

@@ -199,6 +199,40 @@ void review_members(const run_plan& plan, const site_view& site, plan_review& re
   }
 }
 
+/// Code may take a text for a path or for more code, so texts are approved with it.
+std::string code_hash(const run_plan& plan) {
+  auto texts = json::object();
+  for (const auto& one : plan.config.items()) {
+    if (one.value().is_string()) texts[one.key()] = one.value();
+  }
+  const auto script = plan.settings.value("script.file", json());
+  return actors::sha256(
+      actors::as_text(plan.files) +
+      (texts.empty() && script.is_null() ? "" : actors::as_text(json::array({script, texts}))));
+}
+
+void review_code(const run_plan& plan, plan_review& review) {
+  review.needs.push_back(code_approval_of(plan));
+  review.disclosure +=
+      "It runs Python code that is NOT SANDBOXED: it can read and send whatever this user "
+      "can.\nRead it in runs/" +
+      plan.id + "/files. Approving also approves its hash, " + code_hash(plan) +
+      ", for this researcher and data set.\n";
+}
+
+std::string settings_text(const run_plan& plan) {
+  std::string text;
+  for (const auto* values : {&plan.settings, &plan.config}) {
+    for (const auto& one : values->items())
+      text += "  " +
+              messages::printable(one.key() + ": " +
+                                  (one.value().is_string() ? one.value().get<std::string>()
+                                                           : actors::as_text(one.value()))) +
+              '\n';
+  }
+  return text.empty() ? "" : "Its settings:\n" + text;
+}
+
 /// A check needs no approval. What it may say is up to its host: see `prepare_host`.
 plan_review review_check(const run_plan& plan, const site_view& site) {
   const auto& rules = site.file.policy;
@@ -280,31 +314,14 @@ plan_review review_plan(const run_plan& plan, const site_view& site,
     review.terms.subjects.push_back(column);
   }
   if (!rules.automatic) review.needs.push_back("run-" + plan.id);
-  if (plan.has_code()) {
-    const auto hash = actors::sha256(actors::as_text(plan.files));
-    review.needs.push_back(code_approval_of(plan));
-    text +=
-        "It runs Python code that is NOT SANDBOXED: it can read and send whatever this user "
-        "can.\nRead it in runs/" +
-        plan.id + "/files. Approving also approves its hash, " + hash +
-        ", for this researcher and data set.\n";
-  }
+  if (plan.has_code()) review_code(plan, review);
   review_members(plan, site, review);
-  if (!plan.settings.empty() || !plan.config.empty()) text += "Its settings:\n";
-  for (const auto* values : {&plan.settings, &plan.config}) {
-    for (const auto& one : values->items())
-      text += "  " +
-              messages::printable(one.key() + ": " +
-                                  (one.value().is_string() ? one.value().get<std::string>()
-                                                           : actors::as_text(one.value()))) +
-              '\n';
-  }
+  text += settings_text(plan);
   return review;
 }
 
 std::string code_approval_of(const run_plan& plan) {
-  return "code-" + actors::sha256(actors::as_text(plan.files)) + '.' + plan.researcher + '.' +
-         plan.dataset;
+  return "code-" + code_hash(plan) + '.' + plan.researcher + '.' + plan.dataset;
 }
 
 double program_noise(const std::string& bytes, const std::string& site) {

@@ -26,7 +26,9 @@ void require_submittable(const std::string& path, const std::string& place) {
   throw std::invalid_argument(shown +
                               ": a plan cannot set this key; the sites decide on paths, commands, "
                               "addresses and file formats" +
-                              (path == "data.path" ? " (name a data set with data.name)" : ""));
+                              (path == "data.path"     ? " (name a data set with data.name)"
+                               : path == "script.file" ? " (name a script with --script)"
+                                                       : ""));
 }
 
 void set_in_plan(run_plan& plan, const std::string& path, const node& value,
@@ -35,6 +37,10 @@ void set_in_plan(run_plan& plan, const std::string& path, const node& value,
     require(value.what == node::kind::scalar,
             place + path + ": " + describe(value) + " is not a name");
     (path == "data.name" ? plan.dataset : plan.label) = value.text;
+    return;
+  }
+  if (path == "script.config") {
+    for (const auto& one : value.children) add_config(plan, one.text);
     return;
   }
   require_submittable(path, place);
@@ -50,7 +56,9 @@ void add_section(run_plan& plan, const node& section, const std::string& prefix,
           place(section) + describe(section) + " stands where a map of keys is expected");
   for (const auto& child : section.children) {
     const auto path = prefix + child.key;
-    if (find_section(path) != nullptr) {
+    if (path == "script" && child.what == node::kind::scalar) {
+      require_submittable("script.file", place(child));
+    } else if (find_section(path) != nullptr) {
       add_section(plan, child, path + '.', file);
     } else {
       set_in_plan(plan, path, child, place(child));
@@ -71,6 +79,16 @@ json json_of(const node& value) {
 
 void add_settings(run_plan& plan, const node& document, const std::string& file) {
   add_section(plan, document, "", file);
+}
+
+void add_config(run_plan& plan, const std::string& setting) {
+  const auto equals = setting.find('=');
+  require(equals != std::string::npos && equals > 0,
+          "config: '" + messages::printable(setting) + "' is not KEY=VALUE");
+  const auto text = setting.substr(equals + 1);
+  const auto value = json::parse(text, nullptr, false);
+  const bool is_typed = value.is_number() || value.is_boolean() || value.is_string();
+  plan.config[setting.substr(0, equals)] = is_typed ? value : json(text);
 }
 
 void add_setting(run_plan& plan, const override_value& value) {
@@ -128,7 +146,11 @@ json swarm_settings(const run_plan& plan, const names& sites) {
 swarm_options options_of(const run_plan& plan) {
   for (const auto& setting : plan.settings.items()) {
     const auto& path = setting.key();
+    if (path == "script.file") continue;  // `run_plan::read` has checked it
     require_submittable(path, "");
+    require(plan.has_script() || !path.starts_with("script."), path + ": it needs --script");
+    require(plan.has_code() || path != "strategy.personal",
+            path + ": in a federation, only Python code can have personal layers");
     const bool applies = plan.kind == "check"      ? path == "data.variables"
                          : plan.kind == "training" ? !path.starts_with("program.")
                          : plan.kind == "client"

@@ -12,6 +12,8 @@ json json_of(const node& value);
 /// Puts a swarm file, or one override, into a plan.
 void add_settings(run_plan& plan, const node& document, const std::string& file);
 void add_setting(run_plan& plan, const override_value& value);
+/// KEY=VALUE for the code. A value is a number, a boolean or a text in JSON, or else a text.
+void add_config(run_plan& plan, const std::string& setting);
 
 /// The swarm file of these sites, by dotted keys. Each site adds its addresses and paths.
 json swarm_settings(const run_plan& plan, const names& sites);

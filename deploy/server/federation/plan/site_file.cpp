@@ -131,6 +131,7 @@ site_rules read_rules(const node& map, const std::filesystem::path& file) {
   in.read("cores", whole<std::size_t>(0, 1024), rules.cores);
   in.read("memory_mb", whole<std::size_t>(0, 100'000'000), rules.memory_mb);
   in.read("python", path(), rules.python);
+  in.read("ranks", whole<std::size_t>(1, 64), rules.ranks);
   in.reject_other_keys();
   return rules;
 }

@@ -36,6 +36,7 @@ struct site_rules {
   std::size_t cores = 0;
   std::size_t memory_mb = 0;
   std::filesystem::path python;
+  std::size_t ranks = 1;  ///< The processes of a script's node.
 };
 
 /// site.yaml; see docs/reference/site-file.md.

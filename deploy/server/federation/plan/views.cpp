@@ -73,6 +73,22 @@ table_rows results_table(const checked_results& results) {
   return figures_table("signed by", rows);
 }
 
+table_rows sums_table(const checked_results& results) {
+  table_rows table{names{"sum over the sites", "values"}};
+  for (const auto& [name, one] : results.sums) {
+    const auto columns = one.shape.back();
+    for (std::size_t i = 0; i < one.values.size(); ++i) {
+      if (i % columns == 0)
+        table.push_back(
+            {one.shape.size() == 1 ? name : name + '[' + std::to_string(i / columns) + ']', ""});
+      const double value = one.values[i];
+      table.back()[1] +=
+          (i % columns == 0 ? "" : ", ") + fixed(value, value == std::floor(value) ? 0 : 4);
+    }
+  }
+  return table;
+}
+
 std::string table_html(const std::string& title, const table_rows& rows) {
   std::string html = R"(<div class="scroll"><table class="audit text-cells">)";
   for (const auto& row : rows) {
@@ -135,6 +151,7 @@ std::string result_html(const run_plan& plan, const checked_results& results) {
   for (const auto& warning : results.warnings)
     html += "<p class=\"detail\">" + page_text(warning) + "</p>";
   html += "</header><div class=\"plots\">" + table_html("Results", results_table(results));
+  if (!results.sums.empty()) html += table_html("Arrays", sums_table(results));
   for (const auto& [site, result] : results.by_site)
     html += curves_html({{site, result.curve}}, "On its held-out rows.");
   return html + "</div></main></html>\n";

@@ -15,6 +15,7 @@ table_rows figures_table(
     const char* title,
     const std::vector<std::pair<std::string, std::map<std::string, double>>>& rows);
 table_rows results_table(const checked_results& results);
+table_rows sums_table(const checked_results& results);
 
 std::string table_html(const std::string& title, const table_rows& rows);
 std::string curves_html(const std::vector<std::pair<std::string, curve_points>>& curves,

@@ -42,6 +42,16 @@ void approve_program(const run_task& task, json& settings) {
                              plan_program(options_in(settings), {}).options, *task.self.key);
 }
 
+void place_script(const run_task& task, json& settings) {
+  names config;
+  for (const auto& one : task.plan.config.items())
+    config.push_back(one.key() + '=' + as_text(one.value()));
+  settings.update({{"script.file", "files/" + settings.at("script.file").get<std::string>()},
+                   {"script.python", task.rules.python.string()},
+                   {"script.ranks", task.rules.ranks},
+                   {"script.config", config}});
+}
+
 void write_swarm_file(const run_task& task) {
   const auto& plan = task.plan;
   auto settings = swarm_settings(plan, task.sites);
@@ -52,6 +62,7 @@ void write_swarm_file(const run_task& task) {
       host["columns"] = task.data.factors;
   }
   if (!plan.has_code()) settings.update(task.data.format);
+  if (plan.has_script()) place_script(task, settings);
   const auto options = options_in(settings);
   if (options.checkpoint.every > 0) settings["checkpoint.path"] = "checkpoint";
   if (options.checkpoint.every > 0 && options.privacy.protects_members()) {
@@ -110,7 +121,7 @@ names host_words(const run_task& task) {
   const std::string key = task.self.folder / "member.key";
   // Unless the plan asks for each checkpoint, the disk does not set the pace.
   const std::string pace = task.plan.settings.contains("checkpoint.every") ? "all" : "latest";
-  if (task.plan.has_code()) {
+  if (task.plan.has_code() && !task.plan.has_script()) {
     const json arguments{{"kind", task.plan.kind},
                          {"host", task.self.name},
                          {"key", key},
@@ -138,6 +149,8 @@ names host_words(const run_task& task) {
     words.insert(words.end(), {"--background-checkpoints=" + pace,
                                "--smallest-cell=" + std::to_string(task.rules.smallest_cell)});
   if (fs::exists(task.folder() / "checkpoint")) words.emplace_back("--resume=../checkpoint");
+  if (task.plan.has_script() && task.plan.files.contains(actors::federation::start_model_file))
+    words.push_back(std::string("--start-from=../files/") + actors::federation::start_model_file);
   if (task.rules.cores > 0) words.push_back("--threads=" + std::to_string(task.rules.cores));
   return words;
 }

@@ -140,6 +140,10 @@ json store_result(const member& self, const site_effects::store_result& released
   if (may_leave(release::model, terms)) {
     const auto model = read_file(folder / "report/model.safetensors");
     write_file(out / "model.safetensors", terms.kind == "training" ? release_model(model) : model);
+    for (const auto* name : std::span(actors::federation::model_files).subspan(1)) {
+      if (terms.kind == "client" && fs::exists(folder / "report" / name))
+        write_file(out / name, read_file(folder / "report" / name));
+    }
   } else if (is_first && may_leave(release::tables, terms)) {
     auto tables = programs::read_results(read_file(folder / "report/results.json"));
     // The first site knows only its own factors. Each site signs them with its result.

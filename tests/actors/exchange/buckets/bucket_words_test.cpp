@@ -30,6 +30,18 @@ TEST_CASE("an honest change is clipped to the range, and four such changes do no
   CHECK(mean == change_by({0.25F, -2, 0}).parameters);
 }
 
+TEST_CASE("a running statistic has a second word, and is not clipped") {
+  auto run = secure_plan(topology::star{}, 4, 1, {.range = 2});
+  run->running_statistics = {1, 2};
+  run->wide_statistics = true;
+  const auto update = change_by({100, -5937.25F, 0.5F});
+  auto words = actors::update_words(*run, {0}, update);
+  REQUIRE(words.size() == actors::word_count(*run, update.base));
+  for (auto& word : words) word = static_cast<std::int32_t>(std::int64_t{4} * word);
+  CHECK(actors::mean_model(*run, update.base, words, 4, {1}) ==
+        change_by({2, -5937.25F, 0.5F}).parameters);
+}
+
 TEST_CASE("an update of another shape than its base gives no words") {
   const auto run = secure_plan(topology::star{}, 4, 1);
   CHECK(actors::update_words(*run, {0}, {{1}, tensor(3), tensor(2)}).empty());

@@ -51,6 +51,19 @@ TEST_CASE("federation gate: the cell rule covers the curve, the figures and a cl
   CHECK(enough->curve.size() == 3);
 }
 
+TEST_CASE("federation gate: an array leaves only if it has no small value") {
+  fed::run_observer seen;
+  seen.see(
+      {.what = run_event::kind::ended,
+       .examples = 40,
+       .sums = {
+           {"large", {{3}, {35, 0, 5}}}, {"small", {{2}, {36, 4}}}, {"rows", {{2}, {0.3, 0.9}}}}});
+  const auto result = fed::release_result(seen, {}, terms_of("client"));
+  CHECK(result->sums == summed_arrays{{"large", {{3}, {35, 0, 5}}}});
+  CHECK(result->warnings.at(0).cause == "array_withheld");
+  CHECK(fed::release_result(seen, {}, terms_of("client", true))->sums.empty());
+}
+
 TEST_CASE("federation gate: a model leaves only if enough sites have contributed") {
   const auto with = [](int rounds) {
     const fed::json sites{{{"rounds", 9}, {"state", "finished"}},

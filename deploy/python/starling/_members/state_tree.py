@@ -6,7 +6,6 @@ import json
 from typing import Any, Mapping
 
 import numpy as np
-import torch
 
 from starling._members import tensor_format
 from starling._members.tensors import Tensor, to_tensor, to_torch
@@ -40,9 +39,9 @@ def _to_json(value: Any, tensors: dict[str, Tensor], path: str) -> Any:
     if isinstance(value, (list, tuple)):
         return ["list" if isinstance(value, list) else "tuple",
                 [_to_json(one, tensors, path) for one in value]]
-    if isinstance(value, (torch.Tensor, np.ndarray)):
-        sparse = getattr(value, "is_sparse", False)
-        tensor = to_tensor(torch.as_tensor(value).to_dense() if sparse else value)
+    if isinstance(value, np.ndarray) or hasattr(value, "to_dense"):
+        is_sparse = getattr(value, "is_sparse", False)
+        tensor = to_tensor(getattr(value, "to_dense")() if is_sparse else value)
         if tensor.dtype in tensor_format.CODES:
             name = str(len(tensors))
             tensors[name] = tensor

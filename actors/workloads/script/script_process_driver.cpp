@@ -1,0 +1,194 @@
+#include "actors/workloads/script/script_process_driver.hpp"
+
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <cstddef>
+#include <cstdlib>
+#include <cstring>
+#include <iostream>
+#include <utility>
+
+#include <sys/socket.h>
+#include <sys/un.h>
+
+#include "actors/core/reports/run_event.hpp"
+
+namespace starling::actors {
+
+namespace {
+
+/// Binds it to a fresh abstract address, which leaves no file behind, and returns that.
+std::string listen_for_script(const descriptor& listener) {
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  auto* const generic = reinterpret_cast<sockaddr*>(&address);
+  socklen_t size = sizeof address;
+  if (::bind(listener.number(), generic, sizeof address.sun_family) != 0 ||
+      ::listen(listener.number(), 8) != 0 || ::getsockname(listener.number(), generic, &size) != 0)
+    throw std::runtime_error(std::string("no socket for a script: ") + std::strerror(errno));
+  return {address.sun_path + 1, size - offsetof(sockaddr_un, sun_path) - 1};
+}
+
+std::string interpreter_of(const script_options& how) {
+  const char* installed = std::getenv("STARLING_INTERPRETER");
+  return !how.python.empty() ? how.python : installed != nullptr ? installed : "python3";
+}
+
+}  // namespace
+
+void script_group::fail(const script_failure& why) {
+  const std::scoped_lock lock(mutex_);
+  if (!failure_) failure_ = why;
+  cancelled_ = true;
+}
+
+bool script_group::is_cancelled() const {
+  const auto* flag = interrupt.load();
+  return cancelled_ || (flag != nullptr && *flag);
+}
+
+std::optional<script_failure> script_group::failure() const {
+  const std::scoped_lock lock(mutex_);
+  return failure_;
+}
+
+script_process::script_process(const script_options& how, nlohmann::json place, std::size_t threads,
+                               std::shared_ptr<script_group> group)
+    : name_(how.file.filename().string() + " of node " + place.at("number").dump()),
+      python_(interpreter_of(how)),
+      group_(std::move(group)),
+      listener_(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)) {
+  constexpr std::size_t line_max = 16 << 20;  // a layout names every tensor
+  place["socket"] = listen_for_script(listener_);
+  std::vector<std::string> words{
+      "env",
+      "_STARLING_NODE=" + place.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace),
+      "OMP_NUM_THREADS=" + std::to_string(threads), "PYTHONUNBUFFERED=1", python_};
+  if (how.ranks > 1) {
+    words.insert(words.end(),
+                 {"-m", "torch.distributed.run", "--standalone", "--local-addr=127.0.0.1",
+                  "--nproc-per-node=" + std::to_string(how.ranks)});
+  }
+  words.insert(words.end(), {"-m", "starling._script"});
+  link_.emplace(words, process_link::options{name_, how.answer_within, line_max,
+                                             [all = group_] { return all->is_cancelled(); }});
+}
+
+script_process::~script_process() {
+  // Ranks have process groups of their own, which each ends when its stdin does.
+  link_->program().end_input();
+  link_->program().kill_group();
+  if (first_rank_ > 0) ::kill(-first_rank_, SIGKILL);
+  link_->read_log(std::chrono::seconds(2));  // it ends with the last process
+}
+
+script_process::answer script_process::ask(const nlohmann::json& question,
+                                           std::span<const std::byte> payload,
+                                           optimizers::private_steps* steps) {
+  const std::scoped_lock lock(mutex_);
+  if (failure_) throw script_failure(*failure_);
+  if (group_->is_cancelled()) throw no_answer(no_answer::reason::cancelled, "the run has ended");
+  try {
+    if (first_rank_ == 0) first_rank_ = link_->accept(listener_);
+    listener_.close();
+    link_->send(question, payload);
+    return await_answer(steps);
+  } catch (const no_answer& silence) {
+    if (silence.why == no_answer::reason::cancelled) throw;
+    fail(explain(silence));
+  } catch (const script_failure& why) {
+    fail(why);
+  } catch (const std::exception& error) {
+    fail({{run_cause::code_failed}, error.what()});
+  }
+}
+
+script_process::answer script_process::await_answer(optimizers::private_steps* steps) {
+  for (;;) {
+    answer got{link_->receive(), {}, {}};
+    const auto& said = got.said;
+    got.parameters = link_->parameters_after(said);
+    if (said.contains("bytes")) got.bytes = link_->bytes_after(said);
+    const auto what = said.value("do", "");
+    if (what.empty()) return got;
+    if (what == "fail") {
+      std::cerr << link_->read_log({}) << std::flush;
+      throw script_failure({run_cause_named(said.value("cause", ""))},
+                           name_ + ' ' + said.value("text", ""));
+    }
+    if (what == "warn") {
+      group_->on_warning(said.value("text", ""));
+    } else if (steps != nullptr && (what == "sample" || what == "add_noise")) {
+      serve_private_step(got, *steps);
+    } else if (what != "wait") {
+      link_->refuse("an answer");
+    }
+  }
+}
+
+void script_process::serve_private_step(const answer& request, optimizers::private_steps& steps) {
+  if (request.said.at("do") == "add_noise") {
+    auto sum = request.parameters;
+    if (sum.empty() || sum.size() > steps.dimension()) link_->refuse("a sum of clipped gradients");
+    steps.finish(sum.mutate());
+    return link_->send({{"parameters", sum.size()}}, sum.bytes());
+  }
+  std::vector<std::uint32_t> positions;
+  if (!steps.begin(request.said.at("rows").get<std::uint32_t>(), positions))
+    return link_->send(nlohmann::json::object());
+  std::array<std::uint64_t, 1> seed{};
+  steps.draw_seeds(seed);
+  link_->send({{"positions", positions}, {"seed", seed[0]}});
+}
+
+script_failure script_process::explain(const no_answer& silence) {
+  using namespace std::chrono_literals;
+  std::cerr << link_->read_log(0ms) << std::flush;
+  if (silence.why == no_answer::reason::timed_out) {
+    if (first_rank_ > 0) ::kill(first_rank_, SIGRTMAX);  // it prints its stack
+    return {{run_cause::code_failed},
+            name_ +
+                " has neither answered nor taken an optimizer step within "
+                "script.answer_within:\n" +
+                link_->read_log(500ms)};
+  }
+  if (first_rank_ == 0) {
+    return {{run_cause::missing_module},
+            name_ + " could not be started with " + python_ +
+                "; the reason is printed above\nhint: install the package starling for it, or name "
+                "another interpreter in script.python"};
+  }
+  for (int tries = 0; tries < 40 && !link_->program().ended(); ++tries)
+    std::cerr << link_->read_log(50ms) << std::flush;
+  const auto status = link_->program().ended();
+  const bool was_killed = status == 128 + SIGKILL;
+  return {{run_cause::code_failed},
+          name_ + " has ended before the run" +
+              (was_killed ? ": it was killed, perhaps for lack of memory"
+               : status   ? ", with exit status " + std::to_string(*status)
+                          : "")};
+}
+
+void script_process::await_exit() {
+  using namespace std::chrono_literals;
+  const std::scoped_lock lock(mutex_);
+  const auto end = std::chrono::steady_clock::now() + 1min;
+  while (!failure_ && !group_->is_cancelled() && std::chrono::steady_clock::now() < end &&
+         !link_->program().ended())
+    std::cerr << link_->read_log(20ms) << std::flush;
+  std::cerr << link_->read_log(0ms) << std::flush;
+}
+
+void script_process::refuse(const std::string& expected) {
+  const std::scoped_lock lock(mutex_);
+  fail({{run_cause::code_failed}, name_ + " has answered something else than " + expected});
+}
+
+void script_process::fail(const script_failure& why) {
+  failure_ = why;
+  group_->fail(why);
+  throw script_failure(why);
+}
+
+}  // namespace starling::actors

@@ -1,0 +1,76 @@
+#pragma once
+
+#include <atomic>
+#include <mutex>
+#include <optional>
+
+#include "actors/core/plan/swarm_options.hpp"
+#include "actors/workloads/process/process_link_driver.hpp"
+#include "messages/types/attributed_error.hpp"
+#include "optimizers/privacy/training/private_steps.hpp"
+
+namespace starling::actors {
+
+using script_failure = attributed_error<std::runtime_error>;
+
+/// What the scripts of one run share.
+class script_group {
+ public:
+  std::function<void(const std::string&)> on_warning;
+  std::atomic<const std::atomic<bool>*> interrupt = nullptr;  ///< Null: nothing interrupts.
+
+  /// Only the first counts. The calls of all scripts then give up.
+  void fail(const script_failure& why);
+  void cancel() { cancelled_ = true; }
+  [[nodiscard]] bool is_cancelled() const;
+  [[nodiscard]] std::optional<script_failure> failure() const;
+
+ private:
+  std::atomic<bool> cancelled_ = false;
+  mutable std::mutex mutex_;
+  std::optional<script_failure> failure_;
+};
+
+/// One node's script, from its start to its end; see docs/protocols/scripts.md. No process of it
+/// outlives this.
+///
+/// Calls throw `script_failure` with the script's traceback, and again in each later call; or
+/// `no_answer` where the group is cancelled. Thread safety: calls take turns.
+class script_process {
+ public:
+  struct answer {
+    nlohmann::json said;
+    messages::tensor parameters;
+    std::string bytes;
+  };
+
+  /// Starts it and returns at once. `place` is what the script knows of its node and its run.
+  script_process(const script_options& how, nlohmann::json place, std::size_t threads,
+                 std::shared_ptr<script_group> group);
+  ~script_process();
+
+  /// `steps` serves the private steps that the script takes before it answers.
+  answer ask(const nlohmann::json& question, std::span<const std::byte> payload = {},
+             optimizers::private_steps* steps = nullptr);
+  /// After the answer to "end": lets the interpreter exit by itself.
+  void await_exit();
+  /// Ends the run, as the script's own failure does.
+  [[noreturn]] void refuse(const std::string& expected);
+
+ private:
+  answer await_answer(optimizers::private_steps* steps);
+  void serve_private_step(const answer& request, optimizers::private_steps& steps);
+  script_failure explain(const no_answer& silence);
+  [[noreturn]] void fail(const script_failure& why);
+
+  std::string name_;
+  std::string python_;
+  std::shared_ptr<script_group> group_;
+  descriptor listener_;
+  std::optional<process_link> link_;
+  pid_t first_rank_ = 0;  ///< 0: it has not connected.
+  std::mutex mutex_;
+  std::optional<script_failure> failure_;
+};
+
+}  // namespace starling::actors

@@ -1,0 +1,127 @@
+#include "deploy/cli/flags/script_flags.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+#include <nlohmann/json.hpp>
+
+#include "deploy/config/document.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+using override_list = std::vector<override_value>;
+
+/// Null where the section does not have this dotted key.
+const node* find_written(const node& section, std::string_view path) {
+  for (const auto& child : section.children) {
+    if (child.key == path) return &child;
+    if (!path.starts_with(child.key + '.')) continue;
+    if (const auto* found = find_written(child, path.substr(child.key.size() + 1))) return found;
+  }
+  return nullptr;
+}
+
+std::string list_text(const std::vector<std::string>& words) {
+  return nlohmann::json(words).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+/// In the order of their names, which is the order of a federation's sites.
+std::vector<std::string> sites_in(const std::filesystem::path& folder) {
+  std::vector<std::string> places;
+  std::error_code unreadable;
+  for (const auto& entry : std::filesystem::directory_iterator(folder, unreadable)) {
+    if (!entry.path().filename().string().starts_with('.'))
+      places.push_back(absolute(entry.path()));
+  }
+  std::ranges::sort(places);
+  return places;
+}
+
+/// Adds the data, and the defaults that a federation has. Returns what is wrong, or nothing.
+std::string add_rehearsal(const std::string& given, const node& document, override_list& all) {
+  const auto value_of = [&](std::string_view path) -> std::optional<std::string> {
+    for (auto one = all.rbegin(); one != all.rend(); ++one) {
+      if (one->key == path) return one->value;
+    }
+    const auto* found = find_written(document, path);
+    return found != nullptr ? std::optional(found->text) : std::nullopt;
+  };
+  const auto add_default = [&](const char* path, const std::string& value) {
+    if (!value_of(path)) all.insert(all.begin(), {path, value, "--data"});
+  };
+  const auto equals = given.find('=');
+  if (equals == std::string::npos) return "'" + given + "' is not NAME=FOLDER";
+  const auto name = given.substr(0, equals), folder = given.substr(equals + 1);
+  if (const auto named = value_of("data.name"); named && named != name)
+    return "the swarm file names the data set '" + *named + "', not '" + name + "'";
+  const auto sites = sites_in(folder);
+  if (sites.empty())
+    return "'" + folder + "' is not a folder with a file or a folder for each site";
+  add_default("swarm.nodes", std::to_string(sites.size()));
+  add_default("topology.kind", "star");
+  if (value_of("script.file") || !value_of("script").value_or("").empty()) {
+    all.push_back({"script.data", list_text(sites), "--data"});
+  } else {
+    add_default("data.kind", "csv");
+    all.push_back({"data.path", folder, "--data"});
+  }
+  return {};
+}
+
+}  // namespace
+
+void add_script_flags(CLI::App& command, script_flags& into) {
+  command
+      .add_option("--script", into.file,
+                  "Train with this Python script, which calls `starling.attach`. It runs once for "
+                  "each node")
+      ->type_name("FILE");
+  command.add_option("--config", into.config, "A number, boolean or text for the script")
+      ->type_name("KEY=VALUE")
+      ->allow_extra_args(false);
+  command.add_option("--ranks", into.ranks, "Run each node's script as N processes of `torchrun`")
+      ->type_name("N");
+}
+
+void add_rehearsal_flag(CLI::App& command, script_flags& into) {
+  command
+      .add_option(
+          "--data", into.rehearsal,
+          "Rehearse a federation: the data set NAME is in FOLDER, with a file or folder for "
+          "each site. The defaults are then a star with one node for each")
+      ->type_name("NAME=FOLDER");
+}
+
+messages::result<override_list, config_error> with_script_flags(const script_flags& flags,
+                                                                const std::string& swarm_file,
+                                                                override_list overrides) {
+  if (!flags.file.empty()) overrides.push_back({"script.file", flags.file, "--script"});
+  if (!flags.ranks.empty()) overrides.push_back({"script.ranks", flags.ranks, "--ranks"});
+  if (flags.config.empty() && flags.rehearsal.empty()) return overrides;
+  const auto wrong = [](const char* flag, std::string why) {
+    config_error error;
+    error.key = flag;
+    error.message = std::move(why);
+    return messages::failure{std::move(error)};
+  };
+  if (swarm_file == standard_input)
+    return wrong("FILE", "--config and --data need a swarm file, not standard input");
+  const auto document = parse_document_file(swarm_file, "a swarm file");
+  if (!document) return messages::failure{document.error()};
+  if (!flags.config.empty()) {
+    std::vector<std::string> config;
+    if (const auto* written = find_written(*document, "script.config")) {
+      for (const auto& one : written->children) config.push_back(one.text);
+    }
+    config.insert(config.end(), flags.config.begin(), flags.config.end());
+    overrides.push_back({"script.config", list_text(config), "--config"});
+  }
+  if (flags.rehearsal.empty()) return overrides;
+  auto why = add_rehearsal(flags.rehearsal, *document, overrides);
+  if (!why.empty()) return wrong("--data", std::move(why));
+  return overrides;
+}
+
+}  // namespace starling::deploy

@@ -1,0 +1,250 @@
+// A run whose nodes are scripts: their start, the model's files, and their end.
+
+#include <algorithm>
+#include <cstdlib>
+
+#include "actors/core/compatibility/swarm_facts.hpp"
+#include "actors/core/swarm/prepare.hpp"
+#include "actors/workloads/process/process_answers.hpp"
+#include "actors/workloads/script/script_member_driver.hpp"
+#include "actors/workloads/script/script_plug_ins.hpp"
+#include "deploy/library/service/registry.hpp"
+#include "deploy/library/start_exchange_driver.hpp"
+#include "deploy/modules/scripts/script_places.hpp"
+#include "deploy/report/privacy/privacy_report.hpp"
+#include "optimizers/core/machine/cores_driver.hpp"
+
+namespace starling::deploy {
+
+namespace {
+
+using actors::script_process;
+
+/// The cores are divided among the processes that work at once, and never exceed OMP_NUM_THREADS.
+std::size_t threads_of_script(std::size_t processes) {
+  const char* given = std::getenv("OMP_NUM_THREADS");
+  const std::size_t most = given != nullptr ? std::strtoul(given, nullptr, 10) : 0;
+  const auto share = std::max<std::size_t>(1, optimizers::usable_cores() / processes);
+  return most > 0 ? std::min(most, share) : share;
+}
+
+class scripts_service final : public run_service {
+ public:
+  scripts_service(const swarm_options& options, run_wishes& wishes, actors::plug_ins& own)
+      : how_(options.script), wishes_(wishes), places_(script_places(options, wishes)) {
+    if (own.strategies || own.learner)
+      throw invalid_swarm("script.file",
+                          "the script does the training, so the run takes no clients");
+    if (std::error_code missing; !is_regular_file(how_.file, missing))
+      throw invalid_swarm("script.file", how_.file.string() + ": no such file");
+    own = actors::plug_ins_of_scripts(std::move(own));
+    own.strategies = [this](messages::node_id node) { return member_of(script_of(node)); };
+    actors::plan_swarm(options, own, {});  // before any script has loaded its data
+    group_ = new_group();
+    for (const auto& place : places_) scripts_.push_back({launch(place, group_)});
+    if (wishes.host) wishes.host->data.clear();  // it is the scripts' to read
+    agree_on_start(options);
+    for (auto& script : scripts_) start(script, own);
+    own.lone_clients = [this](messages::node_id node) { return lone_member(node); };
+    if (wishes.start_from) own.start_notes = modules().notes_of_model(*wishes.start_from);
+    wishes.start_from.reset();
+    wishes.report_files = [this,
+                           others = std::move(wishes.report_files)](const run_result& result) {
+      auto files = others ? others(result) : file_contents();
+      files.merge(model_files(result));
+      return files;
+    };
+  }
+
+  void start(actors::run_settings& settings) override { group_->interrupt = settings.interrupt; }
+
+  void finish(run_result& result) override {
+    if (const auto failure = group_->failure()) {
+      result.stopped_by = stop_reason::node_failed;
+      result.detail = failure->what();
+      result.failure = failure->origin;
+    }
+    if (!result.succeeded()) group_->cancel();
+  }
+
+  /// One after the other, because they may all write the same file.
+  void after_run(const run_result& result) override {
+    for (std::size_t i = 0; i < scripts_.size() && !group_->is_cancelled(); ++i) {
+      const auto own = std::ranges::find(
+          result.personal, places_[i].at("number").get<std::uint32_t>(), &personal_result::node);
+      const auto& model = own != result.personal.end() ? own->model
+                          : result.swarm_model         ? result.swarm_model->parameters
+                                                       : result.model;
+      try {
+        scripts_[i].process->ask({{"do", "end"}, {"parameters", model.size()}}, model.bytes());
+      } catch (const std::runtime_error& error) {
+        wishes_.tell(run_news::kind::warning,
+                     std::string("the training is complete, but after it ") + error.what(),
+                     {run_cause::code_failed});
+      }
+    }
+    for (const auto& script : scripts_) script.process->await_exit();
+    scripts_.clear();
+  }
+
+ private:
+  using file_contents = std::map<std::string, std::string>;
+
+  std::shared_ptr<actors::script_group> new_group() {
+    auto group = std::make_shared<actors::script_group>();
+    group->interrupt = wishes_.interrupt;
+    group->on_warning = [this](const std::string& text) {
+      constexpr std::size_t warnings_max = 64;
+      const std::scoped_lock lock(mutex_);
+      if (warnings_.size() == warnings_max || std::ranges::count(warnings_, text) > 0) return;
+      warnings_.push_back(text);
+      wishes_.tell(run_news::kind::warning, text, {run_cause::code_warning});
+    };
+    return group;
+  }
+
+  /// Without a node, only the package runs, to lay out the model and to write its files.
+  std::shared_ptr<script_process> launch(const nlohmann::json& place,
+                                         std::shared_ptr<actors::script_group> group) const {
+    auto how = how_;
+    if (place.at("has_node") != true) how.ranks = 1;
+    return std::make_shared<script_process>(
+        how, place, threads_of_script(places_.size() * how.ranks), std::move(group));
+  }
+
+  void agree_on_start(const swarm_options& options) {
+    const auto own_start = [this] {
+      return std::make_shared<const std::string>(scripts_[0].process->ask({{"do", "begin"}}).bytes);
+    };
+    auto own = own_start();
+    start_ = {own, std::as_bytes(std::span(*own))};
+    if (!wishes_.host) return;
+    static const std::atomic<bool> never{false};
+    auto agreed =
+        exchange_start(options, *wishes_.host, start_,
+                       wishes_.interrupt != nullptr ? *wishes_.interrupt : never, wishes_.on_news);
+    wishes_.host->absent = std::move(agreed.absent);
+    is_late_ = !agreed.parameters;
+    if (agreed.parameters && agreed.parameters->size() > 0) start_ = *std::move(agreed.parameters);
+    if (start_.size() > 0) return;
+    // Nobody has told this host without nodes what the model is, so it asks the script after all.
+    auto place = places_[0];
+    place["has_node"] = true;
+    own = std::make_shared<const std::string>(launch(place, group_)->ask({{"do", "begin"}}).bytes);
+    start_ = {own, std::as_bytes(std::span(*own))};
+  }
+
+  script_process::answer ask_to_start(script_process& process) const {
+    return process.ask({{"do", "start"}, {"bytes", start_.size()}, {"late", is_late_}},
+                       start_.bytes);
+  }
+
+  void start(actors::started_script& script, actors::plug_ins& own) {
+    const auto got = ask_to_start(*script.process);
+    script.rows = got.said.value("rows", std::uint64_t{0});
+    script.evaluates = got.said.value("evaluates", false);
+    script.trains = how_.train;
+    if (!initial_.empty()) return;
+    own.initial = initial_ = got.parameters;
+    own.layout =
+        actors::layout_in_answer(got.said.value("layout", nlohmann::json()), initial_.size());
+    if (own.layout.empty()) script.process->refuse("its parameters and their layout");
+    std::ranges::copy_if(own.layout, std::back_inserter(own.running_statistics),
+                         [](const auto& block) { return block.observed; });
+  }
+
+  [[nodiscard]] std::size_t position_of(messages::node_id node) const {
+    const auto position = node.value - places_[0].at("number").get<std::size_t>();
+    if (position >= scripts_.size())
+      throw invalid_swarm("script.file", "a running swarm of scripts cannot get more nodes");
+    return position;
+  }
+  const actors::started_script& script_of(messages::node_id node) const {
+    return scripts_[position_of(node)];
+  }
+  [[nodiscard]] std::unique_ptr<optimizers::strategy> member_of(
+      actors::started_script script) const {
+    return std::make_unique<actors::script_member>(std::move(script), initial_);
+  }
+
+  /// For `evaluation.alone`. It never gets past its loop, and its failure does not end the run.
+  std::unique_ptr<optimizers::strategy> lone_member(messages::node_id node) {
+    auto script = script_of(node);
+    auto place = places_[position_of(node)];
+    place["mu"] = 0;
+    script.process = launch(place, new_group());
+    ask_to_start(*script.process);
+    return member_of(std::move(script));
+  }
+
+  static void add_files(script_process& process, const std::string& name,
+                        const messages::tensor& model, nlohmann::json metadata,
+                        file_contents& into) {
+    const auto got = process.ask({{"do", "write"},
+                                  {"name", name},
+                                  {"metadata", std::move(metadata)},
+                                  {"parameters", model.size()}},
+                                 model.bytes());
+    std::size_t offset = 0;
+    for (const auto& file : got.said.at("files")) {
+      const auto path = file.at("name").get<std::filesystem::path>();
+      if (path != path.filename()) process.refuse("the names of files");
+      offset += (into[path] = got.bytes.substr(offset, file.at("size").get<std::size_t>())).size();
+    }
+  }
+
+  file_contents model_files(const run_result& result) {
+    file_contents files;
+    if (result.model.empty()) return files;
+    nlohmann::json metadata{{"name", result.name}, {"model_hash", result.model_hash}};
+    if (result.privacy) metadata.update(privacy_notes(*result.privacy));
+    try {
+      if (group_->is_cancelled()) {  // the scripts may be dead, or in the middle of a round
+        auto place = places_[0];
+        place.update({{"has_node", false}, {"start_from", nullptr}});
+        const auto group = new_group();
+        group->interrupt = nullptr;
+        const auto writer = launch(place, group);
+        ask_to_start(*writer);
+        add_files(*writer, "model", result.model, metadata, files);
+        return files;
+      }
+      add_files(*scripts_[0].process, "model", result.model, metadata, files);
+      for (const auto& own : result.personal)
+        add_files(*script_of({own.node}).process, "personal-" + std::to_string(own.node), own.model,
+                  metadata, files);
+      if (const auto& agreed = result.swarm_model) {
+        metadata["model_hash"] = agreed->hash;
+        add_files(*scripts_[0].process, "swarm_model", agreed->parameters, metadata, files);
+      }
+    } catch (const std::runtime_error& error) {
+      wishes_.tell(
+          run_news::kind::warning,
+          std::string("the model's file has no shapes or frozen weights, because ") + error.what(),
+          {run_cause::write_failed});
+    }
+    return files;
+  }
+
+  script_options how_;
+  run_wishes& wishes_;
+  std::vector<nlohmann::json> places_;
+  std::mutex mutex_;
+  std::vector<std::string> warnings_;  // guarded by mutex_
+  std::shared_ptr<actors::script_group> group_;
+  std::vector<actors::started_script> scripts_;  ///< As `places_`.
+  actors::payload start_;  ///< The first node's model, in the package's format.
+  bool is_late_ = false;   ///< The other hosts are running already.
+  messages::tensor initial_;
+};
+
+}  // namespace
+
+void register_scripts(registry& into) {
+  into.start_scripts = [](const swarm_options& options, run_wishes& wishes,
+                          actors::plug_ins& own) -> std::unique_ptr<run_service> {
+    return std::make_unique<scripts_service>(options, wishes, own);
+  };
+}
+
+}  // namespace starling::deploy

@@ -1,0 +1,85 @@
+"""Runs a node's script as `python` would, and tells the host how it has ended."""
+from __future__ import annotations
+
+import faulthandler
+import os
+import runpy
+import signal
+import sys
+import threading
+import traceback
+from typing import Any, Mapping
+
+from starling import _events
+from starling._script import link
+from starling._script.clients import ArrayClient
+from starling._script.session import Session
+
+
+def _end_with_host() -> None:
+    """The host holds the other end of stdin, so this works even if it is killed."""
+    from_host = os.dup(0)
+    os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+
+    def watch() -> None:
+        os.read(from_host, 1)
+        os.killpg(0, signal.SIGKILL)
+
+    threading.Thread(target=watch, daemon=True, name="starling").start()
+
+
+def _traceback(error: BaseException, script: str) -> str:
+    """From the script's own first frame on."""
+    frames = error.__traceback__
+    while frames and frames.tb_frame.f_code.co_filename != script:
+        frames = frames.tb_next
+    return "".join(traceback.format_exception(type(error), error, frames)).rstrip()[-30_000:]
+
+
+def _run(place: Mapping[str, Any]) -> tuple[str, str] | None:
+    """Returns the cause and the text of a failure."""
+    script = place["script"]
+    sys.argv, sys.path[0] = [script], os.path.dirname(os.path.realpath(script))
+    try:
+        if place["has_node"]:
+            runpy.run_path(script, run_name="__main__")
+        else:
+            Session(ArrayClient([], (), None)).next_round()
+    except SystemExit as error:
+        if error.code or not Session.has_ended:
+            when = "with an error" if Session.has_ended else "before the run's end"
+            return "code_failed", f"has exited {when}:\n{_traceback(error, script)}"
+    except BaseException as error:
+        return _events.cause_of(error), f"has raised an exception:\n{_traceback(error, script)}"
+    if Session.has_ended:
+        return None
+    if Session.last_round:
+        return "code_failed", (f"has left its loop in round {Session.last_round}, before the run's "
+                               "end\nhint: only the swarm can stop early, with rounds.patience")
+    return "code_failed", ("has ended without a round\nhint: call starling.attach, and then loop "
+                           "over node.rounds(), or call the trainer's fit or train")
+
+
+def main() -> None:
+    place = link.place()
+    if place is None:
+        sys.exit("starling: this module is started by `starling run --script`")
+    _end_with_host()
+    faulthandler.enable()
+    faulthandler.register(signal.SIGRTMAX, all_threads=False)
+    rank = int(os.environ.get("LOCAL_RANK", 0))
+    if rank == 0:
+        link.connect(place["socket"])
+    failure = _run(place)
+    sys.stdout.flush()
+    if failure is None:
+        return link.send({})
+    if rank == 0:
+        link.send({"do": "fail", "cause": failure[0], "text": failure[1]})
+    else:
+        print(f"rank {rank} of node {place['number']} {failure[1]}", file=sys.stderr, flush=True)
+    os._exit(1)
+
+
+if __name__ == "__main__":
+    main()

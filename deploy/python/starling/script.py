@@ -1,0 +1,201 @@
+"""Joins a training script to a swarm. The script keeps its loop, or its trainer.
+
+>>> node = starling.attach(model, optimizer)                     # doctest: +SKIP
+>>> for round in node.rounds():                                  # doctest: +SKIP
+...     loss = train_one_epoch(model, optimizer, data)
+...     round.submit(examples=len(data.dataset), loss=loss)
+
+`starling run swarm.yaml --script train.py` starts it once for each node.
+"""
+from __future__ import annotations
+
+import importlib
+import os
+import sys
+import warnings
+from typing import Any, Callable, Iterator, Mapping
+
+from starling._members.keywords import whole_number
+from starling._members.returns import triple
+from starling._script import link
+from starling._script.clients import ArrayClient, Evaluate, ScriptClient
+from starling._script.session import Session
+
+__all__ = ["Node", "Place", "Round", "attach", "this_node"]
+
+
+class Place:
+    """What a script knows of its node.
+
+    Attributes:
+        data_path: The node's file or folder, from `--data` or from its site; None without one.
+            A script that runs alone finds the variable STARLING_DATA here.
+        index: Which of the nodes with this `data_path` it is, from 0.
+        count: How many nodes have this `data_path`. A site's only node has all of its data, so
+            `index` is 0 and `count` is 1 there.
+        number: The node's number in the swarm, from 0.
+        nodes: The number of nodes in the swarm.
+        seed: `swarm.seed`.
+        config: The numbers, booleans and texts of `--config`.
+        alone: Whether it was started by plain `python`, without a swarm.
+    """
+
+    def __init__(self) -> None:
+        given = link.place() or {}
+        self.alone: bool = not given
+        self.data_path: str | None = given.get("data_path", os.environ.get("STARLING_DATA"))
+        self.index: int = given.get("index", 0)
+        self.count: int = given.get("count", 1)
+        self.number: int = given.get("number", 0)
+        self.nodes: int = given.get("nodes", 1)
+        self.seed: int = given.get("seed", 0)
+        self.config: dict[str, Any] = given.get("config", {})
+
+
+class Round:
+    """One round of training.
+
+    Attributes:
+        number: From 1. A resumed run begins later, and a node that is not drawn skips rounds.
+    """
+
+    def __init__(self, number: int, send: Callable[[int, Mapping[str, Any]], None]) -> None:
+        self.number, self._send, self._is_open = number, send, True
+
+    def submit(self, examples: int, **metrics: Any) -> None:
+        """Sends the model as it is now. Call it once in each round.
+
+        Args:
+            examples: The number of the node's training examples, over all of its ranks. It
+                weights the update.
+            **metrics: Figures of the training, such as `loss`. They get the prefix "train_".
+
+        Raises:
+            RuntimeError: The round has been submitted already.
+        """
+        if not self._is_open:
+            raise RuntimeError(f"round {self.number} has been submitted already: call submit once, "
+                               "after the round's last batch")
+        _, count, _ = triple((None, examples, metrics), "", "submit")
+        self._is_open = False
+        self._send(count, metrics)
+
+
+class Node(Place):
+    """A script's node, as `attach` returns it."""
+
+    def __init__(self, client: ScriptClient | None) -> None:
+        super().__init__()
+        self._client = client
+        self._session = None if self.alone or client is None else Session(client)
+
+    def rounds(self, alone: int = 1) -> Iterator[Round]:
+        """Yields the rounds. In each, the model begins with the swarm's parameters.
+
+        After the last, it holds the final model. If the run fails or is stopped, the script is
+        ended instead.
+
+        Args:
+            alone: The number of rounds if the script runs without a swarm.
+
+        Raises:
+            RuntimeError: A round has ended without `submit`, or a trainer is attached.
+        """
+        if self._client is None:
+            raise RuntimeError("an attached trainer takes the rounds itself: call its fit or train")
+        for one in self._rounds_of_swarm() if self._session else self._rounds_alone(alone):
+            yield one
+            if one._is_open:
+                raise RuntimeError(f"round {one.number} has ended without round.submit(examples="
+                                   "...): call it after the round's last batch")
+
+    def make_private(self, *, module: Any, optimizer: Any, data_loader: Any,
+                     loss_reduction: str = "mean") -> tuple[Any, Any, Any]:
+        """As Opacus's `make_private`, with the noise, accountant and ledger of the swarm.
+
+        The section `privacy` sets the budget, the clipping norm and the batches. One pass through
+        the returned loader is the steps of one round. Without row privacy, it warns and returns
+        its arguments.
+
+        Args:
+            module: The attached model.
+            optimizer: The attached optimizer.
+            data_loader: A DataLoader, each of whose items is one row.
+            loss_reduction: "mean" or "sum". The loss must be that of the rows' own losses; a mean
+                over tokens, or with class weights, is not.
+
+        Returns:
+            Opacus's GradSampleModule, DPOptimizer and DPDataLoader, to be used in their place.
+
+        Raises:
+            ValueError: A layer or the loader's sampler would reveal rows.
+        """
+        if self._client is None:
+            raise ValueError("an attached trainer follows the section `privacy` by itself")
+        if self._session is None or not self._session.place["private_rows"]:
+            (self._session.warn if self._session else warnings.warn)(
+                "make_private adds no noise, because the run has no privacy.epsilon for rows")
+            return module, optimizer, data_loader
+        objects = importlib.import_module("starling._script.opacus_objects")
+        return tuple(objects.make_private(self._session, module, optimizer, data_loader,
+                                          loss_reduction))
+
+    def _rounds_of_swarm(self) -> Iterator[Round]:
+        session = self._session
+        assert session is not None
+        place = session.place
+        if (place["local_steps"] or place["local_epochs"]) and not place["private_rows"]:
+            session.warn("strategy.local_steps and strategy.local_epochs have no effect on a "
+                         "script's own loop: pass such a number with --config")
+        while (number := session.next_round()) is not None:
+            yield Round(number, session.submit)
+
+    def _rounds_alone(self, count: int) -> Iterator[Round]:
+        count = whole_number("alone", count, 0, 10**9)
+        print(f"starling: no swarm has started this script, so it trains alone for {count} "
+              f"round{'s' * (count != 1)}", file=sys.stderr)
+        return (Round(number, lambda *_: None) for number in range(1, count + 1))
+
+
+def this_node() -> Place:
+    """Returns the node's data path and settings, for a script that needs them before `attach`."""
+    return Place()
+
+
+def attach(model: Any, *state: Any, evaluate: Evaluate | None = None, share_all: bool = False
+           ) -> Node:
+    """Makes the model that of this script's node.
+
+    Under `--ranks`, every rank calls it.
+
+    Args:
+        model: A PyTorch module, also with DDP or FSDP2; a Lightning or Hugging Face trainer, on
+            which the script then calls `fit` or `train` once; or a list or dict of NumPy arrays,
+            which is updated in place and read again at each `submit`.
+        *state: What checkpoints hold besides: the optimizer, and any other objects with
+            `state_dict` and `load_state_dict`, generators or loaders. A trainer brings its own.
+        evaluate: Returns held-out figures of the present parameters, as a dict: "examples",
+            "loss", "accuracy" and any others. Numbers are averaged by examples, and arrays are
+            summed. A module is in evaluation mode meanwhile. Default: a trainer's own evaluation.
+        share_all: Also sends frozen parameters, for those that change later.
+
+    Raises:
+        TypeError: An argument is none of these.
+    """
+    if evaluate is not None and not callable(evaluate):
+        raise TypeError(f"evaluate: expected a function, found {evaluate!r:.60}")
+    bases = {(one.__module__.partition(".")[0], one.__name__) for one in type(model).__mro__}
+    if isinstance(model, (list, dict)):
+        return Node(ArrayClient(model, state, evaluate))
+    if ("torch", "Module") in bases:
+        client = importlib.import_module("starling._script.torch_client").TorchClient
+        return Node(client(model, state, evaluate, share_all))
+    for package, adapter in (("transformers", "hugging_face"), ("lightning", "lightning"),
+                             ("pytorch_lightning", "lightning")):
+        if (package, "Trainer") in bases:
+            if link.place():
+                importlib.import_module(f"starling._script.{adapter}").attach_trainer(
+                    model, state, evaluate, share_all)
+            return Node(None)
+    raise TypeError("model: expected a PyTorch module, a Lightning or Hugging Face trainer, or a "
+                    f"list or dict of arrays; found {type(model).__name__}")
