@@ -231,6 +231,12 @@ std::string draw_once(scenario& drawn, const scenario_theme& theme, const settin
     drawn.options.hosts.agree_on_model = true;
     drawn.features.emplace_back(agreed_model_feature.name);
   }
+  if (drawn.options.rounds.patience > 0 &&
+      std::holds_alternative<objective::none>(drawn.options.objective) &&
+      messages::substream(drawn.seed, "monitor") % 2 == 0) {
+    drawn.options.rounds.monitor = "accuracy";
+    drawn.features.emplace_back(monitor_feature.name);
+  }
   // The features' budgets are ample; a run that uses up its own tests more.
   if (drawn.options.privacy.enabled()) drawn.options.privacy.epsilon /= 1U << random.below(8);
   if (theme.protocol == &firmware_feature) draw_firmware(drawn.options, random);

@@ -41,6 +41,7 @@ inline const std::vector<feature> features = [] {
   all.push_back(starling::actors::alone_feature);
   all.push_back(starling::actors::agreed_model_feature);
   all.push_back(starling::actors::start_feature);
+  all.push_back(starling::actors::monitor_feature);
   all.push_back({"silent", "adversaries.count=1; adversaries.attack=drop",
                  "aggregation.rule=auto; aggregation.byzantine=1", effect::report});
   all.insert(all.end(), features_with_plug_ins.begin(), features_with_plug_ins.end());

@@ -269,6 +269,9 @@ plan plan_swarm(swarm_options options, const plug_ins& own, const run_context& c
   }
   plan run;
   run.options = std::move(options);
+  // A script that has failed stays so.
+  if (run.options.script.enabled() && run.options.faults.crashes.empty())
+    run.options.supervision.restarts_max = 0;
   if (own.graph) {
     run.graph = own.graph;
     run.options.nodes = own.graph->nodes();

@@ -28,10 +28,10 @@ for word do
   shift
   case $flag=$word in
     --data=* | --resume=* | --start-from=* | --replicate=* | --ledger=* | \
-    --token-file=* | --page-certificate=* | --page-key=*)
+    --token-file=* | --page-certificate=* | --page-key=* | --script=*)
       locate "$word"; set -- "$@" "$path" ;;
     *=--data=* | *=--resume=* | *=--start-from=* | --set=data.path=* | --set=checkpoint.key=* | \
-    *=--ledger=* | --set=privacy.ledger=* | \
+    *=--ledger=* | --set=privacy.ledger=* | *=--script=* | \
     --set=compliance.key=* | --set=compliance.passphrase=*)
       locate "${word#*=}"; set -- "$@" "${word%%=*}=$path" ;;
     *) set -- "$@" "$word" ;;

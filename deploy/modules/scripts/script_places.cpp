@@ -81,7 +81,11 @@ std::vector<nlohmann::json> script_places(const swarm_options& options, const ru
   const auto own = nodes_of_process(options, wishes);
   if (own.count > 0 && !own.data.empty() && own.count % own.data.size() != 0) {
     throw invalid_swarm("script.data", std::to_string(own.count) + " nodes cannot share " +
-                                           std::to_string(own.data.size()) + " places evenly");
+                                           std::to_string(own.data.size()) + " sites' data evenly");
+  }
+  if (own.count > 0 && own.data.empty() && !options.data_name.empty()) {
+    throw invalid_swarm("data.name", "the script would get no data\nhint: add --data " +
+                                         (wishes.host ? "FILE" : options.data_name + "=FOLDER"));
   }
   // Without a place of its own, a host has the same data as all others.
   const bool all_share =

@@ -1,7 +1,9 @@
 // A run whose nodes are scripts: their start, the model's files, and their end.
 
 #include <algorithm>
+#include <cmath>
 #include <cstdlib>
+#include <iostream>
 
 #include "actors/core/compatibility/swarm_facts.hpp"
 #include "actors/core/swarm/prepare.hpp"
@@ -28,6 +30,20 @@ std::size_t threads_of_script(std::size_t processes) {
   return most > 0 ? std::min(most, share) : share;
 }
 
+/// A defence bounds honest sites with uneven data too, and that must not pass for the plain mean.
+std::string bounded_figures_warning(const run_result& result) {
+  double examples = 0, loss = 0;
+  for (const auto& site : result.sites) {
+    examples += static_cast<double>(site.examples);
+    loss += static_cast<double>(site.examples) * site.joint_loss;
+  }
+  if (!result.adversaries.empty() ||
+      !(std::abs(loss / examples - result.loss) > 0.01 * std::abs(result.loss)))
+    return {};
+  return "the defence has bounded the nodes' figures; if all are honest, the loss is " +
+         std::to_string(loss / examples);
+}
+
 class scripts_service final : public run_service {
  public:
   scripts_service(const swarm_options& options, run_wishes& wishes, actors::plug_ins& own)
@@ -41,6 +57,10 @@ class scripts_service final : public run_service {
     own.strategies = [this](messages::node_id node) { return member_of(script_of(node)); };
     actors::plan_swarm(options, own, {});  // before any script has loaded its data
     group_ = new_group();
+    for (std::size_t i = 0; i < places_.size() && how_.data.size() > 1; ++i) {
+      wishes.tell(run_news::kind::remark, "node " + places_[i].at("number").dump() + " has " +
+                                              places_[i].at("data_path").get<std::string>());
+    }
     for (const auto& place : places_) scripts_.push_back({launch(place, group_)});
     if (wishes.host) wishes.host->data.clear();  // it is the scripts' to read
     agree_on_start(options);
@@ -61,10 +81,17 @@ class scripts_service final : public run_service {
   void finish(run_result& result) override {
     if (const auto failure = group_->failure()) {
       result.stopped_by = stop_reason::node_failed;
-      result.detail = failure->what();
+      const std::string text = failure->what();
+      result.detail = text.substr(0, text.find(":\n"));
+      if (result.detail != text) {  // a summary has one line for it
+        std::cerr << text + '\n';
+        result.detail += "; see above";
+      }
       result.failure = failure->origin;
     }
     if (!result.succeeded()) group_->cancel();
+    if (auto text = bounded_figures_warning(result); !text.empty())
+      result.warn(run_cause::result_warning, std::move(text));
   }
 
   /// One after the other, because they may all write the same file.

@@ -37,7 +37,7 @@ std::vector<key> secure_aggregation_keys() {
                [](auto& o) { return &o.secure_aggregation.range; }),
       make_key(
           {"secure_aggregation.wide_statistics", set_by::anybody, hold::all_hosts, scope::training},
-          or_word(flag(), "auto", "auto, true or false"),
+          or_word(flag(), "auto", "auto, true, false"),
           "Running statistics, such as batch normalisation's, are not clipped to `range`. "
           "`auto` is true, except between hosts without a script, which may be of release "
           "0.3.0.",

@@ -62,7 +62,8 @@ class Readme(Installed):
 
     def test_the_metrics_are_scraped(self):
         port, = free_ports(1)
-        run = self.start(*(word.replace(":9464", f":{port}") for word in command("starling run examples/quickstart")))
+        run = self.start(*(word.replace(":9464", f":{port}")
+                           for word in command("starling run examples/quickstart")))
         self.wait_for(run, "^round 1/")
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         with opener.open(f"http://127.0.0.1:{port}/metrics", timeout=30) as answer:

@@ -60,6 +60,8 @@ for round in node.rounds(alone=2):
             break
         if fault == "no_submit":
             continue
+    if fault == "rebind":
+        model = {name: one.copy() for name, one in model.items()}
     momentum.velocity = 0.3 * momentum.velocity + x.T @ errors() / len(y)
     model["weights"] -= 0.2 * momentum.velocity + 1e-3 * np.random.normal(size=3) * bool(
         node.config.get("noisy"))

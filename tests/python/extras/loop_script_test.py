@@ -78,8 +78,8 @@ def test_two_sites_of_two_ranks_equal_two_plain_sites(folder, parallel, strategy
 
 
 def test_ranks_that_train_apart_are_rejected(folder):
-    result = folder.run("swarm.nodes=1", "--ranks", "2", status=1)
-    assert "the ranks have trained different models" in result["detail"]
+    folder.run("swarm.nodes=1", "--ranks", "2", status=1)
+    assert "the ranks have trained different models" in folder.said
     assert not processes_in(folder.path)
 
 

@@ -74,6 +74,22 @@ def test_a_resumed_run_has_the_same_bits(folder):
     assert folder.run(*flags, "--resume", "saved")["model_hash"] == whole["model_hash"]
 
 
+def test_a_stored_checkpoint_resumes(folder):
+    """Commit 3d8a615c wrote it, after two rounds."""
+    folder.run("--resume", str(APPS / "array_script.checkpoint"), "--report", "run")
+    np.testing.assert_allclose(starling.load(folder.path / "run").arrays()["weights"],
+                               plain_fedavg(4), atol=1e-6)
+
+
+def test_it_warns_of_a_model_that_is_not_the_one_trained(folder):
+    folder.run("--config=fault=rebind")
+    assert "has submitted the parameters that it received" in folder.said
+
+
+def test_it_warns_of_figures_that_a_defence_has_bounded(folder):
+    assert "has bounded the nodes' figures" in folder.run("aggregation.rule=median")["warnings"][0]
+
+
 def test_it_can_start_from_a_model_and_only_evaluate_it(folder):
     first = folder.run("--report", "run")
     again = folder.run("--start-from", "run", "script.train=false", "rounds.max=1")
@@ -114,7 +130,7 @@ def test_a_failure_says_what_and_where_and_leaves_no_process(folder, fault, word
     limit = ["script.answer_within=5s"] * (fault == "hang")
     result = folder.run(f"--config=fault={fault}", *limit, "--report", "run", status=1)
     for one in words:
-        assert one in result.get("detail", folder.said)
+        assert one in result.get("detail", "") + folder.said
     assert not processes_in(folder.path)
     if result:
         assert list(starling.load(folder.path / "run").arrays()) == ["weights", "bias"]
@@ -139,7 +155,7 @@ def test_no_process_outlives_the_run(folder, number):
 
 @pytest.mark.parametrize("flag, status, words", [
     ("script.python=/no/such/python", 1, "name another interpreter in script.python"),
-    ("swarm.nodes=4", 2, "4 nodes cannot share 3 places"),
+    ("swarm.nodes=4", 2, "4 nodes cannot share 3 sites"),
     ("data.name=images", 2, "names the data set 'images', not 'patients'"),
     ("--config=rate", 2, "'rate' is not KEY=VALUE"),
     ("privacy.epsilon=3", 1, "node.make_private"),

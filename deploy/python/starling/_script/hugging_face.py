@@ -13,6 +13,7 @@ import torch
 import transformers
 
 from starling._members.random_states import restore_generators
+from starling._script import link
 from starling._script.clients import Evaluate
 from starling._script.session import Session
 from starling._script.torch_client import TorchClient
@@ -196,7 +197,7 @@ def attach_trainer(trainer: Any, state: Iterable[Any], evaluate: Evaluate | None
                    ) -> None:
     _check(trainer)
     client = _Client(trainer, state, evaluate, share_all)
-    place = Session(client).place
+    place = link.place() or {}
     if place["nodes_here"] > 1:  # they would delete each other's checkpoints
         trainer.args.output_dir = os.path.join(trainer.args.output_dir, f"node-{place['number']}")
     trainer.train = functools.partial(_train, trainer, trainer.train, client)

@@ -9,11 +9,13 @@ import functools
 import importlib
 import inspect
 import math
+import os
 from typing import Any, Iterable, Mapping
 
 import torch
 
 from starling._members.random_states import generator_states, restore_generators
+from starling._script import link
 from starling._script.clients import Evaluate
 from starling._script.session import Session
 from starling._script.torch_client import Generators, TorchClient
@@ -111,12 +113,12 @@ class _Client(TorchClient):
             self._set_random_state(saved["now"])
 
     def _evaluate(self) -> dict[str, Any]:
-        """The callbacks that save, stop or draw see only the validations that Lightning plans."""
+        """The callbacks that save or stop see only the validations that Lightning plans."""
         trainer, kinds = self._trainer, _library(self._trainer).callbacks
         callbacks, logger = trainer.callbacks, trainer._logger_connector
         stage, first_batch = trainer.state.stage, logger._first_loop_iter
-        trainer.callbacks = [one for one in callbacks if not isinstance(
-            one, (kinds.Checkpoint, kinds.EarlyStopping, kinds.ProgressBar))]
+        trainer.callbacks = [one for one in callbacks
+                             if not isinstance(one, (kinds.Checkpoint, kinds.EarlyStopping))]
         trainer.validating = True
         found = {name: value for one in self._loop.val_loop.run() for name, value in one.items()}
         trainer.callbacks, trainer.state.stage = callbacks, stage
@@ -217,5 +219,12 @@ def _private_step(rounds: TrainerRounds, module: Any, batch: Any, batch_idx: int
 
 def attach_trainer(trainer: Any, state: Iterable[Any], evaluate: Evaluate | None, share_all: bool
                    ) -> None:
+    place = link.place() or {}
+    if place["nodes_here"] > 1:  # so that their logs and checkpoints do not mix
+        own = f"node-{place['number']}"
+        trainer._default_root_dir = os.path.join(trainer.default_root_dir, own)
+        for logger in trainer.loggers:
+            if type(logger).__name__ in ("CSVLogger", "TensorBoardLogger"):
+                logger._name = os.path.join(logger.name, own)
     callback = type("Starling", (_Exchange, _library(trainer).Callback), {})
     trainer.callbacks.insert(0, callback(state, evaluate, share_all))

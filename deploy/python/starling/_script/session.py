@@ -81,6 +81,11 @@ class Session:
             examples, metrics, steps["taken"] = steps["rows"], {}, True
         update, examples, numbers = self._member.finish_fit(
             fit, (self.client.get_parameters({}), examples, metrics))
+        received = fit.vector
+        if examples and all(np.array_equal(update[:received.size:step], received[::step])
+                            for step in (101, 1)):
+            self.warn("a script has submitted the parameters that it received: train the very "
+                      "model, list or dict that was passed to attach, and not a copy")
         if self._ranks.count > 1:
             self._require_one_model(update, self._ranks)
         link.send({"parameters": update.size, "examples": examples, "metrics": _finite(numbers)},

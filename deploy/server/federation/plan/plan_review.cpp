@@ -48,7 +48,7 @@ void review_protections(const run_plan& plan, const swarm_options& options, cons
   }
   if (needs_privacy && plan.kind != "statistics") {
     const auto& privacy = options.privacy;
-    require(plan.kind == "training" && privacy.enabled() && !privacy.protects_members() &&
+    require(plan.trains_in_swarm() && privacy.enabled() && !privacy.protects_members() &&
                 !privacy.shared_noise,
             "this data set takes part only in trainings with privacy.epsilon, for rows and with "
             "the site's own noise");
@@ -129,6 +129,8 @@ std::string training_disclosure(const run_plan& plan, const swarm_options& optio
           : privacy.protects_members() ? "to which only the first site adds noise.\n"
                                        : "with noise for epsilon " + printed(privacy.epsilon) +
                                              " and delta " + printed(privacy.delta) + ".\n";
+  if (privacy.protects_rows() && plan.has_code())
+    text += "That epsilon holds only if the code reads the rows in its private steps alone.\n";
   if (!privacy.enabled() && !plan.has_code())
     text +=
         "To other sites: the number of rows, and the columns' names, categories, means and "
