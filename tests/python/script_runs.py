@@ -1,5 +1,6 @@
 """Runs the scripts of apps/ in one process, between hosts and in a federation."""
 import contextlib
+import importlib
 import json
 import os
 import pathlib
@@ -49,6 +50,8 @@ class Folder:
     def on_hosts(self, *flags, coordinator=False):
         """Returns each host's result; its report is in the folder with its name."""
         count = len(self.names) + coordinator
+        for key in self.path.glob("?.key*"):
+            key.unlink()
         fleet = hosts.Fleet(PROGRAM, self.path,
                             [f"127.0.0.1:{port}" for port in hosts.free_ports(count)], nodes_each=1)
         fleet.nodes["a"] = int(not coordinator)
@@ -103,6 +106,26 @@ class Folder:
             raise
         finally:
             sites.doCleanups()
+
+
+def distance(one, other):
+    assert one.keys() == other.keys()
+    return max(float((one[name] - other[name]).abs().max()) for name in one
+               if one[name].is_floating_point())
+
+
+def saved_tensors(folder, name="model"):
+    files = importlib.import_module("safetensors.torch")
+    return files.load_file(folder / f"{name}.safetensors")
+
+
+def killed_and_resumed(sites, *flags):
+    run = sites.train("--set=checkpoint.every=1", *flags)
+    consortium.until(lambda: list(sites.folder.glob("south/runs/*/checkpoint")), 300)
+    sites.kill("south")
+    assert sites.state(run)["state"] == "running"
+    sites.serve("south")
+    return sites.folder / run, sites.verified(run)["figures"]
 
 
 def processes_in(folder):

@@ -4,7 +4,7 @@ import json
 import pytest
 import starling
 import torch
-from script_runs import Folder, processes_in
+from script_runs import Folder, distance, processes_in
 from starling.pytorch import Member
 from torch import nn
 
@@ -16,12 +16,6 @@ def folder(tmp_path):
 
 def model_in(path):
     return {name: torch.tensor(one) for name, one in starling.load(path).arrays().items()}
-
-
-def distance(one, other):
-    assert one.keys() == other.keys()
-    return max(float((one[name] - other[name]).abs().max()) for name in one
-               if one[name].is_floating_point())
 
 
 def member(node):

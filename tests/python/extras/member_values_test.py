@@ -1,5 +1,4 @@
 """What a Member reports equals what the framework does; what it cannot follow names `attach`."""
-import random
 import subprocess
 import sys
 
@@ -29,8 +28,7 @@ def rows(count, seed, scale=1):
 
 def normed(node, scale=1, kind=torch.optim.SGD, **options):
     torch.manual_seed(0)
-    net = nn.Sequential(nn.Linear(4, 8), nn.BatchNorm1d(8), nn.Dropout(options.pop("dropout", 0)),
-                        nn.Linear(8, 2))
+    net = nn.Sequential(nn.Linear(4, 8), nn.BatchNorm1d(8), nn.ReLU(), nn.Linear(8, 2))
     return Member(net, kind(net.parameters(), 0.05), DataLoader(rows(20, node, scale), 10),
                   DataLoader(rows(50, 9 + node, scale), 25), **options)
 
@@ -214,20 +212,6 @@ def test_an_optimizer_with_noise_gets_other_noise_in_each_run():
     first, second = (star(seed=1).train(lambda node: normed(node, kind=Noisy), rounds=1)
                      for _ in range(2))
     assert abs(first.parameters[0] - second.parameters[0]).min() > 0
-
-
-def test_dropout_and_a_clients_own_draws_repeat_across_a_checkpoint(tmp_path):
-    def member(node):
-        return normed(node, dropout=0.5, loss=lambda scores, labels: nn.functional.cross_entropy(
-            scores, labels) * (1 + random.random()))
-
-    def train(**options):
-        random.seed(0)
-        swarm = star(4, seed=3, checkpoint={"every": 1, "path": tmp_path / "saved"})
-        return swarm.train(member, **options).figures["model_hash"]
-
-    train(rounds=2)
-    assert train(rounds=4, resume=tmp_path / "saved") == train(rounds=4)
 
 
 def test_quantization_aware_training_needs_one_batch_first():

@@ -1,6 +1,7 @@
 """Opacus's objects for a script's own loop, with the batches and the noise of the host."""
 from __future__ import annotations
 
+import warnings
 from typing import Any, Iterator, Mapping
 
 import opacus
@@ -108,6 +109,7 @@ def make_private(session: Session, module: Any, optimizer: Any, loader: Any, los
     private.check_layers(module, [one for one in module.modules() if not one.training])
     rows, collate = private.rows_of(loader)
     steps = _Steps(session, module)
+    warnings.filterwarnings("ignore", "Full backward hook is firing")
     client.rows, client.on_end_of_round = len(rows), steps.end_round
     return (opacus.GradSampleModule(module, loss_reduction=loss_reduction),
             _Optimizer(steps, optimizer), _Loader(steps, rows, collate))
