@@ -101,7 +101,7 @@ std::string node_features_markdown() {
   std::string text = R"(
 ### Features by kind of node
 
-| Feature | Native model | PyTorch `Member` | `NumPyClient`, Flower app | `process` |
+| Feature | Native model | PyTorch `Member` or script | `NumPyClient`, Flower app | `process` |
 |---|---|---|---|---|
 )";
   std::vector<std::string> reasons;

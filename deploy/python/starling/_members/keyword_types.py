@@ -2,10 +2,10 @@
 from __future__ import annotations
 
 import os
-from typing import Any, Mapping, Optional, SupportsIndex, TypedDict, Union
+from typing import Any, Optional, SupportsIndex, TypedDict, Union
 
 Path = Union[str, "os.PathLike[str]", None]
-Section = Optional[Mapping[str, Any]]
+Section = Any  # a dict of mixed dicts is an `object` to mypy, and must still pass
 
 
 class Sections(TypedDict, total=False):
@@ -37,8 +37,8 @@ class Sections(TypedDict, total=False):
     heartbeat: Section
     radio: Section
     hosts: Section
-    program: Union[Section, Path]
-    script: Union[Section, Path]
+    program: Section
+    script: Section
 
 
 class HostKeywords(TypedDict, total=False):

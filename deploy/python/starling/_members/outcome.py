@@ -52,7 +52,7 @@ class Outcome:
         result = self.result(figures)
         if self._members is None or not self._models:
             return {}
-        files = {}
+        files: dict[str, bytes] = {}
         models = {"model": result, **{f"personal-{n}": own for n, own in result.personal.items()}}
         if result.swarm_model:
             models["swarm_model"] = result.swarm_model

@@ -16,7 +16,7 @@ class Ranks:
     def __init__(self) -> None:
         self._torch: Any = sys.modules.get("torch")
         self._all: Any = getattr(self._torch, "distributed", None)
-        is_joined = self._all and self._all.is_available() and self._all.is_initialized()
+        is_joined = bool(self._all) and self._all.is_available() and self._all.is_initialized()
         self.count: int = self._all.get_world_size() if is_joined else 1
         self.own: int = self._all.get_rank() if is_joined else 0
         if not is_joined and int(os.environ.get("LOCAL_WORLD_SIZE", 1)) > 1:

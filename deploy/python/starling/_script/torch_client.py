@@ -169,4 +169,5 @@ class TorchClient(ScriptClient):
 
 
 def _devices_in_use() -> list[int]:
-    return [torch.cuda.current_device()] if torch.cuda.is_initialized() else []
+    cuda: Any = torch.cuda
+    return [cuda.current_device()] if cuda.is_initialized() else []

@@ -36,7 +36,7 @@ class TrainerRounds:
         self.session, self.place = session, session.place
         self.private: PrivateSteps | None = None
         self._private_steps: Generator[None, None, None] | None = None
-        self._steps_left, self._is_open = 0, False
+        self._steps, self._steps_left, self._is_open = 0, 0, False
         self._losses: list[Any] = []
 
     @property
@@ -108,5 +108,6 @@ class TrainerRounds:
         if not self.has_ended:
             raise RuntimeError(
                 f"the trainer has stopped in round {Session.last_round} of {self.place['rounds']}: "
-                "let only the swarm stop early, with rounds.patience in place of a callback")
+                "let only the swarm stop early, with rounds.patience in place of a callback; to "
+                "add rounds to a finished run, also raise the trainer's epochs or max_steps")
         self.session.load_final_model()

@@ -93,7 +93,7 @@ def _given(arguments: argparse.Namespace, names: Sequence[str]) -> dict[str, Any
 
 
 def _swarm(arguments: argparse.Namespace, settings: Mapping[str, str]) -> Swarm:
-    sections: dict[str, dict[str, Any]] = {}
+    sections: dict[str, Any] = {}
     for dotted_key, text in settings.items():
         section, _, key = dotted_key.partition(".")
         sections.setdefault(section, {})[key] = text

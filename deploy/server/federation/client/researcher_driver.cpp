@@ -32,7 +32,7 @@ std::string script_among_code(const submission& what) {
   if (what.code.empty()) return fs::path(what.script).filename();
   const auto inside = fs::path(what.code) / what.script;
   const auto file = fs::is_regular_file(inside) ? inside : fs::path(what.script);
-  const std::string name = fs::relative(file, what.code);
+  std::string name = fs::relative(file, what.code);
   require(fs::is_regular_file(file) && !name.starts_with(".."),
           "--script: " + what.script + " is not a file in " + what.code);
   return name;
