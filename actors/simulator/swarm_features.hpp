@@ -131,8 +131,7 @@ inline constexpr swarm_feature alone_feature{"alone", "evaluation.alone=true", "
 /// So are these, which leave the seeds' other draws as they were.
 inline constexpr swarm_feature agreed_model_feature{"agreed_model", "hosts.agree_on_model=true", "",
                                                     feature_effect::report};
-inline constexpr swarm_feature monitor_feature{"monitor",
-                                               "rounds.monitor=accuracy; rounds.monitor_mode=min",
+inline constexpr swarm_feature monitor_feature{"monitor", "rounds.monitor_mode=max",
                                                "rounds.patience=2", feature_effect::report};
 inline constexpr swarm_feature start_feature{
     "start", "objective.start=[0.3, -1.7, 2.9, -4.1, 0.7, 1.3, -2.3, 3.7, -0.9, 4.3]",

@@ -39,6 +39,11 @@ def flags(sets: str) -> list[str]:
     return [word for one in sets.split() for word in ("--set", one)]
 
 
+def joint(result, key):
+    """With personal layers, the loss and the accuracy are those of the nodes' own models."""
+    return result.get("metrics", {}).get(f"joint_{key}", result[key])
+
+
 class Federated(unittest.TestCase):
     starling = ""
 
@@ -106,7 +111,7 @@ class Federated(unittest.TestCase):
                 self.call("run", "table.yaml", "--virtual-time", "--report", out, *flags(sets))
                 reported = self.read(f"{out}/run.json")
                 saved = json.loads(self.call("evaluate", out, "table.csv", "--held-out", "--json"))
-                self.assertAlmostEqual(reported["accuracy"], saved["accuracy"], places=6)
+                self.assertAlmostEqual(joint(reported, "accuracy"), saved["accuracy"], places=6)
 
     def test_every_host_reports_the_figures_of_the_global_model(self) -> None:
         self.fleet.nodes_each = 1
@@ -118,8 +123,9 @@ class Federated(unittest.TestCase):
                 self.call("run", "swarm.yaml", "--quiet", "--json", "one.json", *flags(sets))
                 self.apart(sets)
                 for key in "model_hash", "accuracy", "loss":
-                    self.assertEqual([self.fleet.result(name)[key] for name in self.fleet.names],
-                                     3 * [self.read("one.json")[key]])
+                    self.assertEqual(
+                        [joint(self.fleet.result(name), key) for name in self.fleet.names],
+                        3 * [joint(self.read("one.json"), key)])
 
     def test_fedbuff_learns_between_hosts(self) -> None:
         result = self.apart("rounds.mode=asynchronous rounds.fedbuff=true rounds.buffer=5 "

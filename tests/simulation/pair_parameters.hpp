@@ -25,6 +25,7 @@ inline const std::vector<parameters> all_parameters{
     {"topology.kind=regular", "topology.degree=2"},
     {"", "rounds.until_loss_below=100; rounds.until_accuracy=0.01"},
     {"rounds.patience=2", "rounds.min_delta=1e9"},
+    {"rounds.patience=2; rounds.monitor_mode=min", "rounds.monitor=accuracy", effect::report},
     {"topology.kind=star; rounds.mode=asynchronous",
      "rounds.staleness_max=1; rounds.staleness_exponent=2; rounds.mixing=0.3; "
      "aggregation.weights.staleness=false"},

@@ -62,6 +62,11 @@ std::string check_effect(const pair_case& one, const feature& f) {
   const bool same = fingerprint(run.result, respect) == fingerprint(other.result, respect);
   if (same == warned) return {};
   if (!same) return std::string(f.name) + " has an effect, although the table warns of none";
+  // A loss that has not changed before the run stops is as good in one direction as in the other.
+  const auto is_final = [&](const round_report& r) {
+    return r.loss == run.result.per_round.back().loss;
+  };
+  if (f.name == "monitor" && std::ranges::all_of(run.result.per_round, is_final)) return {};
   // Two runs of a few rounds can agree by chance, as where a rule never picks the node concerned.
   for (const char* seed : {"1", "2", "3"}) {
     auto again = with;

@@ -97,11 +97,15 @@ void reject_with_clients(std::vector<incompatibility>& rows) {
                      return f.options.rounds.until_accuracy > 0 && !f.options.hosts.list.empty();
                    }},
                   "the hosts pool that metric in place of the accuracy",
-                  "remove rounds.until_accuracy"});
-  rows.push_back({{"rounds.monitor", [](facts f) { return f.options.rounds.monitor != "loss"; }},
+                  "remove either"});
+  rows.push_back({{"rounds.monitor or rounds.monitor_mode",
+                   [](facts f) {
+                     return f.options.rounds.monitor != "loss" ||
+                            f.options.rounds.monitor_mode == monitor_mode::max;
+                   }},
                   searching,
                   "a search always follows its objective",
-                  "remove rounds.monitor"});
+                  "remove it"});
 }
 
 void warn_with_clients(std::vector<incompatibility>& rows) {

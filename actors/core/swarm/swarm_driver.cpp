@@ -134,6 +134,15 @@ std::shared_ptr<const plan> started_plan(plan description, const run_settings& s
   return std::make_shared<const plan>(std::move(description));
 }
 
+/// The figures of the saved model, whose personal layers are untrained, become metrics.
+void report_personal_models(const plan& shared, run_result& result) {
+  take_personal_figures(result);
+  if (!shared.evaluate) return;
+  const auto joint = shared.evaluate(result.model);
+  result.metrics["joint_loss"] = joint.loss;
+  if (!std::isnan(joint.accuracy)) result.metrics["joint_accuracy"] = joint.accuracy;
+}
+
 /// Completes the result while the other hosts can still cosign the record of it.
 void conclude(run_result& result, const plan& shared, const run_settings& settings,
               host_connections* hosts) {
@@ -142,7 +151,8 @@ void conclude(run_result& result, const plan& shared, const run_settings& settin
   try {
     // Nobody writes to the books now.
     if (shared.personal && !result.model.empty()) result.personal = shared.personal(result.model);
-    if (shared.personal_in_round && !std::isnan(result.loss)) take_personal_figures(result);
+    if (shared.personal_in_round && !result.personal.empty() && !std::isnan(result.loss))
+      report_personal_models(shared, result);
     if (shared.train_alone && succeeded && !result.model.empty())
       shared.train_alone(shared, result, settings.interrupt);
     if (shared.books) result.reputation = mean_reputations(*shared.books, result.adversaries);

@@ -48,5 +48,6 @@ for round in node.rounds(alone=4):
         optimizer.step()
     schedule.step()
     round.submit(examples=rows, loss=loss)
+print("batches in a round:", len(data))
 if ranks == 1:
     torch.save(model.state_dict(), f"final-{node.number}.pt")

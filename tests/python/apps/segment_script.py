@@ -36,11 +36,21 @@ class Segmenter(lightning.LightningModule):
         self.net = nn.Sequential(nn.Conv2d(1, 8, 3, padding=1), norm(8), nn.ReLU(),
                                  nn.Dropout(0.1), nn.Conv2d(8, 1, 3, padding=1))
         self.dice, self.auroc = torchmetrics.F1Score("binary"), torchmetrics.AUROC("binary")
-        self.pause = pause
+        self.pause, self.steps = pause, 0
 
     def training_step(self, batch, index):
         time.sleep(self.pause)
+        assert self.steps == self.global_step
         return nn.functional.binary_cross_entropy_with_logits(self.net(batch[0]), batch[1])
+
+    def on_before_optimizer_step(self, optimizer):
+        self.steps += 1
+
+    def on_save_checkpoint(self, checkpoint):
+        checkpoint["steps"] = self.steps
+
+    def on_load_checkpoint(self, checkpoint):
+        self.steps = checkpoint["steps"]
 
     def validation_step(self, batch, index):
         scores = self.net(batch[0])

@@ -21,6 +21,14 @@ def test_trl_at_one_node_equals_the_script_alone(tmp_path):
     assert again["loss"] == pytest.approx(first["loss"], rel=1e-6)
 
 
+def test_trl_has_ranks_and_corrections(tmp_path):
+    folder = Folder(tmp_path, "tune_script.py", [12])
+    result = folder.run("--config=small=true", "--config=accumulate=2", "--ranks", "2",
+                        "strategy.kind=scaffold")
+    assert result["samples"] == 4 * 12 and result["site_figures"][0]["examples"] == 5
+    assert result["loss"] < result["per_round"][0]["loss"]
+
+
 def test_trl_clips_rows_in_batches(tmp_path):
     folder = Folder(tmp_path, "tune_script.py", [40])
     result = folder.run("--config=small=true", "privacy.epsilon=8", "privacy.sample_rate=0.2",

@@ -20,6 +20,7 @@ from starling._script.clients import Evaluate
 from starling._script.session import Session
 from starling._script.torch_client import Generators, TorchClient
 from starling._script.trainer_rounds import TrainerRounds, examples_of
+from starling._torch.lightning import overrides
 from starling._torch.private import PrivateSteps
 from starling._torch.task import Task
 
@@ -66,10 +67,25 @@ class _Client(TorchClient):
         restore_generators(saved.get("global", {}))
         self._loader_generators.load_state_dict(saved.get("loader", []))
 
+    def _checkpoint(self) -> dict[str, Any]:
+        """Lightning's own, without what the module adds to it."""
+        module = self._trainer.lightning_module
+        vars(module)["on_save_checkpoint"] = lambda _: None
+        checkpoint: dict[str, Any] = self._trainer._checkpoint_connector.dump_checkpoint(False)
+        del vars(module)["on_save_checkpoint"]
+        return checkpoint
+
+    def _added_by_module(self) -> dict[str, Any]:
+        module = self._trainer.lightning_module
+        if not overrides(module, "on_save_checkpoint"):
+            return {}
+        usual = set(checkpoint := self._checkpoint())
+        module.on_save_checkpoint(checkpoint)
+        return {name: one for name, one in checkpoint.items() if name not in usual}
+
     def trainer_state(self) -> Any:
-        extras: dict[str, Any] = {"state_dict": {}}
-        self._trainer.lightning_module.on_save_checkpoint(extras)
-        return {"parts": [one.state_dict() for one in self._parts()], "module": extras,
+        return {"parts": [one.state_dict() for one in self._parts()],
+                "module": self._added_by_module(),
                 "counters": [one.state_dict() for one in self._counters()],
                 "logged_steps": self._loop._batches_that_stepped + (self.batches_done > 0),
                 "epoch": self._trainer.current_epoch, "batches": self.batches_done,
@@ -80,8 +96,8 @@ class _Client(TorchClient):
         for one, state in zip(self._parts(), saved["parts"], strict=True):
             if state:
                 one.load_state_dict(state)
-        if len(saved["module"]) > 1:
-            self._trainer.lightning_module.on_load_checkpoint(saved["module"])
+        if saved["module"]:
+            self._trainer.lightning_module.on_load_checkpoint(self._checkpoint() | saved["module"])
         if self._epoch_start is not None:  # the trainer is running, and knows its place
             return
         for one, state in zip(self._counters(), saved["counters"]):

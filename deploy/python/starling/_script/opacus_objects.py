@@ -33,8 +33,7 @@ class _Loader(opacus.data_loader.DPDataLoader):  # type: ignore[misc]
         self._steps, self._collate = steps, collate
 
     def __len__(self) -> int:
-        session = self._steps.session
-        return int((session.private_steps or session.peek()["private_steps"])["count"])
+        return self._steps.session.private_steps_per_round()
 
     def __iter__(self) -> Iterator[Any]:
         own, steps = self._steps, self._steps.session.private_steps

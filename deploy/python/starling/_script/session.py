@@ -44,6 +44,7 @@ class Session:
         self._ranks: Ranks | None = None
         self._pending: Question | None = None
         self._fit: OpenFit | None = None
+        self._steps_per_round = 0
 
     def warn(self, text: str) -> None:
         if text not in self._warned:
@@ -55,6 +56,8 @@ class Session:
         ranks = self._ranks or self._begin()
         while self._pending is None:
             question, payload = ranks.receive()
+            self._steps_per_round = question.get("private_steps", {}).get("count",
+                                                                          self._steps_per_round)
             if question["do"] == "restore":
                 self._restore(payload, ranks)
             else:
@@ -97,6 +100,11 @@ class Session:
         self._members.reset_local_buffers()
 
     # What `PrivateSteps` takes from the runtime, which is in the host's process here.
+
+    def private_steps_per_round(self) -> int:
+        if self._ranks is None:
+            self.peek()
+        return max(1, self._steps_per_round)
 
     def private_step_begin(self, _handle: None, rows: int) -> tuple[list[int], int] | None:
         link.send({"do": "sample", "rows": rows})

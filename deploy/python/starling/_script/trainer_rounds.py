@@ -48,8 +48,7 @@ class TrainerRounds:
         return self._is_open and self._steps_left == 0
 
     def steps_of_private_run(self) -> int:
-        steps = self.session.peek().get("private_steps", {"count": 1})
-        return int(steps["count"] * self.place["rounds"])
+        return int(self.session.private_steps_per_round() * self.place["rounds"])
 
     def plan(self, total: float, per_epoch: float, examples: int | None, batch: int) -> None:
         """`total` and `per_epoch` count the trainer's own steps, and are infinite if unknown."""
