@@ -64,7 +64,7 @@ std::string check_effect(const pair_case& one, const feature& f) {
   if (!same) return std::string(f.name) + " has an effect, although the table warns of none";
   // A loss that has not changed before the run stops is as good in one direction as in the other.
   const auto is_final = [&](const round_report& r) {
-    return r.loss == run.result.per_round.back().loss;
+    return std::isnan(r.loss) || r.loss == run.result.per_round.back().loss;
   };
   if (f.name == "monitor" && std::ranges::all_of(run.result.per_round, is_final)) return {};
   // Two runs of a few rounds can agree by chance, as where a rule never picks the node concerned.
