@@ -4,7 +4,7 @@ from __future__ import annotations
 import datetime
 import os
 import sys
-from typing import Any
+from typing import Any, cast
 
 from starling._script import link
 from starling.client import Array
@@ -14,8 +14,8 @@ class Ranks:
     """Every rank must make the same calls in the same order."""
 
     def __init__(self) -> None:
-        self._torch: Any = sys.modules.get("torch")
-        self._all: Any = getattr(self._torch, "distributed", None)
+        self._torch = cast(Any, sys.modules.get("torch"))
+        self._all = cast(Any, getattr(self._torch, "distributed", None))
         is_joined = bool(self._all) and self._all.is_available() and self._all.is_initialized()
         self.count: int = self._all.get_world_size() if is_joined else 1
         self.own: int = self._all.get_rank() if is_joined else 0
