@@ -39,7 +39,7 @@ set(CPACK_DEBIAN_PROGRAM_PACKAGE_SECTION science)
 set(CPACK_DEBIAN_PROGRAM_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PROGRAM_PACKAGE_SUGGESTS
   "ca-certificates, libpq5, libreadstat1, openssh-client, libclblast1, libmosquitto1, \
-gcc | c-compiler, libc6-dev")
+bubblewrap, gcc | c-compiler, libc6-dev")
 set(CPACK_COMPONENT_PROGRAM_DESCRIPTION "The program, for swarm learning on one or many machines.")
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME starling-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)

@@ -28,7 +28,7 @@ packages_firmware=(  # the images, and what runs them
 packages_firmware_riscv=(gcc-riscv64-unknown-elf picolibc-riscv64-unknown-elf qemu-system-misc)
 # What the default test suite needs besides; tests/groups.sh has the packages of each group.
 packages_test=(
-  doctest-dev doxygen python3 prometheus openssl nodejs spin
+  doctest-dev doxygen python3 prometheus openssl nodejs spin bubblewrap
   libonnx-testdata python3-onnx python3-pil python3-cryptography python3-yaml
 )
 packages_package=(dpkg-dev file patchelf python3)

@@ -103,6 +103,7 @@ struct csv {
   std::vector<variable> variables{};
   std::vector<derived_column> derive{};
   std::vector<std::size_t> shape{};  ///< Of the picture that a row's inputs make; empty: none.
+  std::string where{};               ///< The condition that a row must meet; empty: none.
 };
 /// Two .npy files: inputs (n × features) and labels (n).
 struct npy {

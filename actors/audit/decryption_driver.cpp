@@ -65,7 +65,8 @@ std::string first_bytes_of(const std::filesystem::path& file) {
 
 decryption_result decrypt_any(const std::filesystem::path& file, const file_cipher& cipher) {
   const auto start = first_bytes_of(file);
-  if (start.starts_with(R"({"index":0,"type":")")) return decrypt_log(file, cipher);
+  if (start.starts_with(R"({"index":0,"type":")") || start.starts_with(R"({"time":")"))
+    return decrypt_log(file, cipher);
   const bool stream = start.starts_with(sealed_stream_begin);
   if (!stream && !messages::is_sealed_file(start)) {
     return not_decrypted(sealed_file_refusal::unsealed);

@@ -71,6 +71,11 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.site }} is not connected to the hub."}
+      - alert: StarlingRunAwaitsApproval
+        expr: max by (site) (starling_site_awaiting_approval) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations: {summary: "A run waits for the data steward of {{ $labels.site }}."}
       - alert: StarlingSubmittedRunFailed
         expr: delta(starling_federation_runs{state="failed"}[30m]) > 0
         labels: {severity: warning}

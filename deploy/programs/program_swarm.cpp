@@ -37,7 +37,7 @@ std::string remedy_for_program(const key& one) {
   if (one.path == "data.kind") return "sites read tables; use csv";
   if (one.section == "privacy") return "build the program with --epsilon, and remove it";
   if (one.section == "secure_aggregation") return "all sites form one bucket; remove it";
-  if (one.section == "compliance") return "it does not cover the files of a site; remove it";
+  if (one.path == "data.where") return "build the program with --where, and remove it";
   return "the program alone decides what is computed, and needs every site; remove it";
 }
 

@@ -15,7 +15,14 @@ PyObject* numpy_module = nullptr;
 PyObject* namespace_type = nullptr;
 
 object numpy(const char* function) {
+  if (numpy_module == nullptr) throw std::invalid_argument("this process has no NumPy");
   return object::borrow(numpy_module).attribute(function);
+}
+
+/// What stands for an array in a process without NumPy: a flat copy.
+object as_memoryview(std::span<const std::byte> bytes, bool single) {
+  return object::steal(PyMemoryView_FromObject(to_bytes(bytes).get()))
+      .attribute("cast")(std::string_view(single ? "f" : "d"));
 }
 
 template <class Number>
@@ -44,12 +51,15 @@ object wrap(const void* data, const std::string& type, const std::vector<std::si
 }  // namespace
 
 void import_numpy() {
+  // A site's host for isolated code only passes vectors on, and blocks NumPy to start sooner.
+  if (PyDict_GetItemString(PyImport_GetModuleDict(), "numpy") == Py_None) return;
   numpy_module = object::import("numpy").release();
   namespace_type = object::import("types").attribute("SimpleNamespace").release();
 }
 
 object view_of(const messages::tensor& values) {
   const bool single = values.precision() == messages::precision::float32;
+  if (numpy_module == nullptr) return as_memoryview(values.bytes(), single);
   const auto owner = to_capsule(std::make_unique<messages::tensor>(values), "starling.tensor");
   return wrap(values.bytes().data(), single ? type_string<float>() : type_string<double>(),
               {values.size()}, owner);
@@ -57,6 +67,7 @@ object view_of(const messages::tensor& values) {
 
 template <class Number>
 object array_of(std::span<const Number> values, const std::vector<std::size_t>& shape) {
+  if (numpy_module == nullptr) return as_memoryview(std::as_bytes(values), sizeof(Number) == 4);
   return wrap(values.data(), type_string<Number>(), shape, object()).attribute("copy")();
 }
 template object array_of(std::span<const float>, const std::vector<std::size_t>&);
@@ -79,6 +90,11 @@ template class contiguous_array<float>;
 template class contiguous_array<double>;
 
 messages::tensor tensor_of(const object& source) {
+  if (numpy_module == nullptr) {
+    const auto bytes = source.as_bytes();
+    return messages::tensor(
+        std::span(reinterpret_cast<const float*>(bytes.data()), bytes.size() / sizeof(float)));
+  }
   return messages::tensor(contiguous_array<float>(source).values());
 }
 

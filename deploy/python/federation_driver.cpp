@@ -12,13 +12,27 @@ json act_as_researcher(const std::string& folder, const std::string& action, con
   if (action == "verify") return deploy::federation::verify_fetched(folder, given.at("signer"));
   deploy::federation::researcher self(folder);
   if (action == "submit") return self.submit(given.get<deploy::federation::submission>());
-  if (action == "sites" || action == "runs") return self.hub().ask("GET", action).at(action);
-  if (action != "fetch") return self.run(given.at("run"), action);
-  const auto results = self.fetch(given.at("run"), given.value("folder", ""));
-  return {{"figures", results.figures},
-          {"warnings", results.warnings},
-          {"sites", results.by_site},
-          {"sums", results.sums}};
+  if (action == "sites" || action == "projects") return self.hub().ask("GET", action).at(action);
+  if (action == "runs") {
+    const auto filters =
+        given.at("filters").get<std::vector<std::pair<std::string, std::string>>>();
+    return self.runs({filters.begin(), filters.end()});
+  }
+  if (action == "differences") {
+    std::vector<deploy::federation::known_run> runs;
+    for (const auto& id : given.at("runs")) runs.push_back(self.inspect(id));
+    return differences_of(runs);
+  }
+  if (action == "delete") {
+    self.erase(given.at("run"), given.at("reason"));
+    return nullptr;
+  }
+  if (action != "fetch") return self.run(given.at("run"), action, given.value("body", json()));
+  const auto run = self.fetch(given.at("run"), given.value("folder", ""));
+  const auto& results = run.results;
+  return {{"figures", results.figures}, {"evaluation", results.evaluation},
+          {"details", run.details()},   {"warnings", results.warnings},
+          {"sites", results.by_site},   {"sums", results.sums}};
 }
 
 object federation_call(const object& arguments) try {

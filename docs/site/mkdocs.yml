@@ -87,6 +87,7 @@ nav:
       - Deployment:
           - docs/guides/deploy.md
           - docs/guides/federation.md
+          - docs/guides/projects.md
           - docs/guides/program-sites.md
           - docs/guides/programs-training.md
           - docs/guides/services.md
@@ -157,6 +158,9 @@ nav:
           - docs/reference/events.md
           - docs/reference/fleet-file.md
           - docs/reference/site-file.md
+          - docs/reference/site-record.md
+          - docs/reference/isolation.md
+          - docs/reference/evaluation.md
           - docs/reference/dictionary.md
           - docs/reference/attack-grid.md
           - docs/reference/topology.md
@@ -288,5 +292,6 @@ nav:
           - docs/decisions/0048-peers-agree-on-the-swarms-model.md
           - docs/decisions/0049-sources-are-typed.md
           - docs/decisions/0050-scripts-keep-their-loop.md
+          - docs/decisions/0051-only-the-code-is-isolated.md
   - Security: SECURITY.md
   - Changelog: CHANGELOG.md

@@ -82,6 +82,8 @@ enum class run_cause : unsigned char {
   implausible_values,
   zone_assumed,
   array_withheld,
+  process_limit,
+  held_out_reused,
 };
 
 /// What a program needs to know of a message, so that it need not read its text.

@@ -1,10 +1,13 @@
 #include <cstdint>
 #include <cstdlib>
 
+#include "actors/federation/format/pooled_scores.hpp"
 #include "actors/federation/hub/hub_core.hpp"
+#include "actors/federation/hub/run_query.hpp"
 #include "actors/federation/site/site_core.hpp"
 #include "actors/network/peer/interface/peer_ticket.hpp"
 #include "deploy/library/process/event_lines.hpp"
+#include "deploy/server/api/url_query.hpp"
 #include "deploy/server/federation/plan/plan_review.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
 #include "deploy/server/federation/plan/views.hpp"
@@ -47,12 +50,20 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   fed::run_observer seen;
   for (const auto& event : deploy::event_reader().read(text)) seen.see(event);
   try {
+    if (text.starts_with('?'))
+      std::ignore = fed::run_query::read(deploy::parse_url_query(text.substr(1))).expression({});
     if (!text.starts_with('{')) {
       if (const auto document = deploy::parse_document(text, ""))
         fed::site_file::read(*document, "/site.yaml");
       return 0;
     }
     const auto given = actors::parse_object(text);
+    if (given.contains("scores")) {
+      fed::checked_results results;
+      results.by_site = {{"a", given}, {"b", given}};
+      fed::pool_scores({}, results);
+      fed::result_tables(results);
+    }
     if (given.contains("curve")) {
       fed::curves_html({{"", given.get<fed::run_status>().curve}}, "");
       return 0;
@@ -64,6 +75,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     site.file.datasets[plan.dataset];
     site.file.policy.researchers = {plan.researcher};
     site.file.policy.allow = {"training", "statistics"};
+    site.file.policy.projects[plan.project] = {{plan.dataset}, site.file.policy.allow};
+    site.members.projects[plan.project].set_member(plan.researcher, true, 1);
     site.members.members[plan.researcher] = {plan.signer, "researcher"};
     for (const auto& [name, peer] : plan.peers) site.members.members[name] = {peer, "site"};
     fed::review_plan(plan, site, [&] { return plan.nonce; });

@@ -13,6 +13,7 @@ log_record access_trail::record(std::string_view use, std::string_view purpose,
 
 std::vector<log_record> access_trail::started() const {
   std::vector<log_record> out;
+  if (uses_.analyses) out.push_back(record("table", "analyse", 0));
   if (uses_.loads_train) out.push_back(record("train", "load", 0));
   if (uses_.loads_test) out.push_back(record("test", "load", 0));
   return out;

@@ -18,6 +18,7 @@ struct data_uses {
   bool filters = false;                ///< `aggregation.by_loss` tries updates on the test set.
   std::uint64_t evaluation_every = 0;  ///< 0: only in round `rounds_max`.
   std::uint64_t rounds_max = 0;
+  bool analyses = false;  ///< A federated program reads a table.
 };
 
 /// Makes the `access` records of one process. They follow from the settings and the rounds alone,

@@ -126,6 +126,10 @@ constexpr auto cause_texts = std::to_array<cause_text>({
      "a column's time stamps have no zone of their own, so a date may be a day off"},
     {run_cause::array_withheld, "array_withheld",
      "an array of its figures is withheld, because it has a value below the smallest cell"},
+    {run_cause::process_limit, "process_limit", "the run exceeds policy.processes"},
+    {run_cause::held_out_reused, "held_out_reused",
+     "the starting model may have been trained on rows that are held out now, so the figures may "
+     "be too good"},
 });
 
 constexpr auto causes_in_order = [] {
@@ -134,7 +138,7 @@ constexpr auto causes_in_order = [] {
   return all;
 }();
 static_assert(std::ranges::is_sorted(causes_in_order) &&
-              causes_in_order.size() == static_cast<std::size_t>(run_cause::array_withheld) + 1);
+              causes_in_order.size() == static_cast<std::size_t>(run_cause::held_out_reused) + 1);
 
 run_cause cause_of(stop_reason reason) {
   switch (reason) {

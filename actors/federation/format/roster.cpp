@@ -1,6 +1,7 @@
 #include "actors/federation/format/roster.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "actors/jobs/format/job_error.hpp"
 #include "messages/text/hexadecimal.hpp"
@@ -20,7 +21,11 @@ bool supersedes(const roster_entry& one, const roster_entry& other) {
 /// Its signature has been checked before.
 roster roster_in(const json& document) {
   const auto statement = json::parse(document.at("statement").get<std::string>());
-  return {statement.at("version"), statement.at("members"), document, {}};
+  return {statement.at("version"),
+          statement.at("members"),
+          document,
+          {},
+          statement.value("projects", json::object())};
 }
 
 }  // namespace
@@ -52,12 +57,21 @@ roster roster::read(const json& document, const std::string& authority) {
   const auto statement = verified_json("roster 1", document);
   require(statement.at("signer") == authority,
           "the federation's authority has not signed this roster");
-  roster found{statement.at("version"), statement.at("members"), document, {}};
+  auto found = roster_in(document);
+  require(found.projects.size() <= projects_max, "a federation has at most 256 projects");
+  for (const auto& [name, one] : found.projects) {
+    require_name(name);
+    one.require_valid();
+  }
   for (const auto& member : found.members) require_name(member.first);
   return found;
 }
 
 bool roster::covers(const roster& other) const {
+  for (const auto& [name, one] : other.projects) {
+    if (!projects.contains(name) || projects.at(name).merged_with(one) != projects.at(name))
+      return false;
+  }
   return std::ranges::all_of(other.members, [this](const auto& one) {
     return members.contains(one.first) && supersedes(members.at(one.first), one.second);
   });
@@ -77,6 +91,7 @@ bool roster::absorb(const roster& other, const messages::identity* authority) {
   for (const auto& [name, entry] : other.members) {
     if (!members.contains(name) || !supersedes(members.at(name), entry)) members[name] = entry;
   }
+  for (const auto& [name, one] : other.projects) projects[name] = projects[name].merged_with(one);
   version = newest.version;
   document = newest.document;
   unmerged = std::move(all);
@@ -93,6 +108,27 @@ std::vector<json> roster::documents() const {
 bool roster::has(const std::string& name, const std::string& peer, std::string_view role) const {
   const auto found = members.find(name);
   return found != members.end() && found->second.peer == peer && found->second.role == role;
+}
+
+bool roster::has_had(const std::string& name, const std::string& peer) const {
+  const auto found = members.find(name);
+  return found != members.end() &&
+         (found->second.peer == peer || std::ranges::count(found->second.former, peer) > 0);
+}
+
+bool roster::shares_run(const std::string& researcher, const std::string& project_name,
+                        const std::string& owner) const {
+  if (project_name.empty()) return researcher == owner;
+  return projects.contains(project_name) && projects.at(project_name).has(researcher);
+}
+
+const project& roster::require_project(const std::string& name,
+                                       const std::string& researcher) const {
+  require(projects.contains(name),
+          "no project is named " + name + "; see `starling federation project list`");
+  require(projects.at(name).has(researcher),
+          researcher + " is not a member of the project " + name);
+  return projects.at(name);
 }
 
 std::string roster::name_of(const std::string& peer, std::string_view role) const {
@@ -117,7 +153,9 @@ void roster::admit(const std::string& name, const roster_entry& entry, std::int6
       std::ranges::none_of(members, [&](const auto& one) { return one.second.peer == entry.peer; }),
       "this key has been a member's; join with a new folder");
   require(members.size() < members_max, "a federation has at most 2,000 members");
-  members[name] = entry;
+  auto before = std::exchange(members[name], entry);
+  if (!before.peer.empty()) before.former.push_back(before.peer);
+  members[name].former = std::move(before.former);
 }
 
 void roster::remove(const std::string& name, std::int64_t now) {
@@ -128,7 +166,9 @@ void roster::remove(const std::string& name, std::int64_t now) {
 
 void roster::sign(const messages::identity& authority) {
   unmerged.clear();
-  document = signed_json("roster 1", {{"version", ++version}, {"members", members}}, authority);
+  document = signed_json("roster 1",
+                         {{"version", ++version}, {"members", members}, {"projects", projects}},
+                         authority);
 }
 
 }  // namespace starling::actors::federation

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/federation/format/project.hpp"
 #include "actors/jobs/format/signed_document.hpp"
 
 namespace starling::actors::federation {
@@ -30,10 +31,11 @@ inline constexpr std::size_t members_max = 2000;
 
 struct roster_entry {
   std::string peer;
-  std::string role;          ///< site, researcher or removed.
-  std::int64_t changed = 0;  ///< Milliseconds since 1970.
+  std::string role;                   ///< site, researcher or removed.
+  std::int64_t changed = 0;           ///< Milliseconds since 1970.
+  std::vector<std::string> former{};  ///< The earlier keys of this name.
 
-  NLOHMANN_DEFINE_TYPE_INTRUSIVE(roster_entry, peer, role, changed)
+  NLOHMANN_DEFINE_TYPE_INTRUSIVE_WITH_DEFAULT(roster_entry, peer, role, changed, former)
 };
 
 /// Who belongs to a federation, as its authority has signed. After a restore, the authority may
@@ -44,6 +46,7 @@ struct roster {
   std::map<std::string, roster_entry> members;
   json document;               ///< The one with the highest version.
   std::vector<json> unmerged;  ///< Others that know more of some member.
+  std::map<std::string, project> projects{};
 
   static roster read(const json& document, const std::string& authority);
 
@@ -56,6 +59,14 @@ struct roster {
 
   [[nodiscard]] bool has(const std::string& name, const std::string& peer,
                          std::string_view role) const;
+  /// Whether the name has this key, or has had it.
+  [[nodiscard]] bool has_had(const std::string& name, const std::string& peer) const;
+  /// Whether a run of `owner` is also this researcher's. Without a project, it is the owner's
+  /// alone.
+  [[nodiscard]] bool shares_run(const std::string& researcher, const std::string& project_name,
+                                const std::string& owner) const;
+  /// Rejects an unknown project, and a researcher who is not in it.
+  const project& require_project(const std::string& name, const std::string& researcher) const;
   /// Empty unless the peer is a member in this role.
   [[nodiscard]] std::string name_of(const std::string& peer, std::string_view role) const;
 

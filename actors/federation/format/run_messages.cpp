@@ -46,7 +46,10 @@ json wire_form(const run_status& one) {
   return {{"status", one}};
 }
 json wire_form(const finished_message& one) {
-  return {{"finished", one.runs}};
+  return {{"finished", one.runs}, {"others", one.others}};
+}
+json wire_form(const deletion_message& one) {
+  return {{"deletion", one.document}};
 }
 json wire_form(const recovered_message& one) {
   return {{"recovered", one.status}, {"plan", one.plan}};
@@ -110,6 +113,7 @@ std::optional<hub_message> hub_message_in(const json& message) {
   if (message.contains("spending")) return spending_in(message);
   if (message.contains("link")) return link_message{message.at("run"), message.at("link")};
   if (message.contains("wanted")) return wanted_message{run_ids_in(message.at("wanted"))};
+  if (message.contains("deletion")) return deletion_message{message.at("deletion")};
   if (message.contains("active"))
     return welcome_message{run_ids_in(message.at("active")), message.value("worker", ""),
                            message.value("protocol", 1)};
@@ -124,7 +128,9 @@ std::optional<site_message> site_message_in(const json& message) {
   if (message.contains("spending")) return spending_in(message);
   if (message.contains("offer")) return message.at("offer").get<site_offer>();
   if (message.contains("status")) return message.at("status").get<run_status>();
-  if (message.contains("finished")) return finished_message{run_ids_in(message.at("finished"))};
+  if (message.contains("finished"))
+    return finished_message{run_ids_in(message.at("finished")),
+                            run_ids_in(message.value("others", json::array()))};
   if (!message.contains("recovered")) return std::nullopt;
   return recovered_message{message.at("plan"), message.at("recovered").get<run_status>()};
 }

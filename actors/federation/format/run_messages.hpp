@@ -77,12 +77,13 @@ struct run_status {
   names notes;        ///< Its warnings so far.
   json stop;          ///< The hub's own statement of a stop that the order does not know.
   json denial;
+  bool is_obstructed = false;  ///< It is pending for another reason than a missing approval.
   /// Not sent: the sites whose signatures of the hosts' result record the receiver has verified.
   names cosigners;
 
   NLOHMANN_DEFINE_TYPE_INTRUSIVE_WITH_DEFAULT(run_status, id, attempt, state, reason, approval,
                                               result, round, curve, phases, slowest, cause, notes,
-                                              stop, denial)
+                                              stop, denial, is_obstructed)
 };
 
 struct dataset_offer {
@@ -93,13 +94,48 @@ struct dataset_offer {
   bool operator==(const dataset_offer&) const = default;
 };
 
+struct catalogue_variable {
+  std::string name;
+  std::string kind;  ///< Empty where the site must not tell it from the rows.
+  std::string unit;
+
+  NLOHMANN_DEFINE_TYPE_INTRUSIVE(catalogue_variable, name, kind, unit)
+  bool operator==(const catalogue_variable&) const = default;
+};
+
+/// What a site chooses to publish of a data set.
+struct catalogue_entry {
+  std::string version;
+  std::vector<catalogue_variable> variables;
+  std::size_t unlisted = 0;  ///< Variables for which the offer has no room.
+
+  NLOHMANN_DEFINE_TYPE_INTRUSIVE(catalogue_entry, version, variables, unlisted)
+  bool operator==(const catalogue_entry&) const = default;
+};
+
+struct project_offer {
+  names datasets;
+  names allow;
+  double budget = 0;  ///< Its share of epsilon; 0: it has none.
+  double spent = 0;
+
+  NLOHMANN_DEFINE_TYPE_INTRUSIVE(project_offer, datasets, allow, budget, spent)
+  bool operator==(const project_offer&) const = default;
+};
+
+inline constexpr std::size_t offer_bytes_max = 512 << 10;
+
 /// What a site tells the hub of itself.
 struct site_offer {
   std::map<std::string, dataset_offer> datasets;
   std::size_t parallel_runs = 0;
   int protocol = 1;
+  std::string version{};                               ///< Of its program.
+  std::map<std::string, catalogue_entry> catalogue{};  ///< By data set.
+  std::map<std::string, project_offer> projects{};
 
-  NLOHMANN_DEFINE_TYPE_INTRUSIVE_WITH_DEFAULT(site_offer, datasets, parallel_runs, protocol)
+  NLOHMANN_DEFINE_TYPE_INTRUSIVE_WITH_DEFAULT(site_offer, datasets, parallel_runs, protocol,
+                                              version, catalogue, projects)
   bool operator==(const site_offer&) const = default;
 };
 
@@ -128,12 +164,17 @@ struct link_message {
 struct wanted_message {
   names runs;
 };
+/// A researcher's signed request to delete a run.
+struct deletion_message {
+  json document;
+};
 using hub_message = std::variant<roster_message, spending_message, welcome_message, run_order,
-                                 link_message, wanted_message>;
+                                 link_message, wanted_message, deletion_message>;
 
 /// The runs of which a site has a signed result.
 struct finished_message {
   names runs;
+  names others{};  ///< The other runs that it has not deleted.
 };
 /// A result that the hub has wanted.
 struct recovered_message {

@@ -24,6 +24,18 @@ void require_files(const file_list& files) {
   require(pieces <= 1024, "too many files, or too large (accepted: 1,024 pieces of up to 4 MiB)");
 }
 
+void to_json(json& text, const run_plan& plan) {
+  text = static_cast<const plan_fields&>(plan);
+  if (!plan.project.empty()) text["project"] = plan.project;
+  if (!plan.started_from.empty()) text["started_from"] = plan.started_from;
+}
+
+void from_json(const json& text, run_plan& plan) {
+  text.get_to(static_cast<plan_fields&>(plan));
+  plan.project = text.value("project", "");
+  plan.started_from = text.value("started_from", "");
+}
+
 run_plan run_plan::read(const json& document) {
   require(as_text(document).size() <= plan_bytes_max, "a plan has at most 128 KiB");
   const auto statement = verified_json("plan 1", document);
@@ -38,6 +50,11 @@ run_plan run_plan::read(const json& document) {
   plan.id = sha256(plan.signer + document.at("statement").get<std::string>()).substr(0, 40);
   require_name(plan.researcher);
   require_name(plan.dataset);
+  if (!plan.project.empty()) require_name(plan.project);
+  require(plan.started_from.empty() ||
+              (plan.trains_in_swarm() && plan.files.contains(start_model_file) &&
+               (plan.started_from == "file" || messages::is_lowercase_hex(plan.started_from, 40))),
+          "only a training can start from a model, which must be among its files");
   require(plan.label.size() <= 256 && messages::printable(plan.label) == plan.label,
           "a run's name has at most 256 bytes of printable text");
   require(!plan.sites.empty() && plan.sites.size() <= 256, "a run has 1 to 256 sites");
@@ -62,6 +79,7 @@ run_plan run_plan::read(const json& document) {
               (!plan.has_script() || (plan.kind == "client" && plan.files.contains(entry))),
           "the script must be one of the plan's files");
   require(((plan.kind == "training" || plan.kind == "check") && plan.files.empty()) ||
+              (plan.kind == "training" && has_only(start_model_file)) ||
               (plan.kind == "statistics" && has_only("program.onnx")) ||
               (plan.kind == "evaluation" && has_only("model.safetensors")) ||
               (plan.has_code() && plan.files.contains("pyproject.toml")) ||

@@ -15,18 +15,18 @@ inline constexpr std::size_t piece_bytes = 4 << 20;
 inline constexpr std::size_t plan_bytes_max = 128 << 10;
 inline constexpr std::size_t active_runs_max = 1000;
 
-/// Among the files of a plan with a script: the model that it starts from.
+/// Among the files of a training's plan: the model that it starts from.
 inline constexpr const char* start_model_file = "starling-start/model.safetensors";
 
 /// At most 1,024 pieces, and no path that leaves its folder.
 void require_files(const file_list& files);
 
-/// What a researcher signs. See docs/protocols/federation.md.
-struct run_plan {
+/// The fields that every plan has.
+struct plan_fields {
   std::string federation;  ///< The authority's peer id.
   std::uint64_t roster_version = 0;
   std::string researcher;
-  std::string nonce;
+  std::string nonce;  ///< The plans of a sweep share it.
   std::string label;
   std::string kind = "training";  ///< Or statistics, evaluation, check, client or flower.
   std::string dataset;
@@ -37,8 +37,15 @@ struct run_plan {
   json config = json::object();    ///< Numbers, booleans and texts for Python code.
   file_list files;
 
-  NLOHMANN_DEFINE_TYPE_INTRUSIVE(run_plan, federation, roster_version, researcher, nonce, label,
+  NLOHMANN_DEFINE_TYPE_INTRUSIVE(plan_fields, federation, roster_version, researcher, nonce, label,
                                  kind, dataset, sites, peers, minimum, settings, config, files)
+};
+
+/// What a researcher signs. See docs/protocols/federation.md.
+struct run_plan : plan_fields {
+  // These two are written only if they are set, because a site of release 0.3.0 rejects them.
+  std::string project;
+  std::string started_from;  ///< The run of `start_model_file`, or "file".
 
   std::string id;  ///< This and the signer follow from the document.
   std::string signer;
@@ -60,6 +67,9 @@ struct run_plan {
   [[nodiscard]] json signed_by_site(const char* type, const std::string& site,
                                     const json& document) const;
 };
+
+void to_json(json& text, const run_plan& plan);
+void from_json(const json& text, run_plan& plan);
 
 inline std::string short_id(const std::string& id) {
   return id.substr(0, 12);

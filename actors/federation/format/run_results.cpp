@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "actors/federation/format/pooled_scores.hpp"
 #include "messages/text/printable.hpp"
 
 namespace starling::actors::federation {
@@ -152,6 +153,7 @@ checked_results check_results(const run_plan& plan, const std::map<std::string, 
   }
   pool_figures(found, plan.has_code());
   pool_sums(found);
+  pool_scores(plan, found);
   if (!plan.settings.value("strategy.personal", json()).empty())
     found.warnings.emplace_back(
         "the personal layers stay at the sites, and are untrained in this model; the figures are "

@@ -3,6 +3,7 @@
 #include <functional>
 
 #include "actors/federation/format/run_messages.hpp"
+#include "actors/federation/format/score_counts.hpp"
 #include "optimizers/summed_arrays.hpp"
 
 namespace starling::actors::federation {
@@ -19,6 +20,18 @@ struct site_warning {
   NLOHMANN_DEFINE_TYPE_INTRUSIVE(site_warning, cause, subject)
 };
 
+/// What a site's result was made with. A site of release 0.3.0 leaves it empty.
+struct site_provenance {
+  std::string version;       ///< Of its program.
+  std::string data_digest;   ///< Keyed by the site, so it shows only whether the data has changed.
+  std::string data_version;  ///< As its steward names it.
+  wall_time began = 0;
+  wall_time ended = 0;
+
+  NLOHMANN_DEFINE_TYPE_INTRUSIVE_WITH_DEFAULT(site_provenance, version, data_digest, data_version,
+                                              began, ended)
+};
+
 /// What a site signs when its part of a run has succeeded.
 struct site_result {
   std::string plan;
@@ -32,13 +45,26 @@ struct site_result {
   std::map<std::string, double> factors;  ///< The site's unit factors, by column.
   names left;                             ///< The sites that took part in earlier rounds only.
   summed_arrays sums;
+  score_counts scores;
+  site_provenance provenance;
+  std::string
+      record_head;  ///< The signed head of the site's record, which it can then not cut back.
 
   NLOHMANN_DEFINE_TYPE_INTRUSIVE_WITH_DEFAULT(site_result, plan, sites, files, figures, curve,
-                                              notes, record, warnings, factors, left, sums)
+                                              notes, record, warnings, factors, left, sums, scores,
+                                              provenance, record_head)
 };
 
 /// Whether the results of these sites make a result of the run.
 bool are_enough(const run_plan& plan, const names& sites, const names& finished);
+
+struct class_evaluation {
+  std::string positive;  ///< The class of a run's figures; empty: they are means over the classes.
+  std::vector<class_scores> pooled;
+  std::map<std::string, std::vector<class_scores>> sites;
+
+  NLOHMANN_DEFINE_TYPE_INTRUSIVE(class_evaluation, positive, pooled, sites)
+};
 
 /// A run's result, as anyone can check it without the hub.
 struct checked_results {
@@ -49,6 +75,7 @@ struct checked_results {
   /// Set where only the hosts' result record has enough signatures: the hash that it names.
   std::string cosigned_model;
   summed_arrays sums;  ///< Over all sites.
+  class_evaluation evaluation;
 };
 
 /// The plan's sites whose signatures of a result record are valid.

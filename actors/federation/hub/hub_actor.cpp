@@ -23,14 +23,18 @@ struct asked {
 
 struct ask_members {};
 struct ask_to_ignore_sessions {};
+struct ask_view {};
+struct ask_if_deleted {
+  std::string prefix;
+};
 struct hub_tick {};
 using bridge_side = std::pair<std::shared_ptr<channel_bridge>, std::size_t>;
 
 struct hub_mail {
   std::variant<peer_event, hub_tick, asked<ask_members, std::shared_ptr<const roster>>,
-               asked<std::size_t, hub_view>, asked<std::string, std::optional<run_record>>,
-               asked<hub_event, hub_effects::answer>, asked<json, bridge_side>,
-               asked<ask_to_ignore_sessions, bool>>
+               asked<ask_view, hub_view>, asked<run_query, json>, asked<ask_if_deleted, bool>,
+               asked<std::string, std::optional<run_record>>, asked<hub_event, hub_effects::answer>,
+               asked<json, bridge_side>, asked<ask_to_ignore_sessions, bool>>
       what;
 };
 
@@ -84,6 +88,21 @@ class hub_actor : public hub_handle::base {
     links_.expire();
     read_roster();
     if (!ignores_sessions_) step(hub_events::time_passed{});
+    apply_retention();
+  }
+
+  void apply_retention() {
+    const auto now = wall_now();
+    if (now >= sweep_at_) {
+      sweep_at_ = now + 3'600'000;
+      store_->remove_unused_pieces(core_.queue().runs);
+    }
+    auto due = services_.retention > 0 ? store_->ended_before(now - services_.retention) : names();
+    std::erase_if(due, [this](const auto& id) { return queued_run(id) != nullptr; });
+    if (!due.empty()) store_->erase(due, nullptr, core_.queue().runs);
+    for (const auto& id : due)
+      services_.log(
+          {hub_effects::log::level::info, "run " + short_id(id) + ": deleted by retention", id});
   }
 
   void take(const peer_event& event) {
@@ -113,7 +132,9 @@ class hub_actor : public hub_handle::base {
     };
     if (auto* result = std::get_if<recovered_message>(&heard.message)) {
       add_cosigners(result->plan, result->status);
-      heard.stored = stored_run(run_plan::read(result->plan).id);
+      const auto id = run_plan::read(result->plan).id;
+      if (store_->deletion_of(id)) return std::nullopt;
+      heard.stored = stored_run(id);
     } else if (auto* status = std::get_if<run_status>(&heard.message);
                status != nullptr && status->state == site_state::finished) {
       if (const auto* run = queued_run(status->id)) add_cosigners(run->order.plan, *status);
@@ -169,8 +190,17 @@ class hub_actor : public hub_handle::base {
   void carry_out(const hub_effects::answer& one) { answer_ = one; }
   void carry_out(const hub_effects::log& one) const { services_.log(one); }
   void carry_out(const hub_effects::look_up_results& one) {
-    replies_.emplace_back(
-        hub_events::results_missed{one.site, store_->without_result(one.site, one.runs)});
+    hub_events::results_missed missed{one.site, store_->without_result(one.site, one.runs)};
+    for (const auto* ids : {&one.runs, &one.others}) {
+      for (const auto& id : *ids) {
+        if (const auto request = store_->deletion_of(id); request && !request->is_null())
+          missed.deletions.push_back(*request);
+      }
+    }
+    replies_.emplace_back(std::move(missed));
+  }
+  void carry_out(const hub_effects::erase_run& one) {
+    store_->erase({one.run}, one.deletion, core_.queue().runs);
   }
   void carry_out(const hub_effects::merge_roster& one) {
     if (auto changed = services_.changed_roster(one.document))
@@ -213,7 +243,9 @@ class hub_actor : public hub_handle::base {
   hub_effects::answer answer_to(hub_event& request) {
     if (auto* submitted = std::get_if<hub_events::plans_submitted>(&request)) {
       std::erase_if(submitted->plans, [this](const json& plan) {
-        return stored_run(run_plan::read(plan).id).has_value();
+        const auto id = run_plan::read(plan).id;
+        require(!store_->deletion_of(id), "run " + short_id(id) + " has been deleted");
+        return stored_run(id).has_value();
       });
     } else if (auto* command = std::get_if<hub_events::run_commanded>(&request)) {
       command->stored = stored_run(command->stored.order.id).value();  // it may have ended since
@@ -238,12 +270,35 @@ class hub_actor : public hub_handle::base {
     return {std::move(bridge), 0};
   }
 
-  hub_view answer_to(std::size_t count) {
+  bool answer_to(const ask_if_deleted& question) {
+    return store_->deletion_of(question.prefix).has_value();
+  }
+
+  json answer_to(const run_query& query) {
+    auto all = json::array();
+    auto unlimited = query;
+    unlimited.limit = active_runs_max;
+    for (const char* state : {"running", "waiting"}) {
+      if (!query.before.empty() || core_.queue().runs.empty()) break;
+      const auto found = store_->summaries(unlimited, query.expression(core_.members(), {state}));
+      for (auto one = found.rbegin(); one != found.rend(); ++one) {
+        if (const auto* run = queued_run(one->at("id")))
+          all.emplace_back(run->summary()).erase("curve");
+      }
+    }
+    for (auto& one : store_->summaries(
+             query, query.expression(core_.members(), {"finished", "failed", "denied", "stopped"})))
+      all.push_back(std::move(one));
+    return all;
+  }
+
+  hub_view answer_to(ask_view /*question*/) {
     const auto& queue = core_.queue();
-    hub_view view{json::array(),   json::array(),    store_->counts(), {},
-                  core_.problem(), core_.rejected(), links_.relayed()};
+    hub_view view{json::array(),   {}, store_->counts(), {}, core_.problem(), core_.rejected(),
+                  links_.relayed()};
     for (const auto& [name, entry] : core_.members().members) {
       if (entry.role != "site") continue;
+      view.awaiting_approval[name] = 0;
       view.sites
           .emplace_back(queue.offers.contains(entry.peer) ? queue.offers.at(entry.peer)
                                                           : site_offer())
@@ -251,20 +306,15 @@ class hub_actor : public hub_handle::base {
                    {"peer", entry.peer},
                    {"connected", core_.sessions().contains(name)}});
     }
-    for (const auto state : {run_state::running, run_state::waiting}) {
-      for (const auto& run : queue.runs) {
-        if (run.order.state != state) continue;
-        if (view.runs.size() < count) view.runs.push_back(run.summary());
-        for (const auto& site : run.in_state({site_state::running})) {
-          auto& status =
-              view.working[run.order.id].emplace_back(site, run.statuses.at(site)).second;
-          if (site != run.sites().front()) status.slowest.clear();
-        }
+    for (const auto& run : queue.runs) {
+      if (!run.order.is_active()) continue;
+      for (const auto& site : run.in_state({site_state::pending})) {
+        if (!run.statuses.at(site).is_obstructed) ++view.awaiting_approval[site];
       }
-    }
-    for (auto& stored : store_->summaries(count)) {
-      const auto* run = queued_run(stored.at("id"));
-      if (run == nullptr || !run->order.is_active()) view.runs.push_back(std::move(stored));
+      for (const auto& site : run.in_state({site_state::running})) {
+        auto& status = view.working[run.order.id].emplace_back(site, run.statuses.at(site)).second;
+        if (site != run.sites().front()) status.slowest.clear();
+      }
     }
     return view;
   }
@@ -280,6 +330,7 @@ class hub_actor : public hub_handle::base {
   hub_effects::answer answer_;
   std::string last_error_;
   bool ignores_sessions_ = false;
+  wall_time sweep_at_ = 0;
 };
 
 }  // namespace
@@ -322,16 +373,24 @@ std::shared_ptr<const roster> hub_service::members() {
   return state_->ask<std::shared_ptr<const roster>>(ask_members{});
 }
 
-hub_view hub_service::view(std::size_t runs) {
-  return state_->ask<hub_view>(runs);
+hub_view hub_service::view() {
+  return state_->ask<hub_view>(ask_view{});
+}
+
+json hub_service::list(run_query query) {
+  return state_->ask<json>(std::move(query));
+}
+
+bool hub_service::is_deleted(const std::string& prefix) {
+  return state_->ask<bool>(ask_if_deleted{prefix});
 }
 
 std::optional<run_record> hub_service::find(const std::string& prefix) {
   return state_->ask<std::optional<run_record>>(prefix);
 }
 
-hub_effects::answer hub_service::submit(std::vector<json> plans) {
-  return state_->ask<hub_effects::answer>(hub_event{hub_events::plans_submitted{std::move(plans)}});
+hub_effects::answer hub_service::submit(hub_events::plans_submitted what) {
+  return state_->ask<hub_effects::answer>(hub_event{std::move(what)});
 }
 
 hub_effects::answer hub_service::command(hub_events::run_commanded what) {

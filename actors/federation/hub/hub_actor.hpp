@@ -4,6 +4,7 @@
 
 #include "actors/federation/format/run_results.hpp"
 #include "actors/federation/hub/hub_core.hpp"
+#include "actors/federation/hub/run_query.hpp"
 #include "actors/federation/links/bridge_driver.hpp"
 #include "actors/federation/links/sessions_driver.hpp"
 
@@ -17,13 +18,14 @@ struct hub_services {
   std::function<void(const std::string& peer)> ban;
   std::function<void(const hub_effects::log&)> log;
   cosigner_check cosigners_of;
+  wall_time retention = 0;  ///< From the end of a run; 0: runs are kept.
 };
 
 /// All that pages and metrics show.
 struct hub_view {
   json sites;
-  json runs;
-  std::map<std::string, double> counts;  ///< Of runs, by state.
+  std::map<std::string, double> awaiting_approval;  ///< Runs, by site.
+  std::map<std::string, double> counts;             ///< Of runs, by state.
   /// The statuses of the sites that work on a run, by run. Only the first site's names the slowest.
   std::map<std::string, std::vector<std::pair<std::string, run_status>>> working;
   std::string problem;
@@ -40,11 +42,13 @@ class hub_service {
   ~hub_service();
 
   std::shared_ptr<const roster> members();
-  /// With at most so many runs: those that run or wait, and then the latest others.
-  hub_view view(std::size_t runs);
+  hub_view view();
+  /// The summaries of those that run or wait, and then of the latest others.
+  json list(run_query query);
+  bool is_deleted(const std::string& prefix);
   /// None unless exactly one id begins like this.
   std::optional<run_record> find(const std::string& prefix);
-  hub_effects::answer submit(std::vector<json> plans);
+  hub_effects::answer submit(hub_events::plans_submitted what);
   hub_effects::answer command(hub_events::run_commanded what);
   /// Takes a site's verified request for a link. Returns the bridge, and the site's side of it.
   std::pair<std::shared_ptr<channel_bridge>, std::size_t> link(const json& request);

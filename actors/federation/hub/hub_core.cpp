@@ -116,6 +116,10 @@ void hub_core::on(const hub_events::plans_submitted& submitted) {
     auto plan = run_plan::read(document);
     require(plan.federation == authority_, "the plan is for another federation");
     plan.require_members(roster_, plan.sites);
+    if (!plan.project.empty()) {
+      const auto until = roster_.require_project(plan.project, plan.researcher).until;
+      require(!has_passed(until, now_), "the project " + plan.project + " has ended on " + until);
+    }
     if (std::ranges::count(ids, plan.id) > 0 || queue_.find(plan.id) != nullptr) continue;
     auto& run = added.emplace_back();
     run.order.id = ids.emplace_back(plan.id);
@@ -123,6 +127,7 @@ void hub_core::on(const hub_events::plans_submitted& submitted) {
     run.order.resumes = 0;
     run.news.push_back({"submitted by " + plan.researcher + " to " + messages::listed(plan.sites)});
     run.plan = std::move(plan);
+    run.change_tags(submitted.tags, {});
     run.changed = true;
   }
   unacknowledged_ = std::move(ids);
@@ -135,8 +140,38 @@ void hub_core::stop(run_record& run, const std::string& why) {
   run.enter(run_state::stopped, why);
 }
 
+void hub_core::erase(const hub_events::run_commanded& command) {
+  const auto& id = command.stored.order.id;
+  if (queue_.find(id) != nullptr) {
+    out_.emplace_back(hub_effects::answer{hub_outcome::wrong_state,
+                                          "cannot delete a run that waits or runs; stop it first"});
+    return;
+  }
+  owes_answer_ = true;
+  const auto& request = command.deletion;
+  require(request.is_null() || (as_text(request).size() <= 4096 &&
+                                verified_json("deletion 1", request).at("plan") == id),
+          "the request to delete is for another run, or longer than 4 KiB");
+  out_.emplace_back(hub_effects::erase_run{id, request});
+  out_.emplace_back(hub_effects::log{
+      hub_level::info,
+      "run " + short_id(id) + ": deleted by " + (command.by.empty() ? "the operator" : command.by),
+      id});
+  for (const auto& [site, peer] : command.stored.plan.peers) {
+    if (!request.is_null() && queue_.offers.contains(peer) && queue_.offers.at(peer).protocol >= 2)
+      tell(site, deletion_message{request});
+  }
+}
+
 void hub_core::on(hub_events::run_commanded& command) {
   auto* run = queue_.find(command.stored.order.id);
+  if (command.what == hub_events::run_commanded::action::erase) return erase(command);
+  if (command.what == hub_events::run_commanded::action::tag) {
+    owes_answer_ = true;
+    (run != nullptr ? *run : command.stored).change_tags(command.added, command.removed);
+    if (run == nullptr) queue_.runs.push_back(std::move(command.stored));
+    return;
+  }
   const auto& order = (run != nullptr ? *run : command.stored).order;
   const bool stops = command.what == hub_events::run_commanded::action::stop;
   if (stops != order.is_active() || order.state == run_state::finished) {
@@ -168,6 +203,7 @@ void hub_core::commit() {
       if (run.log.size() == log_lines_max) run.log.erase(run.log.begin());
       run.log.emplace_back(now_, std::move(line.text));
     }
+    if (run.submitted == 0) run.submitted = now_;
     if (run.changed) changed.runs.push_back(&run);
   }
   storing_ = !changed.runs.empty();

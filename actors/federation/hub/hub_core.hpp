@@ -35,13 +35,17 @@ struct roster_changed {
 /// Gets a `hub_effects::answer`. The plans are those that the store lacks.
 struct plans_submitted {
   std::vector<json> plans;
+  names tags{};
 };
 /// Gets a `hub_effects::answer`.
 struct run_commanded {
-  enum class action : unsigned char { stop, resume };
+  enum class action : unsigned char { stop, resume, tag, erase };
   action what = action::stop;
   std::string by;     ///< Empty: the operator.
   run_record stored;  ///< It counts only if the queue lacks that run.
+  names added{};      ///< Tags.
+  names removed{};
+  json deletion{};  ///< A researcher's signed request, which the sites get too.
 };
 /// Answers `store_runs`, before any other event.
 struct runs_stored {
@@ -51,6 +55,7 @@ struct runs_stored {
 struct results_missed {
   std::string site;
   names runs;
+  std::vector<json> deletions{};  ///< The requests for those that have been deleted.
 };
 struct time_passed {};
 
@@ -90,6 +95,12 @@ struct merge_roster {
 struct look_up_results {
   std::string site;
   names runs;
+  names others{};  ///< The site has these without a result.
+};
+/// With its files. The store remembers the id, so that no site brings the run back.
+struct erase_run {
+  std::string run;
+  json deletion;
 };
 struct close_links {
   std::string run;
@@ -116,7 +127,7 @@ using hub_effect =
     std::variant<hub_effects::tell, hub_effects::disconnect, hub_effects::store_runs,
                  hub_effects::store_offer, hub_effects::store_spending, hub_effects::merge_roster,
                  hub_effects::look_up_results, hub_effects::close_links, hub_effects::ban,
-                 hub_effects::answer, hub_effects::log>;
+                 hub_effects::answer, hub_effects::log, hub_effects::erase_run>;
 
 /// What a hub reads when it starts.
 struct hub_folder {
@@ -167,6 +178,7 @@ class hub_core {
   void hear(const std::string& site, const finished_message& finished);
   void recover(const std::string& site, recovered_message result, std::optional<run_record> stored);
   void stop(run_record& run, const std::string& why);
+  void erase(const hub_events::run_commanded& command);
 
   void tell(const std::string& site, hub_message message);
   void drop(const std::string& site, const std::string& why);

@@ -53,6 +53,7 @@ void hub_core::hear(const std::string& /*site*/, const spending_message& spendin
 void hub_core::hear(const std::string& site, site_offer offer) {
   require(offer.datasets.size() <= 256, "a site offers at most 256 data sets");
   for (const auto& dataset : offer.datasets) require_name(dataset.first);
+  require(as_text(offer).size() <= offer_bytes_max, "an offer has at most 512 KiB");
   const auto& peer = sessions_.at(site).peer;
   auto& known = queue_.offers[peer];
   for (auto& [name, privacy] : offer.datasets) {
@@ -101,11 +102,12 @@ void hub_core::hear(const std::string& site, run_status status) {
 void hub_core::hear(const std::string& site, const finished_message& finished) {
   auto ids = finished.runs;
   std::erase_if(ids, [this](const auto& id) { return queue_.find(id) != nullptr; });
-  if (!ids.empty()) out_.emplace_back(hub_effects::look_up_results{site, std::move(ids)});
+  out_.emplace_back(hub_effects::look_up_results{site, std::move(ids), finished.others});
 }
 
 void hub_core::on(const hub_events::results_missed& missed) {
   if (!missed.runs.empty()) tell(missed.site, wanted_message{missed.runs});
+  for (const auto& request : missed.deletions) tell(missed.site, deletion_message{request});
 }
 
 void hub_core::recover(const std::string& site, recovered_message result,
@@ -113,9 +115,7 @@ void hub_core::recover(const std::string& site, recovered_message result,
   const auto plan = run_plan::read(result.plan);
   require(plan.federation == authority_ && result.status.state == site_state::finished,
           "that is no result of this federation");
-  const auto& researcher = roster_.members.find(plan.researcher);
-  require(researcher != roster_.members.end() && researcher->second.peer == plan.signer,
-          "the plan's signer is not in the roster");
+  require(roster_.has_had(plan.researcher, plan.signer), "the plan's signer is not in the roster");
   auto* queued = queue_.find(plan.id);
   if (queued != nullptr && queued->order.is_active()) return;  // the site answers its order
   auto run = queued != nullptr ? *queued : std::move(stored).value_or(run_record());

@@ -101,6 +101,19 @@ void run_record::take(const std::string& site, run_status status) {
   known = std::move(status);
 }
 
+void run_record::change_tags(const names& added, const names& removed) {
+  auto next = tags;
+  for (const auto& tag : removed) next.erase(tag);
+  for (const auto& tag : added) {
+    require(!tag.empty() && tag.size() <= 64 && messages::printable(tag) == tag,
+            "a tag has 1 to 64 bytes of printable text");
+    next.insert(tag);
+  }
+  require(next.size() <= 32, "a run has at most 32 tags");
+  tags = std::move(next);
+  changed = true;
+}
+
 json run_record::summary() const {
   const auto first =
       statuses.contains(sites().front()) ? statuses.at(sites().front()) : run_status();
@@ -108,11 +121,12 @@ json run_record::summary() const {
   for (const auto& [site, status] : statuses) {
     if (first.round == 0) round = std::max(round, status.round);
   }
-  return {{"id", order.id},        {"name", plan.label},      {"researcher", plan.researcher},
-          {"kind", plan.kind},     {"dataset", plan.dataset}, {"sites", sites()},
-          {"state", order.state},  {"reason", reason},        {"round", round},
-          {"curve", first.curve},  {"phases", first.phases},  {"slowest", first.slowest},
-          {"recovered", recovered}};
+  return {{"id", order.id},         {"name", plan.label},      {"researcher", plan.researcher},
+          {"kind", plan.kind},      {"dataset", plan.dataset}, {"sites", sites()},
+          {"state", order.state},   {"reason", reason},        {"round", round},
+          {"curve", first.curve},   {"phases", first.phases},  {"slowest", first.slowest},
+          {"recovered", recovered}, {"project", plan.project}, {"tags", tags},
+          {"submitted", submitted}, {"ended", ended()},        {"started_from", plan.started_from}};
 }
 
 run_record* run_queue::find(const std::string& id) {

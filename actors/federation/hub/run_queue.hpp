@@ -1,6 +1,7 @@
 #pragma once
 
 #include <list>
+#include <set>
 
 #include "actors/federation/format/run_messages.hpp"
 
@@ -18,8 +19,11 @@ struct run_record {
   std::map<std::string, run_status> statuses;
   std::vector<std::pair<wall_time, std::string>> log;
   bool recovered = false;  ///< Sites have brought its results back after a restore.
+  std::set<std::string> tags;
+  wall_time submitted = 0;
 
-  NLOHMANN_DEFINE_TYPE_INTRUSIVE_WITH_DEFAULT(run_record, order, reason, statuses, log, recovered)
+  NLOHMANN_DEFINE_TYPE_INTRUSIVE_WITH_DEFAULT(run_record, order, reason, statuses, log, recovered,
+                                              tags, submitted)
 
   run_plan plan;
   bool changed = false;     ///< The order must be stored, and then sent.
@@ -38,6 +42,11 @@ struct run_record {
   void enter(run_state state, const std::string& why);
   /// Checks the status and its signatures, and keeps it.
   void take(const std::string& site, run_status status);
+  void change_tags(const names& added, const names& removed);
+  /// 0 while it waits or runs.
+  [[nodiscard]] wall_time ended() const {
+    return order.is_active() ? 0 : log.empty() ? submitted : log.back().first;
+  }
   /// For lists of runs.
   [[nodiscard]] json summary() const;
 };

@@ -16,6 +16,7 @@ std::list<run_record> records_in(const names& rows) {
     // The signature was checked when the run was submitted, and each site checks it again.
     run.plan = json::parse(run.order.plan.value("statement", "")).get<run_plan>();
     run.plan.id = run.order.id;
+    if (run.submitted == 0 && !run.log.empty()) run.submitted = run.log.front().first;
     run.plan.signer =
         messages::to_hex(messages::peer_id_of(messages::octets_from_hex<messages::verification_key>(
                                                   run.order.plan.value("key", ""))
@@ -28,8 +29,9 @@ std::list<run_record> records_in(const names& rows) {
 }  // namespace
 
 run_store::run_store(const std::filesystem::path& folder)
-    : database_(folder / "federation.sqlite", throw_store_error, std::chrono::seconds(5)) {
-  require(database_.number("PRAGMA user_version") <= 1,
+    : content_(folder / "content"),
+      database_(folder / "federation.sqlite", throw_store_error, std::chrono::seconds(5)) {
+  require(database_.number("PRAGMA user_version") <= 2,
           "federation.sqlite was written by a later release");
   database_.script(R"(
     PRAGMA journal_mode = WAL;
@@ -38,16 +40,113 @@ run_store::run_store(const std::filesystem::path& folder)
       number INTEGER PRIMARY KEY, id TEXT UNIQUE, state TEXT, summary TEXT, record TEXT);
     CREATE INDEX IF NOT EXISTS runs_by_state ON runs (state);
     CREATE TABLE IF NOT EXISTS offers (peer TEXT PRIMARY KEY, offer TEXT);
-    PRAGMA user_version = 1;)");
+    PRAGMA secure_delete = ON;)");
+  if (database_.number("PRAGMA user_version") < 2) database_.transaction([this] { migrate(); });
+}
+
+void run_store::migrate() {
+  database_.script(R"(
+    ALTER TABLE runs ADD COLUMN submitted INTEGER;
+    ALTER TABLE runs ADD COLUMN ended INTEGER;
+    CREATE INDEX runs_by_submission ON runs (submitted);
+    CREATE INDEX runs_by_end ON runs (ended);
+    CREATE VIRTUAL TABLE search USING fts5 (words, facets, prefix = '1 2 3 4 5 6 7 8');
+    CREATE TABLE pieces (hash TEXT, run TEXT, PRIMARY KEY (hash, run)) WITHOUT ROWID;
+    CREATE INDEX pieces_by_run ON pieces (run);
+    CREATE TABLE deleted (id TEXT PRIMARY KEY, request TEXT);
+    PRAGMA user_version = 2;)");
+  for (const auto& id : database_.rows<std::string>("SELECT id FROM runs ORDER BY number"))
+    write(find(id).front());
+}
+
+void run_store::write(const run_record& run) {
+  auto summary = run.summary();
+  summary.erase("curve");
+  database_.execute(
+      "INSERT INTO runs (id, state, summary, record, submitted, ended) VALUES (?1, ?2, ?3, ?4, ?5, "
+      "?6) ON CONFLICT (id) "
+      "DO UPDATE SET state = ?2, summary = ?3, record = ?4, submitted = ?5, ended = ?6",
+      run.order.id, to_string(run.order.state), as_text(summary), as_text(run), run.submitted,
+      run.ended());
+  database_.execute(
+      "REPLACE INTO search (rowid, words, facets) SELECT number, ?, ? FROM runs WHERE id = ?",
+      indexed_words(run), indexed_facets(run), run.order.id);
+  refer_to_pieces(run);
+  counts_.clear();
+}
+
+/// A piece's time is that of its last upload until a run refers to it, so that no deletion takes it
+/// from a run that is about to.
+void run_store::refer_to_pieces(const run_record& run) {
+  std::vector lists{run.plan.files};
+  for (const auto& entry : run.statuses) {
+    if (entry.second.state != site_state::finished) continue;
+    lists.push_back(
+        json::parse(entry.second.result.value("statement", "{}")).value("files", file_list()));
+  }
+  const auto long_ago = std::filesystem::file_time_type::clock::now() - std::chrono::years(1);
+  std::error_code missing;
+  for (const auto& files : lists) {
+    for (const auto& file : files) {
+      for (const auto& hash : file.second) {
+        if (database_.execute("INSERT OR IGNORE INTO pieces VALUES (?, ?)", hash, run.order.id) > 0)
+          last_write_time(content_ / hash, long_ago, missing);
+      }
+    }
+  }
+}
+
+void run_store::remove_if_unused(const std::string& hash) {
+  std::error_code missing;
+  if (database_.number("SELECT 1 FROM pieces WHERE hash = ?", hash) == 0 &&
+      last_write_time(content_ / hash, missing) <
+          std::filesystem::file_time_type::clock::now() - std::chrono::days(30))
+    remove(content_ / hash, missing);
+}
+
+void run_store::remove_unused_pieces(const std::list<run_record>& queued) {
+  for (const auto& run : queued) refer_to_pieces(run);
+  std::error_code missing;
+  for (const auto& piece : std::filesystem::directory_iterator(content_, missing))
+    remove_if_unused(piece.path().filename());
+}
+
+names run_store::ended_before(wall_time time) {
+  return database_.rows<std::string>("SELECT id FROM runs WHERE ended > 0 AND ended < ? LIMIT 100",
+                                     time);
+}
+
+void run_store::erase(const names& ids, const json& deletion, const std::list<run_record>& queued) {
+  names hashes;
+  database_.transaction([&] {
+    for (const auto& run : queued) refer_to_pieces(run);
+    for (const auto& id : ids) {
+      std::ranges::move(database_.rows<std::string>("SELECT hash FROM pieces WHERE run = ?", id),
+                        std::back_inserter(hashes));
+      database_.execute("DELETE FROM pieces WHERE run = ?", id);
+      database_.execute("DELETE FROM search WHERE rowid = (SELECT number FROM runs WHERE id = ?)",
+                        id);
+      database_.execute("DELETE FROM runs WHERE id = ?", id);
+      database_.execute("REPLACE INTO deleted VALUES (?, ?)", id, as_text(deletion));
+    }
+    database_.execute(
+        "INSERT INTO search (search) VALUES ('optimize')");  // or its words would stay
+  });
+  database_.truncate_log();
+  counts_.clear();
+  for (const auto& hash : hashes) remove_if_unused(hash);
+}
+
+std::optional<json> run_store::deletion_of(const std::string& prefix) {
+  const auto found = database_.row<std::string>(
+      "SELECT request FROM deleted WHERE id >= ? AND id < ?", prefix, prefix + 'g');
+  if (!found) return std::nullopt;
+  return std::make_optional<json>(json::parse(*found));
 }
 
 void run_store::save(const std::vector<const run_record*>& runs) {
   database_.transaction([&] {
-    for (const auto* run : runs)
-      database_.execute(
-          "INSERT INTO runs (id, state, summary, record) VALUES (?1, ?2, ?3, ?4) ON CONFLICT (id) "
-          "DO UPDATE SET state = ?2, summary = ?3, record = ?4",
-          run->order.id, to_string(run->order.state), as_text(run->summary()), as_text(*run));
+    for (const auto* run : runs) write(*run);
   });
 }
 
@@ -61,20 +160,35 @@ std::list<run_record> run_store::active() {
       "SELECT record FROM runs WHERE state IN ('waiting', 'running') ORDER BY number"));
 }
 
-json run_store::summaries(std::size_t count) {
+json run_store::summaries(const run_query& query, const std::string& expression) {
+  const auto first_from = [this](wall_time time) {
+    return database_
+        .row<std::int64_t>("SELECT number FROM runs WHERE submitted >= ? ORDER BY submitted", time)
+        .value_or(INT64_MAX);
+  };
+  auto end = query.until > 0 ? first_from(query.until) : INT64_MAX;
+  if (!query.before.empty()) {
+    end = std::min(end, database_.number("SELECT number FROM runs WHERE id >= ? AND id < ?",
+                                         query.before, query.before + 'g'));
+    require(end > 0, "before: no run has an id that begins with " + query.before);
+  }
   auto all = json::array();
-  for (const auto& row :
-       database_.rows<std::string>("SELECT summary FROM runs ORDER BY number DESC LIMIT ?", count))
+  for (const auto& row : database_.rows<std::string>(
+           "SELECT (SELECT summary FROM runs WHERE number = search.rowid) FROM search WHERE search "
+           "MATCH ? AND rowid >= ? AND rowid < ? ORDER BY rowid DESC LIMIT ?",
+           expression, query.since > 0 ? first_from(query.since) : 0, end, query.limit))
     all.push_back(json::parse(row));
   return all;
 }
 
 std::map<std::string, double> run_store::counts() {
-  std::map<std::string, double> all;
-  for (const std::string state : {"waiting", "running", "finished", "failed", "denied", "stopped"})
-    all[state] =
-        static_cast<double>(database_.number("SELECT count(*) FROM runs WHERE state = ?", state));
-  return all;
+  for (const std::string state :
+       {"waiting", "running", "finished", "failed", "denied", "stopped"}) {
+    if (!counts_.contains(state))
+      counts_[state] =
+          static_cast<double>(database_.number("SELECT count(*) FROM runs WHERE state = ?", state));
+  }
+  return counts_;
 }
 
 void run_store::save_offer(const std::string& peer, const site_offer& offer) {
@@ -95,7 +209,8 @@ std::map<std::string, site_offer> run_store::offers() {
 names run_store::without_result(const std::string& site, const names& ids) {
   auto missing = ids;
   std::erase_if(missing, [&](const auto& id) {
-    return database_.number(
+    return deletion_of(id).has_value() ||
+           database_.number(
                "SELECT count(*) FROM runs WHERE id = ?1 AND (state = 'finished' AND "
                "json_extract(summary, '$.recovered') IS NOT 1 OR "
                "json_extract(record, ?2) = 'finished')",

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/federation/hub/run_queue.hpp"
+#include "actors/federation/hub/run_query.hpp"
 #include "actors/system/sqlite_driver.hpp"
 
 namespace starling::actors::federation {
@@ -15,9 +15,18 @@ class run_store {
   /// At most two runs whose id begins like this.
   std::list<run_record> find(const std::string& prefix);
   std::list<run_record> active();
-  /// Newest first.
-  json summaries(std::size_t count);
+  /// Newest first, without curves. `expression` is one of the query's.
+  json summaries(const run_query& query, const std::string& expression);
   std::map<std::string, double> counts();
+
+  /// Up to 100 runs that have ended before this time.
+  names ended_before(wall_time time);
+  /// Also removes the pieces of files that neither another run nor one of `queued` has.
+  void erase(const names& ids, const json& deletion, const std::list<run_record>& queued);
+  /// The researcher's request, or null if there was none. Nothing: the run has not been deleted.
+  std::optional<json> deletion_of(const std::string& prefix);
+  /// Removes the pieces that no run has used within a month of their upload.
+  void remove_unused_pieces(const std::list<run_record>& queued);
 
   void save_offer(const std::string& peer, const site_offer& offer);
   /// By key.
@@ -26,7 +35,14 @@ class run_store {
   names without_result(const std::string& site, const names& ids);
 
  private:
+  void migrate();
+  void write(const run_record& run);
+  void refer_to_pieces(const run_record& run);
+  void remove_if_unused(const std::string& hash);
+
+  std::filesystem::path content_;
   sqlite_database database_;
+  std::map<std::string, double> counts_;  ///< Empty after a change.
 };
 
 /// Copies one of a hub's databases, also while it is served.

@@ -11,8 +11,9 @@ namespace starling::actors::federation {
 // What happens to a federation, and what must hold at the end.
 
 std::string_view to_string(federation_invariant broken) {
-  constexpr std::array texts{"ApprovedStart", "GatedRelease",   "BudgetKept", "DecisionKept",
-                             "NothingLost",   "ModelDelivered", "RunEnds",    "Assertion"};
+  constexpr std::array texts{"ApprovedStart", "GatedRelease",  "BudgetKept",
+                             "DecisionKept",  "NothingLost",   "ModelDelivered",
+                             "RunEnds",       "GrantedAccess", "Assertion"};
   return texts.at(static_cast<std::size_t>(broken));
 }
 
@@ -22,6 +23,7 @@ federation_outcome simulate_federation(std::uint64_t seed, removed_guard removed
 
 simulated_federation::simulated_federation(std::uint64_t seed, removed_guard removed)
     : random_(messages::substream(seed, "federation")),
+      rights_random_(messages::substream(seed, "rights")),
       removed_(removed),
       sites_(3 + random_.below(3)) {
   auto next_key = [count = std::uint64_t{0}]() mutable {
@@ -42,6 +44,7 @@ simulated_federation::simulated_federation(std::uint64_t seed, removed_guard rem
     site.is_manual = random_.below(3) == 0;
     members.admit(site.name, {messages::to_hex(site.key->id().bytes()), "site", now_}, now_);
   }
+  if (rights_random_.below(2) == 0) add_projects();
   members.sign(*authority_);
   hub_backup_ = hub_disk_;
   if (messages::random_source extra(messages::substream(seed, "power cut")); extra.below(3) == 0)
@@ -108,6 +111,8 @@ void simulated_federation::submit() {
   plan.researcher = random_.below(2) == 0 ? "lab" : "student";
   plan.nonce = std::to_string(runs_.size());
   plan.dataset = "patients";
+  if (!hub_disk_.members.projects.empty())
+    plan.project = std::array{"", "heart", "heart", "brief"}.at(rights_random_.below(4));
   for (const auto& site : sites_) {
     if (hub_disk_.members.members.at(site.name).role != "site") continue;
     plan.peers[plan.sites.emplace_back(site.name)] = messages::to_hex(site.key->id().bytes());
@@ -237,7 +242,8 @@ void simulated_federation::check_end() {
     const auto name = "run " + short_id(id);
     check(!stored || !stored->order.is_active(), run_ends, name + " has not ended");
     const bool has_finished = stored && stored->order.state == run_state::finished;
-    const bool may_go_on = !run.stays_stopped && run.denied_by.empty() &&
+    const bool may_go_on = !run.stays_stopped && run.denied_by.empty() && !hindered_.contains(id) &&
+                           !hindered_.contains(run.plan.project) &&
                            is_member(run.plan.researcher) &&
                            std::ranges::all_of(run.plan.sites, is_member);
     for (const auto& site : sites_) {

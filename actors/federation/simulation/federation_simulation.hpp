@@ -16,6 +16,7 @@ enum class federation_invariant : unsigned char {
   nothing_lost,
   model_delivered,
   run_ends,
+  granted_access,
   assertion
 };
 std::string_view to_string(federation_invariant broken);
@@ -33,7 +34,9 @@ enum class removed_guard : unsigned char {
   finished_runs,
   reports,
   causes,
-  retries
+  retries,
+  grants,
+  record
 };
 
 struct federation_outcome {

@@ -20,6 +20,7 @@ class simulated_federation {
   static constexpr std::uint64_t budget_steps = 20;
   static constexpr std::size_t smallest_cell = 5;
   static constexpr const char* secret_cell = "Jane Doe";
+  static constexpr wall_time midnight = 86'400'000;  ///< The project `brief` ends then.
 
   struct process {
     std::uint64_t life = 0;          ///< Counts its starts and crashes.
@@ -41,8 +42,11 @@ class simulated_federation {
   struct site_disk {
     std::map<std::string, std::string> files;
     std::map<std::string, run_folder> runs;
-    std::uint64_t steps = 0;      ///< The ledger.
-    std::set<std::string> stops;  ///< Stored, by run.
+    std::uint64_t steps = 0;         ///< The ledger.
+    std::set<std::string> stops;     ///< Stored, by run.
+    site_history history;            ///< Of its record.
+    std::set<std::string> accessed;  ///< By run, as its record says.
+    std::set<std::string> deleted;
   };
   struct host {
     site_effects::start_host order;
@@ -58,6 +62,9 @@ class simulated_federation {
     std::uint64_t examples = 40;
     site_disk disk;
     site_disk backup;
+    /// What its policy denies now: the project, the person or "" for all, and the list that lacks
+    /// an entry.
+    std::set<std::array<std::string, 3>> withdrawn;
     std::optional<site_core> core;
     std::optional<folder_state> folder;
     std::map<std::string, host> hosts;
@@ -116,11 +123,18 @@ class simulated_federation {
   void change_decision();
   void check_end();
 
+  void add_projects();
+  void change_rights();
+  [[nodiscard]] site_grants grants_of(const simulated_site& site) const;
+  void check_access(const simulated_site& site, const run_plan& plan);
+
   messages::random_source random_;
+  messages::random_source rights_random_;
+  std::set<std::string> hindered_;  ///< The projects and runs that have lost a right at some time.
   removed_guard removed_;
   federation_outcome outcome_;
   std::multimap<wall_time, std::function<void()>> agenda_;
-  wall_time now_ = 1'000'000;
+  wall_time now_ = midnight - 20'000;
   key_pointer authority_;
   key_pointer hub_key_;
   std::map<std::string, key_pointer> researchers_;

@@ -24,6 +24,7 @@ void simulated_federation::start_host(simulated_site& site, const site_effects::
         what + " for a removed researcher");
   check(site.disk.runs[id].result.is_null(), nothing_lost, what + ", which has finished there");
   check(!site.hosts.contains(id), nothing_lost, what + " twice");
+  check_access(site, run.plan);
   site.hosts[id] = {order, {}, now_};
 }
 
@@ -47,6 +48,7 @@ void simulated_federation::train(submitted_run& run) {
   for (auto& site : sites_) {
     const auto own = site.hosts.find(id);
     if (own == site.hosts.end() || own->second.is_ending) continue;
+    check_access(site, run.plan);
     if (now_ - own->second.last_round > return_within) {
       end_host(site, id, run_cause::hosts_gone);
     } else if (site.session != 0 && record != hub_disk_.runs.end() &&

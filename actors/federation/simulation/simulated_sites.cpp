@@ -26,6 +26,7 @@ void simulated_federation::start_site(simulated_site& site) {
     if (!folder.result.is_null() && removed_ != removed_guard::finished_runs)
       stored.finished.insert(id);
   }
+  stored.history = site.disk.history;
   site.core.emplace(std::move(stored));
   site.folder.reset();
   step_site(site, site_events::time_passed{});
@@ -47,6 +48,8 @@ void simulated_federation::step_site(simulated_site& site, site_event event) {
   if (!site.core) return;
   folder_state folder;
   folder.parallel_runs = 2;
+  folder.grants = grants_of(site);
+  folder.deleted = site.disk.deleted;
   folder.budgets = {{"patients", std::sqrt(budget_steps)}};
   auto& ledger = folder.ledgers["patients"];
   if (site.disk.steps > 0) ledger = {std::sqrt(site.disk.steps), {{1, 1, site.disk.steps}}};
@@ -122,6 +125,11 @@ void simulated_federation::carry_out(simulated_site& site, const site_effect& ef
                                      std::vector<site_event>& replies) {
   if (const auto* message = std::get_if<site_effects::send>(&effect)) {
     send(site, *message);
+  } else if (const auto* recorded = std::get_if<site_effects::record>(&effect)) {
+    if (site.disk_is_full || removed_ == removed_guard::record) return;
+    site.disk.history.add(recorded->entry, now_);
+    if (recorded->entry.at("type") == "access")
+      site.disk.accessed.insert(recorded->entry.value("run", ""));
   } else if (const auto* file = std::get_if<site_effects::store_file>(&effect)) {
     replies.emplace_back(
         site_events::file_stored{file->path, site.disk_is_full ? "the disk is full" : ""});

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "actors/federation/site/score_gate.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
 
 namespace starling::actors::federation {
@@ -14,7 +15,7 @@ bool trains(const release_terms& terms) {
 }
 
 bool is_measured(const release_terms& terms) {
-  return !terms.is_private && (trains(terms) || terms.kind == "evaluation");
+  return !terms.is_private && !terms.is_masked && (trains(terms) || terms.kind == "evaluation");
 }
 
 struct release_rule {
@@ -24,7 +25,7 @@ struct release_rule {
 };
 
 using terms_ref = const release_terms&;
-constexpr std::array<release_rule, 13> release_rules{{
+constexpr std::array<release_rule, 17> release_rules{{
     {release::model, trains, "this site's final model, if at least SITES sites have contributed"},
     {release::description, [](terms_ref t) { return t.kind == "training" && !t.is_private; },
      "its columns' names and scaling, and their categories of at least CELL rows"},
@@ -39,6 +40,16 @@ constexpr std::array<release_rule, 13> release_rules{{
      "that loss and accuracy after each round"},
     {release::metrics, [](terms_ref t) { return is_measured(t) && t.kind == "client"; },
      "the code's own metrics on those rows, and its arrays that have no value between 0 and CELL"},
+    {release::scores,
+     [](terms_ref t) { return !t.is_private && (t.kind == "training" || t.kind == "evaluation"); },
+     "the AUC, and counts of at least CELL rows by class, answer and predicted risk"},
+    {release::noisy_scores, [](terms_ref t) { return t.is_private && t.kind == "evaluation"; },
+     "counts of rows by class, answer and predicted risk, or the sum of errors, with noise"},
+    {release::masks, [](terms_ref t) { return t.is_masked; },
+     "those counts are masked, so that only their sum over all sites can be read"},
+    {release::provenance, [](terms_ref) { return true; },
+     "times, versions, a digest that shows whether the data has changed, and the head of this "
+     "site's record"},
     {release::factors, [](terms_ref t) { return !t.factors.empty(); }, "this site's unit factors"},
     {release::spending, [](terms_ref t) { return t.is_private; },
      "the privacy that the data set has spent, which other sites keep too"},
@@ -76,7 +87,8 @@ void release_warnings(const std::vector<attribution>& all, const release_terms& 
   for (const auto& why : all) {
     const auto note =
         why.cause == run_cause::unspecified ? "its log has warnings" : in_public_words(why, terms);
-    if ((terms.is_private && !keeps_privacy(why.cause)) || std::ranges::count(into.notes, note) > 0)
+    if (((terms.is_private || terms.is_masked) && !keeps_privacy(why.cause)) ||
+        std::ranges::count(into.notes, note) > 0)
       continue;
     into.notes.push_back(note);
     into.warnings.push_back({std::string(to_string(why.cause)), named_subject(why, terms)});
@@ -180,6 +192,12 @@ messages::result<site_result, run_cause> release_result(const run_observer& seen
       result.figures["epsilon"] = report.record.value("epsilon", 0.0);
   }
   if (may_leave(release::factors, terms)) result.factors = terms.factors;
+  if (may_leave(release::provenance, terms)) result.provenance = report.provenance;
+  const bool is_noisy = report.scores.whole.noise > 0;
+  if (may_leave(is_noisy ? release::noisy_scores : release::scores, terms)) {
+    result.scores = release_scores(report.scores, terms.smallest_cell);
+    if (is_noisy) result.figures["epsilon"] = report.scores.epsilon;
+  }
   if (report.ended_by_budget) warnings.push_back({run_cause::budget_ended_run});
   if (report.has_warnings && !seen.ending)
     warnings.emplace_back();  // an older wheel writes no events
@@ -213,6 +231,15 @@ messages::result<site_result, run_cause> release_result(const run_observer& seen
     result.warnings.push_back({"site_restored", ""});
   }
   return result;
+}
+
+site_message without_figures(site_message message) {
+  if (auto* offer = std::get_if<site_offer>(&message)) offer->catalogue.clear();
+  if (auto* status = std::get_if<run_status>(&message)) {
+    status->curve.clear();
+    status->notes.clear();
+  }
+  return message;
 }
 
 std::string release_model(const std::string& bytes) {

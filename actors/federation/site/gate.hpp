@@ -17,6 +17,7 @@ struct release_terms {
   std::size_t minimum_sites = 1;
   names subjects;  ///< The keys and columns that a warning or an error may name.
   std::map<std::string, double> factors;
+  bool is_masked = false;  ///< An evaluation, of which only the sum over the sites may be seen.
 };
 
 enum class release : unsigned char {
@@ -32,7 +33,11 @@ enum class release : unsigned char {
   timing,
   progress,
   causes,
-  record
+  record,
+  scores,
+  noisy_scores,
+  masks,
+  provenance
 };
 
 [[nodiscard]] bool may_leave(release what, const release_terms& terms);
@@ -45,10 +50,12 @@ void release_progress(const run_observer& seen, const release_terms& terms, bool
 /// The reason and the cause of a status. `status`: of the host's process, if it has ended.
 void release_failure(const attribution& why, int status, const release_terms& terms,
                      run_status& into);
-/// All of a result but its plan, its sites and its files.
+/// All of a result but its plan, its sites, its files and the masks of its scores.
 messages::result<site_result, run_cause> release_result(const run_observer& seen,
                                                         const host_report& report,
                                                         const release_terms& terms);
+/// What may still leave while the record cannot be written. A signed result is in it already.
+site_message without_figures(site_message message);
 /// A native model's file, with only the metadata that may leave. So equal models have equal files.
 std::string release_model(const std::string& bytes);
 

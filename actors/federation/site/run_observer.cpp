@@ -58,6 +58,9 @@ host_report host_report::read(const json& report) {
     for (const auto& site : found.record.at("sites")) found.sites.push_back(site.at("host"));
   }
   if (found.figures.contains("rmse")) found.figures.erase("accuracy");
+  found.scores = report.contains("scores")
+                     ? report.at("scores").get<site_scores>()
+                     : site_scores::of_held_out(report.value("held_out", json()));
   return found;
 }
 

@@ -1,7 +1,8 @@
 #pragma once
 
 #include "actors/core/reports/run_event.hpp"
-#include "actors/federation/format/run_messages.hpp"
+#include "actors/federation/format/run_results.hpp"
+#include "actors/federation/site/site_scores.hpp"
 
 namespace starling::actors::federation {
 
@@ -41,8 +42,10 @@ struct host_report {
   bool has_warnings = false;
   bool was_restored = false;  ///< The site's folder, during the run.
   names sites{};              ///< Those of the record; the order may have others by now.
+  site_scores scores{};
+  site_provenance provenance{};
 
-  /// From run.json, or from the output of `starling evaluate`.
+  /// From run.json, or from the output of an evaluation.
   static host_report read(const json& report);
 };
 

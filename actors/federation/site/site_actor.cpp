@@ -107,6 +107,7 @@ class site_actor : public site_handle::base {
     for (events.push_back(std::move(event)); !events.empty();) {
       auto effects = core_.step(std::move(events.front()), wall_now());
       events.pop_front();
+      is_shown_ = is_shown_ && effects.empty();
       std::ptrdiff_t answers = 0;
       for (auto& effect : effects) {
         if (auto answer = environment.carry_out(effect, core_.members())) {

@@ -20,6 +20,7 @@ std::vector<site_effect> site_core::step(site_event event, wall_time now) {
   std::erase_if(runs_, [](const auto& one) {
     return !one.second.is_ordered && one.second.doing == work::none;
   });
+  erase_deleted();
   if (!is_quiet && !out_.empty()) publish();
   return std::exchange(out_, {});
 }
@@ -105,6 +106,7 @@ void site_core::hear(const spending_message& spending) {
 void site_core::hear(const welcome_message& welcome) {
   log(site_level::info, "connected to " + self_.url + " as " + self_.name);
   hub_protocol_ = std::max(1, welcome.protocol);
+  announced_ = welcome.active;
   for (auto& [id, run] : runs_) {
     if (std::ranges::count(welcome.active, id) == 0) forget(run);
   }
@@ -113,7 +115,13 @@ void site_core::hear(const welcome_message& welcome) {
     for (auto& message : spending_.messages()) send(std::move(message));
     names finished(self_.finished.begin(), self_.finished.end());
     finished.resize(std::min(finished.size(), offered_results_max));
-    send(finished_message{std::move(finished)});
+    names others;
+    for (const auto& run : self_.history.runs()) {
+      if (!run.deleted && !self_.finished.contains(run.id) &&
+          finished.size() + others.size() < offered_results_max)
+        others.push_back(run.id);
+    }
+    send(finished_message{std::move(finished), std::move(others)});
   }
   send(offer_);
   out_.emplace_back(site_effects::take_invitation{welcome.worker});
@@ -138,7 +146,12 @@ bool site_core::is_behind(const std::string& dataset) const {
 }
 
 void site_core::update_offer() {
-  site_offer offer{{}, folder_.parallel_runs, protocol_version};
+  site_offer offer{{}, folder_.parallel_runs, protocol_version, self_.version, folder_.catalogue};
+  for (const auto& [name, grant] : folder_.grants) {
+    if (!name.empty())
+      offer.projects[name] = {grant.datasets, grant.allow, grant.epsilon,
+                              self_.history.spent_by(name)};
+  }
   for (const auto& [name, ledger] : folder_.ledgers) {
     const auto claimed = spending_.claimed(self_.name, name);
     if (!missing_steps(claimed, ledger).empty()) {
@@ -163,6 +176,13 @@ void site_core::on(site_events::folder_read& read) {
   const auto before = std::exchange(folder_, std::move(read.state));
   if (folder_.problem != before.problem && !folder_.problem.empty())
     log(site_level::error, folder_.problem + "; no run starts until that is corrected");
+  if (folder_.problem.empty())
+    record(record_entry("policy", "", "", {{"content", folder_.policy}}));
+  if (folder_.catalogue != before.catalogue)
+    record(record_entry("catalogue", "", "", {{"content", folder_.catalogue}}));
+  for (const auto& id : folder_.deleted) {
+    if (!self_.history.of(id).deleted) delete_run(id, "its data steward", "");
+  }
   for (auto& [id, decided] : self_.decisions) {
     if (decided.denied <= decided.lifted || folder_.denied.contains(id) ||
         unstored_.contains("denied/" + id))
@@ -172,7 +192,8 @@ void site_core::on(site_events::folder_read& read) {
   }
   update_offer();
   const auto is_member = [](const std::string& need) { return need.starts_with("member-"); };
-  reconcile_all(folder_.policy != before.policy || folder_.missing_files != before.missing_files ||
+  reconcile_all(folder_.policy != before.policy || folder_.grants != before.grants ||
+                folder_.missing_files != before.missing_files ||
                 std::ranges::count_if(folder_.approved, is_member) !=
                     std::ranges::count_if(before.approved, is_member));
 }
@@ -181,8 +202,13 @@ void site_core::on(site_events::time_passed /*tick*/) {
   for (const auto& [path, content] : unstored_)
     out_.emplace_back(site_effects::store_file{path, content});
   for (auto& entry : runs_) {
-    if (entry.second.retry_at != 0 && entry.second.retry_at <= now_) reconcile(entry.second);
+    auto& run = entry.second;
+    const bool has_expired =
+        run.status.state != site_state::denied &&
+        has_passed(last_day_of(run.plan.project, folder_.grants, self_.members), now_);
+    if (has_expired || (run.retry_at != 0 && run.retry_at <= now_)) reconcile(run);
   }
+  apply_retention();
   if (resend_rosters_at_ != 0 && resend_rosters_at_ <= now_ && session_ && hub_protocol_ >= 2) {
     resend_rosters_at_ = now_ + resend_rosters_after;
     for (const auto& document : self_.members.documents()) send(roster_message{{document}});
@@ -196,12 +222,16 @@ void site_core::on(site_events::time_passed /*tick*/) {
 }
 
 json site_core::row_of(const local_run& run) const {
-  json row{
-      {"id", run.order.id},       {"name", run.plan.label},    {"researcher", run.plan.researcher},
-      {"kind", run.plan.kind},    {"state", run.status.state}, {"reason", run.status.reason},
-      {"round", run.status.round}};
+  json row = self_.history.of(run.order.id);
+  row.update({{"id", run.order.id},
+              {"is_active", true},
+              {"state", run.status.state},
+              {"reason", run.status.reason},
+              {"round", run.status.round}});
   if (run.status.state == site_state::pending && awaits_approval(run))
-    row.update({{"disclosure", run.known->review.disclosure}, {"needs", run.known->review.needs}});
+    row.update({{"disclosure", run.known->review.disclosure},
+                {"needs", run.known->review.needs},
+                {"sweep", sha256(run.plan.signer + run.plan.nonce)}});
   return row;
 }
 
@@ -222,7 +252,11 @@ json site_core::view() const {
   for (const auto& entry : runs_) {
     if (entry.second.is_ordered) rows.push_back(row_of(entry.second));
   }
-  for (const auto& row : ended_) rows.push_back(row);
+  const auto& past = self_.history.runs();
+  const auto rows_max = rows.size() + 20;
+  for (auto one = past.rbegin(); one != past.rend() && rows.size() < rows_max; ++one) {
+    if (!runs_.contains(one->id) || !runs_.at(one->id).is_ordered) rows.push_back(*one);
+  }
   std::string problem = folder_.problem;
   for (const auto& entry : folder_.ledgers) {
     if (problem.empty() && is_behind(entry.first))

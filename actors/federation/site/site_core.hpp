@@ -1,9 +1,9 @@
 #pragma once
 
-#include <deque>
 #include <memory>
 
 #include "actors/federation/site/site_events.hpp"
+#include "actors/federation/site/site_history.hpp"
 
 namespace starling::actors::federation {
 
@@ -18,6 +18,8 @@ struct site_folder {
   std::vector<json> spending;
   std::map<std::string, run_decisions> decisions;
   std::set<std::string> finished;  ///< The runs with a signed result.
+  site_history history{};
+  std::string version{};  ///< Of the program.
 };
 
 /// Rejects a run that the ledger would cut short. `others`: the epsilon spent, and that of each
@@ -85,6 +87,7 @@ class site_core {
   void hear(const run_order& order);
   void hear(const link_message& link);
   void hear(const wanted_message& wanted);
+  void hear(const deletion_message& deletion);
 
   /// Takes the next step of a run, whatever has changed.
   void reconcile(local_run& run);
@@ -94,6 +97,9 @@ class site_core {
   /// Why a run that the policy accepts must wait for the steward; empty if it need not.
   [[nodiscard]] std::string obstacle_to(const local_run& run) const;
   [[nodiscard]] bool awaits_approval(const local_run& run) const;
+  /// What a start takes from its project's share of privacy.
+  [[nodiscard]] double charge_of(const local_run& run) const;
+  void mask_scores(const local_run& run, site_result& result) const;
   void follow_order(local_run& run);
   void start(local_run& run);
   void launch_host(local_run& run);
@@ -106,6 +112,14 @@ class site_core {
   local_run* waiting_for(const task_id& task);
   [[nodiscard]] json approval_of(const std::string& run) const;
   [[nodiscard]] json row_of(const local_run& run) const;
+
+  void record(json entry);
+  void record(const char* type, const local_run& run, json fields);
+  void record_status(local_run& run);
+  /// Stops it, and has its files erased once nothing writes them.
+  void delete_run(const std::string& id, const std::string& by, const std::string& reason);
+  void apply_retention();
+  void erase_deleted();
 
   void send(site_message message);
   void store(std::string path, std::string content);
@@ -121,7 +135,8 @@ class site_core {
   folder_state folder_;
   site_offer offer_;
   std::map<std::string, local_run> runs_;
-  std::deque<json> ended_;
+  std::set<std::string> unerased_;  ///< Deleted runs that may have files.
+  names announced_;                 ///< Active when the hub last greeted.
   json pending_;
   std::map<std::string, std::string> unstored_;  ///< Files to write, by path.
   std::string store_problem_;

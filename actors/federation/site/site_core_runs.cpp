@@ -4,8 +4,11 @@
 #include <cmath>
 #include <sstream>
 
+#include "actors/federation/site/score_gate.hpp"
 #include "messages/assertion.hpp"
+#include "messages/text/hexadecimal.hpp"
 #include "messages/text/printable.hpp"
+#include "optimizers/privacy/accounting/gaussian_steps.hpp"
 
 namespace starling::actors::federation {
 
@@ -31,7 +34,7 @@ void review_budget(double epsilon, const std::vector<double>& others, double bud
 
 void site_core::hear(const run_order& order) {
   const bool is_known = runs_.contains(order.id);
-  if (order.state == run_state::stopped && is_known) {
+  if (order.state == run_state::stopped && is_known && !self_.history.of(order.id).deleted) {
     auto& decided = self_.decisions[order.id];
     decided.stopped_attempt = order.attempt;
     decided.stop = as_text(order.stop).size() <= 1024 ? order.stop : json();
@@ -69,13 +72,14 @@ void site_core::forget(local_run& run) {
   if (state == site_state::unknown || state == site_state::pending || state == site_state::ready ||
       state == site_state::running)
     report(run, site_state::stopped);
-  std::erase_if(ended_, [&](const json& row) { return row.at("id") == run.order.id; });
-  ended_.push_front(row_of(run));
-  if (ended_.size() > 20) ended_.pop_back();
 }
 
 json site_core::approval_of(const std::string& run) const {
-  return signed_json("approval 1", {{"plan", run}, {"direct", self_.direct}}, *self_.key);
+  return signed_json("approval 1",
+                     {{"plan", run},
+                      {"direct", self_.direct},
+                      {"agreement", messages::to_hex(self_.key->agreement().public_key().bytes())}},
+                     *self_.key);
 }
 
 void site_core::report(local_run& run, site_state state, const std::string& reason) {
@@ -93,16 +97,9 @@ void site_core::report(local_run& run, site_state state, const std::string& reas
   if (state != site_state::denied) status.stop = status.denial = nullptr;
   if (state == site_state::ready && run.order.state == run_state::waiting)
     run.was_ready = hub_protocol_ > 0;
-  if (state != site_state::stopped) {
-    auto logged = status;
-    std::erase_if(logged.curve, [&](const auto& point) { return point[0] <= run.logged_round; });
-    if (!logged.curve.empty()) run.logged_round = logged.curve.back()[0];
-    const bool has_notes =
-        std::exchange(run.logged_notes, status.notes.size()) < status.notes.size();
-    if (is_news || has_notes || !logged.curve.empty())
-      out_.emplace_back(site_effects::log_release{{{"time", now_}, {"status", logged}}});
-    send(status);
-  }
+  status.is_obstructed = state == site_state::pending && !awaits_approval(run);
+  record_status(run);
+  if (state != site_state::stopped) send(status);
   if (!is_news) return;
   const bool is_warning = state == site_state::denied || state == site_state::failed;
   if (state == site_state::denied) ++rejected_;
@@ -214,13 +211,24 @@ void site_core::reconcile(local_run& run) {
       require(plan.id == run.order.id, "the plan is not the one that the run's id stands for");
       run.plan = std::move(plan);
     }
+    if (self_.history.of(run.order.id).researcher.empty() &&
+        self_.members.has_had(run.plan.researcher, run.plan.signer))
+      record(request_entry(run.plan, run.order.plan, self_.members));
+    require(!self_.history.of(run.order.id).deleted, "it has been deleted at this site");
     require(!is_still_stopped(run), "it has been stopped, and not resumed");
     if (is_denied(run))
       throw std::invalid_argument("its data steward has denied it: " +
                                   folder_.denied[run.order.id]);
     run.plan.require_members(self_.members, {self_.name});
     if (!folder_.problem.empty() && run.doing == work::none)
-      return report(run, site_state::pending, "its site.yaml has an error");
+      return report(run, site_state::pending,
+                    "its site.yaml has an error, or its folder needs its steward");
+    if (run.status.state != site_state::finished) {
+      require_granted(run.plan, folder_.grants, self_.members);
+      const auto last_day = last_day_of(run.plan.project, folder_.grants, self_.members);
+      require(!has_passed(last_day, now_),
+              "the project " + run.plan.project + " has ended on " + last_day);
+    }
     if (!run.known) {
       const bool was_rejected = run.status.state == site_state::denied &&
                                 run.status.denial.is_null() && run.status.stop.is_null();
@@ -239,6 +247,25 @@ void site_core::reconcile(local_run& run) {
   if (why.empty()) return;
   halt(run);
   report(run, site_state::denied, why);
+}
+
+double site_core::charge_of(const local_run& run) const {
+  // A training stays within its epsilon over all its starts. Any other run draws new noise.
+  const bool is_charged = run.plan.trains_in_swarm() && self_.history.of(run.order.id).epsilon > 0;
+  return is_charged ? 0 : run.known->review.epsilon;
+}
+
+void site_core::mask_scores(const local_run& run, site_result& result) const {
+  std::vector<messages::agreement_key> keys;
+  for (const auto& site : run.plan.sites) {
+    require(run.order.approvals.contains(site), site + " has not approved the run");
+    const auto approval = run.plan.signed_by_site("approval 1", site, run.order.approvals.at(site));
+    keys.push_back(
+        messages::octets_from_hex<messages::agreement_key>(approval.value("agreement", ""))
+            .value_or(messages::agreement_key()));
+  }
+  result.scores =
+      masked_scores(std::move(result.scores), run.order.id, self_.key->agreement(), keys);
 }
 
 void site_core::follow_order(local_run& run) {
@@ -270,6 +297,10 @@ void site_core::follow_order(local_run& run) {
     }
     review_budget(run.known->review.epsilon, others, folder_.budgets[run.plan.dataset]);
   }
+  const double share = folder_.grants.at(run.plan.project).epsilon;
+  require(share == 0 || self_.history.spent_by(run.plan.project) + charge_of(run) <= share + 1e-9,
+          "with its earlier runs, the project would exceed its share of the privacy budget, " +
+              optimizers::exact_text(share));
   run.order.state == run_state::running ? start(run) : report(run, site_state::ready);
 }
 
@@ -305,6 +336,14 @@ void site_core::start(local_run& run) {
   record.attempt = order.attempt;
   run.known->earlier = record;
   run.began_again = false;
+  this->record("access", run,
+               {{"by", run.plan.researcher},
+                {"dataset", run.plan.dataset},
+                {"sites", order.sites},
+                {"epsilon", charge_of(run)},
+                {"isolated", run.known->review.is_isolated},
+                {"disclosure", run.known->review.disclosure}});
+  update_offer();
   assign(run, work::recording);
   out_.emplace_back(site_effects::store_file{start_path(order.id), as_text(record)});
 }
@@ -332,6 +371,7 @@ void site_core::on(site_events::reviewed& reviewed) {
   auto& run = found->second;
   run.reviewing = 0;
   if (run.known) {  // what it has done since is not in the answer
+    if (reviewed.review.is_isolated && !run.known->review.is_isolated) halt(run);
     run.known->review = std::move(reviewed.review);
   } else {
     run.known = std::move(reviewed);
@@ -381,6 +421,9 @@ void site_core::on(const site_events::host_ended& ended) {
   STARLING_ASSERT(waiting != nullptr, "a host ends that the site has not started");
   auto& run = *waiting;
   const bool was_stopped = std::exchange(run.doing, work::none) == work::stopping;
+  if (!run.plan.runs_at_each_site())
+    record("exchange", run,
+           {{"rounds", ended.seen.round}, {"sites", run.order.sites}, {"sums", ended.sums}});
   if (was_stopped || !run.known || !run.is_ordered) {
     run.known.reset();  // its folder may have a report now
     run.reviewing = 0;
@@ -399,6 +442,8 @@ void site_core::on(const site_events::host_ended& ended) {
   if (written && self_.decisions.contains(run.order.id))
     written->was_restored = self_.decisions.at(run.order.id).was_restored;
   auto result = written ? release_result(ended.seen, *written, terms) : messages::failure{cause};
+  if (result && terms.is_masked && !rejection_by([&] { mask_scores(run, *result); }).empty())
+    result = messages::failure{run_cause::no_agreement};
   if (result) {
     run.known->has_report = run.plan.trains_in_swarm();
     result->plan = run.order.id;
@@ -441,7 +486,6 @@ void site_core::on(const site_events::result_uploaded& uploaded) {
   status.id = uploaded.task.run;
   status.state = site_state::finished;
   status.approval = approval_of(status.id);
-  out_.emplace_back(site_effects::log_release{{{"time", now_}, {"status", status}}});
   send(recovered_message{uploaded.plan, std::move(status)});
 }
 

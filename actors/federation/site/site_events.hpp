@@ -4,6 +4,7 @@
 
 #include "actors/federation/format/spending.hpp"
 #include "actors/federation/site/gate.hpp"
+#include "actors/federation/site/grants.hpp"
 
 namespace starling::actors::federation {
 
@@ -13,6 +14,7 @@ struct plan_review {
   names needs;             ///< What the steward must have approved: the run, code, or members.
   double epsilon = 0;
   release_terms terms{};
+  bool is_isolated = false;
 };
 
 /// A run's `run.json`, which is stored before its host starts.
@@ -48,6 +50,10 @@ struct folder_state {
   std::set<std::string> missing_files;  ///< By data set.
   std::set<std::string> approved;
   std::map<std::string, std::string> denied;  ///< The reason, by run.
+  site_grants grants;
+  wall_time retention = 0;        ///< 0: runs are kept.
+  std::set<std::string> deleted;  ///< The runs that other processes have deleted since the start.
+  std::map<std::string, catalogue_entry> catalogue;
 
   bool operator==(const folder_state&) const = default;
 };
@@ -103,6 +109,7 @@ struct host_ended {
   std::optional<host_report> report;  ///< None: it has failed, or was stopped.
   attribution why{};
   int status = 0;
+  std::map<std::string, std::uint64_t> sums{};  ///< Of a statistic: how often each was sent.
 };
 struct result_stored {
   task_id task;
@@ -136,9 +143,13 @@ struct store_file {
   std::string path;
   std::string content;
 };
-/// Adds a line to `released.jsonl`.
-struct log_release {
+/// Adds to the site's record. No host starts and no figure leaves until it is on the disk.
+struct record {
   json entry;
+};
+/// Removes all files of a run.
+struct erase_run {
+  std::string run;
 };
 /// Downloads the plan's files and applies the policy. Gets `reviewed`.
 struct review {
@@ -188,9 +199,10 @@ struct log {
 }  // namespace site_effects
 
 using site_effect =
-    std::variant<site_effects::send, site_effects::store_file, site_effects::log_release,
-                 site_effects::review, site_effects::start_host, site_effects::stop_host,
-                 site_effects::read_report, site_effects::store_result, site_effects::upload_result,
-                 site_effects::answer_link, site_effects::take_invitation, site_effects::log>;
+    std::variant<site_effects::send, site_effects::store_file, site_effects::record,
+                 site_effects::erase_run, site_effects::review, site_effects::start_host,
+                 site_effects::stop_host, site_effects::read_report, site_effects::store_result,
+                 site_effects::upload_result, site_effects::answer_link,
+                 site_effects::take_invitation, site_effects::log>;
 
 }  // namespace starling::actors::federation

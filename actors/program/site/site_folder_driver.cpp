@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "actors/audit/encryption/sealed_records.hpp"
 #include "actors/system/durable_write_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
 #include "messages/text/utc_time.hpp"
@@ -117,7 +118,12 @@ messages::result<sent_log, std::string> sent_log::open(const fs::path& path) {
 std::string sent_log::append(std::string_view entry) const {
   const auto now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
   auto line = R"({"time":")" + messages::format_iso_time(now) + R"(Z",)";
-  line.append(entry.substr(1)) += '\n';
+  if (cipher_) {
+    line += R"("salt":"",)";  // as in an audit log, the readable members end with this one
+    line.append(actors::seal_record({"sent", std::string(entry)}, *cipher_).content, 1) += '\n';
+  } else {
+    line.append(entry.substr(1)) += '\n';
+  }
   if (actors::append_lines(file_.number(), line)) return {};
   return actors::why(path_, "the log cannot be written");
 }

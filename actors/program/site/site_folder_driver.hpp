@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/audit/encryption/file_cipher_driver.hpp"
 #include "actors/program/site/approval.hpp"
 #include "actors/system/descriptor_driver.hpp"
 
@@ -51,12 +52,18 @@ class sent_log {
   /// Adds the time to the JSON object `entry`, and returns once the line is on the disk.
   [[nodiscard]] std::string append(std::string_view entry) const;
 
+  /// Null: entries stay readable.
+  void encrypt_with(std::shared_ptr<const actors::file_cipher> cipher) {
+    cipher_ = std::move(cipher);
+  }
+
  private:
   sent_log(std::filesystem::path path, actors::descriptor file)
       : path_(std::move(path)), file_(std::move(file)) {}
 
   std::filesystem::path path_;
   actors::descriptor file_;
+  std::shared_ptr<const actors::file_cipher> cipher_;
 };
 
 }  // namespace starling::programs

@@ -6,6 +6,7 @@
 #include <system_error>
 #include <utility>
 
+#include "actors/privacy/ledger/known_data_driver.hpp"
 #include "actors/privacy/ledger_store_driver.hpp"
 #include "actors/program/site/approval_review_driver.hpp"
 #include "actors/program/site/table_remarks.hpp"
@@ -259,6 +260,10 @@ std::string process_installer::use_approval() {
   // The sites of one process have different rows, so one charge covers them all.
   if (charge_ > 0) {
     const auto path = actors::ledger_path(options_, context_.key_file, table_path_);
+    if (options_.privacy.ledger.empty() && !context_.key_file.empty() && !path.empty()) {
+      const auto found = actors::recognise_data_of_host(path, table_path_, context_.key_file);
+      if (!found.empty()) context_.on_remark(found, {run_cause::privacy_warning});
+    }
     const auto charged =
         actors::open_ledger_store(path)->charge({{1 / std::sqrt(charge_), 1, 1}, {1e6, 1e-5}});
     if (!charged) return charged.error().message;

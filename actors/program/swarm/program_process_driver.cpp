@@ -223,6 +223,7 @@ class program_process final : public actors::program_run,
     if (path.empty() || run.nodes_here() == 0) return;
     auto opened = sent_log::open(path);
     if (!opened) throw invalid_swarm("program.log", opened.error());
+    opened->encrypt_with(installer_.context().cipher);
     log_.emplace(*std::move(opened));
   }
 

@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "actors/audit/encryption/file_cipher_driver.hpp"
 #include "actors/core/plan/plan.hpp"
 #include "actors/core/plan/plug_ins.hpp"
 #include "actors/program/part/site_policy.hpp"
@@ -32,6 +33,7 @@ struct process_context {
   std::function<void(const std::string&, const attribution&)> on_remark{};  ///< On any thread.
   /// The L2 sensitivity of a program's sums, for `program.noise`; 0 if it is not known.
   std::function<double(std::string_view file)> sensitivity_of{};
+  std::shared_ptr<const actors::file_cipher> cipher{};  ///< For the log of what is sent.
 };
 
 /// Reads the program and the tables, checks a host's approval, installs the parts of this process

@@ -18,15 +18,21 @@ namespace starling::actors {
 
 namespace {
 
-/// Binds it to a fresh abstract address, which leaves no file behind, and returns that.
-std::string listen_for_script(const descriptor& listener) {
+/// Returns the address: a file in `folder`, or else a fresh abstract one, which leaves nothing
+/// behind.
+std::string listen_for_script(const descriptor& listener, const std::string& folder) {
+  static std::atomic<unsigned> sockets = 0;
+  auto file = folder.empty() ? "" : folder + '/' + std::to_string(++sockets);
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
+  const auto length =
+      sizeof address.sun_family + file.copy(address.sun_path, sizeof address.sun_path - 1);
   auto* const generic = reinterpret_cast<sockaddr*>(&address);
   socklen_t size = sizeof address;
-  if (::bind(listener.number(), generic, sizeof address.sun_family) != 0 ||
+  if (::bind(listener.number(), generic, static_cast<socklen_t>(length)) != 0 ||
       ::listen(listener.number(), 8) != 0 || ::getsockname(listener.number(), generic, &size) != 0)
     throw std::runtime_error(std::string("no socket for a script: ") + std::strerror(errno));
+  if (!file.empty()) return file;
   return {address.sun_path + 1, size - offsetof(sockaddr_un, sun_path) - 1};
 }
 
@@ -60,7 +66,10 @@ script_process::script_process(const script_options& how, nlohmann::json place, 
       group_(std::move(group)),
       listener_(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)) {
   constexpr std::size_t line_max = 16 << 20;  // a layout names every tensor
-  place["socket"] = listen_for_script(listener_);
+  // A site sets this variable. An abstract address does not reach into its sandbox.
+  const char* given = std::getenv("_STARLING_SANDBOX");
+  const auto sandbox = nlohmann::json::parse(given != nullptr ? given : "{}");
+  place["socket"] = listen_for_script(listener_, sandbox.value("sockets", ""));
   std::vector<std::string> words{
       "env",
       "_STARLING_NODE=" + place.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace),
@@ -71,6 +80,8 @@ script_process::script_process(const script_options& how, nlohmann::json place, 
                   "--nproc-per-node=" + std::to_string(how.ranks)});
   }
   words.insert(words.end(), {"-m", "starling._script"});
+  const auto isolation = sandbox.value("command", std::vector<std::string>());
+  words.insert(words.begin(), isolation.begin(), isolation.end());
   link_.emplace(words, process_link::options{name_, how.answer_within, line_max,
                                              [all = group_] { return all->is_cancelled(); }});
 }

@@ -5,6 +5,7 @@
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/programs/table_findings.hpp"
 #include "deploy/report/figures/text_table.hpp"
+#include "deploy/server/federation/site/site_record_driver.hpp"
 #include "messages/text/listed.hpp"
 #include "messages/text/printable.hpp"
 
@@ -31,15 +32,38 @@ std::string findings_on(const std::string& folder, const std::string& signer, bo
   throw std::runtime_error(folder + " does not verify: " + error.what());
 }
 
-fs::path submit_program(const std::string& folder, const std::string& bytes, const names& sets,
-                        const names& sites, const std::string& report) {
+std::string findings_on_record(const std::string& folder, const std::string& signer,
+                               const names& results, bool as_json) try {
+  const auto found = verify_record(folder, signer, results);
+  if (found.is_null()) return "";
+  if (as_json) return found.dump(2) + '\n';
+  return "intact: a site's record of " + found.at("records").dump() + " entries\nsigned by " +
+         found.value("signer", "") + '\n' +
+         (results.empty()
+              ? "An earlier copy would verify too: name a recent fetched result with "
+                "--witness-dir.\n"
+              : "It has all entries up to the release of " + messages::listed(results) + ".\n");
+} catch (const std::exception& error) {
+  throw std::runtime_error(folder + " does not verify: " + error.what());
+}
+
+submission submission_for(const federation_request& request) {
+  submission what;
+  what.sites = request.sites;
+  what.project = request.project;
+  what.tags = request.tags;
+  return what;
+}
+
+fs::path submit_program(const federation_request& request, const std::string& bytes,
+                        const names& sets, const std::string& report) {
+  const auto& folder = request.researcher;
   researcher self(folder);
   require(!fs::exists(report) || fs::is_empty(report),
           report + " holds other files; name a new folder");
-  submission what;
+  auto what = submission_for(request);
   what.file = fs::path(folder) / "programs" / (short_id(sha256(bytes)) + ".onnx");
   what.sets = sets;
-  what.sites = sites;
   write_file(what.file, bytes);
   const auto id = self.submit(what).front();
   auto results = report.empty() ? fs::path(folder) / "results" / short_id(id) : fs::path(report);
@@ -53,18 +77,17 @@ std::string why_unchecked(const json& run, const std::string& site) {
   return messages::printable(reasons.value(site, "it has not answered"));
 }
 
-int check_sites(const std::string& folder, const std::string& dataset, const std::string& variables,
-                const names& sites) {
-  researcher self(folder);
-  submission what;
+int check_sites(const federation_request& request, const std::string& dataset,
+                const std::string& variables) {
+  researcher self(request.researcher);
+  auto what = submission_for(request);
   what.variables = variables;
   what.sets = {"data.name=" + dataset};
-  what.sites = sites;
   what.minimum = 1;
   const auto id = self.submit(what).front();
   const auto run = follow(self, id);
   const auto plan = run_plan::read(run.at("plan"));
-  const auto results = run.at("results").empty() ? checked_results() : self.fetch(id);
+  const auto results = run.at("results").empty() ? checked_results() : self.fetch(id).results;
   std::vector<names> rows{{"site", "variable", "finding"}};
   bool passes = true;
   for (const auto& site : plan.sites) {
@@ -101,7 +124,9 @@ void register_federation(command_registry& into) {
                                        "Set sites up once, then submit runs to them through a hub")
                        ->require_subcommand(1);
     federation::add_hub_commands(group);
+    federation::add_project_commands(group);
     federation::add_researcher_commands(group);
+    federation::add_run_list_commands(group);
     federation::add_demo_command(group);
     federation::add_site_commands(
         *program.add_subcommand("site", "Serve a site of a federation, and decide on its runs")
@@ -109,6 +134,8 @@ void register_federation(command_registry& into) {
   });
   into.verify_fetched_run = federation::findings_on;
   into.simulate_federations = federation::simulate_federations;
+  into.verify_site_record = federation::findings_on_record;
+  into.expire_site = federation::expire_site;
   into.check_sites = federation::check_sites;
   into.submit_program = federation::submit_program;
 }

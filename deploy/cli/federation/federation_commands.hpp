@@ -37,6 +37,16 @@ void add_hub_commands(CLI::App& group);
 void add_researcher_commands(CLI::App& group);
 void add_site_commands(CLI::App& group);
 void add_demo_command(CLI::App& group);
+void add_project_commands(CLI::App& group);
+void add_run_list_commands(CLI::App& group);
+void add_steward_commands(CLI::App& group);
+void add_score_command(CLI::App& group);
+/// See `command_registry::expire_site`.
+bool expire_site(const std::string& folder, bool dry_run);
+/// The token in this file of the folder, which is made if it is missing.
+std::string token_in(const member& self, const char* file);
+/// Prints the figures of the runs, and what differs between them.
+void compare_runs(researcher& self, const names& ids, bool as_json = false);
 /// See `command_registry::simulate_federations`.
 int simulate_federations(std::uint64_t first, std::uint64_t count,
                          const std::function<bool()>& stop, bool as_json, bool with_trace);

@@ -11,6 +11,7 @@
 #include "deploy/server/api/stamps_driver.hpp"
 #include "deploy/server/federation/client/membership_driver.hpp"
 #include "deploy/server/federation/hub/hub_driver.hpp"
+#include "deploy/server/federation/pages/controls.hpp"
 #include "deploy/server/jobs/job_api_driver.hpp"
 #include "deploy/server/live/live_site_driver.hpp"
 
@@ -22,6 +23,7 @@ struct hub_arguments {
   std::string folder, address, other_folder, ca, name, peer, ticket;
   std::string role = "site";
   std::size_t days = 14;
+  std::optional<double> retention_days;
 };
 
 std::chrono::sys_seconds seconds_now() {
@@ -50,7 +52,8 @@ void serve_with_certificate(const member& self, const std::string& address) {
                                           static_cast<double>(expires.time_since_epoch().count()));
   server.open({routes, [&] { return jobs.overview(); },
                [&] { return jobs.metrics() + runs.metrics() + expiry; },
-               [&] { runs.check_ready(); }, [&](auto& parts) { runs.add_parts(parts); }});
+               [&] { runs.check_ready(); }, [&](auto& parts) { runs.add_parts(parts); },
+               workspace_script("api/v1/federation/page"), token_in(self, "metrics.token")});
   log_line("page at " + self.url + ", with the token in " + (self.folder / "token").string());
   work_has_begun();
   const auto is_due = [&] {
@@ -72,7 +75,15 @@ void serve_hub(const hub_arguments& a) {
     address = (address.starts_with('[') ? "[::]" : "0.0.0.0") + address.substr(address.rfind(':'));
   if (!a.address.empty()) write_file(self.folder / "listen", a.address);  // for `federation unit`
   if (a.address.empty()) fs::remove(self.folder / "listen");
+  if (a.retention_days) {
+    require(*a.retention_days >= 0 && *a.retention_days <= 36'500,
+            "--retention-days must be 0 to 36500");
+    write_file(self.folder / "hub.json", as_text({{"retention_days", *a.retention_days}}));
+  }
   prepare_to_serve(self);
+  if (const auto days = read_json(self.folder / "hub.json").value("retention_days", json(0));
+      days > 0)
+    log_line("runs are deleted " + days.dump() + " days after their end");
   while (!asked_to_end()) serve_with_certificate(self, a.address.empty() ? address : a.address);
 }
 
@@ -135,6 +146,14 @@ void add_roster_commands(CLI::App& group) {
 
 }  // namespace
 
+std::string token_in(const member& self, const char* file) {
+  if (!fs::exists(self.folder / file))
+    write_file(self.folder / file, fresh_id() + fresh_id() + '\n');
+  const auto token = read_passphrase(self.folder / file);
+  if (!token) throw std::invalid_argument(token.error());
+  return *token;
+}
+
 void prepare_to_serve(const member& self) {
   use_folder_environment(self);
   set_log_context("", self.name, 0);
@@ -183,6 +202,10 @@ void add_hub_commands(CLI::App& group) {
   moves.option("--ca", &arguments::ca, "As for `init`. Default: as before", "FILE");
   serve.option("--listen", &arguments::address,
                "Address to listen on. Default: the port of `init --address`", "HOST:PORT");
+  serve.option("--retention-days", &arguments::retention_days,
+               "Delete runs so many days after their end; 0: never. Default: as at the last start, "
+               "at first 0",
+               "DAYS");
   add_log_flag(serve.app);
   backup.option("COPY", &arguments::other_folder, "A new folder, which can be served as it is");
   add_unit_command(group, "hub");

@@ -16,7 +16,7 @@ namespace starling::deploy::federation {
 namespace {
 
 struct researcher_arguments : submission {
-  std::string folder, dataset, report, run;
+  std::string folder, dataset, report, run, where;
   names runs;
   std::size_t hours = 24;
   bool waits = false, signs_only = false, as_json = false;
@@ -30,36 +30,37 @@ std::string log_entry_text(const json& entry) {
 
 checked_results fetch_with_warnings(researcher& self, const std::string& id,
                                     const fs::path& folder) {
-  auto results = self.fetch(id, folder);
+  auto results = self.fetch(id, folder).results;
   for (const auto& warning : results.warnings) log_line("warning: " + warning);
   if (!folder.empty()) log_line("the verified result is in " + folder.string());
   return results;
 }
 
 void print_results(const checked_results& results) {
-  print(text_table(results_table(results)));
-  if (!results.sums.empty()) print('\n' + text_table(sums_table(results)));
+  std::string text;
+  for (const auto& table : result_tables(results))
+    text += (text.empty() ? "" : "\n") + text_table(table.second);
+  print(text);
 }
 
-void compare_runs(researcher& self, const names& ids) {
-  std::vector<std::pair<std::string, std::map<std::string, double>>> rows;
-  for (const auto& id : ids) {
-    const auto run = self.run(id);
-    auto& row = rows.emplace_back();
-    row.first = short_id(run.at("id")) + ' ' + run_plan::read(run.at("plan")).label;
-    if (run.at("state") == "finished") {
-      row.second = fetch_with_warnings(self, id, {}).figures;
-    } else {
-      row.first += " (" + run.value("state", "") + ')';
-    }
-  }
-  print(text_table(figures_table("run", rows)));
+void list_sites(const researcher_arguments& a) {
+  const auto all = researcher(a.folder).hub().ask("GET", "sites").at("sites");
+  const auto grants = grants_table(all);
+  print(a.as_json
+            ? all.dump(2) + '\n'
+            : text_table(sites_table(all)) + (grants.size() > 1 ? '\n' + text_table(grants) : ""));
+}
+
+void list_variables(const researcher_arguments& a) {
+  const auto rows = catalogue_table(researcher(a.folder).hub().ask("GET", "sites").at("sites"));
+  print(rows.size() > 1 ? text_table(rows) : "No site has set `catalogue: true` for a data set.\n");
 }
 
 void submit_runs(const researcher_arguments& a) {
   researcher self(a.folder);
   submission what = a;
   if (!a.dataset.empty()) what.sets.push_back("data.name=" + a.dataset);
+  if (!a.where.empty()) what.sets.push_back("data.where=" + as_text(a.where));
   if (a.signs_only) return print(as_text(self.sign(what)) + '\n');
   require(!fs::exists(a.report) || fs::is_empty(a.report),
           "--report: " + a.report + " holds other files; name a new folder");
@@ -80,25 +81,33 @@ void submit_runs(const researcher_arguments& a) {
     throw std::runtime_error(std::to_string(unfinished) + " of the runs have not finished");
 }
 
-void add_submit_options(subcommand<researcher_arguments>& submit) {
+void add_source_options(subcommand<researcher_arguments>& submit) {
   using arguments = researcher_arguments;
   submit.option("FILE", &arguments::file,
                 "A swarm file without hosts and paths, a program (`.onnx`), a Flower app's folder, "
-                "or a model or its folder to evaluate at each site");
-  submit.option("--data", &arguments::dataset, "The sites' data set, instead of `data.name`",
-                "NAME");
-  submit.option("--set", &arguments::sets, "Override a key of the swarm file", "KEY=VALUE");
-  submit.option("--over", &arguments::over,
-                "Submit a run for each value, or each combination of values", "KEY=A,B");
+                "or a model, its folder or its run to evaluate at each site");
   submit.option("--script", &arguments::script,
                 "Train with this Python script, which calls `starling.attach`", "FILE");
   submit.option(
       "--code", &arguments::code,
       "The folder of the script and all that it imports, or of a `client.py` or Flower app", "DIR");
   submit.option("--start-from", &arguments::start_from,
-                "The model that the script starts from: a file, or a folder of a run, of "
-                "Transformers or of PEFT",
+                "The model that the training starts from: an earlier run's id, a file, or a folder "
+                "of a run, of Transformers or of PEFT",
                 "MODEL");
+}
+
+void add_submit_options(subcommand<researcher_arguments>& submit) {
+  using arguments = researcher_arguments;
+  submit.option("--project", &arguments::project, "The project that the run belongs to", "NAME");
+  submit.option("--tag", &arguments::tags, "A tag for the run", "TAG");
+  submit.option("--where", &arguments::where,
+                "Use only the rows that meet this condition, as `data.where` does", "CONDITION");
+  submit.option("--data", &arguments::dataset, "The sites' data set, instead of `data.name`",
+                "NAME");
+  submit.option("--set", &arguments::sets, "Override a key of the swarm file", "KEY=VALUE");
+  submit.option("--over", &arguments::over,
+                "Submit a run for each value, or each combination of values", "KEY=A,B");
   submit.option("--config", &arguments::config, "A number, boolean or text for the code",
                 "KEY=VALUE");
   submit
@@ -166,12 +175,6 @@ checked_results await_result(researcher& self, const std::string& id, const fs::
 void add_researcher_commands(CLI::App& group) {
   using arguments = researcher_arguments;
   using command = subcommand<arguments>;
-  const auto lists = [](const char* what, table_rows (*table)(const json&)) {
-    return [=](const arguments& a) {
-      const auto all = researcher(a.folder).hub().ask("GET", what).at(what);
-      print(a.as_json ? all.dump(2) + '\n' : text_table(table(all)));
-    };
-  };
   const auto acts = [](const char* action) {
     return [=](const arguments& a) {
       for (const auto& run : a.runs)
@@ -180,9 +183,14 @@ void add_researcher_commands(CLI::App& group) {
     };
   };
   command submit(group, "submit", "Submit a run or a sweep to the sites", submit_runs);
-  command sites(group, "sites", "List the sites, their data sets and privacy budgets",
-                lists("sites", sites_table));
-  command runs(group, "runs", "List the runs, and whom they wait for", lists("runs", runs_table));
+  command sites(group, "sites", "List the sites, their data sets and privacy budgets", list_sites);
+  command catalogue(group, "catalogue", "List the variables and versions that the sites publish",
+                    list_variables);
+  command repeat(group, "repeat", "Submit an earlier run's plan again, on today's data",
+                 submit_runs);
+  command extend(group, "extend",
+                 "Train more rounds, in a new run that starts from an earlier run's model",
+                 submit_runs);
   command logs(group, "logs", "Print what has happened to a run", [](const arguments& a) {
     researcher self(a.folder);
     if (a.waits) return static_cast<void>(follow(self, a.run, true));
@@ -197,24 +205,27 @@ void add_researcher_commands(CLI::App& group) {
                   researcher self(a.folder);
                   print_results(fetch_with_warnings(self, a.run, a.report));
                 });
-  command compare(group, "compare", "Print the verified figures of several runs",
-                  [](const arguments& a) {
-                    researcher self(a.folder);
-                    compare_runs(self, a.runs);
-                  });
   command token(
-      group, "token", "Print a bearer token for the hub's REST API", [](const arguments& a) {
+      group, "token", "Print a bearer token for the hub's page and REST API",
+      [](const arguments& a) {
         print(member::open(a.folder, {"researcher"}).token(std::chrono::hours(a.hours)) + '\n');
       });
-  for (auto* one : {&submit, &sites, &runs, &logs, &stop, &resume, &fetch, &compare, &token})
+  for (auto* one :
+       {&submit, &repeat, &extend, &sites, &catalogue, &logs, &stop, &resume, &fetch, &token})
     one->option("--as", &arguments::folder, "The researcher's folder", "DIR")->required();
-  for (auto* one : {&sites, &runs})
-    one->app.add_flag("--json", one->arguments->as_json, "Print JSON");
+  sites.app.add_flag("--json", sites.arguments->as_json, "Print JSON");
   for (auto* one : {&logs, &fetch})
     one->option("RUN", &arguments::run, "The run's id, or its first digits");
-  for (auto* one : {&stop, &resume, &compare})
+  for (auto* one : {&stop, &resume})
     one->option("RUN", &arguments::runs, "A run's id, or its first digits");
-  add_submit_options(submit);
+  add_source_options(submit);
+  for (auto* one : {&repeat, &extend})
+    one->option("RUN", &arguments::repeats,
+                "The earlier run, whose project, sites and settings are the defaults");
+  extend.option("--rounds", &arguments::more_rounds, "How many", "N")
+      ->required()
+      ->check(whole_number(1, 1'000'000'000));
+  for (auto* one : {&submit, &repeat, &extend}) add_submit_options(*one);
   logs.app.add_flag("--follow", logs.arguments->waits, "Go on until the run ends");
   fetch.option("DIR", &arguments::report, "A new folder");
   add_count(token.app, "--hours", token.arguments->hours, "Hours until the token expires", 1, 8760);

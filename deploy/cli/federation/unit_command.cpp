@@ -6,6 +6,7 @@
 #include "deploy/cli/federation/federation_commands.hpp"
 #include "deploy/cli/flags/log_lines.hpp"
 #include "deploy/fleet/schedulers/manifests.hpp"
+#include "deploy/server/federation/site/steward_driver.hpp"
 #include "messages/text/listed.hpp"
 
 namespace starling::deploy::federation {
@@ -65,6 +66,7 @@ void print_unit(const std::string& role, const unit_arguments& a) {
   if (service.listen.empty() && fs::exists(self.folder / "listen"))
     service.listen = read_file(self.folder / "listen");
   if (!is_hub) keep_shell_environment(self);
+  service.isolates_code = !is_hub && read_site_file(self).policy.isolation.value_or(false);
   struct stat owner {};
   ::stat(self.folder.c_str(), &owner);
   if (a.image.empty())
@@ -74,9 +76,10 @@ void print_unit(const std::string& role, const unit_arguments& a) {
           "this site has spent privacy, and a new volume would lack its ledgers; move `ledgers` to "
           "the volume first");
   std::vector<archived_file> files;
-  for (const auto* name : {"member.json", "roster.json", "rosters.json", "ca.pem", "token",
-                           "member.key", "site.yaml", "environment", "pins.json", "gateway.key",
-                           "authority.key", "issuer.key", "issuer.pem", "tls.key"}) {
+  for (const auto* name :
+       {"member.json", "roster.json", "rosters.json", "ca.pem", "token", "metrics.token",
+        "hub.json", "member.key", "site.yaml", "environment", "pins.json", "gateway.key",
+        "authority.key", "issuer.key", "issuer.pem", "tls.key"}) {
     if (fs::exists(self.folder / name)) files.push_back({name, read_file(self.folder / name)});
   }
   print(standing_manifests(service, files, a.image));

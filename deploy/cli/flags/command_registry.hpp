@@ -20,6 +20,14 @@ struct swarm_options;
 
 namespace starling::deploy {
 
+/// Who submits a program to a federation, and where to.
+struct federation_request {
+  std::string researcher;  ///< The folder.
+  std::string project;
+  std::vector<std::string> sites;
+  std::vector<std::string> tags;
+};
+
 struct knowledge_case;
 struct measurement;
 struct report_input;
@@ -67,17 +75,19 @@ struct command_registry {
   /// Takes the folder and the trusted signer. Returns the findings; empty: it holds no such result.
   module_hook<std::string(const std::string&, const std::string&, bool json)> verify_fetched_run{
       "federation"};
-  /// Takes the researcher's folder, the program, overrides and the sites. Returns the run's
-  /// folder.
-  module_hook<std::filesystem::path(const std::string&, const std::string&,
-                                    const std::vector<std::string>&,
+  /// The same for a site's record; also takes fetched results that must agree with it.
+  module_hook<std::string(const std::string&, const std::string&, const std::vector<std::string>&,
+                          bool json)>
+      verify_site_record{"federation"};
+  /// Applies a site's retention. False: the folder is no site's.
+  module_hook<bool(const std::string&, bool dry_run)> expire_site{"federation"};
+  /// Takes the program and overrides. Returns the run's folder.
+  module_hook<std::filesystem::path(const federation_request&, const std::string&,
                                     const std::vector<std::string>&, const std::string& report)>
       submit_program{"federation"};
-  /// Takes the researcher's folder, the data set, the variables and the sites. Prints the findings,
-  /// and returns the exit status.
-  module_hook<int(const std::string&, const std::string&, const std::string&,
-                  const std::vector<std::string>&)>
-      check_sites{"federation"};
+  /// Takes the data set and the variables. Prints the findings, and returns the exit status.
+  module_hook<int(const federation_request&, const std::string&, const std::string&)> check_sites{
+      "federation"};
 };
 
 void add_modules(command_registry& into);

@@ -28,6 +28,13 @@ struct verify_arguments {
 };
 
 int verify_run_directory(const verify_arguments& a) {
+  const auto& verify_record = module_commands().verify_site_record;
+  if (const auto text =
+          verify_record ? verify_record(a.path, a.signer, a.witness_directories, a.json) : "";
+      !text.empty()) {
+    if (a.witnesses.empty()) return print_text(text);
+    return refuse("nobody cosigns a site's record; name a fetched result with --witness-dir");
+  }
   const auto& verify_fetched = module_commands().verify_fetched_run;
   if (const auto text = verify_fetched ? verify_fetched(a.path, a.signer, a.json) : "";
       !text.empty()) {
@@ -78,12 +85,13 @@ int verify_path(const verify_arguments& a) {
 }  // namespace
 
 void add_verify(CLI::App& program, int& status) {
-  auto* command =
-      program.add_subcommand("verify", "Verify a run directory or a job result offline");
+  auto* command = program.add_subcommand(
+      "verify", "Verify a run directory, a site's record or a job result offline");
   auto a = std::make_shared<verify_arguments>();
   command
       ->add_option("FILE", a->path,
-                   "A directory written by `--report`, a file with the output of `starling job "
+                   "A directory written by `--report`, a site's folder, a file with the output of "
+                   "`starling job "
                    "status`, or `-` for such a file on stdin")
       ->required()
       ->type_name("");
@@ -102,7 +110,7 @@ void add_verify(CLI::App& program, int& status) {
   command
       ->add_option("--witness-dir", a->witness_directories,
                    "Run directory of another host that you trust. The audit log must be the one "
-                   "that this host has cosigned")
+                   "that this host has cosigned. For a site's record, a fetched result")
       ->allow_extra_args(false)
       ->type_name("DIR");
   add_decryption_flags(*command, a->key, a->passphrase);

@@ -15,6 +15,7 @@
 #include "actors/audit/decryption_driver.hpp"
 #include "actors/system/output_directory_driver.hpp"
 #include "actors/system/pending_file_driver.hpp"
+#include "deploy/cli/flags/command_registry.hpp"
 #include "deploy/cli/flags/flags.hpp"
 #include "deploy/cli/flags/service_flags.hpp"
 #include "deploy/library/state/compliance_driver.hpp"
@@ -120,6 +121,9 @@ int expire_directories(const expire_arguments& a) {
     status = refuse(messages::printable(problem), exit_failed);
   };
   for (const auto& root : a.directories) {
+    if (const auto& expire_site = module_commands().expire_site;
+        expire_site && expire_site(root, a.dry_run))
+      continue;
     const auto found = actors::find_run_directories(root);
     std::ranges::for_each(found.problems, complain);
     if (found.directories.empty()) std::cout << root << ": no run directory\n";

@@ -27,8 +27,8 @@ int check_tables(const program_arguments& a) {
   const auto variables = read_variables(a.program);
   if (!a.researcher.empty()) {
     if (a.data.size() != 1) throw std::invalid_argument("with --as, --data names one data set");
-    return module_commands().check_sites(a.researcher, a.data[0], optimizers::to_text(variables),
-                                         a.sites);
+    return module_commands().check_sites({a.researcher, a.project, a.sites, a.tags}, a.data[0],
+                                         optimizers::to_text(variables));
   }
   bool passes = true;
   for (const auto& site : sites_of_flags(a)) {

@@ -12,10 +12,12 @@
 #include "deploy/cli/flags/model_loading.hpp"
 #include "deploy/cli/flags/output_flags.hpp"
 #include "deploy/cli/programs/program_arguments.hpp"
+#include "deploy/config/value.hpp"
 #include "deploy/library/earlier/earlier_run_driver.hpp"
 #include "deploy/programs/results/program_review.hpp"
 #include "deploy/programs/results/results_report.hpp"
 #include "deploy/programs/study_file.hpp"
+#include "messages/text/printable.hpp"
 #include "optimizers/core/data/whole_file.hpp"
 #include "optimizers/programs/bundled/catalogue.hpp"
 
@@ -111,7 +113,8 @@ int present_results(const program_arguments& a, const programs::program_results&
 }
 
 int run_in_federation(const program_arguments& a, const std::string& bytes) {
-  const auto options = programs::origin_of(parsed_program(bytes)).options;
+  const auto origin = programs::origin_of(parsed_program(bytes));
+  const auto& options = origin.options;
   const auto is_set = [&](const char* start) {  // the sites find what this misses
     return std::ranges::any_of(a.sets, [&](const auto& one) { return one.starts_with(start); });
   };
@@ -126,9 +129,14 @@ int run_in_federation(const program_arguments& a, const std::string& bytes) {
   }
   if (a.data.size() != 1) throw std::invalid_argument("with --as, --data names one data set");
   auto sets = a.sets;
-  sets.insert(sets.begin(), {"data.name=" + a.data[0], "swarm.name=program"});
-  const auto folder =
-      module_commands().submit_program(a.researcher, bytes, sets, a.sites, a.report.value_or(""));
+  auto name = std::filesystem::path(a.program).stem().string();
+  if (const auto formula = programs::option_values(options, "formula");
+      !formula.empty() && name.size() + formula[0].size() < 200)
+    name += ' ' + formula[0];
+  sets.insert(sets.begin(),
+              {"data.name=" + a.data[0], "swarm.name=" + quoted(messages::printable(name))});
+  const auto folder = module_commands().submit_program({a.researcher, a.project, a.sites, a.tags},
+                                                       bytes, sets, a.report.value_or(""));
   const auto text = optimizers::read_whole(folder / "results.json");
   if (!text) throw std::runtime_error(text.error());
   return present_results(a, programs::read_results(*text), std::nullopt);

@@ -31,6 +31,8 @@ struct program_arguments {
   std::optional<std::string> report;
   std::string researcher;  ///< With it, `data` names a data set of a federation.
   std::vector<std::string> sites;
+  std::string project;
+  std::vector<std::string> tags;
   bool header_only = false;
 };
 

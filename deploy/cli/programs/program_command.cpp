@@ -157,6 +157,13 @@ void add_researcher_flags(CLI::App& command, program_arguments& a) {
                   "then names a data set of the sites")
       ->excludes("--policy", "--smallest-cell", "--allow")
       ->type_name("DIR");
+  command.add_option("--project", a.project, "With `--as`: the project of the run")
+      ->needs("--as")
+      ->type_name("NAME");
+  command.add_option("--tag", a.tags, "With `--as`: a tag for the run")
+      ->needs("--as")
+      ->allow_extra_args(false)
+      ->type_name("TAG");
   command
       .add_option("--sites", a.sites,
                   "The sites that take part. Default: all that offer the data set")

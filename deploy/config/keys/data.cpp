@@ -117,6 +117,10 @@ void add_dictionary(std::vector<key>& all) {
                          "Columns that are computed from the others of their row, such as `{year: "
                          "year(date(admitted))}`. The model keeps the expressions for `predict`.",
                          member, [](auto& d) -> decltype(&d.derive) { return &d.derive; }));
+  all.push_back(held_key(
+      {"data.where", set_by::anybody, hold::on_resume, scope::training}, text(4096, true),
+      "Use only the rows that meet this condition on the table's own columns, such as `age >= 18`.",
+      member, [](auto& d) -> decltype(&d.where) { return &d.where; }));
   all.push_back(held_key({"data.shape", set_by::anybody, hold::on_resume, scope::training},
                          list(whole<std::size_t>(1, 4096), 0, 3),
                          "The height, the width and optionally the channels of the image that the "

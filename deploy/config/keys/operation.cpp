@@ -89,28 +89,31 @@ void add_population(std::vector<key>& all) {
 }
 
 void add_compliance(std::vector<key>& all) {
-  all.push_back(make_key({"compliance.encrypt", set_by::file, hold::free, scope::training}, flag(),
+  all.push_back(make_key({"compliance.encrypt", set_by::file, hold::free, scope::programs_too},
+                         flag(),
                          "Encrypt the report directory, checkpoints, `--json`, `--evidence` and "
                          "`--outgoing`. It needs `key` or `passphrase`.",
                          [](auto& o) { return &o.compliance.encrypt; }));
-  all.push_back(make_key({"compliance.key", set_by::file, hold::free, scope::training}, path(true),
+  all.push_back(make_key({"compliance.key", set_by::file, hold::free, scope::programs_too},
+                         path(true),
                          "The key file for `encrypt`, created by `starling keygen --checkpoint`. "
                          "Each host has its own.",
                          [](auto& o) { return &o.compliance.key; }));
-  all.push_back(make_key({"compliance.passphrase", set_by::file, hold::free, scope::training},
+  all.push_back(make_key({"compliance.passphrase", set_by::file, hold::free, scope::programs_too},
                          path(true),
                          "An alternative to `key`: a file whose first line is the passphrase. Only "
                          "its owner may have access to it.",
                          [](auto& o) { return &o.compliance.passphrase; }));
-  all.push_back(make_key({"compliance.log_access", set_by::file, hold::free, scope::training},
+  all.push_back(make_key({"compliance.log_access", set_by::file, hold::free, scope::programs_too},
                          flag(),
                          "Record each use of the data in the audit log. It needs `--report`.",
                          [](auto& o) { return &o.compliance.log_access; }));
-  all.push_back(make_key({"compliance.retention_days", set_by::file, hold::free, scope::training},
-                         whole<std::size_t>(0, actors::retention_days_max),
-                         "The days after the end of a run from which `starling expire` deletes "
-                         "the files in its `--report` directory. With 0, they never expire.",
-                         [](auto& o) { return &o.compliance.retention_days; }));
+  all.push_back(
+      make_key({"compliance.retention_days", set_by::file, hold::free, scope::programs_too},
+               whole<std::size_t>(0, actors::retention_days_max),
+               "The days after the end of a run from which `starling expire` deletes "
+               "the files in its `--report` directory. With 0, they never expire.",
+               [](auto& o) { return &o.compliance.retention_days; }));
 }
 
 void add_faults(std::vector<key>& all) {

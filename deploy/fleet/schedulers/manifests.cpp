@@ -314,9 +314,19 @@ std::string standing_unit(const standing_service& service, const std::string& pr
     hardening =
         "CapabilityBoundingSet=CAP_NET_BIND_SERVICE\nAmbientCapabilities=CAP_NET_BIND_SERVICE\n";
   }
+  if (service.isolates_code) {  // a /proc with covered files cannot be mounted again
+    left_out.insert(
+        {"ProtectHostname", "ProtectKernelLogs", "ProtectKernelTunables", "RestrictNamespaces"});
+  }
   std::istringstream lines{std::string(embedded::hardening_conf)};
   for (std::string line; std::getline(lines, line);) {
     if (!left_out.contains(line.substr(0, line.find('=')))) hardening += line + '\n';
+  }
+  if (service.isolates_code) {
+    hardening +=
+        "# For bubblewrap, which isolates submitted code.\nSystemCallFilter=@mount capset\n";
+    if (user == 0)
+      hardening += "CapabilityBoundingSet=CAP_SETFCAP\n";  // to map root into a namespace
   }
   return filled_in(standing_unit_form,
                    {{"name", service.name},

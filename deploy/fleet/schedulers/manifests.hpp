@@ -31,9 +31,10 @@ std::string kubernetes_job(const batch_task& task, const std::vector<archived_fi
 /// A process that stays up, with all its state in one folder.
 struct standing_service {
   std::string name;
-  std::string command;   ///< The words between `starling` and the folder.
-  std::string port{};    ///< Where it serves HTTPS; empty: it only dials out.
-  std::string listen{};  ///< HOST:PORT, if not that port on all addresses.
+  std::string command;         ///< The words between `starling` and the folder.
+  std::string port{};          ///< Where it serves HTTPS; empty: it only dials out.
+  std::string listen{};        ///< HOST:PORT, if not that port on all addresses.
+  bool isolates_code = false;  ///< With bubblewrap.
 };
 
 std::string standing_unit(const standing_service& service, const std::string& program,

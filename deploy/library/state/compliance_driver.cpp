@@ -69,7 +69,7 @@ void plan_retention(const swarm_options& options, const run_outputs& outputs,
       options.checkpoint.every > 0 ? options.checkpoint.path : std::filesystem::path();
   for (const auto& name :
        {inside("checkpoint.path", checkpoint), inside("--outgoing", outputs.outgoing),
-        inside("--json", outputs.json),
+        inside("--json", outputs.json), inside("program.log", options.program.log),
         inside("aggregation.reputation.path", options.aggregation.reputation.path)}) {
     if (name) policy.files.insert(*name);
   }

@@ -77,10 +77,12 @@ const host_options* host_entry_of(const actors::plan& run) {
 }
 
 std::string accessed_source(const actors::prepared& ready, const std::string& named) {
-  if (!ready.data.train) return "the nodes' own data, which Starling does not load";
+  if (!ready.data.train && !ready.run.program)
+    return "the nodes' own data, which Starling does not load";
   if (!named.empty()) return std::filesystem::absolute(named).lexically_normal().string();
   const auto* path = optimizers::path_of(ready.run.options.data);
-  if (path == nullptr || path->empty()) return ready.data.train->name;
+  if (path == nullptr || path->empty())
+    return ready.data.train ? ready.data.train->name : "the sites' tables";
   const auto* host = host_entry_of(ready.run);
   return (host != nullptr ? actors::data_of(*host, *path) : *path).string();
 }
@@ -190,7 +192,8 @@ void run_recorder::log_access(const actors::prepared& ready) {
   const auto* host = host_entry_of(ready.run);
   const bool has_nodes = host == nullptr || (host->nodes > 0 && host->role != host_role::observer);
   const bool has_test = ready.data.test && ready.data.test->size() > 0;
-  const bool nodes_load = has_nodes && !ready.data.train && !ready.run.objective;
+  const bool nodes_load =
+      has_nodes && !ready.data.train && !ready.run.objective && !ready.run.program;
   access_.emplace(
       actors::data_access{process_user(), static_cast<std::uint64_t>(::getpid()),
                           options_.signer.host, accessed_source(ready, options_.data_source)},
@@ -200,7 +203,8 @@ void run_recorder::log_access(const actors::prepared& ready) {
                         .evaluates = nodes_load || has_test,
                         .filters = has_test && swarm.aggregation.by_loss.drop > 0,
                         .evaluation_every = swarm.evaluation.every,
-                        .rounds_max = swarm.rounds.max});
+                        .rounds_max = swarm.rounds.max,
+                        .analyses = has_nodes && ready.run.program});
   append_all(access_->started());
 }
 

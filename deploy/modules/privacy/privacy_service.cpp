@@ -1,6 +1,7 @@
 #include "deploy/modules/privacy/privacy_service.hpp"
 
 #include "actors/core/task/learning.hpp"
+#include "actors/privacy/ledger/known_data_driver.hpp"
 #include "actors/privacy/privacy_account_driver.hpp"
 #include "deploy/library/model_record.hpp"
 #include "deploy/library/service/registry.hpp"
@@ -60,6 +61,19 @@ class privacy_service final : public run_service {
   run_state& state_;
 };
 
+/// A default ledger has the names of the key and of the data, and either may have changed.
+void follow_renamed_data(const swarm_options& options, const run_wishes& wishes) {
+  const auto& host = *wishes.host;
+  if (!options.privacy.enabled() || !options.privacy.ledger.empty() || !host.ledger.empty() ||
+      host.key.empty())
+    return;
+  const auto data = own_data_path(options, host);
+  if (const auto ledger = actors::ledger_path(options, host.key, data); !ledger.empty()) {
+    wishes.tell(run_news::kind::warning, actors::recognise_data_of_host(ledger, data, host.key),
+                {run_cause::privacy_warning});
+  }
+}
+
 }  // namespace
 
 void choose_ledger(const swarm_options& options, const std::optional<host_flags>& host,
@@ -77,6 +91,7 @@ void choose_ledger(const swarm_options& options, const std::optional<host_flags>
 void register_privacy(registry& into) {
   into.before_preparing.add(
       [](const swarm_options& options, const run_wishes& wishes, actors::plug_ins& own) {
+        if (wishes.host && !own.ledger) follow_renamed_data(options, wishes);
         choose_ledger(options, wishes.host, own);
       });
   into.forecast_privacy = make_service<privacy_service>;

@@ -2,6 +2,7 @@
 #include "actors/program/components/registry.hpp"
 #include "deploy/library/run_wishes.hpp"
 #include "deploy/library/service/registry.hpp"
+#include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/programs/program_swarm.hpp"
 
 namespace starling::deploy {
@@ -14,6 +15,7 @@ void register_programs(registry& into) {
     context.on_remark = [&wishes = state.wishes](const std::string& text, const attribution& why) {
       wishes.tell(run_news::kind::remark, text, why);
     };
+    context.cipher = key_of_run(state.options.compliance);
     if (state.host) {
       context.self = actors::modules().identity_of(*state.host);
       context.key_file = state.wishes.host->key;

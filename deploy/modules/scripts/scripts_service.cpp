@@ -215,7 +215,9 @@ class scripts_service final : public run_service {
     std::size_t offset = 0;
     for (const auto& file : got.said.at("files")) {
       const auto path = file.at("name").get<std::filesystem::path>();
-      if (path != path.filename()) process.refuse("the names of files");
+      const bool is_of_model =
+          path.extension() == ".safetensors" || path.string().ends_with("config.json");
+      if (path != path.filename() || !is_of_model) process.refuse("the names of files");
       offset += (into[path] = got.bytes.substr(offset, file.at("size").get<std::size_t>())).size();
     }
   }

@@ -7,8 +7,6 @@ import json
 import os
 from typing import Any, Iterator
 
-from starling.result import RunFailed
-
 
 def write(descriptor: int | None, event: str, text: str, **fields: Any) -> None:
     """A line of this length is written in one piece."""
@@ -30,6 +28,7 @@ def cause_of(error: BaseException) -> str:
 
 @contextlib.contextmanager
 def ending_on_error(descriptor: int | None) -> Iterator[None]:
+    from starling.result import RunFailed  # the host of isolated code has no NumPy
     try:
         yield
     except Exception as error:

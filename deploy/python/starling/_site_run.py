@@ -11,7 +11,6 @@ import warnings
 from typing import Any, Mapping
 
 from starling import _events
-from starling.swarm import Swarm
 
 
 def _log(message: str) -> None:
@@ -38,18 +37,28 @@ def _report_warnings(descriptor: int) -> None:
     warnings.showwarning = report
 
 
+def training_options(task: Mapping[str, Any]) -> dict[str, Any]:
+    run = pathlib.Path.cwd().parent
+    options = {"host": task["host"], "key": task["key"], "report": str(run / "report"),
+               "on_round": _log_round, "on_news": _log}
+    if task.get("resumes") or (run / "checkpoint").exists():
+        options["resume"] = str(run / "checkpoint")
+    if task.get("start_from"):
+        options["start_from"] = task["start_from"]
+    if "events" in task:
+        options.update(events=task["events"], background_checkpoints=task["checkpoints"],
+                       joint_model=True)
+    else:
+        options["metrics"] = "127.0.0.1:0"
+    return options
+
+
 def _run(task: Mapping[str, Any]) -> None:
     run = pathlib.Path.cwd().parent
-    code, swarm, checkpoint = run / "files", run / "swarm.yaml", run / "checkpoint"
-    as_host = {"host": task["host"], "key": task["key"]}
-    training = {"report": run / "report", "resume": checkpoint if checkpoint.exists() else None,
-                "on_round": _log_round, "on_news": _log, **as_host}
-    if "events" in task:
-        training.update(events=task["events"], background_checkpoints=task["checkpoints"],
-                        joint_model=True)
-    else:
-        training["metrics"] = "127.0.0.1:0"
+    code, swarm = run / "files", run / "swarm.yaml"
+    as_host, training = {"host": task["host"], "key": task["key"]}, training_options(task)
     if not (code / "pyproject.toml").exists():
+        from starling.swarm import Swarm
         sys.path.insert(0, str(code))
         make = importlib.import_module("client").make_client
         Swarm(swarm).train(lambda node: make(task["data"], task["config"]),

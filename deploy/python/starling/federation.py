@@ -26,14 +26,20 @@ class RunEnded(RuntimeError):
 class RunResult:
     """What the sites have signed. The signatures have been verified."""
 
-    figures: dict[str, float]  #: Over all sites: rounds, loss, accuracy, rmse, examples, epsilon.
+    figures: dict[str, float]  #: Over all sites, such as rounds, loss, accuracy, auc and epsilon.
     sites: dict[str, dict[str, Any]]  #: Each site's `figures`, `curve`, `notes` and `record`.
     warnings: list[str]  #: For example, that a site took no part.
     sums: dict[str, Array] = field(default_factory=dict)  #: The code's arrays, over all sites.
+    evaluation: dict[str, Any] = field(default_factory=dict)  #: By class: `pooled`, and `sites`.
+    details: dict[str, Any] = field(default_factory=dict)  #: Times, settings, tags, data digests.
 
 
 def _text(value: Any) -> str:
     return value if isinstance(value, str) else _json(value)
+
+
+def _listed(values: Sequence[str]) -> list[str]:
+    return [values] if isinstance(values, str) else list(values)
 
 
 def _json(value: Any) -> str:
@@ -56,12 +62,23 @@ class Federation:
         return json.loads(_native.federation_call(self._folder, action, json.dumps(arguments)))
 
     def sites(self) -> list[dict[str, Any]]:
-        """The sites, with their data sets and privacy budgets."""
+        """The sites, with their data sets, privacy budgets, `catalogue` and grants to `projects`."""
         return list(self._call("sites"))
 
-    def runs(self) -> list[dict[str, Any]]:
-        """The runs that wait or run, and then the latest others."""
-        return list(self._call("runs"))
+    def projects(self) -> list[dict[str, Any]]:
+        """This researcher's projects, each with its `name`, `purpose`, `members` and `until`."""
+        return list(self._call("projects"))
+
+    def runs(self, *, tags: Sequence[str] = (), **filters: Any) -> list[dict[str, Any]]:
+        """The runs that wait or run, and then the latest others.
+
+        Args:
+            tags: Only those with all of these.
+            **filters: Any of `search`, `project`, `researcher`, `dataset`, `state`, `kind`,
+                `since`, `until`, `before` and `limit`, as for `starling federation runs`.
+        """
+        pairs = [(name, str(value)) for name, value in filters.items() if value is not None]
+        return list(self._call("runs", filters=pairs + [("tag", one) for one in _listed(tags)]))
 
     def submit(self, file: Path, **options: Any) -> str:
         """Submits one run, and returns its id. The options are those of `sweep`."""
@@ -71,11 +88,12 @@ class Federation:
               settings: Mapping[str, Any] | None = None, sites: Sequence[str] = (),
               minimum: int = 0, code: Path = "",
               config: Mapping[str, float | str] | None = None, script: Path = "",
-              start_from: Path = "") -> list[str]:
+              start_from: Path = "", project: str = "", tags: Sequence[str] = (),
+              where: str = "") -> list[str]:
         """Submits a run for each combination of values, and returns their ids.
 
         Args:
-            file: A swarm file, a program, a Flower app's folder, or a model to evaluate.
+            file: A swarm file, a program, a Flower app's folder, or a model or run to evaluate.
             over: The values of each key, such as ``{"strategy.learning_rate": [0.01, 0.1]}``.
             data: The sites' data set, instead of `data.name`.
             settings: Overrides of the swarm file, by dotted key.
@@ -84,16 +102,46 @@ class Federation:
             code: The script's folder, or one with client.py or a Flower app.
             config: Numbers, booleans and texts for the code.
             script: A training script that calls `starling.attach`.
-            start_from: The model that the script starts from, or its folder.
+            start_from: The model that the training starts from, its folder, or its run.
+            project: The project that the runs belong to.
+            tags: For finding them later.
+            where: Only rows that meet this condition are used, such as ``"age >= 18"``.
         """
-        overrides = {**(settings or {}), **({"data.name": data} if data else {})}
+        source = {"file": os.fspath(file), "code": os.fspath(code), "script": os.fspath(script),
+                  "start_from": os.fspath(start_from),
+                  "over": [f"{key}={','.join(map(_text, values))}" for key, values in over.items()]}
+        return self._submit(source, data, settings, sites, minimum, config, project, tags, where)
+
+    def repeat(self, run: str, **options: Any) -> str:
+        """Submits a run's plan again. It takes the options of `sweep` that name no file."""
+        return self._submit({"repeats": run}, **options)[0]
+
+    def extend(self, run: str, rounds: int, **options: Any) -> str:
+        """As `repeat`, but starts from the run's model and trains so many rounds."""
+        if rounds < 1:
+            raise ValueError(f"rounds: expected at least 1, found {rounds}")
+        return self._submit({"repeats": run, "more_rounds": rounds}, **options)[0]
+
+    def _submit(self, source: Mapping[str, Any], data: str | None = None,
+                settings: Mapping[str, Any] | None = None, sites: Sequence[str] = (),
+                minimum: int = 0, config: Mapping[str, float | str] | None = None,
+                project: str = "", tags: Sequence[str] = (), where: str = "") -> list[str]:
+        overrides = {**(settings or {}), **({"data.name": data} if data else {}),
+                     **({"data.where": _json(where)} if where else {})}
         return list(self._call(
-            "submit", file=os.fspath(file), code=os.fspath(code), minimum=minimum,
-            script=os.fspath(script), start_from=os.fspath(start_from),
+            "submit", **source, minimum=minimum, project=project, tags=_listed(tags),
             sites=sites.split(",") if isinstance(sites, str) else list(sites),
             sets=[f"{key}={_text(value)}" for key, value in overrides.items()],
-            config=[f"{key}={_json(value)}" for key, value in (config or {}).items()],
-            over=[f"{key}={','.join(map(_text, values))}" for key, values in over.items()]))
+            config=[f"{key}={_json(value)}" for key, value in (config or {}).items()]))
+
+    def tag(self, run: str, add: Sequence[str] = (), remove: Sequence[str] = ()) -> list[str]:
+        """Changes a run's tags, and returns all that it has."""
+        change = {"add": _listed(add), "remove": _listed(remove)}
+        return list(self._call("tags", run=run, body=change)["tags"])
+
+    def delete(self, run: str, reason: str = "") -> None:
+        """Deletes a run that has ended, at the hub and at its sites, which record the reason."""
+        self._call("delete", run=run, reason=reason)
 
     def status(self, run: str) -> dict[str, Any]:
         """A run's `state`, `reason`, `round`, `curve` and `log`, as the hub reports them."""
@@ -138,6 +186,10 @@ class Federation:
     def compare(self, runs: Sequence[str]) -> dict[str, dict[str, float]]:
         """The verified figures of finished runs, by run."""
         return {run: self.fetch(run).figures for run in runs}
+
+    def differences(self, runs: Sequence[str]) -> dict[str, list[str]]:
+        """The settings, files, data and versions that differ, with a value for each run."""
+        return dict(self._call("differences", runs=list(runs)))
 
 
 def verify(folder: Path, signer: str = "") -> dict[str, Any]:

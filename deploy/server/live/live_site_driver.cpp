@@ -43,6 +43,11 @@ std::string openapi_text(const std::vector<http_route>& routes) {
   return as_text(all);
 }
 
+void require_scraper(const http_request& asked, const std::string& metrics_token) {
+  if (asked.session->credential != transports::http_credential::token)
+    http_guard(metrics_token, 1).admit(asked, http_guard::access::token, transports::now());
+}
+
 /// Nothing in it is of the swarm.
 http_route fixed_route(const char* path, const std::string& type, std::string_view body) {
   const http_response answer{200, std::string(body), type + "; charset=utf-8",
@@ -92,12 +97,17 @@ void live_site::open(standing more) {
       {fixed_route("/", "text/html", embedded::page_html),
        fixed_route("/page.css", "text/css", std::string(page_style()).append(embedded::page_css)),
        fixed_route("/page.js", "text/javascript",
-                   std::string(page_script()).append(embedded::page_js)),
+                   std::string(page_script()).append(embedded::page_js) + more_.script),
        fixed_route("/openapi.json", "application/json", openapi_text(more_.routes)),
        fixed_route("/healthz", "text/plain", "ok\n"),
        overview_route("/readyz", ready, anybody),
        overview_route(
-           "/metrics", [this, &of = *server_](const auto&...) { return metrics(of); }, token),
+           "/metrics",
+           [this, &of = *server_](const http_request& asked, const auto&) {
+             require_scraper(asked, more_.metrics_token);
+             return metrics(of);
+           },
+           more_.metrics_token.empty() ? token : anybody),
        overview_route("/api/v1/events", events, token),
        overview_route("/api/v1/members", members, token),
        {"GET", "/api/v1/training",

@@ -17,6 +17,8 @@ class live_site {
     std::function<void()> check_ready{};  ///< Throws http_error.
     /// Adds HTML to the page, by the id of its place.
     std::function<void(std::map<std::string, std::string>&)> add_parts{};
+    std::string script{};         ///< Follows the page's own.
+    std::string metrics_token{};  ///< Opens `/metrics`, and nothing else.
   };
   /// Throws: std::runtime_error where it cannot listen.
   explicit live_site(const web_options& options) : server_(std::in_place, options) {}

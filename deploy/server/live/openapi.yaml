@@ -678,6 +678,18 @@ paths:
       operationId: listRuns
       summary: List the runs that wait or run, and the latest others.
       tags: [hub]
+      parameters:
+        - {name: search, in: query, schema: {type: string}}
+        - {name: project, in: query, schema: {type: string}}
+        - {name: researcher, in: query, schema: {type: string}}
+        - {name: dataset, in: query, schema: {type: string}}
+        - {name: state, in: query, schema: {type: string}}
+        - {name: kind, in: query, schema: {type: string}}
+        - {name: before, in: query, schema: {type: string}}
+        - {name: tag, in: query, schema: {type: array, items: {type: string}}}
+        - {name: since, in: query, schema: {type: string, format: date}}
+        - {name: until, in: query, schema: {type: string, format: date}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}}
       responses:
         200:
           description: It has succeeded.
@@ -689,7 +701,7 @@ paths:
       tags: [hub]
       requestBody:
         required: true
-        content: {application/json: {schema: {type: object, required: [plans], additionalProperties: false, properties: {plans: {type: array, items: {$ref: "#/components/schemas/Signed"}}}}}}
+        content: {application/json: {schema: {type: object, required: [plans], additionalProperties: false, properties: {tags: {type: array, items: {type: string}}, plans: {type: array, items: {$ref: "#/components/schemas/Signed"}}}}}}
       responses:
         200:
           description: It has succeeded.
@@ -699,7 +711,7 @@ paths:
     parameters: [{name: run, in: path, required: true, schema: {type: string, pattern: "^[0-9a-f]{1,40}$"}}]
     get:
       operationId: getRun
-      summary: Get a run of your own, with its plan, log and signed results.
+      summary: Get a run of your own or of your projects, with its plan, log and signed results.
       tags: [hub]
       responses:
         200:
@@ -727,6 +739,85 @@ paths:
         200:
           description: It has succeeded.
           content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/federation/runs/{run}/tags:
+    parameters: [{name: run, in: path, required: true, schema: {type: string, pattern: "^[0-9a-f]{1,40}$"}}]
+    post:
+      operationId: tagRun
+      summary: Add and remove tags of a run.
+      tags: [hub]
+      requestBody:
+        content: {application/json: {schema: {type: object, additionalProperties: false, properties: {add: {type: array, items: {type: string}}, remove: {type: array, items: {type: string}}}}}}
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/federation/runs/{run}/delete:
+    parameters: [{name: run, in: path, required: true, schema: {type: string, pattern: "^[0-9a-f]{1,40}$"}}]
+    post:
+      operationId: deleteRun
+      summary: Delete a run that has ended. The sites do so too if the body is a researcher's signed deletion.
+      tags: [hub]
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/Signed"}}}
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {id: {type: string}, state: {type: string}, at_sites: {type: boolean}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/federation/runs/{run}/run.json:
+    parameters: [{name: run, in: path, required: true, schema: {type: string, pattern: "^[0-9a-f]{1,40}$"}}]
+    get:
+      operationId: getRunFigures
+      summary: Get a run's figures, evaluation, settings and data digests, as a fetched folder has them.
+      tags: [hub]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {federation: {type: object}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/federation/runs/{run}/rounds.csv:
+    parameters: [{name: run, in: path, required: true, schema: {type: string, pattern: "^[0-9a-f]{1,40}$"}}]
+    get:
+      operationId: getRunRounds
+      summary: Get a run's loss and accuracy by round.
+      tags: [hub]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {text/csv: {schema: {type: string}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/federation/compare:
+    get:
+      operationId: compareRuns
+      summary: Get the figures of up to 50 runs, and what differs between them.
+      tags: [hub]
+      parameters: [{name: run, in: query, required: true, schema: {type: array, items: {type: string}}}]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {runs: {type: array, items: {type: object}}, differences: {type: object, additionalProperties: {type: array, items: {type: string}}}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/federation/projects:
+    get:
+      operationId: listProjects
+      summary: List your projects.
+      tags: [hub]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {projects: {type: array, items: {type: object, properties: {name: {type: string}, purpose: {type: string}, until: {type: string}, members: {type: array, items: {type: string}}}}}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/federation/page:
+    get:
+      operationId: getHubPage
+      summary: Get the HTML that the hub's page shows.
+      tags: [hub]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {title: {type: string}, parts: {type: array, items: {type: array, items: {type: string}}}}}}}
         default: {$ref: "#/components/responses/Refusal"}
   /api/v1/federation/stored/{hash}:
     parameters: [{name: hash, in: path, required: true, schema: {type: string, pattern: "^[0-9a-f]{64}$"}}]
@@ -772,12 +863,24 @@ paths:
           description: It has succeeded.
           content: {application/json: {schema: {$ref: "#/components/schemas/Site"}}}
         default: {$ref: "#/components/responses/Refusal"}
+  /api/v1/site/page:
+    get:
+      operationId: getSitePage
+      summary: Get the HTML that the site's page shows.
+      tags: [site]
+      responses:
+        200:
+          description: It has succeeded.
+          content: {application/json: {schema: {type: object, properties: {title: {type: string}, parts: {type: array, items: {type: array, items: {type: string}}}}}}}
+        default: {$ref: "#/components/responses/Refusal"}
   /api/v1/site/runs/{run}/approve:
     parameters: [{name: run, in: path, required: true, schema: {type: string}}]
     post:
       operationId: approveRun
-      summary: Approve a run at this site.
+      summary: Approve a run or a sweep at this site.
       tags: [site]
+      requestBody:
+        content: {application/json: {schema: {type: object, properties: {reason: {type: string}}}}}
       responses:
         200:
           description: It has succeeded.
@@ -1078,6 +1181,9 @@ components:
         peer: {type: string}
         connected: {type: boolean}
         parallel_runs: {type: integer}
+        version: {type: string}
+        catalogue: {type: object, additionalProperties: {type: object, properties: {version: {type: string}, variables: {type: array, items: {type: object}}}}}
+        projects: {type: object, additionalProperties: {type: object}}
         datasets: {type: object, additionalProperties: {type: object, properties: {budget: {type: number}, spent: {type: number}}}}
         runs: {type: array, items: {type: object}}
     Run:
@@ -1086,6 +1192,11 @@ components:
         id: {type: string}
         name: {type: string}
         researcher: {type: string}
+        project: {type: string}
+        tags: {type: array, items: {type: string}}
+        submitted: {type: integer, description: Milliseconds since 1970.}
+        ended: {type: integer}
+        started_from: {type: string}
         kind: {type: string, enum: [training, statistics, evaluation, check, client, flower]}
         dataset: {type: string}
         sites: {type: array, items: {type: string}}

@@ -1,5 +1,5 @@
 // Follows the script of the report. The server draws; this puts what has changed in its place.
-/* global addTip, TextDecoderStream */
+/* global addTip, workspace, TextDecoderStream */
 const byId = (id) => document.getElementById(id);
 const tones = { t: "peer", k: "adversary", b: "adversary", g: "gone", c: "connected", f: "free" };
 const scrolls = {};  // noted as they happen: asking would have the page laid out at once
@@ -34,6 +34,7 @@ async function follow() {
   try {
     const headers = { Authorization: `Bearer ${byId("token").value.trim()}` };
     const answer = await fetch("api/v1/events", { headers });
+    if (answer.status === 401 && typeof workspace === "function") return;  // it takes more tokens
     byId("door").hidden = answer.status !== 401;
     if (answer.status === 401) return say("needs its token");
     if (!answer.ok) throw new Error(answer.statusText);
@@ -54,16 +55,6 @@ async function follow() {
 document.querySelector(".plots").addEventListener("scroll", ({ target }) => {
   scrolls[target.closest("[id]").id] = target.scrollLeft;
 }, true);
-byId("approvals").addEventListener("click", async ({ target }) => {
-  if (!target.dataset.post) return;
-  const row = target.parentElement;
-  const answer = await fetch(target.dataset.post, {
-    method: "POST",
-    headers: { Authorization: `Bearer ${byId("token").value.trim()}` },
-    body: JSON.stringify({ reason: row.querySelector("input").value }),
-  }).then((response) => response.json(), () => ({ message: "no connection" }));
-  row.querySelector("output").textContent = answer.message;
-});
 byId("door").addEventListener("submit", (event) => {
   event.preventDefault();
   follow();

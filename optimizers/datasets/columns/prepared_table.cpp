@@ -1,5 +1,6 @@
 #include "optimizers/datasets/columns/prepared_table.hpp"
 
+#include <algorithm>
 #include <cmath>
 #include <utility>
 
@@ -34,6 +35,7 @@ class table_preparer {
     out_.options = options;
     declare(options.variables);
     derive(options);
+    if (!options.where.empty()) select_rows(options);
     auto text = as_text(names_, all_, table_.origin().decimal);
     out_.options.separator = ',';
     out_.options.decimal = table_.origin().decimal;
@@ -66,18 +68,16 @@ class table_preparer {
   }
 
   void derive(const starling::dataset::csv& options) {
-    std::vector<std::string> definitions, codes;
+    std::vector<std::string> definitions;
     std::vector<column_request> requests;
     for (const auto& one : options.derive) {
       definitions.insert(definitions.end(), {one.name, one.expression});
       requests.push_back({one.name, parse_row_expression(one.expression).texts()});
     }
     if (requests.empty()) return;
-    for (const auto& one : options.variables) {
-      for (const auto& code : one.missing) codes.insert(codes.end(), {one.name, code});
-    }
     cohort_reading reading;
-    const auto read = read_cohort(cohort::parse("", definitions, codes), table_, requests, reading);
+    const auto read = read_cohort(cohort::parse("", definitions, missing_codes(options)), table_,
+                                  requests, reading);
     for (std::size_t i = 0; i < requests.size(); ++i) {
       auto cells = read.columns[i];
       for (const auto row : all_.rows.not_data)
@@ -86,6 +86,52 @@ class table_preparer {
     }
     for (const auto& [text, why] : read.causes)
       out_.remarks.push_back(attributed(out_.causes, why, text));
+  }
+
+  static std::vector<std::string> missing_codes(const starling::dataset::csv& options) {
+    std::vector<std::string> codes;
+    for (const auto& one : options.variables) {
+      for (const auto& code : one.missing) codes.insert(codes.end(), {one.name, code});
+    }
+    return codes;
+  }
+
+  /// The condition sees the common units, so that it means the same at every site.
+  void select_rows(const starling::dataset::csv& options) try {
+    std::map<std::string, float> factors;
+    for (const auto& column : options.columns) {
+      if (column.factor != 1) factors[column.name] = column.factor;
+    }
+    std::vector<double> kept;
+    cohort_reading reading;
+    reading.inspect = [&kept](const std::string&, std::span<const double> values) {
+      kept.assign(values.begin(), values.end());
+    };
+    const auto definition = cohort::parse(options.where, {}, missing_codes(options));
+    if (definition.names_site()) throw std::invalid_argument("only statistics have site()");
+    const auto read = read_cohort(definition, table_.with_factors(factors), {}, reading);
+    const auto excluded = reading.excluded_lines.size();
+    if (read.rows < std::max<std::size_t>(1, options.smallest_cell) ||
+        (excluded > 0 && excluded < options.smallest_cell)) {
+      throw text_fault(
+          {0,
+           "a data.where that keeps enough rows, and excludes none or enough",
+           std::to_string(read.rows) + " of " + std::to_string(kept.size()) + " rows kept",
+           {run_cause::small_cell, "data.where"}});
+    }
+    for (const auto& [text, why] : read.causes)
+      out_.remarks.push_back(attributed(out_.causes, why, text));
+    out_.remarks.push_back("data.where keeps " + std::to_string(read.rows) + " of " +
+                           std::to_string(kept.size()) + " rows");
+    auto& rows = all_.rows;
+    for (std::size_t row = 0, next = 0; row < rows.count; ++row) {
+      if (!std::ranges::binary_search(rows.not_data, row) && kept.at(next++) == 0)
+        rows.excluded.push_back(row);
+    }
+  } catch (const std::invalid_argument& error) {
+    throw text_fault({0, "a data.where that fits the table",
+                      std::string("an error: ") + error.what(),
+                      attribution_of(error, run_cause::bad_setting)});
   }
 
   /// `cells` are numbers, or positions in `levels`.

@@ -263,12 +263,13 @@ class declared_reader {
 result<data_split, table_fault> read_declared_rows(std::string bytes,
                                                    const starling::dataset::csv& options,
                                                    const declared_schema& schema) {
-  if (!options.variables.empty() || !options.derive.empty()) {
-    return failure{table_fault{0,
-                               "privacy.columns alone in a private run, because one row could "
-                               "stop a check or an expression",
-                               "data.variables or data.derive",
-                               {run_cause::bad_setting}}};
+  if (!options.variables.empty() || !options.derive.empty() || !options.where.empty()) {
+    return failure{
+        table_fault{0,
+                    "privacy.columns alone in a private run, because one row could "
+                    "stop a check or an expression",
+                    options.where.empty() ? "data.variables or data.derive" : "data.where",
+                    {run_cause::bad_setting}}};
   }
   auto table = open_stored_table(std::move(bytes), options);
   if (!table) return failure{table.error()};

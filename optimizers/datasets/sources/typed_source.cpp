@@ -68,6 +68,10 @@ converted_table as_text(const std::vector<std::string>& names, const source_colu
   std::string buffer;
   for (std::size_t row = 0, line = 1; row < rows.count; ++row, ++line) {
     for (; !rows.lines.empty() && line < rows.lines[row]; ++line) out.text += '\n';
+    if (std::ranges::binary_search(rows.excluded, row)) {
+      out.text += '\n';
+      continue;
+    }
     const bool is_data = !std::ranges::binary_search(rows.not_data, row);
     for (std::size_t i = 0; i < fields.size(); ++i) {
       const auto* column = table.columns[i].get();

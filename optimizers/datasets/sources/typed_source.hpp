@@ -17,6 +17,7 @@ struct source_rows {
   std::vector<std::uint64_t> lines{};   ///< Of each row; empty: they count from 1.
   std::vector<std::size_t> not_data{};  ///< Ascending: the empty rows of a text, and its total.
   std::vector<std::string> remarks{};   ///< On those.
+  std::vector<std::size_t> excluded{};  ///< Ascending: those that `as_text` leaves blank.
 };
 
 struct source_columns {

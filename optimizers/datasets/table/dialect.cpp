@@ -230,7 +230,8 @@ result<table_text, table_fault> text_of_converted(result<converted_table, data_e
 
 result<table_text, table_fault> open_table(std::string bytes,
                                            const starling::dataset::csv& options) {
-  if (options.variables.empty() && options.derive.empty() && mapping_file_of(options).empty())
+  if (options.variables.empty() && options.derive.empty() && options.where.empty() &&
+      mapping_file_of(options).empty())
     return open_stored_table(std::move(bytes), options);
   return modules().prepare_table({std::move(bytes), "", options}, nullptr);
 }

@@ -1,13 +1,15 @@
 #!/usr/bin/python3
 """A federation beside Flower's deployment runtime and FLARE: measure.py STARLING [CASE]…
 
-The cases are starling, direct, flower, flare, scripts and endurance. STARLING's build needs the
-Python package. Everything runs in a network namespace that has only loopback.
+The cases are starling, direct, flower, flare, scripts, isolation, history and endurance. STARLING's
+build needs the Python package. Everything runs in a network namespace that has only loopback.
 """
+import http.client
 import json
 import os
 import pathlib
 import shutil
+import ssl
 import statistics
 import subprocess
 import sys
@@ -80,7 +82,7 @@ class Cases(Consortium):
             self.ends(run)
             return seconds
 
-        self.found(SITES)
+        self.found(SITES, isolation="off")
         self.approve(first := submit(1, 1), *SITES)
         self.ends(first)
         self.measure(lambda *shape: submit(*shape, "--wait"))
@@ -124,7 +126,7 @@ class Cases(Consortium):
             "flwr", "run", "apps/flower", "own", "--stream", "-c", f"size={size} rounds={rounds}"))
 
     def case_scripts(self):
-        self.found(SITES)
+        self.found(SITES, isolation="off")
 
         def submit(size, rounds, *flags):
             return self.submit("--script=apps/script/add_one.py", f"--config=size={size}", *flags,
@@ -162,6 +164,60 @@ class Cases(Consortium):
             self.logged(name, "Server started|Successfully registered")
         return lambda size, rounds: self.run_program(
             "python", "apps/flare/submit.py", kits / "lab@example.org", size, rounds, *script)
+
+    def case_isolation(self):
+        """The examples, in turn with and without it. An app as written is timed to its result."""
+        self.found(SITES)
+        for file, *flags in (("code.yaml", "--script=script.py", "--set=rounds.max=1"),
+                             ("code.yaml", "--code=client", "--set=rounds.max=1"),
+                             ("app", "--data=patients")):
+            self.approve(first := self.submit(*flags, file=file), *SITES)
+            self.ends(first)
+            seconds = {"off": [], "required": []}
+            for isolation in [*seconds] * 9:
+                for site in SITES:
+                    self.grant(site, {}, isolation=isolation)
+                began, run = time.time(), self.submit(*flags, file=file)
+                self.ends(run) if file == "app" else self.reaches(run, 1)
+                seconds[isolation].append(time.time() - began)
+                self.ends(run)
+            for isolation, values in seconds.items():
+                show(f"{file} {flags[0]}, isolation {isolation}, s", values)
+
+    def case_history(self):
+        """Real trainings of one round at one site, in sweeps of 50."""
+        def timed(act):
+            began = time.perf_counter()
+            act()
+            return 1000 * (time.perf_counter() - began)
+
+        def ask(path):
+            hub.request("GET", "/api/v1/federation/" + path,
+                        headers={"Authorization": f"Bearer {token}"})
+            assert (answer := hub.getresponse()).read() and answer.status == 200
+
+        self.found(["north"])
+        self.project("heart", "lab")
+        self.grant("north", {"heart": {"allow": ["training"], "approve": "automatic"}},
+                   minimum_sites=1, parallel_runs=8, retention_days=0.001)
+        token = self.lab("token").strip()
+        for count in range(50, 10_001, 50):
+            self.lab("submit", "swarm.yaml", "--project=heart", "--set=rounds.max=1",
+                     f"--tag=batch{count}x", "--over=swarm.seed=" + ",".join(map(str, range(50))))
+            until(lambda: f'runs{{state="finished"}} {count}\n' in self.http("/metrics"), pause=0.2)
+            if count not in (100, 10_000):
+                continue
+            hub = http.client.HTTPSConnection(
+                "127.0.0.1", self.port,
+                context=ssl.create_default_context(cafile=self.folder / "hub/ca.pem"))
+            show(f"{count} runs, the command, ms", [timed(lambda: self.lab("runs"))
+                                                    for _ in range(21)])
+            for path in ("runs?limit=50", "runs", "runs?limit=50&search=heart+finished",
+                         "runs?search=batch50x", "runs?search=nothing", "runs?tag=batch50x",
+                         "page"):
+                show(f"{path}, ms", [timed(lambda: ask(path)) for _ in range(101)])
+            for name in "hub", "north":
+                show(f"{name}, peak MiB", [status(self.processes[name].pid, "VmHWM") / 1024])
 
     def case_endurance(self):
         def report(when):

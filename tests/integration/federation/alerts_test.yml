@@ -88,6 +88,15 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 15m
         exp_samples: [{labels: '{alertname="StarlingSubmittedRunFailed"}', value: 1}]
+  - name: RunAwaitsApproval
+    interval: 1m
+    input_series:
+      - {series: 'starling_site_awaiting_approval{site="north"}', values: 1+0x70}
+      - {series: 'starling_site_awaiting_approval{site="south"}', values: 0+0x70}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 65m
+        exp_samples: [{labels: '{alertname="StarlingRunAwaitsApproval"}', value: 1}]
   - name: ProgramValuesRejected
     interval: 1m
     input_series:

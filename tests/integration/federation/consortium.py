@@ -52,7 +52,7 @@ class Consortium(unittest.TestCase):
         if self._outcome:  # unittest shows it only for a failed test
             for log in sorted([*self.folder.glob("*.log"), *self.folder.glob("*/runs/*/log")],
                               key=os.path.getmtime)[-9:]:
-                print(f"--- {log}\n{log.read_text()[-700:]}")
+                print(f"--- {log}\n{log.read_text(errors='replace')[-700:]}")
 
     def run_program(self, *words, status=0, given=None):
         done = subprocess.run(list(map(str, words)), cwd=self.folder, env=self.environment,
@@ -99,6 +99,8 @@ class Consortium(unittest.TestCase):
     def configure(self, name, data=(), more=(), **policy):
         table = ROOT / f"examples/hospitals/data/{name if name in THREE else 'north'}.csv"
         factors = {"factors": {"sugar": 0.0555}} if name == "south" else {}
+        if name not in self.programs:
+            policy.setdefault("isolation", "required")
         (self.folder / "next.yaml").write_text(json.dumps({
             "datasets": {"patients": {"path": str(table), **factors, **dict(data)}}, **dict(more),
             "policy": {"researchers": ["lab"], "approve": "automatic", "python": str(PYTHON),
@@ -171,9 +173,27 @@ class Consortium(unittest.TestCase):
             store.commit()
         self.serve("hub")
 
+    def record(self, site, kind=None, *flags):
+        entries = json.loads(self.call("site", "log", site, "--json", *flags))
+        return [entry for entry in entries if kind in (None, entry["type"])]
+
+    def project(self, name, members, purpose="A purpose", *flags):
+        self.call("federation", "project", "create", "hub", name, "--purpose", purpose,
+                  "--members", members, *flags)
+
+    def grant(self, site, projects, data=(), more=(), **policy):
+        """Returns once the site has recorded its new policy, and the hub knows the projects."""
+        self.configure(site, data, more, **policy, projects={
+            name: {"datasets": ["patients"], **grant} for name, grant in projects.items()})
+        text = (self.folder / site / "site.yaml").read_text()
+        until(lambda: self.record(site, "policy")[-1]["content"] == text)
+        until(lambda: any(one["name"] == site and set(one["projects"]) == set(projects)
+                          for one in self.http("sites")["sites"]))
+
     def approve(self, run, *sites):
         for name in sites:
-            until(lambda: run[:12] in self.call("site", "pending", name))
+            until(lambda: run[:12] in self.call("site", "pending", name)
+                  or self.assertNotIn("isolation", self.state(run)["reason"]))
             self.call("site", "approve", name, run)
 
 

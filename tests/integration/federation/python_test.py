@@ -15,6 +15,15 @@ assert [lab.wait(run).figures["rounds"] for run in runs] == [2, 3]
 assert lab.compare(runs)[runs[0]] == lab.fetch(runs[0], "out").figures
 starling.load("out")
 assert starling.federation.verify("out")["run_id"] == runs[0]
+assert lab.differences(runs) == {"rounds.max": ["2", "3"]} and lab.projects() == []
+longer = lab.extend(runs[0], 4, tags="longer", where='sex == "f"')
+assert lab.wait(longer).details["started_from"] == runs[0]
+assert lab.wait(lab.repeat(runs[0])).figures == lab.fetch(runs[0]).figures
+assert lab.tag(longer, ["größer & best"], "longer") == ["größer & best"]
+assert [run["id"] for run in lab.runs(tags="größer & best", state="finished")] == [longer]
+assert lab.wait(lab.submit(longer)).evaluation["pooled"][0]["calibration"]
+lab.delete(longer)
+assert lab.runs(search="größer") == []
 run = lab.submit("swarm.yaml", settings={"rounds.max": 10**6})
 lab.stop(run)
 try:
@@ -51,6 +60,7 @@ class Python(consortium.Consortium):
 
     def test_code_runs_only_with_an_approved_hash(self):
         self.found()
+        self.configure("north", isolation="off")
         run = self.submit("--code=client", file="code.yaml")
         until(lambda: "NOT SANDBOXED" in self.call("site", "pending", "north"))
         self.approve(run, *THREE)

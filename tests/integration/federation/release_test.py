@@ -30,9 +30,8 @@ class Release(consortium.Consortium):
         self.assertEqual((self.state(run)["curve"], list(found["figures"])), ([], ["rounds"]))
         model = (self.folder / run / "model.safetensors").read_bytes()
         self.assertEqual((b"gout" in model, b"Fabry" in model), (True, False))
-        sent = [json.loads(line)["status"] for line in open(self.folder / "north/released.jsonl")]
-        self.assertEqual(sent[-1]["state"], "finished")
-        self.assertFalse(any(status["curve"] for status in sent))
+        self.assertEqual(self.record("north", "release")[0]["result"]["curve"], [])
+        self.assertFalse(any(entry["curve"] for entry in self.record("north", "progress")))
 
     def test_a_model_of_too_few_sites_does_not_leave(self):
         self.found(minimum_sites=3)
@@ -108,6 +107,14 @@ class Release(consortium.Consortium):
     @unittest.skipUnless(RELEASED.exists(), "the released program is not beside the test data")
     def test_an_old_site_works_with_a_new_hub(self):
         self.with_released("north", "west")
+        self.starling = consortium.Consortium.starling
+        self.project("heart", "lab")
+        self.assertIn("north or the hub runs release 0.3.0", self.lab(
+            "submit", "swarm.yaml", "--project=heart", "--sites=north,south", status=2))
+        run = self.submit("--tag=mixed")
+        self.ends(run)
+        self.assertIn("leave out north, west", str(self.verified(self.submit(file=run))["notes"]))
+        self.lab("delete", run)
 
     @unittest.skipUnless(RELEASED.exists(), "the released program is not beside the test data")
     def test_a_new_site_works_with_an_old_hub(self):

@@ -72,9 +72,12 @@ class Runs(consortium.Consortium):
                                         "url": f"https://127.0.0.1:{self.port}"}))
         found = json.loads(self.call("verify", "training", "--json"))
         self.urls, self.signer = {"hub": self.serve("hub")}, found["signer"]
-        self.assertEqual(self.verified(found["run_id"]), {**found, "signer_trusted": True})
+        self.assertEqual(self.verified(found["run_id"]),
+                         {**found, "signer_trusted": True, "files": found["files"] + 2})
+        self.assertIn(found["run_id"][:12], self.lab("runs", "--kind=training", "--search=lab"))
         self.serve("west")
         self.logged("west", "connected to")
+        self.assertIn(found["run_id"], [entry["run"] for entry in self.record("west", "release")])
 
     def test_stored_stops_spending_and_factors_open(self):
         shutil.unpack_archive(ROOT / "tests/integration/federation/reconciliation.tar.gz",

@@ -26,6 +26,8 @@ StandardError=inherit
 class Units(consortium.Consortium):
     def serve(self, name, *flags):
         unit = self.folder / f"{name}.service"
+        (self.folder / name / "environment").write_text(
+            f"PYTHONPATH={self.environment['PYTHONPATH']}\n")
         self.run_program("chown", "-R", OWNER, name)
         self.folder.chmod(0o755)
         unit.write_text(self.call("federation" if name == "hub" else "site", "unit", name, *flags))
@@ -39,9 +41,11 @@ class Units(consortium.Consortium):
         self.run_program("chown", "-R", OWNER, "hub")
         return peer
 
-    def test_a_hub_on_port_443_and_its_sites_train_run_jobs_and_are_restarted(self):
+    def test_a_hub_on_port_443_and_its_sites_train_run_code_and_jobs_and_are_restarted(self):
         self.port = 443
-        self.found(["north", "south"], allow=["training", "jobs"])
+        self.found(["north", "south"], allow=["training", "jobs", "code"],
+                   python="/usr/bin/python3")
+        self.run_isolated_code()
         run = self.submit("--set=rounds.max=300", "--set=strategy.local_steps=300")
         self.reaches(run, 2)
         self.run_program("systemctl", "kill", "--signal=KILL", "south.service")
@@ -54,6 +58,17 @@ class Units(consortium.Consortium):
         self.assertEqual(self.run_program("systemctl", "show", "--value", "--property=Result",
                                           "north.service", "hub.service").split(), ["success"] * 2)
 
+    def run_isolated_code(self):
+        probe = (f"import os\nassert os.listdir('{self.folder}') in (['north'], ['south'])\n"
+                 "assert not os.path.exists('../../../member.key')\n")
+        for file, flag in (("script.py", "--script=script.py"),
+                           ("client/client.py", "--code=client")):
+            code = self.folder / file
+            code.write_text(code.read_text().replace("import numpy", probe + "import numpy"))
+            self.approve(run := self.submit(flag, file="code.yaml"), "north", "south")
+            self.verified(run)
+        self.call("verify", "north")
+
 
 def in_container(program):
     with tempfile.TemporaryDirectory() as folder:
@@ -64,7 +79,8 @@ def in_container(program):
              "--register=no", "--keep-unit", "--console=pipe", f"--bind={folder}",
              *(f"--bind-ro={path}" for path in (ROOT, program.parent, "/etc/alternatives")),
              f"--setenv=SYSTEMD_UNIT_PATH={folder}:", "--boot", "--", "--unit=test.service",
-             "systemd.firstboot=off"], stdin=subprocess.DEVNULL, timeout=600)
+             "systemd.firstboot=off", "systemd.mask=systemd-networkd-wait-online.service"],
+            stdin=subprocess.DEVNULL, timeout=600)
         log = pathlib.Path(folder, "log")
         if not log.exists():
             return 77  # no container starts here

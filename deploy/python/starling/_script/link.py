@@ -27,7 +27,7 @@ def connect(address: str) -> None:
     global _socket, _reader
     _socket = socket.socket(socket.AF_UNIX)
     _socket.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 4 << 20)
-    _socket.connect("\0" + address)
+    _socket.connect(address if "/" in address else "\0" + address)
     _reader = _socket.makefile("rb")
     os.register_at_fork(after_in_child=_forget)
 

@@ -2,6 +2,8 @@
 
 #include <fcntl.h>
 #include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
 #include <fstream>
 
 #include "actors/system/durable_write_driver.hpp"
@@ -25,12 +27,28 @@ json read_json(const fs::path& path) try {
   throw std::runtime_error(path.string() + ": " + error.what());
 }
 
+namespace {
+
+void inherit_owner(const fs::path& path) {
+  struct stat above {};
+  if (::geteuid() == 0 && ::stat(path.parent_path().c_str(), &above) == 0 && above.st_uid != 0)
+    std::ignore = ::lchown(path.c_str(), above.st_uid, above.st_gid);
+}
+
+}  // namespace
+
+void make_folder(const fs::path& path) {
+  if (!fs::create_directories(path)) return;
+  inherit_owner(path);
+  actors::flush_directory(path.parent_path());
+}
+
 void write_file(const fs::path& path, std::string_view content) {
-  if (fs::create_directories(path.parent_path()))
-    actors::flush_directory(path.parent_path().parent_path());
+  make_folder(path.parent_path());
   const auto problem = actors::pending_file(path).replace_with(
       content, fs::perms::owner_read | fs::perms::owner_write);
   if (!problem.empty()) throw std::runtime_error(problem);
+  inherit_owner(path);
 }
 
 actors::descriptor lock_file(const fs::path& path, bool wait) {
@@ -153,11 +171,24 @@ void for_each_piece(const fs::path& file, const std::function<void(const std::st
 
 void hub_client::upload(const fs::path& folder, const file_list& files) {
   for (const auto& file : files) {
-    for_each_piece(folder / file.first, [this](const std::string& piece) {
-      const auto hash = sha256(piece);
-      if (ask("GET", "stored/" + hash).at("stored") != true) send("PUT", "content/" + hash, piece);
-    });
+    for_each_piece(folder / file.first, [this](const std::string& piece) { upload(piece); });
   }
+}
+
+void hub_client::upload(std::string_view content) {
+  for (std::size_t at = 0; at < content.size(); at += piece_bytes) {
+    const auto piece = content.substr(at, piece_bytes);
+    const auto hash = sha256(piece);
+    if (ask("GET", "stored/" + hash).at("stored") != true)
+      send("PUT", "content/" + hash, std::string(piece));
+  }
+}
+
+names hashes_of_content(std::string_view content) {
+  names hashes;
+  for (std::size_t at = 0; at < content.size(); at += piece_bytes)
+    hashes.push_back(sha256(content.substr(at, piece_bytes)));
+  return hashes;
 }
 
 void hub_client::download(const file_list& files, const fs::path& folder) {

@@ -28,6 +28,9 @@ const char* log_prefix(Level severity) {
 std::string read_file(const fs::path& path);
 /// An empty object if the file is missing.
 json read_json(const fs::path& path);
+/// With its parents. What root creates belongs to the owner of the folder above, whose service must
+/// read it.
+void make_folder(const fs::path& path);
 /// Creates its folder. The file is on the disk, and only its owner can read it.
 void write_file(const fs::path& path, std::string_view content);
 /// Held until the result is destroyed.
@@ -78,6 +81,7 @@ class hub_client {
   roster merge_rosters(const json& answer);
   /// Sends the pieces that the hub lacks.
   void upload(const fs::path& folder, const file_list& files);
+  void upload(std::string_view content);
   /// Checks each piece against its hash.
   void download(const file_list& files, const fs::path& folder);
 
@@ -89,6 +93,7 @@ class hub_client {
 };
 
 names hashes_of(const fs::path& file);
+names hashes_of_content(std::string_view content);
 /// Without hidden files and Python's caches.
 file_list files_in(const fs::path& folder);
 

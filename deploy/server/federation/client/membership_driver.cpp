@@ -16,9 +16,13 @@ constexpr const char* site_template =
 datasets:
   # patients: {path: patients.csv}
 policy:
-  researchers: []   # by name
+  researchers: []   # by name. This and the next two are for runs without a project.
   approve: manual   # or automatic
   allow: []         # training, statistics, jobs, code
+  projects:
+    # heart: {datasets: [patients], allow: [statistics], approve: automatic}
+  isolation: required   # of submitted code
+  # retention_days: 365
   # statistics: standard   # DataSHIELD's thresholds; the default stops many ordinary studies
 )";
 
@@ -131,9 +135,11 @@ void change_roster(const member& by, const std::function<void(roster&)>& change)
   const auto key = authority_key(by);
   auto lock = lock_file(by.folder / "roster.lock", true);
   auto next = by.stored_roster();
-  const json before = next.members;
+  const auto before = json::array({next.members, next.projects});
   change(next);
-  if (before != json(next.members)) next.sign(*key);
+  if (before != json::array({next.members, next.projects})) next.sign(*key);
+  require(as_text(next.document).size() <= 900 << 10, "a roster has at most 900 KiB");
+  std::ignore = roster::read(next.document, by.authority);
   write_file(by.folder / "roster.json", as_text(next.document));
   lock.close();
   if (by.role == "hub") return;

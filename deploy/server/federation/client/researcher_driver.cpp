@@ -1,21 +1,18 @@
 #include "deploy/server/federation/client/researcher_driver.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "actors/core/compatibility/swarm_facts.hpp"
-#include "actors/core/identity/agreement_message.hpp"
 #include "actors/core/swarm/prepare.hpp"
+#include "actors/federation/site/grants.hpp"
 #include "actors/workloads/script/script_plug_ins.hpp"
 #include "deploy/experiments/sweep/variations.hpp"
 #include "deploy/library/extension/start_model.hpp"
-#include "deploy/report/members/record_json.hpp"
 #include "deploy/server/api/stamps_driver.hpp"
+#include "deploy/server/api/url_query.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
-#include "deploy/server/federation/plan/views.hpp"
 #include "messages/text/hexadecimal.hpp"
-#include "messages/types/content_hash.hpp"
-#include "optimizers/core/model_files/safetensors.hpp"
-#include "optimizers/inference/inputs/site_factors.hpp"
 
 namespace starling::deploy::federation {
 
@@ -38,6 +35,22 @@ std::string script_among_code(const submission& what) {
   return name;
 }
 
+bool is_run_id(const std::string& text) {
+  return text.size() >= 6 && messages::is_lowercase_hex(text, text.size());
+}
+
+/// A file of that name comes first.
+bool names_run(const std::string& text) {
+  return is_run_id(text) && !fs::exists(text);
+}
+
+names model_of(const known_run& run) {
+  require(run.plan.trains_in_swarm() && run.results.files.contains(model_files.front()),
+          "run " + short_id(run.plan.id) +
+              " has no joint model; if each site has its own, fetch the run and name one");
+  return run.results.files.at(model_files.front());
+}
+
 fs::path start_model_in(const fs::path& given) {
   auto file = given;
   if (fs::is_directory(given))
@@ -48,10 +61,9 @@ fs::path start_model_in(const fs::path& given) {
   return file;
 }
 
-void require_native_model(const fs::path& file) {
-  const auto notes = notes_of_model(file);
-  require(!notes.contains("members") || notes.at("members") != "python",
-          file.string() +
+void require_native_model(const std::string& name, bool is_native) {
+  require(is_native,
+          name +
               ": only its own code can evaluate a model from Python\nhint: submit the swarm file "
               "with --script, --start-from, --set script.train=false and --set rounds.max=1");
 }
@@ -79,30 +91,47 @@ fs::path read_submission(const submission& what, run_plan& plan) {
   require(what.code.empty() || (plan.kind == "client" && fs::is_directory(attached)),
           "--code names a folder, and goes with a swarm file");
   require(what.script.empty() || plan.kind == "client", "--script goes with a swarm file");
-  require(what.start_from.empty() || !what.script.empty(),
-          "--start-from needs --script; other code loads its starting model from its own folder");
   require(attached.empty() || fs::exists(attached), attached.string() + ": no such file");
-  for (const auto& set : what.sets) add_setting(plan, configured(parse_set(set)));
-  for (const auto& set : what.config) add_config(plan, set);
-  require(!plan.dataset.empty(),
-          what.file + ": name the sites' data set, with data.name or --data");
   return attached;
 }
 
+bool offers_data(const site_offer& offer, const run_plan& plan) {
+  if (plan.project.empty()) return offer.datasets.contains(plan.dataset);
+  const auto granted = offer.projects.find(plan.project);
+  return granted != offer.projects.end() &&
+         std::ranges::count(granted->second.datasets, plan.dataset) > 0 &&
+         allows(granted->second.allow, plan);
+}
+
+/// A repeated plan keeps its sites and its minimum, unless `what` names others.
 void choose_sites(const submission& what, const json& known, const roster& members,
                   run_plan& plan) {
-  plan.sites = what.sites;
-  for (const auto& site : known) {
-    if (what.sites.empty() && site.at("datasets").contains(plan.dataset))
-      plan.sites.push_back(site.at("name"));
+  if (!what.sites.empty() || plan.sites.empty()) {
+    plan.sites = what.sites;
+    for (const auto& site : known) {
+      if (what.sites.empty() && offers_data(site, plan)) plan.sites.push_back(site.at("name"));
+    }
+    plan.minimum = plan.sites.size();
   }
   require(!plan.sites.empty(),
-          "no site offers the data set " + plan.dataset + "; see `starling federation sites`");
+          "no site offers the data set " + plan.dataset +
+              (plan.project.empty() ? ""
+                                    : " to the project " + plan.project + " for this kind of run") +
+              "; see `starling federation sites`");
+  for (const auto& site : known) {
+    const auto name = site.value("name", "");
+    require(
+        (plan.project.empty() && plan.started_from.empty()) ||
+            std::ranges::count(plan.sites, name) == 0 || site.value("protocol", 1) >= 2 ||
+            site.at("datasets").empty(),
+        name + " or the hub runs release 0.3.0, which has neither projects nor starting models");
+  }
+  plan.peers.clear();
   for (const auto& site : plan.sites) {
     require(members.members.contains(site), "no site is named " + site);
     plan.peers[site] = members.members.at(site).peer;
   }
-  plan.minimum = what.minimum > 0 ? what.minimum : plan.sites.size();
+  if (what.minimum > 0) plan.minimum = what.minimum;
   plan.roster_version = members.version;
 }
 
@@ -119,87 +148,97 @@ void check_plan(const run_plan& plan) try {
   throw std::invalid_argument(text.starts_with(error.key()) ? text : error.key() + ": " + text);
 }
 
-file_list fetched_files(const fs::path& folder) {
-  auto files = files_in(folder);
-  files.erase(fetched_index);
-  return files;
-}
-
-/// Empty unless a site has unit factors.
-std::string site_factors_text(const checked_results& results) {
-  std::map<std::string, std::map<std::string, double>> factors;
-  for (const auto& [site, result] : results.by_site) factors[site] = result.factors;
-  return std::ranges::all_of(factors, [](const auto& one) { return one.second.empty(); })
-             ? ""
-             : as_text(factors);
-}
-
-void check_cosigned_model(const run_plan& plan, const checked_results& results,
-                          const fs::path& folder) {
-  if (results.cosigned_model.empty() || plan.has_code() ||
-      !results.files.contains("model.safetensors"))
-    return;
-  const auto model = optimizers::from_safetensors(read_file(folder / "model.safetensors"));
-  messages::content_hash hash;
-  if (model) hash.add(model->parameters.bytes());
-  require(model && hash.hex() == results.cosigned_model,
-          "the model is not the one in the hosts' result record");
-}
-
 }  // namespace
 
-names cosigners_of(const run_plan& plan, const json& record) {
-  run_result read;
-  names sites;
-  if (!record.is_object() || read_record({{"result_record", record}}, read) || !read.agreed)
-    return sites;
-  for (const auto& site : plan.sites) {
-    const auto one =
-        std::ranges::find(read.agreed->signatures, site, &signed_result::signature::host);
-    if (one != read.agreed->signatures.end() &&
-        actors::signer_of_record(read.agreed->record, one->value) == plan.peers.at(site))
-      sites.push_back(site);
+run_plan researcher::first_plan(const submission& what, file_list& local) {
+  if (!what.repeats.empty()) return inspect(what.repeats).plan;
+  run_plan plan;
+  if (names_run(what.file)) {
+    const auto trained = fetch(what.file);
+    plan.files[model_files.front()] = model_of(trained);
+    require_native_model(what.file, !trained.plan.has_code());
+    require(what.code.empty() && what.script.empty(), "--code and --script go with a swarm file");
+    plan.kind = "evaluation";
+    plan.label = short_id(trained.plan.id);
+    plan.dataset = trained.plan.dataset;
+    plan.project = trained.plan.project;
+    return plan;
   }
-  return sites;
+  const auto attached = read_submission(what, plan);
+  if (!what.script.empty()) plan.settings["script.file"] = script_among_code(what);
+  if (plan.kind == "evaluation")
+    require_native_model(attached, notes_of_model(attached)["members"] != "python");
+  if (plan.kind == "evaluation" && fs::exists(fs::path(what.file) / fetched_index)) {
+    const auto trained = read_fetched(what.file).plan;
+    plan.dataset = trained.dataset;
+    if (trained.federation == self_.authority) plan.project = trained.project;
+  }
+  if (plan.has_code() && fs::is_directory(attached)) {
+    plan.files = files_in(attached);
+    for (const auto& [name, hashes] : plan.files) local[fs::absolute(attached / name)] = hashes;
+  } else if (!attached.empty()) {
+    const std::string name = plan.has_code()             ? attached.filename()
+                             : plan.kind == "statistics" ? "program.onnx"
+                                                         : "model.safetensors";
+    plan.files[name] = local[fs::absolute(attached)] = hashes_of(attached);
+  }
+  return plan;
+}
+
+void researcher::add_start_model(const std::string& model, run_plan& plan, file_list& local) {
+  require(plan.trains_in_swarm(),
+          "only a training with a swarm file can start from a model, or get more rounds");
+  auto& hashes = plan.files[start_model_file];
+  if (names_run(model)) {
+    const auto earlier = fetch(model);
+    hashes = model_of(earlier);
+    plan.started_from = earlier.plan.id;
+    return;
+  }
+  const auto file = fs::absolute(start_model_in(model));
+  hashes = local[file] = hashes_of(file);
+  plan.started_from = "file";
+  if (!fs::exists(file.parent_path() / fetched_index)) return;
+  auto earlier = read_fetched(file.parent_path());
+  if (earlier.results.files[file.filename()] == hashes) plan.started_from = earlier.plan.id;
 }
 
 json researcher::sign(const submission& what) {
-  run_plan base;
+  file_list local;
+  auto base = first_plan(what, local);
   base.federation = self_.authority;
   base.researcher = self_.name;
-  const auto attached = read_submission(what, base);
-  file_list local;
-  const bool has_folder = base.has_code() && fs::is_directory(attached);
-  if (!what.script.empty()) base.settings["script.file"] = script_among_code(what);
-  if (base.kind == "evaluation") require_native_model(attached);
-  if (has_folder) {
-    base.files = local = files_in(attached);
-  } else if (!attached.empty()) {
-    const std::string name = base.has_code()             ? attached.filename()
-                             : base.kind == "statistics" ? "program.onnx"
-                                                         : "model.safetensors";
-    base.files[name] = local[attached.filename()] = hashes_of(attached);
+  base.nonce = fresh_id();
+  if (!what.project.empty()) base.project = what.project;
+  if (what.more_rounds > 0) {
+    add_start_model(base.id, base, local);
+    base.settings["rounds.max"] = std::to_string(what.more_rounds);
   }
-  if (!what.start_from.empty()) {
-    const auto start = fs::absolute(start_model_in(what.start_from));
-    base.files[actors::federation::start_model_file] = local[start] = hashes_of(start);
-  }
+  if (!what.start_from.empty()) add_start_model(what.start_from, base, local);
+  for (const auto& set : what.sets) add_setting(base, configured(parse_set(set)));
+  for (const auto& set : what.config) add_config(base, set);
+  require(!base.dataset.empty(),
+          what.file + ": name the sites' data set, with data.name or --data");
   std::vector<varied_key> varied;
   for (const auto& one : what.over) varied.push_back(configured(parse_over(one)));
   const auto known = hub_.ask("GET", "sites");
   const auto members = hub_.merge_rosters(known);
+  if (!base.project.empty()) members.require_project(base.project, self_.name);
+  std::set<std::string> seen;
   auto plans = json::array();
   for (const auto& values : configured(combinations(varied))) {
     auto plan = base;
-    plan.nonce = fresh_id();
     for (const auto& value : overrides_of(varied, values)) add_setting(plan, value);
     if (!varied.empty()) plan.label += ' ' + in_words(varied, values);
     choose_sites(what, known.at("sites"), members, plan);
+    if (!seen.insert(as_text(plan)).second) plan.nonce = fresh_id();  // a value is given twice
     plans.push_back(signed_json("plan 1", plan, *self_.key));
     check_plan(run_plan::read(plans.back()));
   }
-  hub_.upload(has_folder ? attached : attached.parent_path(), local);
-  return {{"plans", plans}};
+  hub_.upload({}, local);
+  json body{{"plans", plans}};
+  if (!what.tags.empty()) body["tags"] = what.tags;
+  return body;
 }
 
 names researcher::submit(const submission& what) {
@@ -210,14 +249,55 @@ names researcher::submit(const submission& what) {
   return ids;
 }
 
-json researcher::run(const std::string& id, const std::string& action) {
-  require(id.size() >= 6 && messages::is_lowercase_hex(id, id.size()),
-          "'" + id + "' is not a run (accepted: at least 6 digits of its id)");
+json researcher::run(const std::string& id, const std::string& action, const json& body) {
+  require(is_run_id(id), "'" + id + "' is not a run (accepted: at least 6 digits of its id)");
   return action.empty() ? hub_.ask("GET", "runs/" + id)
-                        : hub_.ask("POST", "runs/" + id + '/' + action);
+                        : hub_.ask("POST", "runs/" + id + '/' + action, body);
 }
 
-checked_results researcher::fetch(const std::string& id, const fs::path& folder) {
+json researcher::runs(const std::multimap<std::string, std::string>& filters) {
+  auto all = hub_.ask("GET", "runs?" + url_query_text(filters)).at("runs");
+  const bool is_filtered = std::ranges::any_of(
+      filters, [](const auto& one) { return one.first != "limit" && !one.second.empty(); });
+  require(!is_filtered || all.empty() || all[0].contains("project"),
+          "a hub of release 0.3.0 cannot filter runs");
+  return all;
+}
+
+void researcher::erase(const std::string& id, const std::string& reason) {
+  require(reason.size() <= 500, "a reason has at most 500 bytes");
+  const std::string whole = run(id).at("id");
+  require(whole.starts_with(id), "the hub has answered with another run");
+  run(whole, "delete",
+      signed_json("deletion 1", {{"plan", whole}, {"reason", reason}}, *self_.key));
+}
+
+/// Only the roster can vouch for another's plan: for its signer, or for sites that have accepted
+/// it.
+run_plan researcher::trusted_plan(const std::string& id, const json& state) {
+  auto plan = run_plan::read(state.at("plan"));
+  require(plan.id.starts_with(id) && state.at("id") == plan.id, "it is the result of another plan");
+  if (plan.signer == id_of(*self_.key)) return plan;
+  const auto known = members();
+  require(
+      known.shares_run(self_.name, plan.project, plan.researcher) &&
+          std::ranges::all_of(
+              plan.peers, [&](const auto& site) { return known.has_had(site.first, site.second); }),
+      "it is the result of another plan");
+  if (!known.has_had(plan.researcher, plan.signer))
+    check_results(plan, state.at("results"), cosigners_of);
+  return plan;
+}
+
+known_run researcher::inspect(const std::string& id) {
+  const auto state = run(id);
+  known_run found{state, trusted_plan(id, state), {}};
+  if (state.at("state") == "finished")
+    found.results = check_results(found.plan, state.at("results"), cosigners_of);
+  return found;
+}
+
+known_run researcher::fetch(const std::string& id, const fs::path& folder) {
   const auto known = run(id);
   if (known.at("results").empty())
     throw std::runtime_error("run " + short_id(id) + " has no result; its state is " +
@@ -226,64 +306,19 @@ checked_results researcher::fetch(const std::string& id, const fs::path& folder)
   require(!fs::exists(folder) || fs::is_empty(folder) || fs::exists(marker),
           folder.string() + " holds other files; name a new folder");
   try {
-    const auto plan = run_plan::read(known.at("plan"));
-    require(
-        plan.id.starts_with(id) && known.at("id") == plan.id && plan.signer == id_of(*self_.key),
-        "it is the result of another plan");
-    auto results = check_results(plan, known.at("results"), cosigners_of);
-    if (folder.empty()) return results;
+    known_run found{known, trusted_plan(id, known), {}};
+    const auto& results = found.results =
+        check_results(found.plan, known.at("results"), cosigners_of);
+    if (folder.empty()) return found;
     require(!results.files.contains(fetched_index),
             "a site has sent a file with the name of the index");
     write_file(marker, "");
     hub_.download(results.files, folder);
-    if (!results.files.contains("report.html"))
-      write_file(folder / "report.html", result_html(plan, results));
-    check_cosigned_model(plan, results, folder);
-    auto files = results.files;
-    if (const auto text = site_factors_text(results);
-        !text.empty() && !files.contains(optimizers::site_factors_file_name)) {
-      write_file(folder / optimizers::site_factors_file_name, text);
-      files[optimizers::site_factors_file_name] =
-          hashes_of(folder / optimizers::site_factors_file_name);
-    }
-    files["report.html"] = hashes_of(folder / "report.html");
-    write_file(folder / fetched_index,
-               as_text(signed_json(
-                   "fetched run 1",
-                   {{"plan", known.at("plan")}, {"results", known.at("results")}, {"files", files}},
-                   *self_.key)));
-    return results;
+    complete_fetched(self_, found, folder);
+    return found;
   } catch (const std::invalid_argument& error) {
     throw std::runtime_error("the result of run " + short_id(id) + " is rejected: " + error.what());
   }
-}
-
-json verify_fetched(const fs::path& folder, const std::string& signer) {
-  const auto index = verified_json("fetched run 1", read_json(folder / fetched_index));
-  const auto plan = run_plan::read(index.at("plan"));
-  require(index.at("signer") == plan.signer, "the researcher has not signed the list of files");
-  const auto results = check_results(plan, index.at("results"), cosigners_of);
-  auto expected = results.files;
-  expected.emplace("report.html", index.at("files").at("report.html").get<names>());
-  // A researcher of release 0.3.0 does not write that file.
-  if (index.at("files").contains(optimizers::site_factors_file_name))
-    expected.emplace(optimizers::site_factors_file_name, names{sha256(site_factors_text(results))});
-  const auto present = fetched_files(folder);
-  for (const auto& [path, hashes] : expected)
-    require(present.contains(path) && present.at(path) == hashes, path + " was changed or removed");
-  for (const auto& file : present)
-    require(expected.contains(file.first), file.first + " was added");
-  check_cosigned_model(plan, results, folder);
-  names sites;
-  bool trusted = signer == plan.signer;
-  for (const auto& [site, result] : results.by_site) {
-    sites.push_back(site);
-    trusted = trusted || (signer == plan.peers.at(site) && result.files == results.files);
-  }
-  require(trusted || signer.empty(), signer + " has signed neither the plan nor these files");
-  return {{"status", "intact"},        {"run_id", plan.id},         {"signer", plan.signer},
-          {"signer_trusted", trusted}, {"files", present.size()},   {"result_signers", sites},
-          {"notes", results.warnings}, {"figures", results.figures}};
 }
 
 }  // namespace starling::deploy::federation

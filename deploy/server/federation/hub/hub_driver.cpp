@@ -4,7 +4,6 @@
 #include "actors/metrics/metric_text_driver.hpp"
 #include "deploy/report/tiles.hpp"
 #include "deploy/server/federation/client/researcher_driver.hpp"
-#include "deploy/server/federation/plan/views.hpp"
 
 namespace starling::deploy::federation {
 
@@ -28,6 +27,8 @@ hub_services services_of(const member& self, const log_function& log,
   services.log = [log](const hub_effects::log& line) {
     log(line.run, 0, log_prefix(line.severity) + line.text);
   };
+  services.retention =
+      std::llround(read_json(self.folder / "hub.json").value("retention_days", 0.0) * 86'400'000);
   return services;
 }
 
@@ -52,43 +53,34 @@ void hub::stop() {
 }
 
 bool hub::is_idle() {
-  return service_.view(0).counts.at("running") == 0;
+  return service_.view().counts.at("running") == 0;
 }
 
 void hub::check_ready() {
-  if (const auto problem = service_.view(0).problem; !problem.empty())
+  if (const auto problem = service_.view().problem; !problem.empty())
     throw http_error(503, "failed", problem);
 }
 
 void hub::add_parts(std::map<std::string, std::string>& parts) {
-  const auto view = service_.view(20);
+  const auto view = service_.view();
   const auto count = [&](const char* state) {
     return std::to_string(static_cast<std::uint64_t>(view.counts.at(state)));
   };
   const auto connected = std::count_if(view.sites.begin(), view.sites.end(), [](const json& site) {
     return site.at("connected") == true;
   });
-  parts["title"] = "<h1>Federation</h1>";
+  parts["title"] = "";  // the workspace has it
   parts["tiles"] =
       tile("Sites", std::to_string(view.sites.size()), std::to_string(connected) + " connected") +
       tile("Running", count("running"), count("waiting") + " waiting") +
       tile("Finished", count("finished"),
            count("failed") + " failed, " + count("denied") + " denied");
-  parts["sites"] = table_html("Sites", sites_table(view.sites));
-  parts["runs"] = table_html("Runs", runs_table(view.runs));
-  std::vector<std::pair<std::string, curve_points>> curves;
-  for (const auto& run : view.runs) {
-    if (!run.at("curve").empty() && curves.size() < 4)
-      curves.emplace_back(short_id(run.at("id")) + ' ' + run.value("name", ""),
-                          run.at("curve").get<curve_points>());
-  }
-  parts["curves"] = curves_html(curves, "On the held-out rows of the run's first site.");
 }
 
 std::string hub::metrics() {
   using actors::labelled_metric_text;
   using actors::metric_text;
-  const auto view = service_.view(0);
+  const auto view = service_.view();
   actors::labelled_series connected, spent, budgets, rounds, phases, slowest;
   for (const auto& site : view.sites) {
     const std::string name = site.at("name");
@@ -108,6 +100,8 @@ std::string hub::metrics() {
     }
   }
   return metric_text("starling_federation_runs", "Runs by state.", "state", view.counts) +
+         metric_text("starling_site_awaiting_approval", "Runs that wait for a site's data steward.",
+                     "site", view.awaiting_approval) +
          metric_text("starling_federation_rejected_total", "Rejected requests and messages.",
                      static_cast<double>(rejected_ + view.rejected)) +
          metric_text("starling_federation_links_total",
@@ -139,12 +133,15 @@ void back_up(const member& hub, const fs::path& to) {
   fs::create_directories(hub.folder / "content");
   for (const auto& piece : fs::directory_iterator(hub.folder / "content")) {
     const auto name = piece.path().filename().string();
-    if (name.size() == 64) write_file(to / "content" / name, read_file(piece));
+    if (name.size() != 64) continue;
+    write_file(to / "content" / name, read_file(piece));
+    fs::last_write_time(to / "content" / name, piece.last_write_time());  // deletion goes by it
   }
   // Without the last of these, an unfinished copy cannot be served.
-  for (const auto* name : {"gateway.key", "authority.key", "issuer.key", "issuer.pem", "tls.key",
-                           "tls.pem", "ca.pem", "token", "bans", "listen", "environment",
-                           "spending.json", "rosters.json", "roster.json", "member.json"}) {
+  for (const auto* name :
+       {"gateway.key", "authority.key", "issuer.key", "issuer.pem", "tls.key", "tls.pem", "ca.pem",
+        "token", "bans", "metrics.token", "hub.json", "listen", "environment", "spending.json",
+        "rosters.json", "roster.json", "member.json"}) {
     if (fs::exists(hub.folder / name)) write_file(to / name, read_file(hub.folder / name));
   }
 }

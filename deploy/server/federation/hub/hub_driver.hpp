@@ -3,8 +3,10 @@
 #include <atomic>
 
 #include "actors/federation/hub/hub_actor.hpp"
+#include "deploy/server/api/url_query.hpp"
 #include "deploy/server/api/web_server_driver.hpp"
 #include "deploy/server/federation/client/member_driver.hpp"
+#include "deploy/server/federation/plan/run_details.hpp"
 
 namespace starling::deploy::federation {
 
@@ -35,7 +37,22 @@ class hub {
   caller authenticate(const http_request& request, bool sites_too);
   json roster_fields();
   json submit(const json& body);
-  json act_on_run(const caller& who, const std::string& id, const std::string& action);
+  /// Rejects a run that is not the caller's.
+  run_record own_run(const caller& who, const std::string& id);
+  json state_of(const caller& who, const std::string& id);
+  known_run inspect(const caller& who, const std::string& id);
+  /// Those that the parameters of this name give.
+  std::vector<known_run> inspect_all(const caller& who, const url_query& query, const char* name);
+  /// `rest` is ID, or ID/FILE.
+  http_response read_run(const caller& who, const std::string& rest);
+  /// `rest` is ID/ACTION.
+  json act_on_run(const caller& who, const std::string& rest, const std::string& body);
+  /// With what they grant the caller's projects.
+  json sites_for(const caller& who);
+  json page_for(const caller& who, const url_query& view);
+  std::vector<http_route> researcher_routes();
+  http_route route(const char* method, const std::string& path, std::size_t body_bytes_max,
+                   const decltype(http_route::handler)& handler);
   http_response content(const http_request& request, const std::string& hash);
 
   const member self_;

@@ -9,6 +9,7 @@
 #include "deploy/server/federation/plan/plan_settings.hpp"
 #include "messages/text/printable.hpp"
 #include "optimizers/core/model_files/safetensors.hpp"
+#include "optimizers/datasets/columns/cohort.hpp"
 #include "optimizers/datasets/table/column_choice.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
 #include "optimizers/programs/analysis/derived_part.hpp"
@@ -48,7 +49,9 @@ void review_protections(const run_plan& plan, const swarm_options& options, cons
   }
   if (needs_privacy && plan.kind != "statistics") {
     const auto& privacy = options.privacy;
-    require(plan.trains_in_swarm() && privacy.enabled() && !privacy.protects_members() &&
+    require(plan.kind != "evaluation" || privacy.enabled(),
+            "this data set is evaluated only with noise: set privacy.epsilon");
+    require(plan.kind != "flower" && privacy.enabled() && !privacy.protects_members() &&
                 !privacy.shared_noise,
             "this data set takes part only in trainings with privacy.epsilon, for rows and with "
             "the site's own noise");
@@ -67,10 +70,16 @@ void review_protections(const run_plan& plan, const swarm_options& options, cons
           "the policy needs a secure_aggregation.threshold of at least " + sites);
 }
 
+std::set<std::string> columns_of_cohort(const swarm_options& options) {
+  const auto* table = std::get_if<dataset::csv>(&options.data);
+  return optimizers::cohort::parse(table != nullptr ? table->where : "", {}, {}).sources();
+}
+
 void review_data(const run_plan& plan, const swarm_options& options, const site_dataset& data) {
   if (plan.has_code())
     return require(data.columns.empty(), "code would see all columns, and only some may be used");
-  if (plan.kind != "evaluation")
+  for (const auto& column : columns_of_cohort(options)) require_column(data, column);
+  if (plan.kind != "evaluation" || plan.settings.contains("data.where"))
     require(plan.settings.value("data.kind", json("csv")) == data.kind,
             "this data set has data.kind: " + data.kind);
   if (plan.kind != "training" || data.columns.empty()) return;
@@ -86,13 +95,13 @@ void review_data(const run_plan& plan, const swarm_options& options, const site_
 }
 
 std::string statistics_disclosure(const std::string& bytes, const site_view& site,
-                                  const site_dataset& data) {
+                                  const site_rules& rules, const site_dataset& data) {
   const auto file = programs::read_program(bytes);
   for (const auto& place : programs::places_of(file)) {
     if (place == programs::centre) continue;
     const auto part = programs::derive_parts(file, {place}).front();
     for (const auto& column : part.leaves.columns) require_column(data, column);
-    require((data.epsilon == 0 && site.file.policy.epsilon_max == 0) || !part.leaves.reads_exactly,
+    require((data.epsilon == 0 && rules.epsilon_max == 0) || !part.leaves.reads_exactly,
             "this data set takes part only in trainings with privacy.epsilon, and in statistics "
             "with --epsilon");
     require(!part.leaves.reveals_rows(), "the program would send values of single rows");
@@ -105,10 +114,17 @@ std::string statistics_disclosure(const std::string& bytes, const site_view& sit
   return review_program(bytes, {}, site.name).text + "The sums go to the first site.\n";
 }
 
-void review_evaluation(const std::string& bytes, const site_dataset& data) {
+void review_evaluation(const std::string& bytes, const site_dataset& data, bool is_private) {
   auto model = optimizers::from_safetensors(bytes);
   if (!model) throw std::invalid_argument(model.error());
   auto& notes = model->metadata;
+  require(
+      !is_private || data.kind != "csv" ||
+          (notes.contains("inputs") && notes["inputs"].find(" missing\"") == std::string::npos &&
+           !notes.contains("table_variables")),
+      "with noise, each row is read by itself, so a model needs named inputs, none for missing "
+      "cells, and no data.variables");
+  if (data.columns.empty()) notes.erase("table_variables");  // a training may declare them too
   for (const auto& note : notes)
     require(!note.first.starts_with("own_model") && !note.first.starts_with("table_"),
             "a submitted model cannot set " + note.first);
@@ -142,6 +158,7 @@ std::string training_disclosure(const run_plan& plan, const swarm_options& optio
 std::map<std::string, std::string> columns_used(const run_plan& plan, const swarm_options& options,
                                                 const std::string& bytes, const std::string& site) {
   std::map<std::string, std::string> used;
+  for (const auto& column : columns_of_cohort(options)) used[column] = "data.where";
   if (plan.kind == "statistics") {
     const auto file = programs::read_program(bytes);
     auto places = programs::places_of(file);
@@ -187,6 +204,11 @@ release_terms release_terms_of(const run_plan& plan, const site_rules& rules,
 }
 
 void review_members(const run_plan& plan, const site_view& site, plan_review& review) {
+  if (!plan.project.empty() && !site.file.policy.projects.at(plan.project).automatic_members) {
+    review.needs.push_back("member-" + plan.researcher + '-' + plan.signer + '@' + plan.project);
+    review.disclosure +=
+        "Approving also accepts " + plan.researcher + " as a member of this project.\n";
+  }
   auto members = plan.peers;
   members[plan.researcher] = plan.signer;
   for (const auto& [name, peer] : members) {
@@ -208,18 +230,34 @@ std::string code_hash(const run_plan& plan) {
     if (one.value().is_string()) texts[one.key()] = one.value();
   }
   const auto script = plan.settings.value("script.file", json());
+  auto files = plan.files;
+  files.erase(start_model_file);
   return actors::sha256(
-      actors::as_text(plan.files) +
+      actors::as_text(files) +
       (texts.empty() && script.is_null() ? "" : actors::as_text(json::array({script, texts}))));
 }
 
 void review_code(const run_plan& plan, plan_review& review) {
   review.needs.push_back(code_approval_of(plan));
   review.disclosure +=
-      "It runs Python code that is NOT SANDBOXED: it can read and send whatever this user "
-      "can.\nRead it in runs/" +
-      plan.id + "/files. Approving also approves its hash, " + code_hash(plan) +
-      ", for this researcher and data set.\n";
+      review.is_isolated ? "It runs Python code in isolation, without a network, and with no other "
+                           "data. That cannot stop it from hiding rows in its updates or files.\n"
+                         : "It runs Python code that is NOT SANDBOXED: it can read and send "
+                           "whatever this user can.\n";
+  review.disclosure += "Read it in runs/" + plan.id + "/files. Approving also approves its hash, " +
+                       code_hash(plan) + ", for this " +
+                       (plan.project.empty() ? "researcher" : "project") + " and data set.\n";
+}
+
+std::string request_text(const run_plan& plan, const site_view& site) {
+  auto text = plan.researcher + " asks for a run of the kind " + plan.kind + " on " + plan.dataset +
+              ", with at least " + std::to_string(plan.minimum) + " of: " + listed(plan.sites) +
+              ".\n";
+  if (plan.project.empty()) return text;
+  const auto& terms = site.members.projects.at(plan.project);
+  return text + "Project " + plan.project + (terms.until.empty() ? "" : ", until " + terms.until) +
+         ": " + terms.purpose + "\nIts members all get the result: " + listed(terms.members()) +
+         ".\n";
 }
 
 std::string settings_text(const run_plan& plan) {
@@ -238,9 +276,6 @@ std::string settings_text(const run_plan& plan) {
 /// A check needs no approval. What it may say is up to its host: see `prepare_host`.
 plan_review review_check(const run_plan& plan, const site_view& site) {
   const auto& rules = site.file.policy;
-  require(lists(rules.allow, "statistics") || lists(rules.allow, "training"),
-          "neither statistics nor training is in policy.allow");
-  require(site.file.datasets.contains(plan.dataset), "it has no data set " + plan.dataset);
   const auto& data = site.file.datasets.at(plan.dataset);
   require(data.kind == "csv", "this data set is no table");
   plan_review review{plan.researcher + " checks the variables of " + plan.dataset + ".\n", {}};
@@ -265,33 +300,25 @@ plan_review review_check(const run_plan& plan, const site_view& site) {
 
 plan_review review_plan(const run_plan& plan, const site_view& site,
                         const std::function<std::string()>& fetch_files,
-                        const std::function<std::optional<names>()>& table_columns) {
-  const auto& rules = site.file.policy;
+                        const std::function<std::optional<names>()>& table_columns,
+                        bool starts_from_own_result) {
   require(plan.federation == site.authority, "the plan is for another federation");
   plan.require_members(site.members, {site.name});
-  require(lists(rules.researchers, plan.researcher),
-          plan.researcher + " is not in policy.researchers");
+  const auto grant = require_granted(plan, site.file.grants(), site.members);
   if (plan.kind == "check") return review_check(plan, site);
-  const std::string use = plan.has_code()             ? "code"
-                          : plan.kind == "statistics" ? "statistics"
-                                                      : "training";
-  require(lists(rules.allow, use), use + " is not in policy.allow");
+  const auto rules = site.file.policy.for_project(plan.project);
   require(!plan.has_code() || !rules.python.empty(), "policy.python names no interpreter");
-  require(site.file.datasets.contains(plan.dataset), "it has no data set " + plan.dataset);
   const auto& data = site.file.datasets.at(plan.dataset);
   const auto options = options_of(plan);
   review_protections(plan, options, rules, data);
   review_data(plan, options, data);
 
-  plan_review review{plan.researcher + " asks for a run of the kind " + plan.kind + " on " +
-                         plan.dataset + ", with at least " + std::to_string(plan.minimum) +
-                         " of: " + listed(plan.sites) + ".\n",
-                     {},
-                     options.privacy.epsilon};
+  plan_review review{request_text(plan, site), {}, options.privacy.epsilon};
+  review.is_isolated = plan.has_code() && rules.isolation.value_or(false);
   auto& text = review.disclosure;
   const auto bytes = fetch_files();
   if (plan.kind == "statistics") {
-    text += statistics_disclosure(bytes, site, data);
+    text += statistics_disclosure(bytes, site, rules, data);
     text += "For a dry run: starling program show runs/" + plan.id + "/files/program.onnx --as " +
             site.name + " --data " + data.path.string() +
             (data.format.contains("data.mapping") ? " --set data.mapping=site.yaml" : "") +
@@ -303,9 +330,15 @@ plan_review review_plan(const run_plan& plan, const site_view& site,
       require(limit == 0 || review.epsilon <= limit, "--epsilon may be at most " + printed(limit) +
                                                          " at the delta " + printed(rules.delta));
   }
-  if (plan.kind == "evaluation") review_evaluation(bytes, data);
+  if (plan.kind == "evaluation") review_evaluation(bytes, data, review.epsilon > 0);
+  const bool has_start = plan.files.contains(start_model_file);
+  if (has_start)
+    text += starts_from_own_result
+                ? "It starts from this site's result of run " + short_id(plan.started_from) + ".\n"
+                : "It starts from a model that the researcher has sent.\n";
   if (plan.trains_in_swarm()) text += training_disclosure(plan, options);
   review.terms = release_terms_of(plan, rules, data, review.epsilon);
+  review.terms.is_masked = plan.kind == "evaluation" && options.secure_aggregation.enabled;
   text += release_statement(review.terms);
   const auto used = columns_used(plan, options, bytes, site.name);
   const auto present = used.empty() ? std::nullopt : table_columns();
@@ -315,7 +348,9 @@ plan_review review_plan(const run_plan& plan, const site_view& site,
         ("the table lacks a column that the plan names: '" + column).append("', in ").append(term));
     review.terms.subjects.push_back(column);
   }
-  if (!rules.automatic) review.needs.push_back("run-" + plan.id);
+  // Code could take any other file for more code.
+  if (!grant.automatic || (plan.has_code() && has_start && !starts_from_own_result))
+    review.needs.push_back("run-" + plan.id);
   if (plan.has_code()) review_code(plan, review);
   review_members(plan, site, review);
   text += settings_text(plan);
@@ -323,7 +358,8 @@ plan_review review_plan(const run_plan& plan, const site_view& site,
 }
 
 std::string code_approval_of(const run_plan& plan) {
-  return "code-" + code_hash(plan) + '.' + plan.researcher + '.' + plan.dataset;
+  return "code-" + code_hash(plan) + '.' +
+         (plan.project.empty() ? plan.researcher : '@' + plan.project) + '.' + plan.dataset;
 }
 
 double program_noise(const std::string& bytes, const std::string& site) {

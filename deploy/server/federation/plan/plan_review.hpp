@@ -23,9 +23,11 @@ struct site_view {
 /// unknown.
 plan_review review_plan(
     const run_plan& plan, const site_view& site, const std::function<std::string()>& fetch_files,
-    const std::function<std::optional<names>()>& table_columns = [] { return std::nullopt; });
+    const std::function<std::optional<names>()>& table_columns = [] { return std::nullopt; },
+    bool starts_from_own_result = false);
 
-/// The name of the steward's approval of a plan's code, for its researcher and its data set.
+/// The name of the steward's approval of a plan's code, for its project and its data set. Without a
+/// project, it is for its researcher.
 std::string code_approval_of(const run_plan& plan);
 
 /// The noise multiplier of the site's parts of a program; 0 if they add none.

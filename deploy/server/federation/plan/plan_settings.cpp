@@ -4,6 +4,7 @@
 
 #include "deploy/config/key.hpp"
 #include "messages/text/printable.hpp"
+#include "optimizers/datasets/columns/cohort.hpp"
 
 namespace starling::deploy::federation {
 
@@ -151,15 +152,31 @@ swarm_options options_of(const run_plan& plan) {
     require(plan.has_script() || !path.starts_with("script."), path + ": it needs --script");
     require(plan.has_code() || path != "strategy.personal",
             path + ": in a federation, only Python code can have personal layers");
-    const bool applies = plan.kind == "check"      ? path == "data.variables"
-                         : plan.kind == "training" ? !path.starts_with("program.")
+    const names of_evaluation{"data.where", "privacy.epsilon", "privacy.delta",
+                              "secure_aggregation.enabled"};
+    const bool applies = plan.kind == "check"        ? path == "data.variables"
+                         : plan.kind == "evaluation" ? std::ranges::count(of_evaluation, path) > 0
+                         : plan.kind == "training"   ? !path.starts_with("program.")
                          : plan.kind == "client"
                              ? !path.starts_with("program.") && !path.starts_with("data.")
                              : plan.kind == "statistics" && (path == "program.noise" ||
                                                              path == "secure_aggregation.enabled");
     require(applies, path + ": it does not apply to a run of the kind " + plan.kind);
   }
-  return options_in(swarm_settings(plan, plan.sites));
+  auto options = options_in(swarm_settings(plan, plan.sites));
+  if (const auto* table = std::get_if<dataset::csv>(&options.data);
+      table != nullptr && !table->where.empty()) {
+    require(!options.privacy.enabled(),
+            "data.where: one row could stop an expression, so a private run has none; let the "
+            "sites offer the cohort as a data set");
+    const auto why = rejection_by([&] { optimizers::cohort::parse(table->where, {}, {}); });
+    require(why.empty(), "data.where: " + why);
+  }
+  require(plan.kind != "evaluation" || !options.secure_aggregation.enabled ||
+              (plan.minimum == plan.sites.size() && plan.minimum > 1),
+          "secure_aggregation.enabled: an evaluation with masks needs two or more sites, and all "
+          "of them");
+  return options;
 }
 
 }  // namespace starling::deploy::federation

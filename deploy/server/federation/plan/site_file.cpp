@@ -1,6 +1,7 @@
 #include "deploy/server/federation/plan/site_file.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include "actors/program/part/site_policy.hpp"
 #include "deploy/config/keys/table_dictionary.hpp"
@@ -33,6 +34,32 @@ class map_reader {
     const auto& given = child(name);
     if (given.key.empty()) return;
     if (const auto wrong = how.read(given, file_.parent_path(), into)) reject(name, *wrong);
+  }
+
+  template <class T>
+  void read(const std::string& name, const value<T>& how, std::optional<T>& into) {
+    T found{};
+    read(name, how, found);
+    if (std::ranges::count(map_.children, name, &node::key) > 0) into = std::move(found);
+  }
+
+  /// For a map by name: calls `use` with each name and a reader of its keys.
+  void each(const std::string& name,
+            const std::function<void(const std::string&, map_reader&)>& use) {
+    const map_reader all(child(name), prefix_ + '.' + name, file_);
+    for (const auto& one : all.map_.children) {
+      all.check(one.key, [&] { require_name(one.key); });
+      map_reader in(one, all.prefix_ + '.' + one.key, file_);
+      use(one.key, in);
+      in.reject_other_keys();
+    }
+  }
+
+  /// Gives a rejection the place of that key.
+  void check(const std::string& name, const std::function<void()>& rule) const {
+    const auto found = std::ranges::find(map_.children, name, &node::key);
+    if (const auto why = rejection_by(rule); !why.empty())
+      reject(name, complain(found == map_.children.end() ? map_ : *found, why, ""));
   }
 
   void reject_other_keys() const {
@@ -68,6 +95,8 @@ site_dataset read_dataset(const node& map, const std::filesystem::path& file) {
   in.read("path", path(), data.path);
   in.read("kind", word_of({"csv", "npz", "idx", "pictures", "text"}), data.kind);
   in.read("epsilon", real<double>({0, 1000, true}), data.epsilon);
+  in.read("version", text(64, false), data.version);
+  in.read("catalogue", flag(), data.catalogue);
   in.read("columns", list(text(256, false), 1, 1000), data.columns);
   for (const std::string name : {"separator", "decimal", "header", "encoding", "sheet", "arrays"}) {
     if (const auto& given = in.child(name); !given.key.empty())
@@ -107,13 +136,69 @@ site_dataset read_dataset(const node& map, const std::filesystem::path& file) {
   return data;
 }
 
-site_rules read_rules(const node& map, const std::filesystem::path& file) {
+value<bool> approval_mode() {
+  return one_of<bool>({{"manual", false}, {"automatic", true}});
+}
+
+value<names> kinds_of_run() {
+  return list(word_of({"training", "evaluation", "statistics", "code"}), 0, 4);
+}
+
+void read_people(map_reader& in, const value<names>& datasets,
+                 std::map<std::string, personal_limits>& into) {
+  in.each("people", [&](const std::string& name, map_reader& person) {
+    person.read("datasets", datasets, into[name].datasets);
+    person.read("allow", kinds_of_run(), into[name].allow);
+  });
+}
+
+void read_rights(map_reader& in, const names& offered, site_rules& rules) {
+  const auto datasets = list(word_of(offered), 0, 256);
+  in.read("datasets", datasets, rules.datasets);
+  read_people(in, datasets, rules.people);
+  in.each("projects", [&](const std::string& name, map_reader& keys) {
+    auto& grant = rules.projects[name];
+    grant.automatic_members = rules.automatic_members;
+    keys.read("datasets", datasets, grant.datasets);
+    keys.read("allow", kinds_of_run(), grant.allow);
+    keys.read("approve", approval_mode(), grant.automatic);
+    keys.read("members", approval_mode(), grant.automatic_members);
+    keys.read("epsilon", real<double>({0, 1000, true}), grant.epsilon);
+    keys.read("until", text(64, false), grant.until);
+    if (!grant.until.empty()) keys.check("until", [&] { require_date(grant.until); });
+    read_people(keys, datasets, grant.people);
+  });
+}
+
+compliance_options read_compliance(const node& map, const std::filesystem::path& file) {
+  compliance_options found;
+  map_reader in(map, "compliance", file);
+  in.read("encrypt", flag(), found.encrypt);
+  in.read("key", path(), found.key);
+  in.read("passphrase", path(), found.passphrase);
+  in.read("log_access", flag(), found.log_access);
+  in.check("retention_days", [&] {
+    require(std::ranges::count(map.children, "retention_days", &node::key) == 0,
+            "a site has it as policy.retention_days");
+  });
+  in.reject_other_keys();
+  in.check("encrypt", [&] {
+    require(found.encrypt ? found.key.empty() != found.passphrase.empty()
+                          : found.key.empty() && found.passphrase.empty(),
+            "`encrypt: true` goes with either `key`, a file from `starling keygen --checkpoint`, "
+            "or `passphrase`");
+  });
+  return found;
+}
+
+site_rules read_rules(const node& map, const std::filesystem::path& file, const names& datasets) {
   site_rules rules;
   map_reader in(map, "policy", file);
-  const auto mode = one_of<bool>({{"manual", false}, {"automatic", true}});
+  const auto mode = approval_mode();
   in.read("researchers", list(text(32, false), 0, members_max), rules.researchers);
   in.read("approve", mode, rules.automatic);
-  in.read("allow", list(word_of({"training", "statistics", "jobs", "code"}), 0, 4), rules.allow);
+  in.read("allow", list(word_of({"training", "statistics", "jobs", "code", "evaluation"}), 0, 5),
+          rules.allow);
   in.read("members", mode, rules.automatic_members);
   in.read("secure_aggregation", flag(), rules.secure_aggregation);
   in.read("epsilon_max", real<double>({0, 1000, true}), rules.epsilon_max);
@@ -132,11 +217,45 @@ site_rules read_rules(const node& map, const std::filesystem::path& file) {
   in.read("memory_mb", whole<std::size_t>(0, 100'000'000), rules.memory_mb);
   in.read("python", path(), rules.python);
   in.read("ranks", whole<std::size_t>(1, 64), rules.ranks);
+  in.read("isolation", one_of<bool>({{"required", true}, {"off", false}}), rules.isolation);
+  in.read("processes", whole<std::size_t>(8, 65'536), rules.processes);
+  in.read("models", path(), rules.models);
+  double days = 0;
+  in.read("retention_days", real<double>({0, 36'500}), days);
+  rules.retention = static_cast<wall_time>(std::ceil(days * 86'400'000));
+  read_rights(in, datasets, rules);
   in.reject_other_keys();
   return rules;
 }
 
 }  // namespace
+
+site_rules site_rules::for_project(const std::string& name) const {
+  auto rules = *this;
+  if (name.empty()) return rules;
+  const auto& grant = projects.at(name);
+  rules.allow = grant.allow;
+  if (grant.epsilon > 0 && (epsilon_max == 0 || grant.epsilon < epsilon_max))
+    rules.epsilon_max = grant.epsilon;
+  return rules;
+}
+
+site_grants site_file::grants() const {
+  auto all = policy.projects;
+  names offered;
+  for (const auto& entry : datasets) offered.push_back(entry.first);
+  all[""] = {.datasets = policy.datasets.value_or(offered),
+             .allow = policy.allow,
+             .automatic = policy.automatic,
+             .people = policy.people,
+             .researchers = policy.researchers};
+  return all;
+}
+
+bool site_file::allows_code() const {
+  return std::ranges::any_of(
+      grants(), [](const auto& one) { return std::ranges::count(one.second.allow, "code") > 0; });
+}
 
 site_file site_file::read(const node& document, const std::filesystem::path& file) {
   site_file site;
@@ -156,7 +275,8 @@ site_file site_file::read(const node& document, const std::filesystem::path& fil
     }
     site.datasets[one.key] = data;
   }
-  site.policy = read_rules(in.child("policy"), file);
+  site.policy = read_rules(in.child("policy"), file, site.grants().at("").datasets);
+  site.compliance = read_compliance(in.child("compliance"), file);
   in.read("direct", text(256, false), site.direct);
   in.reject_other_keys();
   return site;

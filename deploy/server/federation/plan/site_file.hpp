@@ -2,6 +2,8 @@
 
 #include <filesystem>
 
+#include "actors/core/plan/swarm_options.hpp"
+#include "actors/federation/site/grants.hpp"
 #include "deploy/config/document.hpp"
 #include "deploy/server/federation/plan/federation_names.hpp"
 
@@ -15,6 +17,8 @@ struct site_dataset {
   json format = json::object();  ///< Keys of `data` that say how the file is read.
   json factors = json::array();  ///< As in `data.columns`.
   std::string variables;         ///< Its mapping, as text. Readers take it from the file.
+  std::string version;
+  bool catalogue = false;  ///< Whether the hub learns its variables.
 };
 
 /// The defaults deny every run.
@@ -36,7 +40,17 @@ struct site_rules {
   std::size_t cores = 0;
   std::size_t memory_mb = 0;
   std::filesystem::path python;
-  std::size_t ranks = 1;  ///< The processes of a script's node.
+  std::size_t ranks = 1;          ///< The processes of a script's node.
+  std::optional<bool> isolation;  ///< Nothing: off, with a warning.
+  std::size_t processes = 256;    ///< Of an isolated run.
+  std::filesystem::path models;
+  wall_time retention = 0;
+  site_grants projects;
+  std::optional<names> datasets;  ///< This and `people` are for plans without a project.
+  std::map<std::string, personal_limits> people;
+
+  /// A project with a share of privacy has only private runs.
+  [[nodiscard]] site_rules for_project(const std::string& name) const;
 };
 
 /// site.yaml; see docs/reference/site-file.md.
@@ -45,6 +59,10 @@ struct site_file {
   site_rules policy;
   std::string direct;  ///< HOST:PORT at which other sites reach this one; empty: through the hub.
 
+  compliance_options compliance;
+
+  [[nodiscard]] site_grants grants() const;
+  [[nodiscard]] bool allows_code() const;
   /// Paths are relative to the folder of `file`.
   static site_file read(const node& document, const std::filesystem::path& file);
 };

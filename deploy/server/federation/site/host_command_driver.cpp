@@ -1,4 +1,5 @@
 
+#include "actors/privacy/ledger/known_data_driver.hpp"
 #include "actors/privacy/ledger/ledger_file_driver.hpp"
 #include "actors/program/site/approval_review_driver.hpp"
 #include "actors/system/bounded_child_driver.hpp"
@@ -9,16 +10,26 @@
 #include "deploy/server/federation/plan/plan_review.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
 #include "deploy/server/federation/site/run_task_driver.hpp"
+#include "deploy/server/federation/site/sandbox_driver.hpp"
 
 namespace starling::deploy::federation {
 
 namespace {
+
+constexpr const char* start_isolated_host = R"(
+import sys
+from importlib.util import find_spec, module_from_spec
+sys.modules.update(numpy=None, starling=module_from_spec(find_spec("starling")))
+from starling._isolation.host import main
+main()
+)";
 
 /// All private runs on a data set share its ledger. Without a budget, that only counts.
 void use_ledger(const run_task& task, const swarm_options& options, json& settings) {
   // Epsilons for members and for rows do not add up.
   actors::ledger_file ledger(ledger_of(
       task.self, task.plan.dataset + (options.privacy.protects_members() ? ".members" : "")));
+  if (!options.privacy.protects_members()) actors::recognise_data(ledger.path(), task.data.path);
   const auto limited = ledger.set_limit(optimizers::privacy_budget{
       task.data.epsilon > 0 ? task.data.epsilon : 1e6, task.rules.delta});
   if (!limited) throw std::runtime_error(limited.error().message);
@@ -42,12 +53,24 @@ void approve_program(const run_task& task, json& settings) {
                              plan_program(options_in(settings), {}).options, *task.self.key);
 }
 
+sandbox sandbox_of(const run_task& task) {
+  return {task.self.folder, task.file, task.plan.dataset};
+}
+
+void use_compliance(const compliance_options& asked, json& settings) {
+  if (asked.log_access) settings["compliance.log_access"] = true;
+  if (asked.encrypt) settings["compliance.encrypt"] = true;
+  if (!asked.key.empty()) settings["compliance.key"] = asked.key.string();
+  if (!asked.passphrase.empty()) settings["compliance.passphrase"] = asked.passphrase.string();
+}
+
 void place_script(const run_task& task, json& settings) {
   names config;
   for (const auto& one : task.plan.config.items())
     config.push_back(one.key() + '=' + as_text(one.value()));
   settings.update({{"script.file", "files/" + settings.at("script.file").get<std::string>()},
-                   {"script.python", task.rules.python.string()},
+                   {"script.python", task.is_isolated() ? sandbox_of(task).interpreter()
+                                                        : task.rules.python.string()},
                    {"script.ranks", task.rules.ranks},
                    {"script.config", config}});
 }
@@ -65,7 +88,9 @@ void write_swarm_file(const run_task& task) {
   if (plan.has_script()) place_script(task, settings);
   const auto options = options_in(settings);
   if (options.checkpoint.every > 0) settings["checkpoint.path"] = "checkpoint";
-  if (options.checkpoint.every > 0 && options.privacy.protects_members()) {
+  if (plan.kind != "flower") use_compliance(task.file.compliance, settings);  // it has no report
+  if (options.checkpoint.every > 0 && options.privacy.protects_members() &&
+      !task.file.compliance.encrypt) {
     const auto key = task.folder() / "checkpoint.key";
     const auto problem = fs::exists(key) ? "" : write_file_key(key, fresh_file_key(), false);
     if (!problem.empty()) throw std::runtime_error(problem);
@@ -108,19 +133,37 @@ names check_words(const run_task& task) {
   return with_table_format(std::move(words), task.data);
 }
 
+names evaluation_words(const run_task& task) {
+  auto settings = task.plan.settings;
+  settings.erase("secure_aggregation.enabled");  // the site adds the masks
+  settings.update(task.data.format);
+  settings.update({{"data.kind", task.data.kind}, {"data.path", task.data.path.string()}});
+  if (!task.data.factors.empty()) settings["data.columns"] = task.data.factors;
+  use_compliance(task.file.compliance, settings);
+  if (options_of(task.plan).privacy.enabled()) use_ledger(task, {}, settings);
+  write_file(task.folder() / "swarm.yaml", settings.dump(2));
+  return {actors::this_program(),
+          "site",
+          "score",
+          task.folder(),
+          "--smallest-cell=" + std::to_string(task.rules.smallest_cell),
+          "--events=3"};
+}
+
 /// Paths are relative to the run's folder `out`.
 names host_words(const run_task& task) {
   const auto& data = task.data;
   if (task.plan.kind == "check") return check_words(task);
-  if (task.plan.kind == "evaluation") {
-    return with_table_format({actors::this_program(), "evaluate", "../files/model.safetensors",
-                              data.path, "--json", "-o", "../evaluation.json", "--events=3"},
-                             data);
-  }
+  if (task.plan.kind == "evaluation") return evaluation_words(task);
   write_swarm_file(task);
   const std::string key = task.self.folder / "member.key";
   // Unless the plan asks for each checkpoint, the disk does not set the pace.
   const std::string pace = task.plan.settings.contains("checkpoint.every") ? "all" : "latest";
+  const bool resumes = fs::exists(task.folder() / "checkpoint");
+  // A script needs its starting model again, for the frozen weights.
+  const bool starts_from_model =
+      task.plan.files.contains(start_model_file) && (!resumes || task.plan.has_script());
+  const std::string start = task.folder() / "files" / start_model_file;
   if (task.plan.has_code() && !task.plan.has_script()) {
     const json arguments{{"kind", task.plan.kind},
                          {"host", task.self.name},
@@ -129,7 +172,12 @@ names host_words(const run_task& task) {
                          {"config", task.plan.config},
                          {"threads", task.rules.cores},
                          {"events", 3},
-                         {"checkpoints", pace}};
+                         {"checkpoints", pace},
+                         {"resumes", resumes},
+                         {"start_from", starts_from_model ? json(start) : json()}};
+    // An older package lacks the module for isolation, and so cannot run the code without it.
+    if (task.is_isolated())
+      return {task.rules.python, "-u", "-c", start_isolated_host, as_text(arguments)};
     return {task.rules.python, "-u", "-m", "starling._site_run", as_text(arguments)};
   }
   names words{actors::this_program(),
@@ -148,9 +196,8 @@ names host_words(const run_task& task) {
   if (task.plan.trains_in_swarm())
     words.insert(words.end(), {"--background-checkpoints=" + pace,
                                "--smallest-cell=" + std::to_string(task.rules.smallest_cell)});
-  if (fs::exists(task.folder() / "checkpoint")) words.emplace_back("--resume=../checkpoint");
-  if (task.plan.has_script() && task.plan.files.contains(actors::federation::start_model_file))
-    words.push_back(std::string("--start-from=../files/") + actors::federation::start_model_file);
+  if (resumes) words.emplace_back("--resume=../checkpoint");
+  if (starts_from_model) words.push_back("--start-from=" + start);
   if (task.rules.cores > 0) words.push_back("--threads=" + std::to_string(task.rules.cores));
   return words;
 }
@@ -163,7 +210,8 @@ fs::path ledger_of(const member& self, const std::string& dataset) {
 
 names prepare_host(const run_task& task) {
   fs::remove(task.folder() / "pid");
-  fs::remove_all(task.folder() / "out");
+  end_sandboxes(task.folder());
+  for (const auto* folder : {"out", "scratch", "sockets"}) remove_tree(task.folder() / folder);
   fs::create_directories(task.folder() / "out");
   std::string script = "cd \"$0\"; export FLWR_TELEMETRY_ENABLED=0; ";
   for (const auto& one : keys()) {  // such a variable would change the approved plan
@@ -173,7 +221,19 @@ names prepare_host(const run_task& task) {
   script += "echo $$ > ../pid; ";
   if (task.rules.cores > 0)
     script += "export OMP_NUM_THREADS=" + std::to_string(task.rules.cores) + "; ";
+  names variables;
+  if (task.is_isolated())
+    variables.push_back(
+        "_STARLING_SANDBOX=" +
+        as_text({{"command", sandbox_of(task).command(task.folder())}, {"sockets", "../sockets"}}));
+  for (const auto* name : model_variables) {
+    if (!task.rules.models.empty()) variables.push_back(name + ('=' + task.rules.models.string()));
+  }
   auto words = host_words(task);
+  for (const auto& variable : variables) {
+    script += "export \"$1\"; shift; ";
+    words.insert(words.begin(), variable);
+  }
   words.insert(words.begin(), {"/bin/sh", "-ec", script + "exec \"$@\"", task.folder() / "out"});
   return words;
 }

@@ -3,10 +3,12 @@
 #include <unistd.h>
 #include <fstream>
 
-#include "actors/audit/manifest/directory_driver.hpp"
+#include "actors/audit/encryption/sealed_records.hpp"
 #include "deploy/library/earlier/earlier_run_driver.hpp"
 #include "deploy/library/process/run_process_driver.hpp"
 #include "deploy/programs/results/results_report.hpp"
+#include "deploy/server/federation/site/sandbox_driver.hpp"
+#include "deploy/server/federation/site/site_data_driver.hpp"
 #include "optimizers/programs/statistics/stored_factors.hpp"
 #include "transports/channel/now_driver.hpp"
 
@@ -14,87 +16,164 @@ namespace starling::deploy::federation {
 
 namespace {
 
+struct process_usage {
+  std::size_t processes = 0;
+  std::size_t resident_bytes = 0;
+};
+
 /// Of the processes that a file lists, and of all that they have started.
-std::size_t resident_bytes_of(const fs::path& list) {
-  std::size_t bytes = 0;
+void add_usage(const fs::path& list, process_usage& into) {
   std::ifstream processes(list);
   for (std::string id; processes >> id;) {
     std::size_t pages = 0;
     std::ifstream("/proc/" + id + "/statm") >> pages >> pages;
-    bytes += pages * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
+    ++into.processes;
+    into.resident_bytes += pages * static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
     std::error_code ended;
     for (fs::directory_iterator at("/proc/" + id + "/task", ended), end; !ended && at != end;
          at.increment(ended))
-      bytes += resident_bytes_of(at->path() / "children");
+      add_usage(at->path() / "children", into);
   }
-  return bytes;
 }
 
-run_observer earlier_events(const fs::path& folder) {
+std::optional<run_cause> exceeded_limit(const run_task& task) {
+  process_usage used;
+  if (task.rules.memory_mb > 0 || task.is_isolated()) add_usage(task.folder() / "pid", used);
+  if (task.is_isolated() && used.processes > task.rules.processes) return run_cause::process_limit;
+  if (task.rules.memory_mb > 0 && used.resident_bytes >> 20U > task.rules.memory_mb)
+    return run_cause::memory_limit;
+  return std::nullopt;
+}
+
+run_observer earlier_events(const run_files& files) {
+  constexpr std::size_t piece = 1 << 16;
   run_observer seen;
   event_reader reader;
-  std::ignore = actors::read_pieces(folder / "events.jsonl", [&](std::string_view text) {
-    for (const auto& event : reader.read(text)) seen.see(event);
-  });
+  const auto text = fs::exists(files.folder / "events.jsonl") ? files.read("events.jsonl") : "";
+  for (std::size_t at = 0; at < text.size(); at += piece) {
+    for (const auto& event : reader.read(std::string_view(text).substr(at, piece))) seen.see(event);
+  }
   return seen;
 }
 
-/// A host notices that only with a checkpoint of a native model that is not private.
-bool has_other_data(const run_task& task) {
-  if (!task.plan.trains_in_swarm() || !fs::is_regular_file(task.data.path)) return false;
-  const auto file = task.folder() / "data.json";
-  const json now{{"pieces", hashes_of(task.data.path)}};
-  const auto before = read_json(file);
-  if (before != now) write_file(file, as_text(now));
-  return !before.empty() && before != now;
+/// The held-out rows follow from the data, the seed, the site's place and the keys of `data`.
+bool keeps_held_out_rows(const run_task& task, const std::string& digest) {
+  const auto earlier = result_behind(task.self, task.plan);
+  if (!earlier || earlier->result.provenance.data_digest != digest ||
+      earlier->result.sites != task.sites ||
+      std::ranges::count(earlier->result.warnings, to_string(run_cause::held_out_reused),
+                         &site_warning::cause) > 0)
+    return false;
+  const auto changes = json::diff(earlier->plan.settings, task.plan.settings);
+  return std::none_of(changes.begin(), changes.end(), [](const json& change) {
+    const auto key = change.value("path", "");
+    return key.starts_with("/data.") || key.starts_with("/swarm.") || key.starts_with("/privacy.");
+  });
 }
 
-json run_figures(const fs::path& folder) {
+/// Stores what this attempt works with, and returns the warnings about that.
+std::vector<run_cause> note_provenance(const run_task& task) {
+  const auto file = task.folder() / "provenance.json";
+  const auto before = read_json(file).get<site_provenance>();
+  const auto digest = task.plan.kind == "check" ? "" : data_digest(task.self, task.data);
+  write_file(file, as_text(site_provenance{STARLING_VERSION, digest, task.data.version,
+                                           before.began > 0 ? before.began : wall_now()}));
+  std::vector<run_cause> warnings;
+  // A host notices that only with a checkpoint of a native model that is not private.
+  if (task.plan.trains_in_swarm() && before.began > 0 && before.data_digest != digest)
+    warnings.push_back(run_cause::data_changed);
+  if (task.plan.kind == "training" && !task.plan.files.empty() &&
+      !keeps_held_out_rows(task, digest))
+    warnings.push_back(run_cause::held_out_reused);
+  return warnings;
+}
+
+/// How often a statistic has sent each of its values, according to its own log.
+std::map<std::string, std::uint64_t> sent_sums(const run_files& files) {
+  std::map<std::string, std::uint64_t> counts;
+  std::ifstream in(files.folder / "approvals/sent.jsonl");
+  for (std::string line; std::getline(in, line);) {
+    if (files.cipher) {
+      if (const auto opened = actors::open_log_line(line, *files.cipher)) line = *opened;
+    }
+    const auto entry = json::parse(line, nullptr, false);
+    if (!entry.contains("values")) continue;
+    for (const auto& value : entry.at("values"))
+      ++counts[value.value("name", "") + ' ' + as_text(value.at("shape"))];
+  }
+  return counts;
+}
+
+/// Moves what isolated code has written to `out`. Links are dropped: they would be followed outside
+/// the sandbox.
+void keep_written_files(const run_files& files) {
+  const auto written = files.folder / "scratch/out";
+  std::error_code unreadable;
+  for (const auto& entry : fs::recursive_directory_iterator(
+           written, fs::directory_options::skip_permission_denied, unreadable)) {
+    if (!fs::is_regular_file(entry.symlink_status())) continue;
+    const auto name = "out" / entry.path().lexically_relative(written);
+    if (files.cipher) {
+      files.write(name, read_file(entry));
+    } else {
+      make_folder((files.folder / name).parent_path());
+      fs::rename(entry, files.folder / name);
+    }
+  }
+  for (const auto* folder : {"scratch", "sockets"}) remove_tree(files.folder / folder);
+}
+
+json run_figures(const run_files& files) {
   const auto without_rounds = [](int depth, json::parse_event_t event, const json& value) {
     return depth != 1 || event != json::parse_event_t::key || value != "per_round";
   };
-  return json::parse(read_file(folder / "report/run.json"), without_rounds);
+  return json::parse(files.read("report/run.json"), without_rounds);
 }
 
-host_report report_in(const fs::path& folder, const std::string& kind) {
-  if (kind == "evaluation") return host_report::read(read_json(folder / "evaluation.json"));
-  return kind == "training" || kind == "client" ? host_report::read(run_figures(folder))
-                                                : host_report();
+host_report report_in(const run_files& files, const std::string& kind) {
+  auto report = kind == "evaluation"
+                    ? host_report::read(parse_object(files.read("evaluation.json")))
+                : kind == "training" || kind == "client" ? host_report::read(run_figures(files))
+                                                         : host_report();
+  report.provenance = read_json(files.folder / "provenance.json");
+  report.provenance.ended = wall_now();
+  return report;
 }
 
 }  // namespace
 
-site_events::host_ended run_host(const run_task& task, const site_effects::start_host& order,
+site_events::host_ended run_host(const run_task& task, const run_files& files,
+                                 const site_effects::start_host& order,
                                  const std::atomic<bool>& stop,
                                  const std::function<void(site_event)>& on_progress) {
   using namespace std::chrono_literals;
   const auto folder = task.folder();
-  site_events::host_ended ended{order.task, earlier_events(folder), {}};
-  std::ofstream log(folder / "log", std::ios::app);
-  std::ofstream events(folder / "events.jsonl", std::ios::app);
-  events << '\n';  // after a crash, the last line may be cut
+  site_events::host_ended ended{order.task, earlier_events(files), {}};
+  growing_file log(files, "log");
+  growing_file events(files, "events.jsonl");
+  events.append("\n");  // after a crash, the last line may be cut
   const auto see = [&](const run_event& event) {
     ended.seen.see(event);
-    events << to_line(event);
+    events.append(to_line(event));
   };
   see({run_event::kind::started});
   ended.seen.round = 0;
   if (order.begins_again && fs::remove(folder / "checkpoint"))
     see({run_event::kind::warning, {run_cause::began_again}});
-  if (has_other_data(task)) see({run_event::kind::warning, {run_cause::data_changed}});
+  for (const auto cause : note_provenance(task)) see({run_event::kind::warning, {cause}});
   run_process host(prepare_host(task), actors::child::lifetime::starting_thread);
   bool has_news = false;
-  bool is_over_limit = false;
-  for (messages::time_point due; !host.status();) {
-    is_over_limit =
-        is_over_limit || (task.rules.memory_mb > 0 &&
-                          resident_bytes_of(folder / "pid") >> 20U > task.rules.memory_mb);
-    if (stop || is_over_limit) host->kill_group();
+  std::optional<run_cause> limit;
+  for (messages::time_point due, measure_at; !host.status();) {
+    if (!limit && transports::now() >= measure_at) {
+      limit = exceeded_limit(task);
+      measure_at = transports::now() + 20ms;
+    }
+    if (stop || limit) host->kill_group();
     run_process::wait_for_any(std::array{&host}, 50ms);
     const auto output = host.read();
     std::ranges::for_each(output.events, see);
-    log << output.log << std::flush;
-    events << std::flush;
+    log.append(output.log);
     has_news = has_news || !output.events.empty();
     if (!has_news || transports::now() < due) continue;
     on_progress(site_events::host_progressed{order.task, ended.seen});
@@ -102,63 +181,72 @@ site_events::host_ended run_host(const run_task& task, const site_effects::start
     has_news = false;
     if (ended.seen.round > 0) due = transports::now() + 500ms;
   }
+  end_sandboxes(folder);
+  keep_written_files(files);
+  ended.sums = sent_sums(files);
   const auto ending = host.ending();
   ended.status = *host.status();
-  ended.why = is_over_limit ? attribution{run_cause::memory_limit}
-              : stop        ? attribution{run_cause::interrupted}
-                            : ending.why;
-  if (is_over_limit) log << "\nstarling: the run exceeds policy.memory_mb\n";
-  if (ending.succeeded) ended.report = report_in(folder, task.plan.kind);
+  ended.why = limit ? attribution{*limit} : stop ? attribution{run_cause::interrupted} : ending.why;
+  if (limit) log.append("\nstarling: " + std::string(public_sentence(*limit)) + '\n');
+  if (ending.succeeded) ended.report = report_in(files, task.plan.kind);
   if (!ending.succeeded && fs::space(folder).available < 1 << 20)
     ended.why = {run_cause::disk_full};
   return ended;
 }
 
-bool has_finished_report(const fs::path& folder) {
+bool has_finished_report(const run_files& files) {
+  const auto& folder = files.folder;
   if (!is_unchanged_output(folder / "report/run.json") ||
       !is_unchanged_output(folder / "report/model.safetensors"))
     return false;
-  const auto stopped_by = run_figures(folder).value("stopped_by", "");
+  const auto stopped_by = run_figures(files).value("stopped_by", "");
   return std::ranges::any_of(std::array{stop_reason::rounds_done, stop_reason::loss_reached,
                                         stop_reason::no_improvement, stop_reason::privacy_budget},
                              [&](auto reason) { return to_string(reason) == stopped_by; });
 }
 
-site_events::host_ended read_finished_host(const fs::path& folder, const std::string& kind,
+site_events::host_ended read_finished_host(const run_files& files, const std::string& kind,
                                            task_id task) {
-  return {std::move(task), earlier_events(folder), report_in(folder, kind)};
+  return {std::move(task), earlier_events(files), report_in(files, kind)};
 }
 
-json store_result(const member& self, const site_effects::store_result& released) {
-  const auto folder = self.folder / "runs" / released.task.run;
-  const auto out = folder / "release";
+json store_result(const member& self, const run_files& files, site_record& record,
+                  const site_effects::store_result& released) {
+  const auto& folder = files.folder;
   const auto& terms = released.terms;
   auto result = released.result;
-  fs::remove_all(out);
-  fs::create_directories(out);
+  fs::remove_all(folder / "release");
+  std::map<std::string, std::size_t> sizes;
+  const auto release_file = [&](const std::string& name, std::string_view content) {
+    files.write("release/" + name, content);
+    result.files[name] = hashes_of_content(content);
+    sizes[name] = content.size();
+  };
   const bool is_first = result.sites.front() == self.name;
   if (may_leave(release::model, terms)) {
-    const auto model = read_file(folder / "report/model.safetensors");
-    write_file(out / "model.safetensors", terms.kind == "training" ? release_model(model) : model);
+    const auto model = files.read("report/model.safetensors");
+    release_file("model.safetensors", terms.kind == "training" ? release_model(model) : model);
     for (const auto* name : std::span(actors::federation::model_files).subspan(1)) {
       if (terms.kind == "client" && fs::exists(folder / "report" / name))
-        write_file(out / name, read_file(folder / "report" / name));
+        release_file(name, files.read(std::string("report/") + name));
     }
   } else if (is_first && may_leave(release::tables, terms)) {
-    auto tables = programs::read_results(read_file(folder / "report/results.json"));
+    auto tables = programs::read_results(files.read("report/results.json"));
     // The first site knows only its own factors. Each site signs them with its result.
     const auto is_factors = [](const auto& one) {
       return one.name == programs::unit_factors_table;
     };
     std::erase_if(tables.tables, is_factors);
     for (auto& analysis : tables.analyses) std::erase_if(analysis.tables, is_factors);
-    for (const auto& [name, content] : results_files(tables)) write_file(out / name, content);
+    for (const auto& [name, content] : results_files(tables)) release_file(name, content);
   } else if (is_first && may_leave(release::files, terms)) {
     for (const auto& file : files_in(folder / "out"))
-      write_file(out / file.first, read_file(folder / "out" / file.first));
+      release_file(file.first, files.read("out/" + file.first));
   }
-  result.files = files_in(out);
   require_files(result.files);
+  const auto plan = run_plan::read(read_json(folder / "run.json").at("plan"));
+  result.record_head = record.append(
+      {record_entry("release", plan.id, plan.project, {{"result", result}, {"bytes", sizes}})});
   auto document = signed_json("site result 1", result, *self.key);
   write_file(folder / "result.json", as_text(document));
   return document;

@@ -5,6 +5,8 @@
 #include "actors/federation/site/site_events.hpp"
 #include "deploy/server/federation/client/member_driver.hpp"
 #include "deploy/server/federation/plan/site_file.hpp"
+#include "deploy/server/federation/site/run_files_driver.hpp"
+#include "deploy/server/federation/site/site_record_driver.hpp"
 
 namespace starling::deploy::federation {
 
@@ -16,8 +18,12 @@ struct run_task {
   run_plan plan;
   names sites;
   names addresses;
+  site_file file;
 
   [[nodiscard]] fs::path folder() const { return self.folder / "runs" / plan.id; }
+  [[nodiscard]] bool is_isolated() const {
+    return plan.has_code() && rules.isolation.value_or(false);
+  }
 };
 
 /// In the folder of a check.
@@ -29,17 +35,18 @@ fs::path ledger_of(const member& self, const std::string& dataset);
 names prepare_host(const run_task& task);
 
 /// Blocks until the host has ended, or kills it once `stop` is set.
-site_events::host_ended run_host(const run_task& task, const site_effects::start_host& order,
+site_events::host_ended run_host(const run_task& task, const run_files& files,
+                                 const site_effects::start_host& order,
                                  const std::atomic<bool>& stop,
                                  const std::function<void(site_event)>& on_progress);
 
-// These take the run's folder.
-
 /// Whether a training's host has written all of the report of a run that succeeded.
-bool has_finished_report(const fs::path& folder);
-site_events::host_ended read_finished_host(const fs::path& folder, const std::string& kind,
+bool has_finished_report(const run_files& files);
+site_events::host_ended read_finished_host(const run_files& files, const std::string& kind,
                                            task_id task);
-/// Puts the files that may leave into the folder `release`, and returns the signed result.
-json store_result(const member& self, const site_effects::store_result& released);
+/// Puts the files that may leave into the folder `release`, records that, and returns the signed
+/// result.
+json store_result(const member& self, const run_files& files, site_record& record,
+                  const site_effects::store_result& released);
 
 }  // namespace starling::deploy::federation

@@ -1,10 +1,13 @@
 #include <unistd.h>
 
 #include "actors/system/bounded_child_driver.hpp"
+#include "deploy/library/state/compliance_driver.hpp"
 #include "deploy/programs/table_findings.hpp"
 #include "deploy/server/api/stamps_driver.hpp"
 #include "deploy/server/federation/site/run_task_driver.hpp"
+#include "deploy/server/federation/site/sandbox_driver.hpp"
 #include "deploy/server/federation/site/steward_driver.hpp"
+#include "messages/text/listed.hpp"
 #include "messages/text/printable.hpp"
 #include "optimizers/core/data/member_paths.hpp"
 #include "optimizers/datasets/columns/column_table.hpp"
@@ -104,6 +107,53 @@ std::string check_python(const fs::path& python) {
   return python.string();
 }
 
+std::string check_isolation(const member& self, const site_file& file) {
+  if (!file.policy.isolation.value_or(false))
+    return "OFF: code has all rights of this site; set `isolation: required`";
+  for (const auto& entry : file.grants()) {
+    if (std::ranges::count(entry.second.allow, "code") == 0) continue;
+    for (const auto& dataset : entry.second.datasets) {
+      const sandbox isolated(self.folder, file, dataset);
+      isolated.try_command({isolated.interpreter(), "-c", "import starling._isolation.guest"});
+    }
+  }
+  return "code runs under bubblewrap";
+}
+
+/// A misspelt person would keep all rights of the project.
+void check_rights(const member& self, const site_file& file, check_list& list) {
+  auto members = self.stored_roster();
+  try {
+    members.absorb(roster::read(hub_client(self).ask("GET", "sites").at("roster"), self.authority));
+  } catch (const std::exception&) {
+    // The check of the connection says why.
+  }
+  const auto grants = file.grants();
+  for (const auto& entry : grants) {
+    const auto& name = entry.first;
+    const auto& grant = entry.second;
+    if (name.empty() && grant.people.empty()) continue;
+    list.add(
+        name.empty() ? "people" : "project " + name,
+        "correct site.yaml, or ask the federation's authority", [&] {
+          require(name.empty() || members.projects.contains(name),
+                  "the roster has no such project");
+          const auto people =
+              name.empty() ? grant.researchers : members.projects.at(name).members();
+          for (const auto& person : grant.people)
+            require(members.members.contains(person.first),
+                    "`people` names " + person.first + ", who is not in the roster");
+          require(!grant.datasets.empty() && !grant.allow.empty(),
+                  "it denies every run: datasets or allow is empty");
+          const auto last_day = last_day_of(name, grants, members);
+          return messages::listed(people) +
+                 (last_day.empty()
+                      ? ""
+                      : (has_passed(last_day, wall_now()) ? "; ENDED on " : "; until ") + last_day);
+        });
+  }
+}
+
 /// Empty if nobody has checked the data set.
 fs::path latest_variables(const member& self, const std::string& dataset) {
   fs::path latest;
@@ -145,12 +195,15 @@ std::vector<site_finding> check_site(const member& self, const std::string& stud
   site_file file;
   list.add("policy", "edit " + (self.folder / "site.yaml").string(), [&] {
     file = read_site_file(self);
+    key_of_run(file.compliance);
+    if (!file.policy.projects.empty()) return "by project";
     require(file.policy.allow == names{"jobs"} ||
                 (!file.datasets.empty() && !file.policy.researchers.empty() &&
                  !file.policy.allow.empty()),
             "it denies every run: datasets, policy.researchers or policy.allow is empty");
     return file.policy.automatic ? "automatic approval" : "manual approval";
   });
+  check_rights(self, file, list);
   for (const auto& entry : file.datasets) {
     const auto& [name, data] = entry;
     const bool is_readable =
@@ -169,9 +222,27 @@ std::vector<site_finding> check_site(const member& self, const std::string& stud
     }
     return "readable";
   });
-  if (std::ranges::count(file.policy.allow, "code") > 0)
-    list.add("python", "set policy.python to the path of an interpreter that has starling",
-             [&] { return check_python(file.policy.python); });
+  list.add("record", "restore the folder `record`, or move it away to begin a new one", [&] {
+    return fs::exists(self.folder / "record")
+               ? verify_record(self.folder, "", {}).at("records").dump() + " entries"
+               : "not begun";
+  });
+  if (file.allows_code() &&
+      list.add("python", "set policy.python to the path of an interpreter that has starling",
+               [&] { return check_python(file.policy.python); })) {
+    list.add("isolation",
+             "install bubblewrap 0.8 or later, and allow user namespaces: sysctl "
+             "user.max_user_namespaces, and AppArmor's or the container's profile. Print a "
+             "service's unit again",
+             [&] { return check_isolation(self, file); });
+  }
+  if (!file.policy.models.empty()) {
+    list.add("models", "correct policy.models", [&] {
+      require(fs::is_directory(file.policy.models),
+              file.policy.models.string() + " is not a folder");
+      return file.policy.models.string();
+    });
+  }
   list.add("disk", "make the folder writable, with 1 GiB free", [&] {
     const auto free = fs::space(self.folder).available >> 20U;
     auto text = std::to_string(free) + " MiB are free";

@@ -1,11 +1,13 @@
 #include "deploy/server/federation/site/site_driver.hpp"
 
 #include <algorithm>
-#include <fstream>
 
 #include <malloc.h>
 
 #include "actors/jobs/worker/runtime/remote_worker_driver.hpp"
+#include "deploy/server/federation/site/retention_driver.hpp"
+#include "deploy/server/federation/site/sandbox_driver.hpp"
+#include "deploy/server/federation/site/site_data_driver.hpp"
 #include "deploy/server/federation/site/steward_driver.hpp"
 #include "messages/codec/decode.hpp"
 #include "messages/text/printable.hpp"
@@ -17,6 +19,7 @@ namespace starling::deploy::federation {
 site::site(member self, log_function log)
     : self_(std::move(self)),
       log_(std::move(log)),
+      record_(self_),
       watch_(self_, log_),
       view_(site_offer()),
       known_(watch_.view(self_.stored_roster())),
@@ -35,7 +38,7 @@ site::site(member self, log_function log)
   view_.update({{"name", self_.name}, {"connected", false}, {"runs", json::array()}});
   if (const auto& address = known_->file.direct; !address.empty())
     direct_.emplace(address, actors::peer_listen_options(), acceptor_.callback(), link_path);
-  service_.emplace(read_site_folder(self_, known_->file), sessions_,
+  service_.emplace(read_site_folder(self_, known_->file, record_), sessions_,
                    static_cast<site_environment&>(*this));
 }
 
@@ -46,6 +49,7 @@ site::~site() {
   for (const auto& entry : hosted_) entry.second->stop = true;
   lock.unlock();
   service_.reset();
+  write_record();
 }
 
 json site::view() {
@@ -117,10 +121,28 @@ void site::run_worker() {
   });
 }
 
+bool site::write_record() try {
+  record_.follow();
+  if (!unrecorded_.empty()) record_.append(unrecorded_);
+  unrecorded_.clear();
+  record_problem_.clear();
+  return true;
+} catch (const std::runtime_error& error) {
+  record_problem_ = error.what();
+  return false;
+}
+
+run_files site::files_of(const std::string& run) {
+  const std::scoped_lock lock(mutex_);
+  return {self_.folder / "runs" / run, cipher_};
+}
+
 std::optional<folder_state> site::changed_folder(const roster& members, bool at_once) {
-  auto state = watch_.changed(members, at_once);
+  write_record();
+  auto state = watch_.changed(members, at_once, record_.deleted_by_others(), record_problem_);
   auto known = watch_.view(members);
   const std::scoped_lock lock(mutex_);
+  cipher_ = watch_.cipher();
   if (std::exchange(known_, known) != known) worker_is_due_ = true;
   return state;
 }
@@ -133,8 +155,13 @@ std::shared_ptr<site::hosted_run> site::hosted(const std::string& run) {
 void site::prepare(const site_effects::start_host& order) {
   auto run = std::make_shared<hosted_run>();
   run->links = std::make_shared<run_links>(self_.for_links(), order.plan, order.order);
-  run->task = {self_,      known_->file.policy, known_->file.datasets.at(order.plan.dataset),
-               order.plan, order.order.sites,   run->links->addresses()};
+  run->task = {self_,
+               known_->file.policy.for_project(order.plan.project),
+               known_->file.datasets.at(order.plan.dataset),
+               order.plan,
+               order.order.sites,
+               run->links->addresses(),
+               known_->file};
   const std::scoped_lock lock(mutex_);
   run->stop = is_ending_.load();
   hosted_[order.plan.id].swap(run);
@@ -143,6 +170,13 @@ void site::prepare(const site_effects::start_host& order) {
 std::optional<site_event> site::carry_out(const site_effect& effect, const roster& members) {
   const auto* file = std::get_if<site_effects::store_file>(&effect);
   const auto* host = std::get_if<site_effects::start_host>(&effect);
+  if (const auto* recorded = std::get_if<site_effects::record>(&effect)) {
+    unrecorded_.push_back(recorded->entry);
+    return std::nullopt;
+  }
+  const bool is_recorded = unrecorded_.empty() || write_record();
+  if (host != nullptr && !is_recorded)
+    return site_events::task_failed{host->task, record_problem_, false, run_cause::write_failed};
   try {
     if (file != nullptr) {
       write_file(self_.folder / file->path, file->content);
@@ -150,13 +184,12 @@ std::optional<site_event> site::carry_out(const site_effect& effect, const roste
     }
     if (host != nullptr) prepare(*host);
     if (const auto* send = std::get_if<site_effects::send>(&effect)) {
-      sessions_.send({send->session}, on_the_wire(send->message));
+      sessions_.send({send->session},
+                     on_the_wire(is_recorded ? send->message : without_figures(send->message)));
     } else if (const auto* line = std::get_if<site_effects::log>(&effect)) {
       log_(line->run, line->round, log_prefix(line->severity) + line->text);
-    } else if (const auto* released = std::get_if<site_effects::log_release>(&effect)) {
-      if (!(std::ofstream(self_.folder / "released.jsonl", std::ios::app)
-            << as_text(released->entry) << std::endl))
-        throw std::runtime_error("released.jsonl cannot be written");
+    } else if (const auto* deleted = std::get_if<site_effects::erase_run>(&effect)) {
+      erase_run(self_, deleted->run);
     } else if (const auto* stop = std::get_if<site_effects::stop_host>(&effect)) {
       if (const auto run = hosted(stop->task.run)) run->stop = true;
     } else if (const auto* link = std::get_if<site_effects::answer_link>(&effect)) {
@@ -204,17 +237,28 @@ site_events::reviewed site::review(const site_effects::review& asked) {
   const auto folder = self_.folder / "runs" / plan.id;
   const auto fetch_files = [&] {
     if (!plan.files.empty()) hub_client(self_).download(plan.files, folder / "files");
-    return plan.files.empty() || plan.has_code()
+    return plan.files.empty() || plan.has_code() || plan.kind == "training"
                ? ""
                : read_file(folder / "files" / plan.files.begin()->first);
   };
   site_events::reviewed done{asked.task, {}, read_json(folder / "run.json")};
   done.has_report = plan.trains_in_swarm() && !done.earlier.sites.empty() &&
-                    !fs::exists(folder / "result.json") && has_finished_report(folder);
-  done.review = review_plan(plan, *known, fetch_files, [&] {
-    return done.earlier.starts > 0 ? std::nullopt
-                                   : columns_of(known->file.datasets.at(plan.dataset));
-  });
+                    !fs::exists(folder / "result.json") && has_finished_report(files_of(plan.id));
+  done.review = review_plan(
+      plan, *known, fetch_files,
+      [&] {
+        return done.earlier.starts > 0 ? std::nullopt
+                                       : columns_of(known->file.datasets.at(plan.dataset));
+      },
+      result_behind(self_, plan).has_value());
+  try {
+    if (done.review.is_isolated)
+      sandbox(self_.folder, known->file, plan.dataset).try_command({"true"});
+  } catch (const std::exception& error) {
+    log_(plan.id, 0, "warning: code cannot be isolated: " + messages::printable(error.what()));
+    throw std::invalid_argument(
+        "it requires isolation, which does not work there; `starling site check` names the remedy");
+  }
   return done;
 }
 
@@ -235,22 +279,24 @@ site_event site::perform(const site_effect& task,
         run->links_needed_until = transports::now() + std::chrono::seconds(run->stop ? 0 : 10);
         ::malloc_trim(0);  // each task's thread leaves free memory in its arena
       });
-      return run_host(run->task, *order, run->stop, on_progress);
+      return run_host(run->task, files_of(id.run), *order, run->stop, on_progress);
     }
     if (const auto* finished = std::get_if<site_effects::read_report>(&task)) {
       id = finished->task;
-      return read_finished_host(self_.folder / "runs" / id.run, finished->plan.kind, id);
+      return read_finished_host(files_of(id.run), finished->plan.kind, id);
     }
     if (const auto* released = std::get_if<site_effects::store_result>(&task)) {
       id = released->task;
-      return site_events::result_stored{id, store_result(self_, *released)};
+      return site_events::result_stored{id,
+                                        store_result(self_, files_of(id.run), record_, *released)};
     }
     id = std::get<site_effects::upload_result>(task).task;
     if (is_ending_) return site_events::task_failed{id, {}, true};
     const auto folder = self_.folder / "runs" / id.run;
     auto document = read_json(folder / "result.json");
-    hub_client(self_).upload(folder / "release",
-                             verified_json("site result 1", document).at("files").get<file_list>());
+    hub_client hub(self_);
+    for (const auto& file : verified_json("site result 1", document).at("files").get<file_list>())
+      hub.upload(files_of(id.run).read("release/" + file.first));
     return site_events::result_uploaded{id, read_json(folder / "run.json").at("plan"),
                                         std::move(document)};
   } catch (const std::exception& error) {

@@ -43,17 +43,24 @@ class site final : site_environment {
   std::shared_ptr<hosted_run> hosted(const std::string& run);
   site_events::reviewed review(const site_effects::review& asked);
   std::optional<names> columns_of(const site_dataset& data);
+  run_files files_of(const std::string& run);
+  /// Returns whether all entries so far are on the disk.
+  bool write_record();
   void connect();
   void run_worker();
 
   const member self_;
   const log_function log_;
-  folder_watch watch_;  ///< For the actor's thread.
+  site_record record_;
+  folder_watch watch_;  ///< This and the next two are for the actor's thread.
+  std::vector<json> unrecorded_;
+  std::string record_problem_;
 
-  std::mutex mutex_;  ///< For the next six.
+  std::mutex mutex_;  ///< For the next seven.
   json view_;
   std::shared_ptr<const site_view> known_;
   std::map<std::string, std::shared_ptr<hosted_run>> hosted_;
+  run_key cipher_;
   std::string worker_invitation_;
   std::string connection_problem_;
   /// By file: when it was changed, and its columns then.

@@ -1,15 +1,27 @@
 #include "deploy/server/federation/site/site_folder_driver.hpp"
 
+#include "actors/privacy/ledger/known_data_driver.hpp"
+#include "deploy/server/federation/site/retention_driver.hpp"
+#include "deploy/server/federation/site/run_task_driver.hpp"
+#include "deploy/server/federation/site/site_data_driver.hpp"
 #include "deploy/server/federation/site/steward_driver.hpp"
 #include "optimizers/core/data/whole_file.hpp"
 #include "transports/channel/now_driver.hpp"
 
 namespace starling::deploy::federation {
 
-site_folder read_site_folder(const member& self, const site_file& file) {
-  site_folder stored{self.name,       self.key,    self.authority,
-                     self.url,        file.direct, self.stored_roster(),
-                     self.spending(), {},          {}};
+site_folder read_site_folder(const member& self, const site_file& file, site_record& record) {
+  site_folder stored{self.name,
+                     self.key,
+                     self.authority,
+                     self.url,
+                     file.direct,
+                     self.stored_roster(),
+                     self.spending(),
+                     {},
+                     {},
+                     read_history(self, record),
+                     STARLING_VERSION};
   for (const auto& id : names_in(self.folder / "decisions"))
     stored.decisions[id] = read_json(self.folder / "decisions" / id);
   for (const auto& id : names_in(self.folder / "runs")) {
@@ -23,6 +35,7 @@ folder_watch::folder_watch(member self, log_function log)
       log_(std::move(log)),
       file_(read_site_file(self_)),
       direct_(file_.direct),
+      cipher_(key_of_run(file_.compliance)),
       pins_(read_json(self_.folder / "pins.json")) {
   for (const auto& entry : file_.datasets)
     state_.ledgers[entry.first] = read_ledger(self_, entry.first, file_.policy.delta);
@@ -34,7 +47,12 @@ void folder_watch::read_policy() try {
       std::exchange(state_.policy, text) == text)
     return;
   require(!state_.policy.empty(), "site.yaml is empty");  // as while an editor writes it
-  file_ = read_site_file(self_);
+  auto file = read_site_file(self_);
+  cipher_ = key_of_run(file.compliance);
+  file_ = std::move(file);
+  state_.grants = file_.grants();
+  state_.retention = file_.policy.retention;
+  catalogue_stamp_.clear();
   view_.reset();
   policy_problem_.clear();
   state_.parallel_runs = file_.policy.parallel_runs;
@@ -43,11 +61,32 @@ void folder_watch::read_policy() try {
   ledgers_due_ = {};
   for (const auto& [name, data] : file_.datasets) state_.budgets[name] = data.epsilon;
   if (file_.direct != direct_) log_("", 0, "warning: a change of `direct` applies after a restart");
-  if (file_.policy.allow.empty())
+  for (const auto& [name, data] : file_.datasets) {
+    if (!fs::exists(self_.folder / "ledgers")) break;
+    if (const auto found = actors::recognise_data(ledger_of(self_, name), data.path);
+        !found.empty())
+      log_("", 0, "warning: " + found);
+  }
+  if (file_.allows_code() && !file_.policy.isolation)
+    log_("", 0,
+         "warning: code runs with all rights of this site; set policy.isolation to `required`, or "
+         "to `off` to accept that");
+  if (file_.policy.allow.empty() && file_.policy.projects.empty())
     log_("", 0, "warning: policy.allow in site.yaml is empty, so every run is denied");
 } catch (const std::exception& error) {
   state_.policy = "\n";
   policy_problem_ = error.what();
+}
+
+void folder_watch::read_catalogue() {
+  if (next_catalogue_.valid()) {
+    if (next_catalogue_.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return;
+    auto read = next_catalogue_.get();
+    if (!catalogue_stamp_.empty())
+      state_.catalogue = std::move(read);  // or the policy has changed since
+  }
+  if (const auto stamp = catalogue_stamp(file_); std::exchange(catalogue_stamp_, stamp) != stamp)
+    next_catalogue_ = std::async(std::launch::async, catalogue_of, file_);
 }
 
 void folder_watch::read_decisions() {
@@ -84,11 +123,16 @@ void folder_watch::read_ledgers(bool at_once) try {
   ledger_problem_ = error.what();
 }
 
-std::optional<folder_state> folder_watch::changed(const roster& members, bool at_once) {
+std::optional<folder_state> folder_watch::changed(const roster& members, bool at_once,
+                                                  std::set<std::string> deleted,
+                                                  const std::string& record_problem) {
   read_policy();
+  read_catalogue();
+  state_.deleted = std::move(deleted);
   read_decisions();
   read_ledgers(at_once);
   state_.problem = policy_problem_.empty() ? ledger_problem_ : policy_problem_;
+  if (state_.problem.empty()) state_.problem = record_problem;
   state_.missing_files.clear();
   for (const auto& [name, data] : file_.datasets) {
     if (std::error_code absent; !fs::exists(data.path, absent)) state_.missing_files.insert(name);

@@ -1,10 +1,14 @@
 #include "deploy/server/federation/site/steward_driver.hpp"
 
+#include <sstream>
+
 #include "actors/privacy/ledger/ledger_file_driver.hpp"
 #include "actors/system/durable_write_driver.hpp"
 #include "deploy/report/privacy/privacy_report.hpp"
 #include "deploy/server/federation/plan/plan_review.hpp"
 #include "deploy/server/federation/plan/plan_settings.hpp"
+#include "deploy/server/federation/plan/run_details.hpp"
+#include "deploy/server/federation/site/retention_driver.hpp"
 #include "deploy/server/federation/site/run_task_driver.hpp"
 #include "messages/text/hexadecimal.hpp"
 #include "optimizers/privacy/accounting/accountant.hpp"
@@ -89,26 +93,49 @@ std::vector<code_approval> code_approvals(const member& self) {
         name.find('.') != researcher_at - 1)
       continue;
     const auto last = name.rfind('.');
-    all.push_back({name.substr(hash_at, 64), name.substr(researcher_at, last - researcher_at),
-                   name.substr(last + 1),
-                   read_file(self.folder / "approved" / name).substr(0, 40)});
+    auto& one = all.emplace_back();
+    one.file = name;
+    one.hash = name.substr(hash_at, 64);
+    one.dataset = name.substr(last + 1);
+    one.researcher = name.substr(researcher_at, last - researcher_at);
+    if (one.researcher.starts_with('@')) one.project = std::exchange(one.researcher, {}).substr(1);
+    std::istringstream lines(read_file(self.folder / "approved" / name));
+    std::getline(lines >> one.run >> one.time >> std::ws, one.by);
   }
   return all;
 }
 
-std::size_t revoke_code(const member& self, const std::string& hash, const std::string& researcher,
-                        const std::string& dataset) {
+std::vector<names> approvals_table(const member& self) {
+  std::vector<names> rows{
+      {"code", "project", "researcher", "data set", "with run", "by", "time (UTC)"}};
+  for (const auto& one : code_approvals(self))
+    rows.push_back({short_id(one.hash), one.project, one.researcher, one.dataset, short_id(one.run),
+                    one.by, minute_text(one.time)});
+  return rows;
+}
+
+std::size_t revoke_code(const member& self, const code_approval& which, const steward_act& act) {
+  const auto& hash = which.hash;
+  auto fields = act.fields();
   require(hash.size() >= 6 && messages::is_lowercase_hex(hash, hash.size()),
           "'" + hash + "' is not code (accepted: at least 6 digits of its hash)");
   auto all = code_approvals(self);
   std::erase_if(all, [&](const auto& one) {
-    return !one.hash.starts_with(hash) || (!researcher.empty() && one.researcher != researcher) ||
-           (!dataset.empty() && one.dataset != dataset);
+    const auto differs = [&](auto field) {
+      return !(which.*field).empty() && one.*field != which.*field;
+    };
+    return !one.hash.starts_with(hash) || differs(&code_approval::researcher) ||
+           differs(&code_approval::project) || differs(&code_approval::dataset);
   });
-  for (const auto& one : all)
-    fs::remove(self.folder / "approved" /
-               ("code-" + one.hash + '.' + one.researcher + '.' + one.dataset));
-  if (!all.empty()) actors::flush_directory(self.folder / "approved");
+  if (all.empty()) return 0;
+  std::vector<json> entries;
+  for (const auto& one : all) {
+    fs::remove(self.folder / "approved" / one.file);
+    fields["needs"] = {one.file};
+    entries.push_back(record_entry("revocation", "", one.project, fields));
+  }
+  actors::flush_directory(self.folder / "approved");
+  site_record(self).append(entries);
   return all.size();
 }
 
@@ -126,32 +153,85 @@ json pending_runs(const member& self) {
   return all;
 }
 
-void decide(const member& self, const std::string& run, bool approve, const std::string& reason) {
+std::map<std::string, std::vector<json>> pending_groups(const member& self) {
+  std::map<std::string, std::vector<json>> sweeps, groups;
+  for (const auto& run : pending_runs(self))
+    sweeps[run.value("sweep", run.value("id", ""))].push_back(run);
+  for (const auto& [sweep, runs] : sweeps) {
+    std::string ids;
+    for (const auto& run : runs) ids += run.value("id", "");
+    groups[runs.size() == 1 ? ids : sha256(ids).substr(0, 40)] = runs;
+  }
+  return groups;
+}
+
+std::string group_disclosure(const std::vector<json>& runs) {
+  const auto first = runs.at(0).value("disclosure", "");
+  std::string text;
+  // A line that differs only in the run's own id is the same.
+  const auto add_missing = [&](const json& of, const json& in, const char* mark) {
+    std::istringstream lines(of.value("disclosure", ""));
+    for (std::string line; std::getline(lines, line);) {
+      auto other = '\n' + line + '\n';
+      if (const auto at = other.find(of.value("id", "")); at != std::string::npos)
+        other.replace(at, 40, in.value("id", ""));
+      if (('\n' + in.value("disclosure", "")).find(other) == std::string::npos)
+        text += mark + line + '\n';
+    }
+  };
+  for (const auto& run : runs) {
+    text += "run " + short_id(run.at("id")) + "  " + run.value("name", "") +
+            (text.empty() ? '\n' + first : " is the same, but\n");
+    add_missing(runs[0], run, "  without: ");
+    add_missing(run, runs[0], "  with:    ");
+  }
+  return text;
+}
+
+void decide(const member& self, const std::string& run, bool approve, const steward_act& act) {
   require(run.size() >= 6 && messages::is_lowercase_hex(run, run.size()),
           "'" + run + "' is not a run (accepted: at least 6 digits of its id)");
-  require(reason.size() <= 500, "a reason has at most 500 bytes");
-  std::map<std::string, names> found;  // with what they need
-  for (const auto* known : {"runs", "denied"}) {
-    std::error_code missing;
-    for (const auto& entry : fs::directory_iterator(self.folder / known, missing))
-      found[entry.path().filename()] = {};
-  }
+  auto fields = act.fields();
+  auto found = pending_groups(self);
   for (const auto& one : read_json(self.folder / "pending.json").value("runs", json::array()))
-    found[one.at("id")] = one.at("needs").get<names>();
-  std::erase_if(found, [&](const auto& one) { return !one.first.starts_with(run); });
-  require(found.size() == 1,
-          "no single run here has an id that begins with " + run + "; see `starling site pending`");
-  auto [id, needs] = *found.begin();
-  if (!approve) {
-    write_file(self.folder / "denied" / id, reason.empty() ? "no reason was given" : reason);
-    for (const auto& code : code_approvals(self)) {
-      if (code.run == id) revoke_code(self, code.hash, code.researcher, code.dataset);
-    }
-    return;
+    found[one.at("id")].assign(1, one);
+  for (const auto* known : {"runs", "denied"}) {
+    for (const auto& id : names_in(self.folder / known)) found.try_emplace(id, 1, json{{"id", id}});
   }
-  needs.push_back("run-" + id);
-  for (const auto& need : needs) write_file(self.folder / "approved" / need, id + '\n');
-  fs::remove(self.folder / "denied" / id);
+  std::erase_if(found, [&](const auto& one) { return !one.first.starts_with(run); });
+  require(found.size() == 1, "no single run or sweep here has an id that begins with " + run +
+                                 "; see `starling site pending`");
+  // A denial takes effect even if it cannot be recorded, and an approval only once it is.
+  const auto& runs = found.begin()->second;
+  for (const auto& one : runs) {
+    if (!approve)
+      write_file(self.folder / "denied" / one.value("id", ""),
+                 act.reason.empty() ? "no reason was given" : act.reason);
+  }
+  site_record record(self);
+  const auto history = read_history(self, record);
+  for (const auto& one : runs) {
+    const std::string id = one.at("id");
+    auto needs = one.value("needs", std::set<std::string>());
+    std::erase_if(needs,
+                  [&](const auto& need) { return fs::exists(self.folder / "approved" / need); });
+    needs.insert("run-" + id);
+    if (approve) fields.update({{"needs", needs}, {"disclosure", one.value("disclosure", "")}});
+    record.append({record_entry(
+        approve ? "approval" : "denial", id,
+        history.of(id).project.empty() ? one.value("project", "") : history.of(id).project,
+        fields)});
+    if (!approve) {
+      for (const auto& code : code_approvals(self)) {
+        if (code.run == id) revoke_code(self, code, act);
+      }
+      continue;
+    }
+    for (const auto& need : needs)
+      write_file(self.folder / "approved" / need,
+                 id + '\n' + std::to_string(wall_now()) + '\n' + act.by + '\n');
+    fs::remove(self.folder / "denied" / id);
+  }
 }
 
 }  // namespace starling::deploy::federation

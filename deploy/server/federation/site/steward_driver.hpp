@@ -23,25 +23,55 @@ ledger_state read_ledger(const member& self, const std::string& dataset, double 
 /// Adds to the ledgers the steps that the site has signed and they lack. Returns a line for each.
 names reconcile_ledgers(const member& self);
 
+/// Who decides, and why.
+struct steward_act {
+  std::string by;
+  std::string via;  ///< What vouches for that name: a token, or an account of this machine.
+  std::string reason;
+
+  /// For the record.
+  [[nodiscard]] json fields() const;
+};
+
+/// At the command line. Without a name, it is the account's; a site with stewards needs one of
+/// theirs.
+steward_act act_of_account(const member& self, const std::string& steward,
+                           const std::string& reason);
+/// Returns the steward's token, which replaces an earlier one. The site keeps only its hash.
+std::string add_steward(const member& self, const std::string& name);
+void remove_steward(const member& self, const std::string& name);
+/// Empty if it is nobody's.
+std::string steward_with(const member& self, const std::string& token);
+
+/// The pending runs by sweep, or singly. A sweep's id stands for exactly these runs, so that no
+/// later one is approved with them.
+std::map<std::string, std::vector<json>> pending_groups(const member& self);
+/// That of the first run, and the lines in which each other run differs from it.
+std::string group_disclosure(const std::vector<json>& runs);
+
 /// The runs that wait for a decision, as the site has last seen them.
 json pending_runs(const member& self);
 
 /// Returns once the decision is on the disk. A denial also stops a run that has begun, and
-/// revokes the code that was approved with it.
-void decide(const member& self, const std::string& run, bool approve, const std::string& reason);
+/// revokes the code that was approved with it. `run` may also be a sweep.
+void decide(const member& self, const std::string& run, bool approve, const steward_act& act);
 
 struct code_approval {
   std::string hash;
   std::string researcher;
   std::string dataset;
-  std::string run;  ///< With which it was approved.
+  std::string run;        ///< With which it was approved.
+  std::string project{};  ///< In place of a researcher.
+  std::string by{};       ///< Unknown, as is the time, for release 0.3.0.
+  wall_time time = 0;
+  std::string file{};
 };
 
 std::vector<code_approval> code_approvals(const member& self);
-/// Takes the first digits of a hash. An empty researcher or data set stands for all. Returns how
-/// many there were.
-std::size_t revoke_code(const member& self, const std::string& hash, const std::string& researcher,
-                        const std::string& dataset);
+std::vector<names> approvals_table(const member& self);
+/// `which` has the first digits of a hash, and an empty researcher, project or data set for all.
+/// Returns how many there were.
+std::size_t revoke_code(const member& self, const code_approval& which, const steward_act& act);
 /// Release 0.3.0 approved code for everybody. Such an approval now holds for the run's researcher
 /// and data set.
 void scope_code_approvals(const member& self);

@@ -24,6 +24,8 @@ TEST_CASE("federation simulation: each invariant fails without its guard" *
   using enum federation_invariant;
   for (const auto& [guard, invariant] : {std::pair{removed_guard::approval, approved_start},
                                          {removed_guard::gate, gated_release},
+                                         {removed_guard::grants, granted_access},
+                                         {removed_guard::record, approved_start},
                                          {removed_guard::spending, budget_kept},
                                          {removed_guard::rosters, decision_kept},
                                          {removed_guard::stops, decision_kept},

@@ -1,0 +1,59 @@
+#include "actors/federation/site/grants.hpp"
+
+#include <algorithm>
+
+namespace starling::actors::federation {
+
+namespace {
+
+/// Any of these in `allow` covers the plan.
+names uses_of(const run_plan& plan) {
+  if (plan.has_code()) return {"code"};
+  if (plan.kind == "check") return {"statistics", "training"};
+  if (plan.kind == "evaluation") return {"evaluation", "training"};
+  return {plan.kind};
+}
+
+void require_within(const run_plan& plan, const personal_limits& limits, const std::string& key) {
+  require(!limits.allow || allows(*limits.allow, plan),
+          (plan.kind == "check" ? "neither statistics nor training is in "
+                                : uses_of(plan)[0] + " is not in ") +
+              key + ".allow");
+  require(!limits.datasets || std::ranges::count(*limits.datasets, plan.dataset) > 0,
+          "it has no data set " + plan.dataset +
+              (key == "policy" ? " for runs without a project" : " in " + key + ".datasets"));
+}
+
+}  // namespace
+
+bool allows(const names& allow, const run_plan& plan) {
+  return std::ranges::find_first_of(allow, uses_of(plan)) != allow.end();
+}
+
+project_grant require_granted(const run_plan& plan, const site_grants& grants,
+                              const roster& members) {
+  require(grants.contains(plan.project), plan.project + " is not in policy.projects");
+  const auto& grant = grants.at(plan.project);
+  if (plan.project.empty()) {
+    require(std::ranges::count(grant.researchers, plan.researcher) > 0,
+            plan.researcher + " is not in policy.researchers" +
+                (grants.size() > 1 ? "; name a project with --project" : ""));
+  } else {
+    members.require_project(plan.project, plan.researcher);
+  }
+  const auto key = plan.project.empty() ? "policy" : "policy.projects." + plan.project;
+  require_within(plan, {grant.datasets, grant.allow}, key);
+  if (grant.people.contains(plan.researcher))
+    require_within(plan, grant.people.at(plan.researcher), key + ".people." + plan.researcher);
+  return grant;
+}
+
+std::string last_day_of(const std::string& project_name, const site_grants& grants,
+                        const roster& members) {
+  const auto own = grants.contains(project_name) ? grants.at(project_name).until : "";
+  const auto signed_day =
+      members.projects.contains(project_name) ? members.projects.at(project_name).until : "";
+  return own.empty() || signed_day.empty() ? own + signed_day : std::min(own, signed_day);
+}
+
+}  // namespace starling::actors::federation

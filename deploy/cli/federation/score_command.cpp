@@ -1,0 +1,147 @@
+// The process in which a site evaluates a submitted model.
+#include <cmath>
+
+#include "actors/federation/site/site_scores.hpp"
+#include "actors/privacy/ledger/ledger_file_driver.hpp"
+#include "deploy/cli/federation/federation_commands.hpp"
+#include "deploy/cli/flags/event_flag.hpp"
+#include "deploy/cli/flags/model_loading.hpp"
+#include "deploy/library/state/compliance_driver.hpp"
+#include "deploy/report/held_out/judgement_report.hpp"
+#include "deploy/server/federation/plan/plan_settings.hpp"
+#include "deploy/server/federation/site/run_files_driver.hpp"
+#include "messages/security/stream/fresh_key_driver.hpp"
+#include "messages/types/attributed_error.hpp"
+#include "optimizers/core/data/load.hpp"
+#include "optimizers/core/data/scaling.hpp"
+#include "optimizers/datasets/declared/declared_table.hpp"
+#include "optimizers/datasets/sources/table_sources.hpp"
+#include "optimizers/inference/model_examples.hpp"
+#include "optimizers/privacy/accounting/accountant.hpp"
+#include "optimizers/privacy/accounting/calibration.hpp"
+
+namespace starling::deploy::federation {
+
+namespace {
+
+using score_error = attributed_error<std::runtime_error>;
+
+struct score_arguments {
+  std::string folder;
+  std::size_t smallest_cell = 0;
+};
+
+optimizers::declared_schema declared_by(const optimizers::table_schema& schema) {
+  optimizers::declared_schema declared{{}, schema.classes};
+  auto& columns = declared.columns;
+  for (std::size_t i = 0; i < schema.inputs.size(); ++i) {
+    const auto& input = schema.inputs[i];
+    const auto name = input.substr(0, input.find('='));
+    if (columns.empty() || columns.back().name != name) columns.push_back({name});
+    if (name != input) columns.back().words.push_back(input.substr(name.size() + 1));
+    const auto& scaling = schema.scaling;
+    if (i < scaling.offset.size()) columns.back().fill = scaling.offset[i];
+    if (i < scaling.missing.size() && !std::isnan(scaling.missing[i]))
+      columns.back().fill = scaling.missing[i];
+  }
+  return declared;
+}
+
+/// As a private training reads a table: no row has an effect on how another is read.
+optimizers::dataset rows_one_by_one(const optimizers::trained_model& model, dataset::csv table) {
+  table.label = model.schema.label;
+  table.regression = model.schema.classes.empty();
+  for (const auto& [name, factor] : model.units.common)
+    table.columns.insert(table.columns.begin(), {name, dataset::column::use::number, factor});
+  auto bytes = optimizers::read_table_bytes(table.path);
+  const auto read =
+      bytes ? optimizers::read_declared_table(*std::move(bytes), table, declared_by(model.schema))
+            : messages::failure{bytes.error()};
+  if (!read) throw score_error(read.error().why, to_string(read.error()));
+  auto rows = *read->train;
+  if (rows.features != model.network->features())
+    throw score_error({run_cause::bad_setting},
+                      "the model's inputs are not columns and their words");
+  optimizers::apply(model.schema.scaling, rows);
+  if (table.regression) optimizers::apply(model.schema.target, rows);
+  return rows;
+}
+
+optimizers::dataset rows_to_score(const optimizers::trained_model& model,
+                                  const swarm_options& options, std::size_t smallest_cell) {
+  optimizers::examples_source from{*optimizers::path_of(options.data)};
+  if (const auto* table = std::get_if<dataset::csv>(&options.data)) {
+    if (options.privacy.enabled()) return rows_one_by_one(model, *table);
+    from.written = *table;
+    from.written.smallest_cell = smallest_cell;
+  }
+  if (const auto* arrays = std::get_if<dataset::npz>(&options.data)) from.arrays = arrays->arrays;
+  attribution why{run_cause::bad_setting};
+  auto rows = optimizers::read_examples(model, from, why);
+  if (!rows) throw score_error(why, rows.error());
+  if (rows->label.empty())
+    throw score_error({run_cause::missing_column, model.schema.label},
+                      "the data has no column with the truth");
+  print_warnings(rows->warnings);
+  return std::move(rows->examples);
+}
+
+/// The ledger is charged before a row is read, because a failure says something too.
+json noisy_report(const optimizers::trained_model& model, const swarm_options& options) {
+  const auto& privacy = options.privacy;
+  const auto noise = optimizers::noise_for_budget({privacy.epsilon, privacy.delta}, {1, 1});
+  if (!noise) throw score_error({run_cause::bad_setting, "privacy.epsilon"}, noise.error());
+  const auto ledger = actors::ledger_file(privacy.ledger)
+                          .charge({{*noise, 1, 1}, {privacy.epsilon, privacy.delta}});
+  if (!ledger) {
+    const bool is_spent = ledger.error().cause == optimizers::ledger_error::kind::over_budget;
+    throw score_error({is_spent ? run_cause::budget_spent : run_cause::write_failed},
+                      ledger.error().message);
+  }
+  auto scores = site_scores::of(model, rows_to_score(model, options, 0), true);
+  messages::key_stream secret(messages::fresh_stream_key());
+  scores.add_noise(*noise, secret);
+  scores.epsilon = optimizers::epsilon_spent(ledger->entries, privacy.delta);
+  return {{"scores", scores}};
+}
+
+json exact_report(const optimizers::trained_model& model, const optimizers::dataset& rows) {
+  const auto judged = optimizers::judge(model, rows);
+  if (!judged.figures)
+    throw score_error({run_cause::undeclared_level, model.schema.label},
+                      "no row has a label that the model knows");
+  auto report = json::parse(deploy::to_json(judged));
+  auto scores = site_scores::of(model, rows, false);
+  if (!(scores.whole.totals[1] < 1e10))
+    scores.whole.totals.clear();  // masked words could not hold it
+  scores.whole.auc = site_scores::of_held_out(report.at("held_out")).whole.auc;
+  scores.whole.auc.resize(scores.whole.classes.size(), -1);
+  report["scores"] = scores;
+  return report;
+}
+
+void score_model(const score_arguments& a) {
+  const fs::path folder = a.folder;
+  const auto options = options_in(parse_object(read_file(folder / "swarm.yaml")));
+  const auto model = load_model(folder / "files/model.safetensors");
+  if (!model || model->answer_width > 1)
+    throw score_error({run_cause::bad_setting},
+                      model ? "a policy cannot be compared with labels" : model.error());
+  const auto report = options.privacy.enabled()
+                          ? noisy_report(*model, options)
+                          : exact_report(*model, rows_to_score(*model, options, a.smallest_cell));
+  run_files{folder, key_of_run(options.compliance)}.write("evaluation.json", as_text(report));
+}
+
+}  // namespace
+
+void add_score_command(CLI::App& group) {
+  subcommand<score_arguments> score(
+      group, "score", "Evaluate the model of a run; `site serve` starts this", score_model);
+  score.option("DIR", &score_arguments::folder, "The run's folder");
+  score.option("--smallest-cell", &score_arguments::smallest_cell,
+               "The fewest rows that `data.where` may keep or exclude", "N");
+  add_events_flag(score.app);
+}
+
+}  // namespace starling::deploy::federation

@@ -1,0 +1,205 @@
+#include "deploy/server/federation/site/site_record_driver.hpp"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <fstream>
+
+#include "actors/audit/log/log_file_driver.hpp"
+#include "actors/audit/log_check.hpp"
+#include "actors/system/durable_write_driver.hpp"
+#include "deploy/server/federation/client/fetched_run_driver.hpp"
+#include "messages/security/stream/fresh_key_driver.hpp"
+#include "messages/text/base64.hpp"
+#include "optimizers/core/data/whole_file.hpp"
+
+namespace starling::deploy::federation {
+
+namespace {
+
+constexpr int record_version = 1;
+
+void require_record(bool holds, const fs::path& record, const std::string& otherwise) {
+  if (!holds) {
+    throw std::runtime_error(
+        record.string() + ": " + otherwise +
+        "\nhint: restore that folder from a backup, or move it away to begin a new record");
+  }
+}
+
+actors::descriptor lock_record(const fs::path& record, int how) {
+  actors::descriptor folder(::open(record.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  while (::flock(folder.number(), how) != 0 && errno == EINTR) continue;
+  return folder;
+}
+
+messages::result<actors::tree_heads, std::string> heads_in(const fs::path& record) {
+  const auto text = actors::log_file(record).read_heads();
+  if (!text) return messages::failure{text.error()};
+  return actors::parse_tree_heads(*text);
+}
+
+std::uint64_t size_of_log(const fs::path& record) {
+  return fs::exists(record / actors::audit_log_file)
+             ? fs::file_size(record / actors::audit_log_file)
+             : 0;
+}
+
+actors::witness_view heads_of_result(const std::string& folder,
+                                     const messages::verification_key& key) {
+  actors::witness_view view{folder, {}};
+  for (const auto& entry : read_fetched(folder).results.by_site) {
+    const auto note = messages::parse_note(entry.second.record_head);
+    if (note && is_signed_by(*note, key)) view.heads.witnessed.push_back({key, *note});
+  }
+  return view;
+}
+
+}  // namespace
+
+void site_record::read_new_entries(const reader& on_entry) {
+  const auto record = self_.folder / "record";
+  if (bytes_ == 0 && size_of_log(record) == 0 && !fs::exists(record / actors::tree_heads_file))
+    return;
+  const auto heads = heads_in(record);
+  require_record(heads && heads->own.key == self_.key->signing().public_key(), record,
+                 "it has no head that this site has signed");
+  const auto& head = heads->own.note.head;
+  auto tree = tree_;
+  auto bytes = bytes_;
+  auto deleted = deleted_;
+  std::ifstream in(record / actors::audit_log_file, std::ios::binary);
+  in.seekg(static_cast<std::streamoff>(bytes));
+  for (std::string line; tree.size() < head.size && std::getline(in, line);
+       bytes += line.size() + 1) {
+    tree.append(messages::leaf_hash(messages::text_bytes(line)));
+    const auto why = rejection_by([&] {
+      const auto entry = parse_object(line);
+      require(entry.value("version", 0) <= record_version, "a later release has written it");
+      if (on_entry) on_entry(entry);
+      if (!on_entry && entry.at("type") == "deletion") deleted.insert(entry.value("run", ""));
+    });
+    require_record(why.empty(), record, "line " + std::to_string(tree.size()) + ": " + why);
+  }
+  require_record(tree.head() == head && size_of_log(record) >= bytes, record,
+                 "an entry has been changed or removed");
+  tree_ = std::move(tree);
+  bytes_ = bytes;
+  deleted_ = std::move(deleted);
+}
+
+void site_record::follow(const reader& on_entry) {
+  const std::scoped_lock lock(mutex_);
+  if (bytes_ > 0 && size_of_log(self_.folder / "record") == bytes_) return;
+  const auto held = lock_record(self_.folder / "record", LOCK_SH);
+  read_new_entries(on_entry);
+}
+
+std::set<std::string> site_record::deleted_by_others() {
+  const std::scoped_lock lock(mutex_);
+  return deleted_;
+}
+
+std::string site_record::sign(const messages::merkle_frontier& tree) const {
+  const auto& key = self_.key->signing();
+  const auto note =
+      messages::sign_head(actors::origin_prefix(key.public_key()) + "record", tree.head(), key);
+  write_file(self_.folder / "record" / actors::tree_heads_file,
+             actors::to_json(actors::tree_heads{{key.public_key(), note}}));
+  return to_text(note);
+}
+
+std::string site_record::append(const std::vector<json>& entries) {
+  const std::scoped_lock lock(mutex_);
+  const auto record = self_.folder / "record";
+  const auto file = record / actors::audit_log_file;
+  make_folder(record);
+  const auto held = lock_record(record, LOCK_EX);
+  read_new_entries({});
+  auto tree = tree_;
+  std::string lines;
+  const auto add = [&](json entry) {
+    const std::string type = entry.at("type");
+    entry.erase("type");
+    const auto line = actors::log_line(
+        {type, as_text(entry)}, tree.size(),
+        std::chrono::floor<std::chrono::microseconds>(std::chrono::system_clock::now()),
+        messages::fresh_stream_key().bytes().first(16));
+    tree.append(messages::leaf_hash(messages::text_bytes(line)));
+    lines.append(line) += '\n';
+  };
+  if (tree.size() == 0) {
+    sign(tree);
+    if (!fs::exists(file)) write_file(file, "");
+    add({{"type", "opened"},
+         {"version", record_version},
+         {"site", self_.name},
+         {"federation", self_.authority}});
+  }
+  // Lines after the signed head are from a crash or a forger, and must never be signed.
+  if (size_of_log(record) > bytes_) {
+    const auto name = "unsigned-" + std::to_string(wall_now()) + ".jsonl";
+    write_file(record / name, optimizers::read_part(file, bytes_, UINTMAX_MAX).value());
+    fs::resize_file(file, bytes_);
+    add({{"type", "unsigned"}, {"file", name}});
+  }
+  std::ranges::for_each(entries, add);
+  const actors::descriptor out(::open(file.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC));
+  if (!actors::write_fully(out.number(), lines) || !actors::flush_file(out.number())) {
+    fs::resize_file(file, bytes_);
+    throw std::runtime_error(file.string() + " cannot be written");
+  }
+  auto head = sign(tree);
+  tree_ = std::move(tree);
+  bytes_ += lines.size();
+  return head;
+}
+
+std::vector<json> latest_entries(const member& self) {
+  const auto size = size_of_log(self.folder / "record");
+  std::ifstream in(self.folder / "record" / actors::audit_log_file, std::ios::binary);
+  in.seekg(static_cast<std::streamoff>(size - std::min<std::uint64_t>(size, 1 << 20)));
+  std::vector<json> entries;
+  for (std::string line; std::getline(in, line);)
+    rejection_by([&] { entries.push_back(parse_object(line)); });
+  std::ranges::reverse(entries);
+  return entries;
+}
+
+json verify_record(const fs::path& folder, const std::string& signer, const names& results) {
+  const auto owner = read_json(folder / "member.json");
+  const bool is_site = owner.value("role", "") == "site";
+  const auto record = is_site ? folder / "record" : folder;
+  const auto held = lock_record(record, LOCK_SH);
+  const auto heads = heads_in(record);
+  if (!is_site && !(heads && heads->own.note.origin.ends_with("/record"))) return nullptr;
+  if (!heads) throw std::runtime_error("the record's signed head: " + heads.error());
+  const auto author = messages::to_hex(messages::peer_id_of(heads->own.key).bytes());
+  require(signer.empty() || signer == author, "the record is signed by " + author);
+  if (is_site) {
+    auto site = owner.get<member>();
+    site.folder = folder;
+    require(site.stored_roster().has_had(site.name, author),
+            "the record is not signed by " + site.name + " of the roster");
+  }
+  std::vector<actors::witness_view> views;
+  for (const auto& result : results) views.push_back(heads_of_result(result, heads->own.key));
+  actors::log_check check(*heads, views);
+  std::uint64_t lines = 0;
+  const auto problem = actors::log_file(record).read_log([&](std::string_view piece) {
+    check.read(piece);
+    lines += static_cast<std::uint64_t>(std::ranges::count(piece, '\n'));
+  });
+  require(problem.empty(), "the record: " + problem);
+  run_verification found;
+  check.conclude(nullptr, {}, found);
+  if (!found.problems.empty()) throw std::runtime_error("the record: " + found.problems[0].detail);
+  require(lines == found.records,
+          "the record continues after its signed entries; after a crash, the site's next start "
+          "moves those lines aside");
+  return {{"status", "intact"},
+          {"signer", author},
+          {"signer_trusted", !signer.empty()},
+          {"records", found.records}};
+}
+
+}  // namespace starling::deploy::federation
