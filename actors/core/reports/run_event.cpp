@@ -95,7 +95,7 @@ constexpr auto cause_texts = std::to_array<cause_text>({
      "a site of an older release cannot confirm the result"},
     {run_cause::root_changed, "root_changed", "another site has taken over the root"},
     {run_cause::learned_nothing, "learned_nothing",
-     "on its held-out rows, the model is not clearly better than guessing"},
+     "on its held-out rows, the model is not clearly better than guessing, or misses a rare class"},
     {run_cause::units_differ, "units_differ",
      "a column differs much between the sites; their logs name it, in case its unit differs"},
     {run_cause::units_not_converted, "units_not_converted",

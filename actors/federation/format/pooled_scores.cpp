@@ -30,7 +30,7 @@ std::vector<class_scores> add_score_figures(const score_counts& counts, const st
   std::map<std::string, double> counted;
   for (auto one : classes) {
     if (!positive.empty() && one.name != positive) continue;
-    if (positive.empty() && one.figures.contains("recall"))
+    if (positive.empty() && counts.noise == 0 && one.figures.contains("recall"))
       one.figures.emplace("precision", 0);  // never predicted
     for (const auto& [name, value] : one.figures)
       figures[name] += (value - figures[name]) / ++counted[name];
@@ -49,10 +49,17 @@ names sites_without(score_counts::part part, const checked_results& results) {
 void warn_of_scores(const score_counts& pooled, checked_results& into) {
   auto& warnings = into.warnings;
   if (pooled.noise > 0) {
-    warnings.push_back(
-        "each pooled count has noise with a standard deviation of about " +
-        std::to_string(std::lround(std::ceil(pooled.noise))) +
-        (pooled.unit > 0 ? ", and each error is clipped at twice the target's deviation" : ""));
+    warnings.push_back("each pooled count has noise with a standard deviation of about " +
+                       std::to_string(std::lround(std::ceil(pooled.noise))) +
+                       (pooled.unit > 0
+                            ? ", and each error is clipped at twice the target's deviation"
+                            : "; a figure or a class whose rows are within the noise is left out"));
+  }
+  for (const auto& one : into.evaluation.pooled) {
+    if (pooled.noise == 0 && one.figures.contains("recall") && !one.figures.contains("precision"))
+      warnings.push_back(
+          "the model never predicts " + one.name +
+          (pooled.classes.size() > 2 ? ", whose precision counts as 0 in the mean" : ""));
   }
   if (pooled.totals.empty())
     warnings.emplace_back("there are no figures, because a site has too few rows");

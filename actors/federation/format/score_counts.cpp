@@ -8,20 +8,26 @@ namespace starling::actors::federation {
 
 namespace {
 
+/// Whether a sum of so many noisy cells is above three standard deviations.
+bool exceeds_noise(double rows, double noise, std::size_t cells) {
+  return rows >= std::max(0.5, 3 * noise * std::sqrt(static_cast<double>(cells)));
+}
+
 /// Noisy counts can give any ratio.
 void set_share(class_scores& into, const char* name, double part, double whole) {
   if (whole > 0) into.figures[name] = std::clamp(part / whole, 0.0, 1.0);
 }
 
 /// A pair within one bin counts half.
-void add_binned_auc(std::span<const double> bins, class_scores& into) {
+void add_binned_auc(std::span<const double> bins, double noise, class_scores& into) {
   double others = 0, own = 0, ordered = 0;
   for (std::size_t i = 0; i < bins.size(); i += 2) {
     ordered += bins[i + 1] * (others + bins[i] / 2);
     others += bins[i];
     own += bins[i + 1];
   }
-  if (own > 0) set_share(into, "auc", ordered, own * others);
+  if (exceeds_noise(std::min(own, others), noise, risk_bins / bins_in_band))
+    set_share(into, "auc", ordered, own * others);
 }
 
 /// `is_mirrored`: the groups are those of the other of two classes.
@@ -31,7 +37,8 @@ void add_calibration(std::span<const double> groups, bool is_mirrored, double no
   for (std::size_t i = 0; i < calibration_groups; ++i) {
     const auto group = groups.subspan(3 * (is_mirrored ? calibration_groups - 1 - i : i), 3);
     const double rows = group[0];
-    if (rows < std::max(0.5, 3 * noise)) continue;
+    const std::size_t bands = i == 0 || i + 1 == calibration_groups ? 4 : 1;
+    if (!exceeds_noise(rows, noise, 2 * bands)) continue;
     const auto share = [&](double sum) {
       return std::clamp((is_mirrored ? rows - sum : sum) / rows, 0.0, 1.0);
     };
@@ -113,11 +120,14 @@ std::vector<class_scores> scores_by_class(const score_counts& counts) {
     const auto ranked = is_binary ? 0 : c;
     if (!counts.outcomes.empty()) {
       const auto own = std::span(counts.outcomes).subspan(3 * c);
-      set_share(one, "precision", own[0], own[0] + own[1]);
-      set_share(one, "recall", own[0], own[0] + own[2]);
+      for (const auto& [name, errors] : {std::pair{"precision", own[1]}, {"recall", own[2]}}) {
+        if (exceeds_noise(own[0] + errors, counts.noise, counts.classes.size()))
+          set_share(one, name, own[0], own[0] + errors);
+      }
     }
     if (!counts.risks.empty())
-      add_binned_auc(std::span(counts.risks).subspan(2 * ranked * risk_bins, 2 * risk_bins), one);
+      add_binned_auc(std::span(counts.risks).subspan(2 * ranked * risk_bins, 2 * risk_bins),
+                     counts.noise, one);
     if (!counts.auc.empty() && counts.auc[c] >= 0) one.figures["auc"] = counts.auc[c];
     if (!counts.calibration.empty())
       add_calibration(std::span(counts.calibration).subspan(3 * ranked * calibration_groups),

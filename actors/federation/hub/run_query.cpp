@@ -49,9 +49,10 @@ run_query run_query::read(const std::multimap<std::string, std::string>& paramet
               "'" + value +
                   "' is no state (accepted: waiting, running, finished, failed, denied, stopped)");
       require(name != "kind" || is_among(value, {"training", "statistics", "evaluation", "check",
-                                                 "client", "flower"}),
+                                                 "code", "client", "flower"}),
               "'" + value +
-                  "' is no kind of run (accepted: training, statistics, evaluation, check, client, "
+                  "' is no kind of run (accepted: training, statistics, evaluation, check, code, "
+                  "client, "
                   "flower)");
       query.facets.emplace_back(name, value);
     }
@@ -97,6 +98,7 @@ std::string indexed_facets(const run_record& run) {
   add("researcher", plan.researcher);
   add("state", to_string(run.order.state));
   add("kind", plan.kind);
+  if (plan.has_code()) add("kind", "code");
   add("dataset", plan.dataset);
   if (plan.project.empty()) add("owner", plan.researcher);
   for (const auto& tag : run.tags) add("tag", tag);

@@ -43,6 +43,11 @@ project_grant require_granted(const run_plan& plan, const site_grants& grants,
   }
   const auto key = plan.project.empty() ? "policy" : "policy.projects." + plan.project;
   require_within(plan, {grant.datasets, grant.allow}, key);
+  for (const auto& person : grant.people) {  // a misspelt name must not lift a limit
+    require(members.members.contains(person.first) ||
+                std::ranges::count(grant.researchers, person.first) > 0,
+            key + ".people has a name that is not in the roster; `starling site check` shows it");
+  }
   if (grant.people.contains(plan.researcher))
     require_within(plan, grant.people.at(plan.researcher), key + ".people." + plan.researcher);
   return grant;

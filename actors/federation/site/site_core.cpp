@@ -90,6 +90,7 @@ void site_core::hear(const roster_message& rosters) {
   // A crash between the two leaves more than either roster has.
   store("rosters.json", as_text({{"rosters", known.documents()}}));
   store("roster.json", as_text(known.document));
+  record_projects();
   reconcile_all(true);
 }
 
@@ -178,6 +179,7 @@ void site_core::on(site_events::folder_read& read) {
     log(site_level::error, folder_.problem + "; no run starts until that is corrected");
   if (folder_.problem.empty())
     record(record_entry("policy", "", "", {{"content", folder_.policy}}));
+  record_projects();
   if (folder_.catalogue != before.catalogue)
     record(record_entry("catalogue", "", "", {{"content", folder_.catalogue}}));
   for (const auto& id : folder_.deleted) {

@@ -116,6 +116,7 @@ class site_core {
   void record(json entry);
   void record(const char* type, const local_run& run, json fields);
   void record_status(local_run& run);
+  void record_projects();
   /// Stops it, and has its files erased once nothing writes them.
   void delete_run(const std::string& id, const std::string& by, const std::string& reason);
   void apply_retention();

@@ -32,6 +32,14 @@ void site_core::record_status(local_run& run) {
   record("state", run, std::move(fields));
 }
 
+void site_core::record_projects() {
+  for (const auto& [name, one] : self_.members.projects) {
+    if (!folder_.grants.contains(name)) continue;
+    const json terms{{"purpose", one.purpose}, {"until", one.until}, {"members", one.members()}};
+    record(record_entry("project", "", name, {{"content", terms}}));
+  }
+}
+
 void site_core::hear(const deletion_message& deletion) {
   const auto request = verified_json("deletion 1", deletion.document);
   const auto run = self_.history.of(request.at("plan"));

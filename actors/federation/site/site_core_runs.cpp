@@ -195,7 +195,10 @@ bool site_core::awaits_approval(const local_run& run) const {
 
 std::string site_core::obstacle_to(const local_run& run) const {
   const auto& review = run.known->review;
-  if (awaits_approval(run)) return "awaits approval";
+  if (awaits_approval(run))
+    return self_.history.of(run.order.id).round > 0 || run.doing == work::hosting
+               ? "its approval has been withdrawn"
+               : "awaits approval";
   if (review.epsilon > 0 && is_behind(run.plan.dataset) && !self_.finished.contains(run.order.id) &&
       !run.known->has_report)
     return "its privacy ledger is behind what it has signed, and its data steward must decide";

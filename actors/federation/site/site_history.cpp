@@ -16,6 +16,9 @@ json request_entry(const run_plan& plan, const json& document, const roster& mem
               {"dataset", plan.dataset},
               {"kind", plan.kind},
               {"plan", document}};
+  if (const auto cohort = plan.settings.find("data.where");
+      cohort != plan.settings.end() && cohort->is_string())
+    fields["where"] = *cohort;
   if (members.projects.contains(plan.project)) {
     const auto& terms = members.projects.at(plan.project);
     fields.update(
@@ -26,7 +29,7 @@ json request_entry(const run_plan& plan, const json& document, const roster& mem
 
 void site_history::add(const json& entry, wall_time time) {
   const auto type = entry.value("type", "");
-  if (entry.contains("content")) contents_[type] = entry.at("content");
+  if (entry.contains("content")) contents_[type + entry.value("project", "")] = entry.at("content");
   if (!entry.contains("run")) return;
   time = entry.value("imported", time);
   const auto [position, is_new] = positions_.emplace(entry.at("run"), runs_.size());
@@ -75,7 +78,7 @@ names site_history::due(wall_time retention, wall_time now) const {
 }
 
 bool site_history::repeats(const json& entry) const {
-  const auto last = contents_.find(entry.value("type", ""));
+  const auto last = contents_.find(entry.value("type", "") + entry.value("project", ""));
   return last != contents_.end() && last->second == entry.at("content");
 }
 

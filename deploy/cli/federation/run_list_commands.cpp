@@ -77,16 +77,17 @@ void add_run_list_commands(CLI::App& group) {
         researcher(a.folder).run(a.run, "tags", {{a.removes ? "remove" : "add", a.tags}});
     print(text_table(runs_table(json::array({run}))));
   });
-  command erase(group, "delete",
-                "Delete runs at the hub and at the sites; their records and ledgers stay",
-                [](const arguments& a) {
-                  for (const auto& run : a.runs) {
-                    researcher(a.folder).erase(run, a.reason);
-                    print(short_id(run) +
-                          " is deleted at the hub. Sites from release 0.4.0 on follow once they "
-                          "are connected.\n");
-                  }
-                });
+  command erase(
+      group, "delete", "Delete runs at the hub and at the sites; their records and ledgers stay",
+      [](const arguments& a) {
+        for (const auto& run : a.runs) {
+          researcher(a.folder).erase(run, a.reason);
+          print(
+              short_id(run) +
+              " is deleted at the hub. Sites from release 0.4.0 on follow once they "
+              "are connected. Runs that start from its model, or evaluate it, keep their copy.\n");
+        }
+      });
   for (auto* one : {&runs, &compare, &tag, &erase})
     one->option("--as", &arguments::folder, "The researcher's folder", "DIR")->required();
   for (auto* one : {&runs, &compare})

@@ -33,7 +33,36 @@ void print_pending(const steward_arguments& a) {
   }
 }
 
-/// Entries of the whole site, such as its policy, also concern each project.
+/// Entries of the whole site, such as its policy, also concern each project. Decisions on code and
+/// members concern each run that needs them.
+std::vector<json> entries_about(const member& self, const std::string& project,
+                                const std::string& run) {
+  const auto is_own = [&](const json& entry) {
+    return (project.empty() || entry.value("project", "") == project) &&
+           entry.value("run", "").starts_with(run);
+  };
+  const auto needs_of = [](const json& entry) { return entry.value("needs", names()); };
+  std::set<std::string> needs;
+  bool is_known = false;
+  site_record(self).follow([&](const json& entry) {
+    if (!is_own(entry)) return;
+    is_known = true;
+    for (const auto& need : needs_of(entry)) needs.insert(need);
+  });
+  require(is_known, "the record has no entry for " +
+                        messages::printable(run.empty() ? "the project " + project : "run " + run));
+  std::vector<json> entries;
+  site_record(self).follow([&](const json& entry) {
+    const bool is_decision = entry.at("type") == "approval" || entry.at("type") == "revocation";
+    const bool is_related =
+        is_decision ? std::ranges::any_of(needs_of(entry),
+                                          [&](const auto& need) { return needs.contains(need); })
+                    : run.empty() && !entry.contains("run") && !entry.contains("project");
+    if (is_related || is_own(entry)) entries.push_back(entry);
+  });
+  return entries;
+}
+
 void print_record(const steward_arguments& a) {
   const auto self = a.site();
   const auto since = a.since.empty() ? 0 : require_date(a.since);
@@ -41,13 +70,9 @@ void print_record(const steward_arguments& a) {
   require(fs::exists(self.folder / "record"),
           a.folder + " has no record; it begins when the site is first served");
   const auto found = verify_record(self.folder, id_of(*self.key), {});
-  std::vector<json> entries;
-  site_record(self).follow([&](const json& entry) {
-    const bool is_of_site = !entry.contains("run") && entry.at("type") != "revocation";
-    if ((a.project.empty() || is_of_site || entry.value("project", "") == a.project) &&
-        entry.value("run", "").starts_with(a.run) && time_of(entry) >= since &&
-        !has_passed(a.until, time_of(entry)))
-      entries.push_back(entry);
+  auto entries = entries_about(self, a.project, a.run);
+  std::erase_if(entries, [&](const json& entry) {
+    return time_of(entry) < since || has_passed(a.until, time_of(entry));
   });
   if (a.as_json) return print(json(entries).dump(2) + '\n');
   auto finding = std::to_string(entries.size()) + " of " + found.at("records").dump() + " entries";
@@ -70,7 +95,8 @@ void add_log_command(CLI::App& group) {
   log.option("DIR", &arguments::folder, "The site's folder");
   log.option("--project", &arguments::project,
              "Only this project's entries, and those of the whole site", "NAME");
-  log.option("--run", &arguments::run, "Only this run's entries", "RUN");
+  log.option("--run", &arguments::run,
+             "Only this run's entries, and the decisions on its code and members", "RUN");
   log.option("--since", &arguments::since, "From this day on, as YYYY-MM-DD in UTC", "DATE");
   log.option("--until", &arguments::until, "Up to the end of this day", "DATE");
   log.app.add_flag("--json", log.arguments->as_json, "Print the whole entries as JSON");

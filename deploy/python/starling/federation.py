@@ -62,7 +62,7 @@ class Federation:
         return json.loads(_native.federation_call(self._folder, action, json.dumps(arguments)))
 
     def sites(self) -> list[dict[str, Any]]:
-        """The sites, with their data sets, privacy budgets, `catalogue` and grants to `projects`."""
+        """The sites, with their data sets, budgets, `catalogue` and grants to `projects`."""
         return list(self._call("sites"))
 
     def projects(self) -> list[dict[str, Any]]:

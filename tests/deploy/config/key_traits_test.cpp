@@ -15,11 +15,11 @@ bool has_word(const std::string& words, const std::string& word) {
   return (' ' + words + ' ').find(' ' + word + ' ') != std::string::npos;
 }
 
-/// A plan can set `strategy.personal` since then.
+/// A plan can set `strategy.personal` and `data.where` since then.
 bool is_later(const deploy::key& one) {
   return one.section == "script" ||
          has_word(
-             "data.name rounds.monitor rounds.monitor_mode strategy.personal "
+             "data.name data.where rounds.monitor rounds.monitor_mode strategy.personal "
              "secure_aggregation.wide_statistics",
              one.path);
 }
@@ -118,7 +118,8 @@ TEST_CASE("key traits: every key has the answers of release 0.3.0") {
     CHECK(one.is_set_by(deploy::set_by::request) == was_harmless(one));
     CHECK((one.holds == deploy::hold::free) == left_trajectory(one));
     CHECK((one.holds == deploy::hold::all_hosts) == was_binding(one));
-    CHECK((one.applies_to == deploy::scope::programs_too) == took_effect_in_programs(one));
+    CHECK((one.applies_to == deploy::scope::programs_too) ==
+          (took_effect_in_programs(one) || one.section == "compliance"));  // since then
   }
 }
 

@@ -61,6 +61,7 @@ class Experiments(consortium.Consortium):
                    if one["name"] == "ill")
         for name, total in ("predicted", risk.sum()), ("observed", truth.sum()):
             self.assertAlmostEqual(sum(one["rows"] * one[name] for one in groups), total, 2)
+        self.call("report", found["id"][:12])
         self.offer("south", secure_aggregation=True)
         self.ends(self.submit(file=run), "denied", "secure_aggregation.enabled")
         masked = self.details(self.submit(MASKS, file=run))
@@ -86,6 +87,18 @@ class Experiments(consortium.Consortium):
         noisy = self.verified(self.submit("--set=privacy.epsilon=6", file=number))
         self.assertAlmostEqual(noisy["figures"]["rmse"] / error, 1, delta=0.06)
         self.ends(self.submit("--set=privacy.epsilon=12", file=run), "denied", "privacy budget")
+
+    def test_added_private_rounds_are_charged_once(self):
+        self.found()
+        for site in THREE:
+            self.grant(site, {}, {"epsilon": 20})
+        first = self.submit(file="private.yaml")
+        before = self.verified(first)["figures"]["epsilon"]
+        after = self.verified(self.lab("extend", first, "--rounds=5").strip())["figures"]["epsilon"]
+        self.assertTrue(before < after < 2 * before, (before, after))
+        spent = lambda: self.http("sites")["sites"][0]["datasets"]["patients"]["spent"]
+        until(lambda: spent() > before + 0.1)
+        self.assertAlmostEqual(spent(), after)
 
     def test_a_run_continues_and_a_comparison_names_changed_data(self):
         self.found()

@@ -93,6 +93,13 @@ class Projects(consortium.Consortium):
         self.reaches(run, 1)
         self.grant("south", {"heart": {**AUTOMATIC, "datasets": []}})
         self.ends(run, "failed", "south: it has no data set patients in policy.projects.heart")
+        self.assertIn("policy.projects.heart.datasets: [] (was [patients])",
+                      self.call("site", "log", "south"))
+        self.assertIn("approves the member lab", self.call("site", "log", "south", "--run", run))
+        self.assertIn("the members [lab, student]", self.call("site", "log", "south"))
+        self.assertIn("no entry", self.call("site", "log", "south", "--project=hart", status=2))
+        self.grant("south", {"heart": {**AUTOMATIC, "people": {"studnet": {"allow": []}}}})
+        self.ends(self.submit("--project=heart"), "denied", "a name that is not in the roster")
 
     def test_results_belong_to_the_project_and_outlive_a_key(self):
         self.with_heart()

@@ -16,7 +16,7 @@ assert lab.compare(runs)[runs[0]] == lab.fetch(runs[0], "out").figures
 starling.load("out")
 assert starling.federation.verify("out")["run_id"] == runs[0]
 assert lab.differences(runs) == {"rounds.max": ["2", "3"]} and lab.projects() == []
-longer = lab.extend(runs[0], 4, tags="longer", where='sex == "f"')
+longer = lab.extend(runs[0], 4, tags="longer", where="age > 45")
 assert lab.wait(longer).details["started_from"] == runs[0]
 assert lab.wait(lab.repeat(runs[0])).figures == lab.fetch(runs[0]).figures
 assert lab.tag(longer, ["größer & best"], "longer") == ["größer & best"]

@@ -79,6 +79,23 @@ class Runs(consortium.Consortium):
         self.logged("west", "connected to")
         self.assertIn(found["run_id"], [entry["run"] for entry in self.record("west", "release")])
 
+    def test_stored_projects_tags_deletions_and_records_open(self):
+        shutil.unpack_archive(ROOT / "tests/integration/federation/projects.tar.gz", self.folder)
+        for file in self.folder.glob("*/member.json"):
+            file.write_text(json.dumps({**json.loads(file.read_text()),
+                                        "url": f"https://127.0.0.1:{self.port}"}))
+        self.call("verify", "west", "--witness-dir=result")
+        self.assertIn("dr-west", self.call("site", "steward", "list", "west"))
+        self.assertIn("auc", json.loads(self.call("verify", "result", "--json"))["figures"])
+        self.configure("west")
+        self.urls = {"hub": self.serve("hub")}
+        self.serve("west")
+        self.logged("west", "connected to")
+        kept, = json.loads(self.lab("runs", "--json", "--project=heart", "--tag=kept"))
+        self.lab("fetch", kept["id"], "again")
+        self.assertEqual(self.record("west", "approval")[0]["reason"], "vote 17")
+        self.assertEqual(self.state(self.record("west", "deletion")[0]["run"])["error"], "deleted")
+
     def test_stored_stops_spending_and_factors_open(self):
         shutil.unpack_archive(ROOT / "tests/integration/federation/reconciliation.tar.gz",
                               self.folder)

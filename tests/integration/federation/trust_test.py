@@ -68,7 +68,7 @@ class Trust(consortium.Consortium):
                             "data": {"path": "other.csv"}, "hosts.beacon": "127.0.0.1:1",
                             "privacy.ledger": "fresh", "privacy.danger_seeded_noise": True}.items():
             self.ends(post(settings={name: value})["runs"][0], "denied", name)
-            self.logged("north", f"denied: {name}:")
+            self.logged("[nsw]*", f"denied: {name}:")  # the first site's denial ends the run
         digest = hashlib.sha256(b"").hexdigest()
         for changes in ({"researcher": "lab"}, {"dataset": "../x"},
                         {"kind": "client", "files": {"client.py": [], "../../x": [digest]}}):

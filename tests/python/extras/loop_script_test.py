@@ -1,4 +1,5 @@
 """A plain PyTorch script against itself alone, against Member, and on several ranks."""
+import inspect
 import json
 
 import pytest
@@ -69,6 +70,26 @@ def test_two_sites_of_two_ranks_equal_two_plain_sites(folder, parallel, strategy
     assert distance(model_in(folder.path / "plain"), model_in(folder.path / "run")) < 1e-5
     assert result["loss"] == pytest.approx(plain["loss"], abs=1e-5)
     assert not processes_in(folder.path)
+
+
+def test_isolated_ranks_equal_plain_sites(tmp_path):
+    folder = Folder(tmp_path, "loop_script.py", (1, 1))
+    plain = folder.run()
+    with folder.federation(ranks=2) as sites:
+        figures = sites.verified(sites.train("--config=parallel=ddp"))["figures"]
+    assert figures["loss"] == pytest.approx(plain["loss"], abs=1e-5)
+
+
+def test_an_isolated_member_trains_privately_and_is_charged(tmp_path):
+    with Folder(tmp_path, "loop_script.py", (1, 1)).federation({"epsilon": 5}) as sites:
+        (sites.folder / "client/client.py").write_text(
+            "import torch\nfrom torch import nn\nfrom starling.pytorch import Member\n"
+            + inspect.getsource(member) + "def make_client(path, config): return member(0)\n")
+        run = sites.submit("--code=client", "--set=privacy.epsilon=3",
+                           "--set=privacy.sample_rate=0.25", file="code.yaml")
+        sites.approve(run, "north", "south")
+        assert sites.verified(run)["figures"]["epsilon"] == pytest.approx(3, 0.02)
+        assert (sites.folder / "north/ledgers/patients.ledger").exists()
 
 
 def test_ranks_that_train_apart_are_rejected(folder):

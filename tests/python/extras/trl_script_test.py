@@ -3,6 +3,7 @@ import sys
 
 import peft
 import pytest
+from huggingface_hub.constants import HF_HUB_CACHE
 from script_runs import APPS, Folder, distance, killed_and_resumed, saved_tensors
 
 sys.path.append(str(APPS))
@@ -41,7 +42,7 @@ def test_trl_tunes_a_chat_model_in_all_three_ways(tmp_path):
     result = folder.run("--report", "run")
     assert result["loss"] < result["per_round"][0]["loss"] - 0.5
     assert {one["model_hash"] for one in folder.on_hosts()} == {result["model_hash"]}
-    with folder.federation() as sites:
+    with folder.federation(models=HF_HUB_CACHE) as sites:
         fetched, figures = killed_and_resumed(sites)
         assert sum(one.stat().st_size for one in fetched.iterdir()) < 5e6
         tuned = peft.PeftModel.from_pretrained(tune_script.base_model(False), fetched)

@@ -77,7 +77,7 @@ class Channel:
         self._workers += 1
         if self._workers > CALLS_MAX:
             raise ValueError(f"more than {CALLS_MAX} calls at once")
-        calls: queue.SimpleQueue[Any] = queue.SimpleQueue()
+        calls: queue.SimpleQueue[tuple[int, Any]] = queue.SimpleQueue()
 
         def work() -> None:
             while True:

@@ -36,7 +36,11 @@ json hub::submit(const json& body) {
 run_record hub::own_run(const caller& who, const std::string& id) {
   auto run = service_.find(id);
   if (!run && id.size() >= 6 && service_.is_deleted(id))
-    throw http_error(410, "deleted", "run " + short_id(id) + " has been deleted");
+    throw http_error(
+        410, "deleted",
+        "run " + short_id(id) +
+            " has been deleted at the hub; unless a researcher did that, each site keeps its files "
+            "until its own retention or its data steward deletes them");
   if (!run) throw http_error(404, "not_found", "no single run has an id that begins with " + id);
   const auto& plan = run->plan;
   if (!who.name.empty() && !service_.members()->shares_run(who.name, plan.project, plan.researcher))

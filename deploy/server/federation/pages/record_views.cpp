@@ -1,10 +1,10 @@
 #include "deploy/server/federation/pages/record_views.hpp"
 
 #include <set>
-#include <sstream>
 
 #include "deploy/report/page/axis.hpp"
 #include "deploy/report/page/markup.hpp"
+#include "deploy/server/federation/plan/plan_settings.hpp"
 #include "messages/text/listed.hpp"
 
 namespace starling::deploy::federation {
@@ -63,23 +63,41 @@ std::string catalogue_text(const json& entry) {
                      : "to the hub: the names of " + messages::listed(all);
 }
 
-/// The lines of `text` that `other` lacks.
-std::string lines_only_in(const std::string& text, const std::string& other) {
-  names found;
-  std::istringstream lines(text);
-  for (std::string line; std::getline(lines >> std::ws, line);) {
-    if (!line.starts_with('#') && (other + '\n').find(line + '\n') == std::string::npos)
-      found.push_back(line);
+/// By dotted key, the value before and the value now.
+using policy_values = std::map<std::string, std::array<std::string, 2>>;
+
+void add_policy_values(const json& value, const std::string& key, std::size_t side,
+                       policy_values& into) {
+  if (!value.is_object() || value.empty()) {
+    std::erase(into[key].at(side) = actors::as_text(value), '"');
+    return;
   }
-  return messages::listed(found);
+  for (const auto& one : value.items())
+    add_policy_values(one.value(), key + (key.empty() ? "" : ".") + one.key(), side, into);
 }
 
 std::string policy_text(const std::string& before, const std::string& now) {
   if (before.empty())
     return "site.yaml is in force, with the SHA-256 " + short_id(actors::sha256(now));
-  const auto removed = lines_only_in(before, now);
-  return "site.yaml has changed; now: " + lines_only_in(now, before) +
-         (removed.empty() ? "" : "; no longer: " + removed);
+  policy_values values;
+  for (const std::size_t side : {0U, 1U}) {
+    if (const auto parsed = parse_document(side == 0 ? before : now, "site.yaml"))
+      add_policy_values(json_of(*parsed), "", side, values);
+  }
+  std::string changes;
+  for (const auto& [key, both] : values) {
+    if (both[0] == both[1]) continue;
+    changes += "; " + key + (both[1].empty() ? " is removed" : ": " + both[1]) +
+               (both[0].empty() ? "" : " (was " + both[0] + ')');
+  }
+  return "site.yaml has changed" + (changes.empty() ? ", with the same values" : changes);
+}
+
+std::string project_text(const json& terms) {
+  const auto until = terms.value("until", "");
+  return "the authority has signed the members [" +
+         messages::listed(terms.at("members").get<names>()) + ']' +
+         (until.empty() ? "" : ", until " + until) + ", for: " + terms.value("purpose", "");
 }
 
 std::string entry_text(const json& entry) {
@@ -92,7 +110,7 @@ std::string entry_text(const json& entry) {
   const auto reason = field("reason", ": ");
   if (type == "request")
     return who + " asks for \"" + field("name") + "\" (" + field("kind") + ") on " +
-           field("dataset") + field("purpose", ", for: ");
+           field("dataset") + field("where", " where ") + field("purpose", ", for: ");
   if (type == "approval") return who + " approves " + needs_text(entry) + reason;
   if (type == "denial") return who + " denies it" + reason;
   if (type == "revocation") return who + " revokes " + needs_text(entry) + reason;
@@ -108,6 +126,7 @@ std::string entry_text(const json& entry) {
   if (type == "progress")
     return "to the hub: figures of rounds: " + std::to_string(entry.at("curve").size()) +
            ", warnings: " + std::to_string(entry.at("notes").size());
+  if (type == "project") return project_text(entry.at("content"));
   if (type == "exchange") return exchange_text(entry);
   if (type == "release") return release_text(entry);
   if (type == "catalogue") return catalogue_text(entry);

@@ -192,6 +192,7 @@ std::map<std::string, std::string> columns_used(const run_plan& plan, const swar
 release_terms release_terms_of(const run_plan& plan, const site_rules& rules,
                                const site_dataset& data, double epsilon) {
   release_terms terms{plan.kind, epsilon > 0, rules.smallest_cell, rules.minimum_sites, {}, {}};
+  terms.subjects.emplace_back("--start-from");
   for (const auto& one : keys()) {
     if (!one.is_place()) terms.subjects.push_back(one.path);
   }

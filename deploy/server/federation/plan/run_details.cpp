@@ -72,6 +72,8 @@ std::map<std::string, std::string> known_run::directory_files() const {
   if (!results.by_site.empty()) {
     const auto& first = results.by_site.begin()->second;
     run["seconds"] = static_cast<double>(first.provenance.ended - first.provenance.began) / 1000;
+    run["stopped_by"] =
+        "rounds_done";  // a run without a swarm has results only if it ran to its end
     for (const auto* name : {"model_hash", "stopped_by"}) {
       if (first.record.contains(name)) run[name] = first.record.at(name);
     }

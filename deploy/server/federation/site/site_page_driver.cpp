@@ -46,7 +46,8 @@ std::string code_html(const fs::path& folder, const std::string& id) {
 }
 
 std::string reason_html(const std::string& id) {
-  return R"(<input aria-label="Reason" placeholder="Reason, for the record" maxlength="500" id="why-)" +
+  return R"(<input aria-label="Reason" placeholder="Reason, for the record" )"
+         R"(maxlength="500" id="why-)" +
          page_text(id) + "\"/>";
 }
 

@@ -98,3 +98,14 @@ TEST_CASE("score gate: each count gets the noise that its sensitivity needs") {
   for (const double variance : {in_matrix, in_bands})  // within four standard errors
     CHECK(std::sqrt(variance) == doctest::Approx(3 * 1.02 * std::sqrt(2)).epsilon(0.06));
 }
+
+TEST_CASE("score gate: rows within the noise give no figure") {
+  messages::key_stream secret{messages::stream_key()};
+  for (const double noise : {1, 1000}) {
+    auto noisy = random_scores(1, 500);
+    noisy.add_noise(noise, secret);
+    const auto found = fed::scores_by_class(fed::release_scores(noisy, 5)).at(1);
+    CHECK(found.figures.size() == (noise == 1 ? 3 : 0));
+    CHECK(found.calibration.empty() == (noise > 1));
+  }
+}
