@@ -198,9 +198,7 @@ std::string footer(const report_input& input) {
   return out + ".</footer>";
 }
 
-}  // namespace
-
-std::string html_report(const report_input& input, std::span<const report_input> others) {
+std::string page_around(const report_input& input, const std::string& body) {
   const std::string title =
       escaped(input.result.name.empty() ? "swarm" : printable(input.result.name));
   return "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\"/>\n"
@@ -208,12 +206,29 @@ std::string html_report(const report_input& input, std::span<const report_input>
          "style-src 'unsafe-inline'; script-src 'unsafe-inline'\"/>\n"
          "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>\n<title>" +
          title + " – Starling</title>\n<style>" + std::string(page_style()) +
-         "</style>\n</head>\n<body>\n<main>\n" + header(input) + "\n" + tiles(input) +
-         "\n<div class=\"plots\">\n" + compared(input, others) + figures_of(input) +
-         refusals_figure(input.result) + peers_of(input.result) + audit_figure(input.result) +
-         topology_figure(input) + bytes_figure(input.result) + durations_of(input) + "\n</div>\n" +
-         configuration_block(input.configuration) + "\n" + footer(input) + "\n</main>\n<script>" +
+         "</style>\n</head>\n<body>\n<main>\n" + body + "\n</main>\n<script>" +
          std::string(page_script()) + "</script>\n</body>\n</html>\n";
+}
+
+}  // namespace
+
+std::string html_curves(const report_input& input, std::span<const report_input> others) {
+  const auto runs = together(input, others);
+  return page_around(
+      input,
+      "<header><h1>" + escaped(printable(input.result.name)) +
+          R"(</h1><p>The figures and warnings are in <a href="report.html">the signed report</a>.)"
+          R"(</p></header><div class="plots">)" +
+          comparison_figure(runs, "Loss", names_of_runs(runs)) + "</div>");
+}
+
+std::string html_report(const report_input& input, std::span<const report_input> others) {
+  return page_around(input, header(input) + "\n" + tiles(input) + "\n<div class=\"plots\">\n" +
+                                compared(input, others) + figures_of(input) +
+                                refusals_figure(input.result) + peers_of(input.result) +
+                                audit_figure(input.result) + topology_figure(input) +
+                                bytes_figure(input.result) + durations_of(input) + "\n</div>\n" +
+                                configuration_block(input.configuration) + "\n" + footer(input));
 }
 
 }  // namespace starling::deploy

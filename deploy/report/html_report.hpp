@@ -16,4 +16,7 @@ namespace starling::deploy {
 /// drawn beside this one's.
 std::string html_report(const report_input& input, std::span<const report_input> others = {});
 
+/// The loss curves alone, for a federation's result: its other measurements stay at the sites.
+std::string html_curves(const report_input& input, std::span<const report_input> others);
+
 }  // namespace starling::deploy

@@ -147,7 +147,7 @@ messages::result<std::filesystem::path, std::string> write_report_page(
     std::span<const report_input> others) {
   std::error_code unknown;
   if (std::filesystem::exists(directory / "federation.json", unknown))  // which signs its own page
-    return write_whole(directory / "redrawn.html", html_report(input, others));
+    return write_whole(directory / "redrawn.html", html_curves(input, others));
   const bool is_signed = std::filesystem::exists(directory / actors::manifest_file, unknown);
   if (!is_signed || others.empty()) {
     if (is_signed) std::filesystem::remove(directory / compared_runs_file, unknown);

@@ -67,6 +67,7 @@ std::map<std::string, std::string> known_run::directory_files() const {
            {"rounds", figures.value("rounds", std::uint64_t{0})},
            {"loss", figures.value("loss", json())},
            {"accuracy", figures.value("accuracy", json())},
+           {"accuracy_min", nullptr},
            {"per_round", json::array()},
            {"federation", details()}};
   if (!results.by_site.empty()) {
