@@ -125,7 +125,7 @@ optimizers::column_table open_site_table(const object& source) {
     }
   }
   if (!source[2].is_none())
-    return checked(optimizers::column_table::from_columns(std::move(columns), format));
+    return checked(optimizers::column_table::from_mapped_columns(std::move(columns), format));
   return checked(optimizers::column_table::from_columns(source[0].as_text(), std::move(columns)));
 }
 

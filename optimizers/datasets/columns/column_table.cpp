@@ -207,8 +207,8 @@ result<column_table, data_error> column_table::from_columns(std::string name,
   return column_table(std::make_shared<source>(std::move(name), *std::move(from), all));
 }
 
-result<column_table, data_error> column_table::from_columns(std::vector<memory_column> columns,
-                                                            const starling::dataset::csv& options) {
+result<column_table, data_error> column_table::from_mapped_columns(
+    std::vector<memory_column> columns, const starling::dataset::csv& options) {
   auto from = source_of_columns(options.path.string(), std::move(columns));
   if (!from) return failure{from.error()};
   return from_source(*std::move(from), options);

@@ -89,7 +89,7 @@ class column_table {
       std::string name, std::vector<memory_column> columns);
 
   /// The same as the table at `options.path`, with its mapping and factors.
-  static messages::result<column_table, data_error> from_columns(
+  static messages::result<column_table, data_error> from_mapped_columns(
       std::vector<memory_column> columns, const starling::dataset::csv& options);
   static messages::result<column_table, data_error> from_source(
       std::shared_ptr<const typed_source> source, const starling::dataset::csv& options);
