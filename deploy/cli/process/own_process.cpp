@@ -13,6 +13,7 @@
 #include <system_error>
 
 #include <fcntl.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include "optimizers/core/machine/cores_driver.hpp"
@@ -47,7 +48,11 @@ void explain_uncaught_bad_alloc() {
     try {
       if (const auto uncaught = std::current_exception()) std::rethrow_exception(uncaught);
     } catch (const std::bad_alloc&) {
-      std::cerr << "starling: " << optimizers::out_of_memory_text() << std::endl;
+      std::cerr << "starling: " << optimizers::out_of_memory_text();
+      // Without any memory left, that text cannot name the limit.
+      if (rlimit limit{}; getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY)
+        std::cerr << "; ulimit -v is " << limit.rlim_cur / 1024;
+      std::cerr << std::endl;
       _exit(EXIT_FAILURE);
     } catch (...) {
       before();
