@@ -164,6 +164,14 @@ void simulated_federation::change_decision() {
     note(site.name + " denies " + short_id(id));
     run.denied_by.insert(site.name);
     site.disk.files["denied/" + id] = "no";
+    if (rights_random_.below(2) == 0) {  // independent faults hardly ever make a site forget it
+      after(1500, [this, &site, denied = id] {
+        if (!has_faults_) return;
+        note("site restore (" + site.name + ')');
+        restore_site(site);
+        if (!runs_.at(denied).stays_stopped) command(denied, action::resume);
+      });
+    }
   } else if (kind < 8) {
     command(id, action::stop);
   } else if (!run.stays_stopped) {
@@ -175,6 +183,14 @@ void simulated_federation::restore_hub() {
   crash_hub();
   hub_disk_ = hub_backup_;
   held_denials_.clear();
+}
+
+void simulated_federation::restore_site(simulated_site& site) {
+  crash_site(site);
+  site.disk = site.backup;
+  for (const auto& denial : hub_disk_.denials) {
+    if (denial.first == site.name) held_denials_.insert(denial);
+  }
 }
 
 /// The hub forgets a decision on an active run, and restarted sites know only what they stored.
@@ -215,11 +231,7 @@ void simulated_federation::inject_fault() {
   } else if (kind == 5) {
     restore_hub();
   } else if (kind == 6) {
-    crash_site(site);
-    site.disk = site.backup;
-    for (const auto& denial : hub_disk_.denials) {
-      if (denial.first == site.name) held_denials_.insert(denial);
-    }
+    restore_site(site);
   } else if (kind == 7) {
     site.has_file = false;
     site.examples = random_.below(2) == 0 ? 1 + random_.below(smallest_cell - 1) : 40;

@@ -119,6 +119,7 @@ class simulated_federation {
   void act_as_steward(simulated_site& site);
   void restore_hub();
   void roll_back_decision();
+  void restore_site(simulated_site& site);
   void inject_fault();
   void change_decision();
   void check_end();
